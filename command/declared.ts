@@ -4,7 +4,7 @@ import { backupNodesAmong } from './data/backup-nodes';
 import { type RunningEnvironment } from './open';
 import { encryptedResourcesOf } from './project/pulumi/state';
 import { hasSucceededSince } from './project/state/history';
-import { hasPendingRun, isSwitchedOff } from './project/state/unfinished';
+import { hasPendingRun, isSwitchedOff, runningDeployment } from './project/state/unfinished';
 import { exposuresOf, filteringNodesAmong, httpsAmong, pendingAmong, stacksAmong } from './stored';
 
 /** @param isPendingInState true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
@@ -25,6 +25,7 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
     pending: pendingAmong(resources),
     isOff: isSwitchedOff(running),
     hasPendingRun: isPendingInState || hasPendingRun(running),
+    runningHere: runningDeployment(running),
     isReplacingFilters: () =>
       (hasOldFilters ??= encryptedResourcesOf(running).some(
         ({ type, delete: isOld }) => type === 'swarm:index:PortFilter' && isOld,

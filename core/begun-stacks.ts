@@ -17,5 +17,5 @@ export function noteBegunStack(urn: string): void {
 /** Returns the URNs of the stacks that the file lists. */
 export function readBegunStacks(file: string): string[] {
   const read = readText(file);
-  return 'text' in read ? read.text.split('\n').filter(Boolean) : [];
+  return 'text' in read ? read.text.split('\n').filter((line) => line.startsWith('urn:')) : [];
 }

@@ -8,6 +8,7 @@ import { type MachineEndpoint, type ManagerEndpoint } from '../core/swarm/endpoi
 import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
 import { isSwarmLocked, isSwarmUnreachable } from '../operations/access/no-manager';
 import { WaitAbandoned } from '../operations/failures';
+import { holderFor } from '../operations/lock/holder';
 import { withStoredManagers } from './old-formats/missing-managers';
 import { StoredSwarms } from './old-formats/stored-swarms';
 import { type ProviderDefinition } from './protocol/definition';
@@ -31,8 +32,10 @@ import { SchedulerResource } from './resources/scheduler/resource';
 import { ScriptResource } from './resources/script/resource';
 import { StackResource } from './resources/stack/resource';
 import { StaticAddressResource } from './resources/static-address/resource';
+import { FailureRecord } from './run/changes/failure-record';
 import { Importer } from './run/importer';
 import { withLogins } from './run/inputs';
+import { withSwarmLock } from './run/changes/lock';
 import { allowsLostManagers, areMachinesDeleted } from './run/outages/override';
 import { withOwnerCheck } from './run/owner-check';
 import { PowerCheck } from './run/outages/power-check';
@@ -54,6 +57,9 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
   const importer = new Importer(loadReader);
   const login = new ProviderLogin();
   const power = new PowerCheck(run.access);
+  const failureRecord = new FailureRecord(run);
+  // Pulumi is the holder, so that all providers of its run share the lock.
+  run.access.lock.holder = holderFor(process.ppid);
   const resources = [
     new KeyPairResource(),
     new StaticAddressResource(run.access),
@@ -72,7 +78,8 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     new SchedulerResource(run),
   ];
   const wrap = (resource: AnyResource): AnyResource => {
-    const wrapped = Object.assign(withOwnerCheck(withSharedFailures(resource, run, power), run), {
+    const locked = withSwarmLock(failureRecord.wrap(withSharedFailures(resource, run, power)), run);
+    const wrapped = Object.assign(withOwnerCheck(locked, run), {
       stateEncoding: withConnectionLines(login.stateEncoding(resource.stateEncoding)),
     } satisfies Pick<AnyResource, 'stateEncoding'>);
     return resource.token === 'swarm:index:Node' ? withStoredManagers(wrapped, new StoredSwarms()) : wrapped;

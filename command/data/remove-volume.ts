@@ -41,7 +41,7 @@ export function addRemove(volumes: Command): void {
         endInterruption();
         await confirm(target.environment, text, 'this deletes data');
       }
-      await changeVolume(target, volume, async (swarm, running) => {
+      await changeVolume(target, 'removal', volume, async (swarm, running) => {
         const removals = await plan(swarm, running);
         if (agreed && !isDeepStrictEqual(removals, agreed)) {
           throw refusal(volume, 'the copies of the volume have changed since the question', 'run the command again');

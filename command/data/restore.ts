@@ -62,7 +62,7 @@ function onlyVolume(volume: string, earlier: string | undefined): string {
 }
 
 async function restoreOneVolume(target: Target, request: VolumeRestore): Promise<void> {
-  await changeVolume(target, request.volume, async (swarm, running) => {
+  await changeVolume(target, 'restore', request.volume, async (swarm, running) => {
     await restoreVolume(swarm, await readSnapshots(nodesWithBackups(running), running), request);
     const { services } = await swarm.snapshot();
     await requireServices(running, (name) =>

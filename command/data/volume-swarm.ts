@@ -5,21 +5,23 @@ import { loggingContext } from '../../operations/context';
 import { listVolumes, type VolumeList } from '../../operations/volumes/list';
 import { VolumeSwarm } from '../../operations/volumes/swarm';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { exclusively } from '../project/state/exclusive';
 import { type Target } from '../target';
 import { interruption } from '../terminal/process';
 import { backupNodesAmong, readSnapshots } from './backup-nodes';
 
-/** Runs a move, restore or removal, and fails if another command is changing the environment. */
+/** Runs a move, restore or removal with the swarm's lock. */
 export async function changeVolume(
   target: Target,
+  change: 'move' | 'restore' | 'removal',
   volume: string,
   work: (swarm: VolumeSwarm, running: RunningEnvironment) => Promise<void>,
 ): Promise<void> {
   const print = (message: string): void => {
     console.log(`${volume}  ${message}`);
   };
-  await exclusively(target, () => withVolumes(target, print, work));
+  await withVolumes(target, print, (swarm, running) =>
+    running.withLock(`a ${change} of the volume ${volume}`, () => work(swarm, running)),
+  );
 }
 
 export async function withVolumes<T>(
@@ -27,15 +29,19 @@ export async function withVolumes<T>(
   print: (message: string) => void,
   work: (swarm: VolumeSwarm, running: RunningEnvironment) => Promise<T>,
 ): Promise<T> {
-  const context = loggingContext('', interruption(), (_machine, message) => {
-    print(message);
-  });
+  const signal = interruption();
   try {
-    return await withEnvironment(target, { signal: context.signal }, (running) =>
-      work(new VolumeSwarm(running.access, running.nodes, running.managers, context, target.environment), running),
-    );
+    return await withEnvironment(target, { signal }, (running) => {
+      const context = loggingContext('', running.signal, (_machine, message) => {
+        print(message);
+      });
+      return work(
+        new VolumeSwarm(running.access, running.nodes, running.managers, context, target.environment),
+        running,
+      );
+    });
   } catch (error) {
-    if (!context.signal.aborted) throw error;
+    if (!signal.aborted) throw error;
     throw new Error(withFix('interrupted', 'to continue, run the same command again'), { cause: error });
   }
 }

@@ -32,7 +32,7 @@ export function addVolumes(program: Command): void {
     )
     .action(async (name: string, volume: string, nodes: Omit<Move, 'volume'>) => {
       const target = targetOf(name);
-      await changeVolume(target, volume, (swarm) => moveVolume(swarm, { volume, ...nodes }));
+      await changeVolume(target, 'move', volume, (swarm) => moveVolume(swarm, { volume, ...nodes }));
     });
   addRemove(volumes);
 }

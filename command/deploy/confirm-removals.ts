@@ -7,7 +7,6 @@ import { previewRun } from '../project/pulumi/preview';
 import { runsOnlyItsFile } from '../project/pulumi/program';
 import { allResourcesOf, encryptedResourcesOf } from '../project/pulumi/state';
 import { type Planned } from '../project/pulumi/steps';
-import { requireUnclaimed } from '../project/state/exclusive';
 import { type Screen } from '../screen/screen';
 import type { Target } from '../target';
 import { ProgramFailure } from '../terminal/process';
@@ -51,8 +50,6 @@ export async function confirmUp(
     lines.unshift(`This deploys a checkout that is behind ${environment}, and may undo newer changes.`);
   const reason = isDeployJob() ? 'SWARM_CONFIRM is set' : undefined;
   if (lines.length > 0) await confirm(environment, lines.join('\n'), reason, fixesFor(checkout));
-  // The answer may have taken long.
-  requireUnclaimed(target);
 }
 
 /** What a checkout that is behind would remove is most likely what a colleague has added, so `--yes` comes second. */
@@ -72,7 +69,6 @@ function removesNothing(target: Target): boolean {
 export async function confirmDestroy(target: Target, screen: Screen): Promise<void> {
   const lines = removalLines(target, await previewRemovals(target, screen, 'destroy'));
   if (lines.length > 0) await confirm(target.environment, lines.join('\n'));
-  requireUnclaimed(target);
 }
 
 /** Describes what a run removes; no lines if it removes nothing. */
@@ -90,7 +86,6 @@ export async function confirmDeletion(target: Target, resources: readonly Stored
     'The environment file stays, and so does the passphrase while an encrypted value or another environment needs it.',
   ];
   await confirm(target.environment, lines.join('\n'));
-  requireUnclaimed(target);
 }
 
 /** @throws ProgramFailure if the preview fails, as the run could still remove something */

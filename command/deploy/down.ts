@@ -10,6 +10,7 @@ import { allowsServiceLoss, serviceLossError } from '../../operations/access/own
 import { readContents } from '../../operations/access/services';
 import { loggingContext } from '../../operations/context';
 import { guardServices } from '../../operations/data/guard';
+import { RUN_VARIABLE } from '../../operations/lock/holder';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
 import { labSharer, removeLab } from '../project/lab';
@@ -18,7 +19,6 @@ import { runOperation } from '../project/pulumi/operation';
 import { backendOf, hasOwnBackend } from '../project/pulumi/settings';
 import { allResourcesOf } from '../project/pulumi/state';
 import { installAwsPlugin } from '../project/setup';
-import { requireUnclaimed } from '../project/state/exclusive';
 import { requireCompleteState } from '../project/state/journal';
 import { requireState, stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
@@ -63,7 +63,6 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
   if (leaves && options.length > 0) throw new UsageError(withFix('--leave takes no options for Pulumi', 'remove them'));
   const settings = readEnvironment(project, environment, settingsIn);
   requireState(target);
-  requireUnclaimed(target);
   requireCompleteState(target);
   // Another environment's machines may be in the lab.
   const ownsLab = settings.lab !== '' && labSharer(target, settings.lab) === undefined;
@@ -88,8 +87,11 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
     return withEnvironment(target, { resources }, async (running) => {
       await requireOnlyOwnWork(running, all);
       if (asks) await confirmDeletion(target, all);
-      await secureData(running);
-      await deleteEnvironment(target, screen, settings, ownsLab);
+      await running.withLock('a removal', async () => {
+        process.env[RUN_VARIABLE] = running.access.lock.holder.run;
+        await secureData(running);
+        await deleteEnvironment(target, screen, settings, ownsLab);
+      });
       if (deletesMachines) print(MACHINES_DELETED);
       else await reportExistingMachines(running, all);
       print(`${environment}: deleted (${screen.elapsed})`);
@@ -131,7 +133,7 @@ async function secureData(running: RunningEnvironment): Promise<void> {
   await guardServices(({ Spec }) => stacks.includes(stackOf(Spec) ?? ''), running, context);
 }
 
-/** Lab machines are removed even if `pulumi destroy` fails. */
+/** Lab machines are removed even if `pulumi destroy` fails, unless another run has the swarm's lock. */
 async function deleteEnvironment(
   target: Target,
   screen: Screen,
@@ -142,11 +144,12 @@ async function deleteEnvironment(
   const deletesMachines = CREATED_MACHINES.includes(kind);
   // Tells the provider that all machines will be deleted, so it needn't clean up on them.
   if (deletesMachines) process.env.SWARM_MACHINES_GO = environment;
-  const { status, isInterrupted } = await runOperation(target, screen, 'destroy', ['--yes']);
+  const { status, isInterrupted, isRefused } = await runOperation(target, screen, 'destroy', ['--yes']);
   screen.endSteps();
   screen.printFailure();
   if (status !== 0) {
     if (isInterrupted) throw new ProgramFailure(130);
+    if (isRefused) throw new ProgramFailure(1);
     if (!ownsLab) {
       printError(
         `${environment} could not be deleted. After the fix, run this again: ${commandLine('down', environment)}`,

@@ -8,7 +8,6 @@ import { ForeignSwarm, takeFromHint } from '../../operations/access/ownership';
 import { changeVersioned } from '../../operations/access/services';
 import { withEnvironment, type RunningEnvironment, ownerNamed } from '../open';
 import { allResourcesOf } from '../project/pulumi/state';
-import { requireUnclaimed } from '../project/state/exclusive';
 import { removeState } from '../project/state/stack';
 import { stacksAmong, nodesAmong, ofOneSwarm } from '../stored';
 import type { Target } from '../target';
@@ -21,10 +20,7 @@ export async function leave(target: Target, { asks }: { asks: boolean }): Promis
   const resources = allResourcesOf(target);
   assertOnlySwarm(environment, resources);
   const stays = whatStaysRunning(resources);
-  if (asks) {
-    await confirm(environment, [`This deletes the state of ${environment}.`, ...stays].join('\n'));
-    requireUnclaimed(target);
-  }
+  if (asks) await confirm(environment, [`This deletes the state of ${environment}.`, ...stays].join('\n'));
   const mark = await withEnvironment(target, { resources }, removeMark);
   removeState(target, { force: true });
   print([`${environment} is forgotten; nothing was stopped or removed.`, ...stays, ...mark].join('\n'));
@@ -52,10 +48,12 @@ async function removeMark(running: RunningEnvironment): Promise<string[]> {
     const manager = await running.requireOwnSwarm();
     if (!manager) return [markStays(running)];
     const { api } = manager;
-    await changeVersioned(async () => {
-      const { Version, Spec } = await api.swarmInspect();
-      if (markOf(Spec) !== undefined) await api.swarmUpdate(Version.Index, withMark(Spec, undefined));
-    });
+    await running.withLock('a hand-over of the swarm', () =>
+      changeVersioned(async () => {
+        const { Version, Spec } = await api.swarmInspect();
+        if (markOf(Spec) !== undefined) await api.swarmUpdate(Version.Index, withMark(Spec, undefined));
+      }),
+    );
     return ['The swarm belongs to no environment now: any environment can take it over.'];
   } catch (error) {
     if (error instanceof ForeignSwarm) return [`The swarm stays with ${error.mark}.`];

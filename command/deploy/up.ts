@@ -1,20 +1,20 @@
 import type { Command } from 'commander';
 import { BEGUN_STACKS_VARIABLE } from '../../core/begun-stacks';
 import { withFix } from '../../core/errors';
+import { causeIn } from '../../core/swarm/releases/unfinished';
 import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
 import { warnOfTrackedPassphrase } from '../project/init/gitignore';
 import { bootLab, labSharer } from '../project/lab';
 import { type RunEvent } from '../project/pulumi/events';
-import { runOperation } from '../project/pulumi/operation';
+import { runOperation, type OperationExit } from '../project/pulumi/operation';
 import { previewRun } from '../project/pulumi/preview';
 import { actionOf } from '../project/pulumi/steps';
 import { installAwsPlugin, prepareComputer } from '../project/setup';
-import { requireUnclaimed } from '../project/state/exclusive';
 import { hasJournal, upWithJournal } from '../project/state/journal';
 import { recover } from '../project/state/recover';
 import { createStack } from '../project/state/stack';
-import { withPendingRun } from '../project/state/unfinished';
+import { withPendingRun, saveUnfinished } from '../project/state/unfinished';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { type Screen } from '../screen/screen';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
@@ -24,7 +24,6 @@ import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Outcome, type Pass } from './passes';
 import { showFailure } from './show-failure';
 import { type Run, showSummary } from './summary/show-summary';
-import { causeIn } from './undone';
 
 /** The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview. */
 const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs'];
@@ -63,7 +62,6 @@ export function addUp(program: Command): void {
 export async function up(target: Target, screen: Screen, only?: readonly string[]): Promise<Run> {
   const { project, environment } = target;
   const settings = readEnvironment(project, environment, settingsIn);
-  requireUnclaimed(target);
   warnOfTrackedPassphrase(project);
   await prepareComputer(target, settings);
   const hasBooted = settings.lab !== '' && (await bootLab(settings.lab));
@@ -82,12 +80,14 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
     const previewed = isContinued ? [...options, '--refresh=false'] : options;
     await confirmUp({ ...target, options: previewed }, screen, checkout, limit?.planned);
   }
+  const restoreUnfinished = saveUnfinished(target);
   project.noteUnfinished(environment);
+  let lastPass: OperationExit | undefined;
   let last: Outcome | undefined;
   const run = async (chosen: readonly string[]): Promise<Outcome> => {
     const outcome = await upInPasses(
       {
-        up: (all, variables) => pulumiUp(target, screen, all, variables),
+        up: async (all, variables) => (lastPass = await pulumiUp(target, screen, all, variables)),
         preview: (all) =>
           screen.during('finding what can be done despite the failure', () =>
             previewRun({ ...target, options: [...all] }, screen.tell),
@@ -105,7 +105,9 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
     const status = needsJournal
       ? await upWithJournal({ ...target, options }, settings, run)
       : (await run(options)).status;
-    if (status !== 0 && last) await showFailure({ ...target, options }, screen, last);
+    const isRefused = last?.undone.length === 0 && lastPass?.isRefused === true;
+    if (isRefused && !hasBooted) restoreUnfinished();
+    if (status !== 0 && last && !isRefused) await showFailure({ ...target, options }, screen, last);
     return { status, options };
   }).finally(() => {
     // An exception must not swallow the errors before it.
@@ -119,7 +121,7 @@ async function pulumiUp(
   screen: Screen,
   options: readonly string[],
   env: Record<string, string>,
-): Promise<Pass> {
+): Promise<Pass & OperationExit> {
   const failed: string[] = [];
   const errors = new Map<string, string>();
   let hasBegun = false;

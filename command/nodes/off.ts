@@ -21,7 +21,6 @@ import { hold, servicesToHold } from '../../operations/volumes/holds';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { environmentFile, mergedSettingsIn } from '../project/environment-file';
 import { resourcesOf } from '../project/pulumi/state';
-import { exclusively } from '../project/state/exclusive';
 import { stackOrders, nodesAmong } from '../stored';
 import { environmentCommand, targetOf, type Target } from '../target';
 import { machineLog } from '../terminal/node-lines';
@@ -43,7 +42,7 @@ export function addOff(program: Command): void {
       const signal = interruption();
       try {
         await withEnvironment(target, { signal, resources }, (running) =>
-          exclusively(target, () => switchOff(running)),
+          running.withLock('a shutdown', () => switchOff(running)),
         );
       } catch (error) {
         if (!signal.aborted) throw error;
@@ -78,7 +77,6 @@ function consequences(target: Target, resources: StoredResource[]): string {
 
 async function switchOff(running: RunningEnvironment): Promise<void> {
   const { project, environment, nodes: machines, managers, access, signal } = running;
-  await running.requireOwnSwarm();
   const log = machineLog(machines);
   const before = readRecord(project.folder, environment);
   if (before.unfinished === 'off' && project.isUnfinished(environment)) {
@@ -104,6 +102,8 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   const failures: string[] = [];
   const unreachable: string[] = [];
   for (const group of groups) {
+    // Without quorum, the lock would stay, and `on` would have to wait for it.
+    if (group.some(({ role }) => role === 'manager')) await access.lock.release();
     const result = await shutDown(access, group, { switchedOff, noteSwitchedOff }, signal, log);
     failures.push(...result.failures);
     unreachable.push(...result.unreachable);

@@ -8,7 +8,6 @@ import { isDrainedByProvider } from '../../operations/update/drain';
 import { findUpdates, updateNodes, type UpdateResult } from '../../operations/update/update';
 import { pauseNotice, servicesToHold } from '../../operations/volumes/holds';
 import { withEnvironment, type RunningEnvironment } from '../open';
-import { exclusively } from '../project/state/exclusive';
 import { environmentCommand, targetOf } from '../target';
 import { machineLog } from '../terminal/node-lines';
 import { interruption } from '../terminal/process';
@@ -40,7 +39,9 @@ export function addUpdate(program: Command): void {
           const found = await findUpdates(running.access, chosen, signal);
           console.log(updatesTable(found));
           await announcePauses(running, found);
-          const isDone = check ? found.every(hasSucceeded) : await exclusively(target, () => update(running, found));
+          const isDone = check
+            ? found.every(hasSucceeded)
+            : await running.withLock('an update of the machines', () => update(running, found));
           if (!isDone) process.exitCode = 1;
         });
       } catch (error) {

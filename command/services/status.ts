@@ -70,6 +70,7 @@ function withHealth<T>(
   target: Target,
   signal: AbortSignal,
   work: (read: () => Promise<Status>) => Promise<T>,
+  isSecondRead = false,
 ): Promise<T> {
   const exported = exportForVerdict(target, { withLogins: true });
   return withEnvironment(target, { signal, resources: resourcesOf(target, exported) }, async (running) => {
@@ -77,7 +78,11 @@ function withHealth<T>(
     const tables = await neededRecords(running);
     return work(() =>
       readHealth(declared, running).then(
-        (health) => ({ health, tables }),
+        (health) => {
+          // The deployment may have ended since the state was read, or not have had the lock yet.
+          const mayBeOutdated = declared.hasPendingRun && !health.running && !isSecondRead;
+          return mayBeOutdated ? withHealth(target, signal, (read) => read(), true) : { health, tables };
+        },
         (error: unknown) => {
           if (!declared.isOff || !isSwarmUnreachable(error)) throw error;
           const fix = `to switch it on: ${commandLine('on', target.environment)}`;

@@ -56,7 +56,8 @@ export function lockAmong(configs: readonly ApiSwarmFile[]): Lock | undefined {
   if (!config) return undefined;
   try {
     const content = JSON.parse(Buffer.from(config.Spec.Data ?? '', 'base64').toString()) as Partial<LockContent>;
-    return { ...UNREADABLE, ...content, holder: { ...UNREADABLE.holder, ...content.holder }, config };
+    const { what, token, holder } = { ...UNREADABLE, ...content };
+    return { what: printable(what), token, holder: { ...UNREADABLE.holder, ...holder }, config };
   } catch {
     return { ...UNREADABLE, config };
   }
@@ -74,7 +75,7 @@ export function describeTime(time: string): string {
 
 /** Returns `a rollback of shop, by ann on laptop (process 17781) since 2026-12-30 13:21 UTC`. */
 export function describeWork({ what, holder, config }: Lock): string {
-  return `${printable(what)}, by ${describeHolder(holder)} since ${describeTime(config.CreatedAt)}`;
+  return `${what}, by ${describeHolder(holder)} since ${describeTime(config.CreatedAt)}`;
 }
 
 const REFUSAL = 'the swarm is being changed by another run: ';

@@ -45,10 +45,23 @@ export interface DeclaredEnvironment {
   isOff: boolean;
   /** True if a deployment is running now, or was killed. */
   hasPendingRun: boolean;
+  /** The deployment that runs in this checkout. It has the swarm's lock only from its first change on. */
+  runningHere?: RunningChange;
   /** Returns true if old port filters are still to be deleted, as after a failed release. */
   isReplacingFilters: () => boolean;
   /** Returns true if a complete deployment has succeeded since this time, in the format of RFC 3339. */
   wasDeployedSince: (time: string) => boolean;
+}
+
+export interface RunningChange {
+  /** Such as `a deployment`. */
+  what: string;
+  /** User, computer and process. */
+  by: string;
+  /** In the format of RFC 3339. */
+  since: string;
+  /** Names of the services that have changed since then, or are missing. */
+  services: string[];
 }
 
 export interface DeclaredService {

@@ -15,7 +15,7 @@ export interface ReleaseNotice {
   /** Number of its current release; absent if it has none that is known to be good. */
   release?: number;
   commit?: string;
-  /** Why the deployment has failed. Absent after a run of plain `pulumi`. */
+  /** Why the deployment has failed. Absent if its run couldn't record that. */
   error?: string;
 }
 
@@ -57,8 +57,8 @@ export function deploymentFindings(
     const good = release === undefined ? '' : `; the last good deployment is ${name}`;
     return problem(`stack ${stack}: its last deployment has failed${good}`, fix, error === undefined ? [] : [error]);
   });
-  const failedUrns = stacks.filter(({ name }) => notices.some((one) => one.stack === name && one.state === 'failed'));
-  const others = unfinished?.steps.filter(({ urn }) => !failedUrns.some((stack) => stack.urn === urn)) ?? [];
+  const failedStacks = stacks.filter(({ name }) => notices.some((one) => one.stack === name && one.state === 'failed'));
+  const others = unfinished?.steps.filter(({ urn }) => !failedStacks.some((stack) => stack.urn === urn)) ?? [];
   const errors = others.flatMap(({ error }) => error ?? []).filter((error) => !error.endsWith(SEE_OTHER_NODE));
   if (others.length > 0) findings.push(problem(`the last deployment has left undone: ${listOf(others)}`, fix, errors));
   if (unfinished?.steps.length === 0) findings.push(problem('the last deployment was interrupted', up));

@@ -1,15 +1,16 @@
 /** Reads everything that the verdict on an environment needs. Each file beside this one judges one part. */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { historiesAmong, type History } from '../../core/swarm/releases/history';
-import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
-import type { SwarmAccess } from '../access/access';
-import type { Investigation } from '../services/diagnose';
+import { type UnfinishedDeployment, stillUnfinished } from '../../core/swarm/releases/unfinished';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { type SwarmAccess } from '../access/access';
+import { type Investigation } from '../services/diagnose';
 import { readUnfinishedDeployment } from '../stacks/unfinished';
 import { adviceOn } from './advice';
-import { type DeclaredEnvironment, type DeclaredService, declaredServices } from './declared';
+import { type DeclaredEnvironment, type DeclaredService, declaredServices, type RunningChange } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
 import { readSiteErrors } from './network/site-errors';
+import { declaredDuring, readRunningChange } from './running-change';
 import { readDataFindings } from './workloads/data';
 import { readMissingImages } from './workloads/images';
 import { withMachines } from './machines';
@@ -35,12 +36,16 @@ export interface Deployments {
   /** By stack. */
   histories: ReadonlyMap<string, History>;
   unfinished?: UnfinishedDeployment;
+  /** Absent in the verdict on a command's own work, which must excuse nothing. */
+  running?: RunningChange;
 }
 
 /** @throws NoManager */
 export async function readHealth(declared: DeclaredEnvironment, access: HealthAccess): Promise<Health> {
   const [snapshot, deployments] = await Promise.all([readSnapshot(access), readDeployments(declared, access)]);
-  return examine(declared, deployments, snapshot, access);
+  const running = (await readRunningChange(snapshot, deployments.services, access)) ?? declared.runningHere;
+  const services = declaredDuring(running, deployments.services);
+  return examine(declared, { ...deployments, services, running }, snapshot, access);
 }
 
 export async function readDeployments(declared: DeclaredEnvironment, access: SwarmAccess): Promise<Deployments> {
@@ -48,8 +53,7 @@ export async function readDeployments(declared: DeclaredEnvironment, access: Swa
     access.onManager(({ api }) => api.configs({ label: [STACK_LABEL] })),
     readUnfinishedDeployment(access),
   ]);
-  // Plain `pulumi up` doesn't remove the record.
-  const unfinished = recorded && !declared.wasDeployedSince(recorded.time) ? recorded : undefined;
+  const unfinished = stillUnfinished(recorded, declared.wasDeployedSince);
   const histories = historiesAmong(configs);
   return {
     services: declared.stacks.flatMap((stack) => declaredServices(stack, histories.get(stack.name))),
@@ -79,7 +83,7 @@ export function judgeSnapshot(
 /** Asks all machines at the same time for what a snapshot of the swarm doesn't show, and returns the verdict. */
 export async function examine(
   declared: DeclaredEnvironment,
-  { services: wanted, histories, releases, unfinished }: Deployments,
+  { services: wanted, histories, releases, unfinished, running }: Deployments,
   snapshot: SwarmSnapshot,
   access: HealthAccess,
 ): Promise<Health> {
@@ -142,6 +146,9 @@ export async function examine(
   const specs = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));
   const logDefaults = nodes.flatMap(({ usage }) => usage?.logDefault ?? []);
   const advice = adviceOn(declared, specs, logDefaults);
-  const health = verdictOn(declared, { ...swarm, nodes, services, unfinished, ...present }, [...data, ...advice]);
+  const health = verdictOn(declared, { ...swarm, nodes, services, unfinished, running, ...present }, [
+    ...data,
+    ...advice,
+  ]);
   return withSplit(health, await readSplitFindings(snapshot, access));
 }

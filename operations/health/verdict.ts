@@ -3,10 +3,11 @@ import { commandLine } from '../../core/command-line';
 import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { backupFindings, type BackupHealth } from './backups';
 import { certificateFindings, type CertificateHealth } from './network/certificates';
-import type { DeclaredEnvironment } from './declared';
+import { type SiteError, siteErrorFinding } from './network/site-errors';
+import { type DeclaredEnvironment, type RunningChange } from './declared';
 import { deploymentFindings, type ReleaseNotice } from './deployments';
 import { bySeverity, type Finding, isProblem } from './findings';
-import { type SiteError, siteErrorFinding } from './network/site-errors';
+import { findingsDuring } from './running-change';
 import { imageFindings, type MissingImage } from './workloads/images';
 import { jobFindings, type JobHealth } from './workloads/jobs';
 import { nodeFindings, type NodeHealth, type Quorum } from './nodes';
@@ -26,6 +27,7 @@ export interface Observations {
   services: ServiceHealth[];
   releases?: ReleaseNotice[];
   unfinished?: UnfinishedDeployment;
+  running?: RunningChange;
   pending?: PendingChange[];
   missingImages?: MissingImage[];
   paused?: PausedTask[];
@@ -62,9 +64,10 @@ export function verdictOn(
   const down = new Set(nodes.filter(({ state }) => state !== 'ready').map((node) => node.name));
   const isUp = ({ node }: { node: string }): boolean => !down.has(node);
   const drained = nodes.filter(({ inactiveBy }) => inactiveBy === 'file').map((node) => node.name);
-  const findings = bySeverity([
+  const hasPendingRun = declared.hasPendingRun && !observed.running;
+  const all = [
     ...nodeFindings(name, nodes),
-    ...deploymentFindings(declared, releases, unfinished),
+    ...deploymentFindings({ ...declared, hasPendingRun }, releases, unfinished),
     ...serviceFindings(declared, services, now),
     ...pausedFindings(name, paused, backups),
     ...pendingFindings(name, pending),
@@ -82,7 +85,10 @@ export function verdictOn(
     ...jobFindings(name, jobs),
     ...backupFindings(name, backups.filter(isUp)),
     ...more,
-  ]).map((finding) => mindingRollbacks(finding, commandLine('up', name), rolledBack));
+  ];
+  const findings = bySeverity(findingsDuring(observed.running, all)).map((finding) =>
+    mindingRollbacks(finding, commandLine('up', name), rolledBack),
+  );
   return { isHealthy: !findings.some(isProblem), ...observed, findings };
 }
 

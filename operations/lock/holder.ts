@@ -25,6 +25,11 @@ export function stateOf({ computer, pid, start }: Holder): 'running' | 'ended' |
   return found.start === start && !found.isZombie ? 'running' : 'ended';
 }
 
+/** True for a process of this computer that isn't known to have ended. */
+export function mayRunHere(holder: Holder): boolean {
+  return holder.computer === thisComputer() && stateOf(holder) !== 'ended';
+}
+
 function exists(pid: number): boolean {
   try {
     return process.kill(pid, 0);

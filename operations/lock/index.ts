@@ -40,6 +40,10 @@ export class SwarmLock {
 
   constructor(private readonly askManagers: AskManagers) {}
 
+  get isHeld(): boolean {
+    return this.answering !== undefined && this.hold?.has(this.answering) === true;
+  }
+
   /** Records that one of these managers has answered for a swarm. */
   noteAnswer(swarmId: string, managers: readonly MachineEndpoint[]): void {
     const known = this.managers.get(swarmId) ?? new Map<string, MachineEndpoint>();

@@ -9,18 +9,18 @@ import {
 import { type SwarmAccess } from '../access/access';
 import { ignoreNotFound } from '../access/services';
 
-type Access = Pick<SwarmAccess, 'onManager' | 'signal'>;
+export type RecordAccess = Pick<SwarmAccess, 'onManager' | 'signal'>;
 
 export async function readUnfinishedDeployment({
   onManager,
   signal,
-}: Access): Promise<UnfinishedDeployment | undefined> {
+}: RecordAccess): Promise<UnfinishedDeployment | undefined> {
   return unfinishedAmong(await onManager(({ api }) => api.configs({ label: [UNFINISHED_LABEL] }, { signal })));
 }
 
 /** @param change gets the stored record, and returns the new one; undefined stands for no record */
 export function changeUnfinishedDeployment(
-  { onManager, signal }: Access,
+  { onManager, signal }: RecordAccess,
   change: (stored: UnfinishedDeployment | undefined) => UnfinishedDeployment | undefined,
 ): Promise<void> {
   return onManager(async ({ api }) => {
@@ -37,6 +37,6 @@ export function changeUnfinishedDeployment(
 }
 
 /** Removes a resource from the record, after its repair or rollback. */
-export function forgetFailure(access: Access, urn: string): Promise<void> {
+export function forgetFailure(access: RecordAccess, urn: string): Promise<void> {
   return changeUnfinishedDeployment(access, (stored) => withoutStep(stored, urn));
 }

@@ -19,7 +19,7 @@ export interface ProviderDefinition {
   configurationKeys?: readonly string[];
   /** Receives the provider's configuration, `<name>:config:<key>` to value, with secrets as plain text, and its resource's name. */
   configure?(variables: Record<string, string>, name: string): void;
-  /** Called once, when the run ends or is cancelled. */
+  /** Called when the run ends or is cancelled, perhaps more than once. */
   close?(): Promise<void>;
   /** Functions that the program can invoke to pass data to the provider, by token. */
   functions?: Readonly<Record<string, (args: PropertyMap) => void>>;

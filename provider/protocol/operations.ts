@@ -215,7 +215,7 @@ export class Operations {
     const { end, ...lines } = linesTo(this.log, request.getUrn(), mask);
     try {
       return await cancellable(this.cancellation.signal, request.getTimeout(), (signal) =>
-        work({ urn: request.getUrn(), signal, reveal, ...lines }),
+        work({ urn: request.getUrn(), signal, reveal, mask, ...lines }),
       );
     } catch (error) {
       throw operationError(error, { resource, inputs, mask });

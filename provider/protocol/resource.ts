@@ -72,6 +72,8 @@ export interface OperationContext extends StepContext {
   isRefresh?: boolean;
   /** Keeps further public names readable, besides those of the resource's `readable`. */
   reveal?(names: readonly string[]): void;
+  /** Hides the secrets of the inputs in a text. Messages and errors don't need this. */
+  mask?(text: string): string;
   /** Only in `create` of a resource with `mayTakeOver`: shows the lines of `describe`. */
   describe?(): Promise<void>;
 }

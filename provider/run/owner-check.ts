@@ -3,34 +3,21 @@ import { ownerOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
 import { type AnyResource, type OperationContext } from '../protocol/resource';
+import { aroundChanges } from './changes/wrap';
 import { withLogins } from './inputs';
 import { type RunParts } from './run';
 
-const tokensOf = (...types: string[]): string[] => types.map((type) => `swarm:index:${type}`);
-
-/** Resources that change no machine. Preflight checks the owner itself, as its machines may still be booting. */
-const CHANGE_NOTHING = tokensOf('KeyPair', 'HostKey', 'Claim', 'Preflight');
-
-/** Resources whose deletion changes nothing on the machines. */
-const DELETE_NOTHING = [...CHANGE_NOTHING, ...tokensOf('StaticAddress', 'Host', 'Script', 'Engine', 'NodeImage')];
-
-/** Wraps a resource, so that it leaves the machines of another environment's swarm alone. */
+/**
+ * Wraps a resource, so that it leaves the machines of another environment's swarm alone. Preflight checks the owner itself, as
+ * its machines may still be booting.
+ */
 export function withOwnerCheck(resource: AnyResource, run: RunParts<'access' | 'firstContact'>): AnyResource {
-  const guarded = async <T>(
-    exempt: readonly string[],
-    inputs: PropertyMap,
-    context: OperationContext,
-    work: () => Promise<T>,
-  ): Promise<T> => {
+  const guarded = aroundChanges(resource, async ({ inputs, context, changesMachines }, work) => {
     run.access.owner = ownerOf(context.urn);
-    if (!exempt.includes(resource.token)) await checkOnce(run, inputs, context);
-    return work();
-  };
-  return Object.assign(Object.create(resource) as AnyResource, {
-    create: (inputs, context) => guarded(CHANGE_NOTHING, inputs, context, () => resource.create(inputs, context)),
-    update: (old, inputs, context) =>
-      guarded(CHANGE_NOTHING, inputs, context, () => resource.update(old, inputs, context)),
-    delete: (old, context) => guarded(DELETE_NOTHING, old.inputs, context, () => resource.delete(old, context)),
+    if (changesMachines) await checkOnce(run, inputs, context);
+    return work(context);
+  });
+  return Object.assign(guarded, {
     read: (old, context) => {
       run.access.owner = ownerOf(context.urn);
       return resource.read(old, context);

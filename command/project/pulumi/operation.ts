@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { withFix } from '../../../core/errors';
 import { SCREEN_VARIABLE } from '../../../core/progress';
+import { isLockRefusal } from '../../../core/swarm/lock';
 import { type Screen } from '../../screen/screen';
 import type { Target } from '../../target';
 import { supervise, type Exit, wasKilled } from '../../terminal/process';
@@ -25,6 +26,11 @@ interface Extras {
   env?: Record<string, string>;
 }
 
+export interface OperationExit extends Exit {
+  /** True if another run has the swarm's lock. */
+  isRefused: boolean;
+}
+
 /** The screen keeps the errors of the run, until the caller prints them. */
 export async function runOperation(
   target: Target,
@@ -32,13 +38,16 @@ export async function runOperation(
   operation: 'up' | 'preview' | 'destroy',
   options: readonly string[],
   { onEvent, env }: Extras = {},
-): Promise<Exit> {
+): Promise<OperationExit> {
   const { environment, project } = target;
   const { folder, variables } = project;
   const signals = new SignalRelay(screen.sayInterrupted.bind(screen));
+  let isRefused = false;
   const listen: EventListener = (raw) => {
     for (const event of eventsIn(raw)) {
       if (event.type === 'cancelling') signals.isCancelling = true;
+      if (event.type === 'message' && event.message.severity === 'error')
+        isRefused ||= isLockRefusal(event.message.text);
       screen.follow(event);
       onEvent?.(event);
     }
@@ -64,7 +73,7 @@ export async function runOperation(
   );
   if (exit.status === 0) forgetProcess?.();
   if (hidden) tellOwnErrors(environment, screen, hidden, exit);
-  return exit;
+  return { ...exit, isRefused };
 }
 
 /** Tells the errors that are no events, such as a held lock. A failed run always gets an error. */

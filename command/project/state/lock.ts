@@ -1,6 +1,7 @@
 /** The lock with which Pulumi keeps two runs from changing one state. */
 import { subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
+import { describeTime } from '../../../core/swarm/lock';
 import { formatAge } from '../../../operations/health/backups';
 import type { NamedEnvironment } from '../../target';
 
@@ -37,7 +38,7 @@ export function describeLock({ username = 'a user', hostname, pid, timestamp = '
   const holder = `${username} on ${hostname} (process ${pid})`;
   const time = Date.parse(timestamp);
   if (Number.isNaN(time)) return holder;
-  return `${holder} since ${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC, ${formatAge((now - time) / 1000)}`;
+  return `${holder} since ${describeTime(timestamp)}, ${formatAge((now - time) / 1000)}`;
 }
 
 /** Rewrites Pulumi's error about a lock, which advises a command that users of the package don't have. Others stay as they are. */

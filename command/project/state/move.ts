@@ -11,7 +11,6 @@ import { editFile } from '../edit-file';
 import { UsageError, type Project } from '../project';
 import { ownBackend } from '../pulumi/settings';
 import { exportState, importState } from '../pulumi/state';
-import { requireUnclaimed } from './exclusive';
 import { requireCompleteState } from './journal';
 import { ownStateFile, requirePassphrase, requireState, stackExists } from './presence';
 import { recover } from './recover';
@@ -48,7 +47,6 @@ interface MovedState {
 function readForMove(stack: NamedEnvironment): MovedState {
   const { environment } = stack;
   const target = { ...stack, options: [] };
-  requireUnclaimed(target);
   requireCompleteState(target);
   recover(target);
   const resources = storedResources(stack);

@@ -87,20 +87,12 @@ export function requireEnded(environment: string, locks: readonly Lock[]): void 
   const running = locks.find(
     ({ pid }) => describeProcess(pid, 'comm').includes('pulumi') && describeProcess(pid, 'cmdline').some(Boolean),
   );
-  if (running)
-    throw busyError(
-      environment,
-      'pulumi',
-      running.pid,
-      running.timestamp ? [`locked by ${describeLock(running)}`] : [],
-    );
-}
-
-export function busyError(environment: string, program: string, pid: number, details: readonly string[] = []): Error {
-  return new Error(
+  if (!running) return;
+  const details = running.timestamp ? [`locked by ${describeLock(running)}`] : [];
+  throw new Error(
     withFix(
-      [`environment ${environment} is being changed by another ${program} (process ${pid})`, ...details],
-      `wait until it is done, or stop it: kill -INT ${pid}`,
+      [`environment ${environment} is being changed by another pulumi (process ${running.pid})`, ...details],
+      `wait until it is done, or stop it: kill -INT ${running.pid}`,
     ),
   );
 }

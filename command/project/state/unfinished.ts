@@ -1,5 +1,9 @@
 /** Tells what this checkout knows of a run that has left an environment off, or its state incomplete. */
-import { mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { readText } from '../../../core/read-text';
+import { describeHolder, type Holder } from '../../../core/swarm/lock';
+import { type RunningChange } from '../../../operations/health/declared';
+import { holderFor, mayRunHere } from '../../../operations/lock/holder';
 import { readRecord, recordFile } from '../../../operations/power/record';
 import type { NamedEnvironment } from '../../target';
 import { wasKilled } from '../../terminal/process';
@@ -25,6 +29,12 @@ export function isSwitchedOff(target: NamedEnvironment): boolean {
   return notedAt !== undefined && isOff && !isOvertaken(target, notedAt, isOff);
 }
 
+/** The first line of a deployment's record. Up to 0.3.0, it had none. */
+interface BegunRun {
+  holder: Holder;
+  since: string;
+}
+
 /**
  * Runs a deployment, with a record that stays if it is killed. Pulumi's state only shows a run that was killed within
  * a step, and only until the next command cleans up.
@@ -38,7 +48,8 @@ export async function withPendingRun<T extends { status: number }>(
   // Only a complete deployment ends the record of an earlier run.
   if (hasPendingRun({ project, environment })) return deploy(record);
   mkdirSync(project.statePath('open'), { recursive: true });
-  writeFileSync(record, '');
+  const begun: BegunRun = { holder: holderFor(process.pid), since: new Date().toISOString() };
+  writeFileSync(record, `${JSON.stringify(begun)}\n`);
   let result: T | undefined;
   try {
     return (result = await deploy(record));
@@ -52,6 +63,27 @@ export async function withPendingRun<T extends { status: number }>(
 export function hasPendingRun(target: NamedEnvironment): boolean {
   const begin = changeTime(target.project.statePath('open', target.environment));
   return begin !== undefined && !hasSucceededSince(target, begin);
+}
+
+/** Returns the deployment that runs in this checkout now. */
+export function runningDeployment({ project, environment }: NamedEnvironment): RunningChange | undefined {
+  const read = readText(project.statePath('open', environment));
+  const line = 'text' in read ? /^\{.*\}\n/.exec(read.text)?.[0] : undefined;
+  if (line === undefined) return undefined;
+  const { holder, since } = JSON.parse(line) as BegunRun;
+  return mayRunHere(holder) ? { what: 'a deployment', by: describeHolder(holder), since, services: [] } : undefined;
+}
+
+/** Returns a function that puts the record of an unfinished run back as it is now, with the time that tells of `off`. */
+export function saveUnfinished({ project, environment }: NamedEnvironment): () => void {
+  const record = project.statePath('unfinished', environment);
+  const [read, time = 0] = [readText(record), changeTime(record)];
+  return () => {
+    if ('text' in read) {
+      writeFileSync(record, read.text);
+      utimesSync(record, new Date(time), new Date(time));
+    } else removeRecord(record);
+  };
 }
 
 /** `notedAt` is undefined if the last run of this checkout has succeeded. */

@@ -2,7 +2,10 @@
  * The record of a deployment that has left something undone. Pulumi's state has no trace of a failed build, or of a node
  * that never joined. The record is a config of the swarm, so that `status` finds it in every checkout.
  */
+import { randomUUID } from 'node:crypto';
+import { stripVTControlCharacters } from 'node:util';
 import type { ApiSwarmFile } from '../../docker/types';
+import { printable } from '../../text/printable';
 
 /** Label of the record; its value is the version of the format. */
 export const UNFINISHED_LABEL = 'pulumi-swarm.unfinished';
@@ -13,6 +16,8 @@ export interface UndoneStep {
   urn: string;
   /** Why its change has failed. Absent if the change was never begun. */
   error?: string;
+  /** Of its own deployment, if that was before the last one. */
+  time?: string;
 }
 
 export interface UnfinishedDeployment {
@@ -29,7 +34,7 @@ export function unfinishedConfig(deployment: UnfinishedDeployment): {
 } {
   return {
     // A config can't be changed, so each record has a name of its own.
-    name: `${UNFINISHED_LABEL}.${Date.now()}`,
+    name: `${UNFINISHED_LABEL}.${randomUUID()}`,
     data: Buffer.from(JSON.stringify(deployment)),
     labels: { [UNFINISHED_LABEL]: FORMAT },
   };
@@ -52,4 +57,47 @@ export function withoutStep(stored: UnfinishedDeployment | undefined, urn: strin
   if (!stored?.steps.some((step) => step.urn === urn)) return stored;
   const steps = stored.steps.filter((step) => step.urn !== urn);
   return steps.length > 0 ? { ...stored, steps } : undefined;
+}
+
+/** Returns the record after a deployment that has left these steps undone. */
+export function withSteps(
+  stored: UnfinishedDeployment | undefined,
+  steps: readonly UndoneStep[],
+): UnfinishedDeployment {
+  const earlier = stored?.steps.map((step) => ({ time: stored.time, ...step })) ?? [];
+  const kept = earlier.filter(({ urn }) => !steps.some((step) => step.urn === urn));
+  return { time: new Date().toISOString(), steps: [...steps, ...kept] };
+}
+
+/**
+ * Leaves out the steps from before a complete deployment. A plain `pulumi up` can't always remove them: after a bad edit is taken
+ * back, it may have nothing to change, and contacts no machine.
+ */
+export function stillUnfinished(
+  stored: UnfinishedDeployment | undefined,
+  wasDeployedSince: (time: string) => boolean,
+): UnfinishedDeployment | undefined {
+  if (!stored || wasDeployedSince(stored.time)) return undefined;
+  const repaired = [...new Set(stored.steps.flatMap(({ time }) => time ?? []))].filter(wasDeployedSince);
+  const steps = stored.steps.filter(({ time = '' }) => !repaired.includes(time));
+  return steps.length === 0 && repaired.length > 0 ? undefined : { ...stored, steps };
+}
+
+const LONGEST_ERROR = 400;
+
+/** Returns an error on one line, without its fix. Its details, such as the output of a build, are left out. */
+export function causeIn(error: string): string {
+  const [heading = '', ...rest] = stripVTControlCharacters(error)
+    .trim()
+    .replace(/\n {2}fix: [^]*/, '')
+    .split('\n');
+  // The heading of a failed release has no cause.
+  const lines = heading.includes(': ') || rest.length === 0 ? [heading] : [heading, ...rest];
+  const cause = printable(
+    lines
+      .map((line) => line.trim())
+      .join('; ')
+      .replaceAll(':; ', ': '),
+  );
+  return cause.length > LONGEST_ERROR ? `${cause.slice(0, LONGEST_ERROR)}…` : cause;
 }

@@ -96,11 +96,15 @@ export class Deployment {
 
   /** Simulates `pulumi up --refresh`. @returns the errors */
   async up(wanted: Wanted): Promise<unknown[]> {
-    const { resources } = provider(
+    const definition = provider(
       '0.0.0',
       () => Promise.resolve(importSource),
       new Run(new MemoryAccess(this.simulation)),
     );
+    return this.apply(definition.resources, wanted).finally(() => definition.close?.());
+  }
+
+  private async apply(resources: readonly AnyResource[], wanted: Wanted): Promise<unknown[]> {
     const of = (token: string): AnyResource => {
       const found = resources.find((resource) => resource.token === token);
       if (!found) throw new RangeError(`there is no resource ${token}`);

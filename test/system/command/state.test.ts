@@ -127,38 +127,6 @@ describe('with the state in a bucket', () => {
   });
 });
 
-describe('an environment whose machines a command changes', () => {
-  const upWithClaim = (pid: number) => {
-    clone.deploy('dev');
-    clone.write('.state/changing/dev', `${pid}\n`);
-    return clone.command('up dev');
-  };
-
-  test.each([
-    ['update', 1],
-    ['off', 1],
-    ['volumes', 1],
-    ['restore', 1],
-    // The same process number, but of another program.
-    ['status', 0],
-  ])('up during `%s` ends with %d', (subcommand, expected) => {
-    const other = spawn('sh', ['-c', 'sleep 60; :', 'run.js', 'command', subcommand, 'dev'], { detached: true });
-    try {
-      const { status, stderr } = upWithClaim(other.pid ?? 0);
-      expect([status, stderr.includes(`another command, ${subcommand} (process ${String(other.pid)})`)]).toEqual([
-        expected,
-        expected === 1,
-      ]);
-    } finally {
-      process.kill(-(other.pid ?? 0));
-    }
-  });
-
-  test('is free again when the command was killed', () => {
-    expect(upWithClaim(DEAD).status).toBe(0);
-  });
-});
-
 describe('creates that were cut off', () => {
   const repairsAfter = (...types: string[]): string[] => {
     const deployment = pendingCreates(...types);

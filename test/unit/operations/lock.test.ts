@@ -2,8 +2,13 @@
 import { type Holder, LEASE_SECONDS, LOCK_NAME, lockAmong, LockLost, LockRefusal } from '../../../core/swarm/lock';
 import { foreignContents } from '../../../core/swarm/takeover/stacks';
 import { pause } from '../../../core/time-limit';
-import { readContents } from '../../../operations/access/services';
+import { readContents, readSwarm } from '../../../operations/access/services';
+import { type RunningChange } from '../../../operations/health/declared';
+import { type Finding } from '../../../operations/health/findings';
+import { findingsDuring, readRunningChange, declaredDuring } from '../../../operations/health/running-change';
 import { holderFor } from '../../../operations/lock/holder';
+import { type AnyResource, IncompleteError } from '../../../provider/protocol/resource';
+import { withSwarmLock } from '../../../provider/run/changes/lock';
 import type * as time from '../../support/simulated-time';
 import { Colleague, holderOn, leaveLock } from '../../support/simulation/colleague';
 import { Refusal } from '../../support/simulation/docker/refusal';
@@ -42,7 +47,7 @@ function setManagers(power: 'on' | 'off', names = ['n1', 'n2', 'n3']): void {
 it('refuses a second run with who, what and since when, however long the first takes', async () => {
   const work = jest.fn(nothing);
   await ann.withLock('a move of shop_data', async () => {
-    const since = new Date().toISOString().slice(0, 16).replace('T', ' ');
+    const since = new Date(Date.now()).toISOString().slice(0, 16).replace('T', ' ');
     await pause(5 * LEASE_SECONDS);
     await expect(bob.withLock('a restart', work)).rejects.toThrow(
       `the swarm is being changed by another run: a move of shop_data, by ann on laptop (process 7) since ${since} UTC\n  fix: wait`,
@@ -172,5 +177,83 @@ describe('while managers are off', () => {
       setManagers('off');
       await expect(refusal).rejects.toThrow(LockRefusal);
     });
+  });
+});
+
+describe('status', () => {
+  async function runningNow(): Promise<RunningChange | undefined> {
+    const access = { onManager: bob.onManager, signal: scene.context.signal, logIn: jest.fn() };
+    return readRunningChange(await readSwarm(bob.onManager, scene.context), [], access);
+  }
+
+  it('names a running release, and excuses only the services that it has changed', async () => {
+    await scene.deploy('services: {db: {image: db:1}}', { name: 'other' });
+    scene.run.access.lock.holder = holderOn('ann');
+    const running = await ann.withLock('a deployment', async () => {
+      await scene.deploy('services: {web: {image: web:1}}');
+      await pause(2 * LEASE_SECONDS);
+      return runningNow();
+    });
+    const problem = (name: string): Finding => ({
+      severity: 'problem',
+      kind: 'service',
+      services: [name],
+      message: `${name}: 0/1`,
+    });
+    expect(findingsDuring(running, [problem('app_web'), problem('other_db')])).toMatchObject([
+      {
+        severity: 'intended',
+        message: expect.stringContaining('a deployment is running, by ann on laptop') as string,
+        details: ['app_web: 0/1'],
+      },
+      problem('other_db'),
+    ]);
+    const web = { name: 'app_web', stack: 'app' };
+    expect(declaredDuring(running, [{ ...web, replicas: 3 }])).toEqual([web]);
+  });
+
+  it.each([
+    ['on this computer', holderFor(NO_PROCESS), 0],
+    ['elsewhere', holderOn('eve'), LEASE_SECONDS + 1],
+  ])('ignores the lock of a run that was killed %s', async (_, holder, seconds) => {
+    leaveLock(scene.simulation, holder);
+    await pause(seconds);
+    expect(await runningNow()).toBeUndefined();
+  });
+});
+
+describe('a resource of the provider', () => {
+  /** Creates a stack that runs `meanwhile`, then asks a manager, and keeps a partial state after any error. */
+  async function errorOfStack(meanwhile: () => Promise<void>): Promise<unknown> {
+    const { run, swarm, context } = scene;
+    const create = (): Promise<void> =>
+      meanwhile()
+        .then(() => run.access.onManager(swarm, context, nothing))
+        .catch((error: unknown) => Promise.reject(new IncompleteError('app', {}, error as Error)));
+    const stack = withSwarmLock({ token: 'swarm:index:Stack', create } as unknown as AnyResource, run);
+    await run.access.checkOwner(swarm.managers, context);
+    return stack
+      .create({}, context)
+      .catch((error: unknown) => error)
+      .finally(() => run.access.close());
+  }
+
+  it('leaves no failure in the state if it is refused only after the managers’ reboot', async () => {
+    const error = await ann.withLock('an update', () => {
+      setManagers('off');
+      return errorOfStack(async () => {
+        await pause(1);
+        setManagers('on');
+      });
+    });
+    expect(error).toBeInstanceOf(LockRefusal);
+  });
+
+  it('keeps its partial state if it loses the lock', async () => {
+    const error = await errorOfStack(() => {
+      scene.simulation.swarm.objects.configs.clear();
+      return pause(15);
+    });
+    expect(error).toMatchObject({ name: 'IncompleteError', cause: { name: 'LockLost' } });
   });
 });

@@ -47,7 +47,7 @@ export class StackObjects {
       throw new Refusal(409, `rpc error: code = AlreadyExists desc = ${kind.slice(0, -1)} ${Spec.Name} already exists`);
     }
     const ID = randomId();
-    this[kind].set(ID, { ID, Version: { Index: ++this.fileVersion }, CreatedAt: new Date().toISOString(), Spec });
+    this[kind].set(ID, { ID, Version: { Index: ++this.fileVersion }, CreatedAt: new Date(Date.now()).toISOString(), Spec });
     return { ID };
   }
 
@@ -56,7 +56,7 @@ export class StackObjects {
     if (!config) throw new Refusal(404, `config ${id} not found`);
     if (version !== config.Version.Index)
       throw new Refusal(500, 'rpc error: code = Unknown desc = update out of sequence');
-    const UpdatedAt = new Date().toISOString();
+    const UpdatedAt = new Date(Date.now()).toISOString();
     this.configs.set(id, {
       ...config,
       Version: { Index: ++this.fileVersion },

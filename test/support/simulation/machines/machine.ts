@@ -191,7 +191,7 @@ export class SimulatedMachine {
       OperatingSystem: 'Debian GNU/Linux 13 (trixie)',
       KernelVersion: KERNEL,
       CgroupVersion: '2',
-      SystemTime: new Date().toISOString(),
+      SystemTime: new Date(Date.now()).toISOString(),
       NCPU: 2,
       MemTotal: 1e9,
       ContainersRunning: this.containers,

@@ -1,4 +1,5 @@
-import { causeIn, recordAfter } from '../../../../command/deploy/undone';
+import { recordAfter } from '../../../../command/deploy/undone';
+import { causeIn, stillUnfinished, withoutStep, withSteps } from '../../../../core/swarm/releases/unfinished';
 
 const urn = (name: string): string => `urn:pulumi:home::swarm::swarm:index:Stack::${name}`;
 const stored = { time: '2026-01-01T00:00:00Z', steps: [{ urn: urn('shop'), error: 'old' }, { urn: urn('blog') }] };
@@ -14,7 +15,7 @@ it.each<[string, string[], typeof failure | undefined, object[] | undefined]>([
     'a failure that has stopped the run',
     [],
     { ...failure, isThrough: false },
-    [...failure.undone, { urn: urn('blog') }],
+    [...failure.undone, { urn: urn('blog'), time: stored.time }],
   ],
 ])('the record of what is undone follows %s', (_, options, outcome, steps) => {
   expect(recordAfter(stored, options, outcome)?.steps).toEqual(steps);
@@ -27,6 +28,15 @@ it('an interruption stays on record until a whole run succeeds', () => {
     interrupted,
     undefined,
   ]);
+});
+
+it('a new failure doesn’t bring back the steps that a run without changes has repaired', () => {
+  const wiki = { urn: urn('wiki'), error: 'new' };
+  const record = withSteps(stored, [wiki]);
+  const wasDeployedSince = (time: string): boolean => time === stored.time;
+  expect(stillUnfinished(record, () => false)?.steps).toHaveLength(3);
+  expect(stillUnfinished(record, wasDeployedSince)?.steps).toEqual([wiki]);
+  expect(stillUnfinished(withoutStep(record, wiki.urn), wasDeployedSince)).toBeUndefined();
 });
 
 it('the cause of a failure is one printable line', () => {

@@ -1,0 +1,57 @@
+/** Finds the change that is running now, whose unfinished work is no problem of the environment. */
+import { describeHolder, describeTime, LEASE_SECONDS } from '../../core/swarm/lock';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { type SwarmAccess } from '../access/access';
+import { stateOf } from '../lock/holder';
+import { readLock } from '../lock/lease';
+import { type DeclaredService, type RunningChange } from './declared';
+import { type Finding, isProblem } from './findings';
+
+/** The findings that a service has while its tasks are replaced. */
+const PASSING: readonly Finding['kind'][] = ['service', 'port', 'site'];
+
+/** Returns undefined if the swarm has no lock, or that of a killed run. Compares only times of the swarm's own clocks. */
+export function readRunningChange(
+  { services }: SwarmSnapshot,
+  declared: readonly DeclaredService[],
+  { onManager, signal }: SwarmAccess,
+): Promise<RunningChange | undefined> {
+  return onManager(async ({ api }) => {
+    const lock = await readLock(api, signal);
+    if (!lock || stateOf(lock.holder) === 'ended') return undefined;
+    const { CreatedAt: since, UpdatedAt: renewedAt = since } = lock.config;
+    const { SystemTime: now = renewedAt } = await api.info({ signal });
+    if (Date.parse(now) - Date.parse(renewedAt) > LEASE_SECONDS * 1000) return undefined;
+    const changed = services.filter(({ UpdatedAt }) => Date.parse(UpdatedAt) >= Date.parse(since));
+    const missing = declared.filter(({ name }) => !services.some(({ Spec }) => Spec.Name === name));
+    const names = [...changed.map(({ Spec }) => Spec.Name), ...missing.map(({ name }) => name)];
+    return { what: lock.what, by: describeHolder(lock.holder), since, services: names };
+  });
+}
+
+/** Leaves out what the state declares for the services being changed, or their new version would look like a change by hand. */
+export function declaredDuring(
+  running: RunningChange | undefined,
+  declared: readonly DeclaredService[],
+): DeclaredService[] {
+  return declared.map((service) =>
+    running?.services.includes(service.name) ? { name: service.name, stack: service.stack } : service,
+  );
+}
+
+/** Adds a finding for the running change, which takes the problems of its services as details. */
+export function findingsDuring(running: RunningChange | undefined, findings: Finding[]): Finding[] {
+  if (!running) return findings;
+  const passing = findings
+    .filter(isProblem)
+    .filter(
+      ({ kind, services = [] }) =>
+        PASSING.includes(kind) && services.length > 0 && services.every((name) => running.services.includes(name)),
+    );
+  const message = `${running.what} is running, by ${running.by} since ${describeTime(running.since)}`;
+  const details = passing.map((finding) => finding.message);
+  return [
+    { severity: 'intended', kind: 'deployment', message, details },
+    ...findings.filter((finding) => !passing.includes(finding)),
+  ];
+}

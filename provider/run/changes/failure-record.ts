@@ -1,0 +1,80 @@
+/**
+ * Keeps the swarm's record of failures (core/swarm/releases/unfinished.ts) under plain `pulumi up`. The command keeps the
+ * record of its own runs, as it also knows which resources were left out.
+ */
+import { messageOf, StepError } from '../../../core/errors';
+import { NOTES_VARIABLE } from '../../../core/failure-notes';
+import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
+import { causeIn, type UnfinishedDeployment, withSteps } from '../../../core/swarm/releases/unfinished';
+import { within } from '../../../core/time-limit';
+import { Mutex } from '../../../operations/access/mutex';
+import { WaitAbandoned } from '../../../operations/failures';
+import {
+  changeUnfinishedDeployment,
+  forgetFailure,
+  readUnfinishedDeployment,
+  type RecordAccess,
+} from '../../../operations/stacks/unfinished';
+import { type AnyResource, IncompleteError } from '../../protocol/resource';
+import { aroundChanges, type Change } from './wrap';
+import { withLogins } from '../inputs';
+import { type RunParts } from '../run';
+
+/** The resource may have failed because no manager answers, and its error shouldn't wait long. */
+const ASKING_SECONDS = 15;
+
+export class FailureRecord {
+  private readonly mutex = new Mutex();
+  /** Read once, as no other run changes the record while this run has the lock. */
+  private earlier?: Promise<UnfinishedDeployment | undefined>;
+
+  constructor(private readonly run: RunParts<'access' | 'checked' | 'firstContact'>) {}
+
+  wrap(resource: AnyResource): AnyResource {
+    return aroundChanges(resource, async (change, work) => {
+      const result = await work(change.context).catch(async (error: unknown) => {
+        if (this.isInCharge(change)) await this.add(change, error instanceof IncompleteError ? error.cause : error);
+        throw error;
+      });
+      // If this fails, `status` still finds the repair in Pulumi's history.
+      if (this.isInCharge(change)) await this.forget(change).catch(() => undefined);
+      return result;
+    });
+  }
+
+  private isInCharge({ context }: Change): boolean {
+    const { access, checked } = this.run;
+    return !process.env[NOTES_VARIABLE] && checked.isUpdate && access.lock.isHeld && !context.signal.aborted;
+  }
+
+  private async add(change: Change, error: unknown): Promise<void> {
+    if (error instanceof WaitAbandoned) return;
+    const { context } = change;
+    const message = error instanceof StepError ? error.inLines : messageOf(error);
+    // Masked first, as a secret is no longer recognised once its lines are joined or cut.
+    const step = { urn: context.urn, error: causeIn(context.mask?.(message) ?? message) };
+    await this.inSwarm(change, (access) =>
+      changeUnfinishedDeployment(access, (stored) => withSteps(stored, [step])),
+    ).catch(() => {
+      context.warn('this failure could not be recorded in the swarm, so `status` may not show it');
+    });
+  }
+
+  private async forget(change: Change): Promise<void> {
+    const { urn } = change.context;
+    const earlier = await (this.earlier ??= this.inSwarm(change, readUnfinishedDeployment));
+    if (earlier?.steps.some((step) => step.urn === urn))
+      await this.inSwarm(change, (access) => forgetFailure(access, urn));
+  }
+
+  private inSwarm<T>({ inputs, context }: Change, work: (access: RecordAccess) => Promise<T>): Promise<T> {
+    const { access, firstContact } = this.run;
+    const { managers = firstContact.managers } = withLogins(inputs as { managers?: ManagerEndpoint[] });
+    const swarm = { managers, limits: { quorumSeconds: 0 } };
+    return within({ seconds: ASKING_SECONDS, signal: context.signal }, (signal) =>
+      this.mutex.run(signal, () =>
+        work({ signal, onManager: (ask) => access.onManager(swarm, { ...context, signal }, ask) }),
+      ),
+    );
+  }
+}

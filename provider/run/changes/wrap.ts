@@ -1,0 +1,32 @@
+/** Wraps the creation, update and deletion of a resource. */
+import { type PropertyMap } from '../../../core/state/values';
+import { type AnyResource, type OperationContext } from '../../protocol/resource';
+
+const tokensOf = (...types: string[]): string[] => types.map((type) => `swarm:index:${type}`);
+
+/** Resources that change no machine. */
+const CHANGE_NOTHING = tokensOf('KeyPair', 'HostKey', 'Claim', 'Preflight');
+
+/** Resources whose deletion changes nothing on the machines. */
+const DELETE_NOTHING = [...CHANGE_NOTHING, ...tokensOf('StaticAddress', 'Host', 'Script', 'Engine', 'NodeImage')];
+
+/** A creation, an update or a deletion. */
+export interface Change {
+  inputs: PropertyMap;
+  context: OperationContext;
+  isDeletion: boolean;
+  changesMachines: boolean;
+}
+
+type Wrapper = <T>(change: Change, work: (context: OperationContext) => Promise<T>) => Promise<T>;
+
+export function aroundChanges(resource: AnyResource, wrapper: Wrapper): AnyResource {
+  const applying = { isDeletion: false, changesMachines: !CHANGE_NOTHING.includes(resource.token) };
+  const deleting = { isDeletion: true, changesMachines: !DELETE_NOTHING.includes(resource.token) };
+  return Object.assign(Object.create(resource) as AnyResource, {
+    create: (inputs, context) => wrapper({ ...applying, inputs, context }, (own) => resource.create(inputs, own)),
+    update: (old, inputs, context) =>
+      wrapper({ ...applying, inputs, context }, (own) => resource.update(old, inputs, own)),
+    delete: (old, context) => wrapper({ ...deleting, inputs: old.inputs, context }, (own) => resource.delete(old, own)),
+  } satisfies Partial<AnyResource>);
+}
