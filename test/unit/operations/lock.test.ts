@@ -191,6 +191,9 @@ describe('status', () => {
     scene.run.access.lock.holder = holderOn('ann');
     const running = await ann.withLock('a deployment', async () => {
       await scene.deploy('services: {web: {image: web:1}}');
+      // The simulation stamps services with the real time.
+      scene.service('other_db').UpdatedAt = new Date(0).toISOString();
+      scene.service('app_web').UpdatedAt = new Date(Date.now()).toISOString();
       await pause(2 * LEASE_SECONDS);
       return runningNow();
     });
