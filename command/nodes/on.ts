@@ -72,13 +72,15 @@ async function switchOn(running: RunningEnvironment, record: PowerRecord): Promi
 }
 
 /** Releases the services that `off` has held and no stack has deployed again, such as those made by hand. */
-async function releaseOtherServices({ onManager, signal }: RunningEnvironment): Promise<void> {
+async function releaseOtherServices({ onManager, withLock, signal }: RunningEnvironment): Promise<void> {
   const context = { signal, status: print };
   const { readySeconds } = withDefaultLimits({});
   // If no manager answers, the summary says so.
-  await release(onManager, () => true, context, readySeconds).catch((error: unknown) => {
-    if (!(error instanceof NoManager)) throw error;
-  });
+  await withLock('a start of the services', () => release(onManager, () => true, context, readySeconds)).catch(
+    (error: unknown) => {
+      if (!(error instanceof NoManager)) throw error;
+    },
+  );
 }
 
 /** How to wait for machines of one kind. */

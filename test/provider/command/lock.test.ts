@@ -5,6 +5,7 @@
 import { cpSync, existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
 import { stringify } from 'yaml';
+import { lockAmong } from '../../../core/swarm/lock';
 import { Installation, type Result } from '../../support/installation';
 import { Refusal } from '../../support/simulation/docker/refusal';
 import { simulatedEnvironment } from '../../support/simulation/environment';
@@ -43,10 +44,16 @@ async function expectEnd(run: Promise<Result>, succeeds: boolean, pattern = ''):
   return text;
 }
 
-/** Runs `meanwhile` while the manager holds back its answer to a run's update of a service. The run has to succeed. */
-async function during(start: () => Promise<Result>, meanwhile: () => Promise<unknown>): Promise<void> {
-  let checks: Promise<unknown> | undefined;
-  const happens = async (): Promise<void> => { checks = meanwhile(); await Promise.allSettled([checks]); };
+/** Suspends a run when it has updated a service, until `meanwhile` has ended. The run has to succeed. */
+async function during(start: () => Promise<Result>, meanwhile: () => Promise<void>): Promise<void> {
+  let checks: Promise<void> | undefined;
+  const happens = (): void => {
+    const pid = lockAmong([...simulation.swarm.objects.configs.values()])?.holder.pid;
+    if (!pid) return;
+    process.kill(pid, 'SIGSTOP');
+    checks = meanwhile();
+    void Promise.allSettled([checks]).then(() => process.kill(pid, 'SIGCONT'));
+  };
   simulation.faults.add({ request: UPDATE, when: 'after', happens });
   await expectEnd(start(), true);
   expect(checks).toBeDefined();
@@ -79,14 +86,15 @@ afterAll(() => {
   installation.remove();
 });
 
-it.each([
-  ['up', () => inFirst('up')],
-  ['pulumi up', plainUp],
-  ['pulumi destroy', () => pulumi('destroy --yes --skip-preview')],
-])('%s is refused during a colleague’s restart', async (_, run) => {
+it('up, plain pulumi up and pulumi destroy are refused during a colleague’s restart', async () => {
+  const refusal = `being changed by another run: a restart of shop_web, ${WHO}`;
   await during(
     () => inSecond('restart shop_web'),
-    () => expectEnd(run(), false, `being changed by another run: a restart of shop_web, ${WHO}`),
+    async () => {
+      expect(await expectEnd(inFirst('up'), false, refusal)).not.toContain('continuing without');
+      await expectEnd(plainUp(), false, refusal);
+      await expectEnd(pulumi('destroy --yes --skip-preview'), false, refusal);
+    },
   );
 });
 
