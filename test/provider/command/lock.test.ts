@@ -40,7 +40,8 @@ function writeShop(version: number): void {
 
 async function expectEnd(run: Promise<Result>, succeeds: boolean, pattern = ''): Promise<string> {
   const { status, text } = await run;
-  expect({ succeeds: status === 0, text }).toEqual({ succeeds, text: expect.stringMatching(pattern) as string });
+  if ((status === 0) !== succeeds) throw new Error(`exit status ${status}: ${text}`);
+  expect(text).toMatch(new RegExp(pattern));
   return text;
 }
 
@@ -69,7 +70,7 @@ beforeAll(async () => {
   await expectEnd(inFirst(`init home --state file://${encodeURI(shared)}`), true);
   const settings = {
     ...simulatedEnvironment(lan.machines, key.path, new Map([['n1', { role: 'manager' }]])),
-    stacks: { shop: { compose: 'shop.yaml' } },
+    stacks: { shop: { compose: 'shop.yaml', variables: { PASSWORD: 'first' } } },
   };
   installation.write('Pulumi.home.yaml', stringify({ config: { 'swarm:environment': settings } }));
   writeShop(1);
