@@ -18,10 +18,11 @@ export function readRunningChange(
 ): Promise<RunningChange | undefined> {
   return onManager(async ({ api }) => {
     const lock = await readLock(api, signal);
-    if (!lock || stateOf(lock.holder) === 'ended') return undefined;
+    const state = lock && stateOf(lock.holder);
+    if (!lock || state === 'ended') return undefined;
     const { CreatedAt: since, UpdatedAt: renewedAt = since } = lock.config;
     const { SystemTime: now = renewedAt } = await api.info({ signal });
-    if (Date.parse(now) - Date.parse(renewedAt) > LEASE_SECONDS * 1000) return undefined;
+    if (state === 'unknown' && Date.parse(now) - Date.parse(renewedAt) > LEASE_SECONDS * 1000) return undefined;
     const changed = services.filter(({ UpdatedAt }) => Date.parse(UpdatedAt) >= Date.parse(since));
     const missing = declared.filter(({ name }) => !services.some(({ Spec }) => Spec.Name === name));
     const names = [...changed.map(({ Spec }) => Spec.Name), ...missing.map(({ name }) => name)];

@@ -142,7 +142,7 @@ export class Operations {
     });
   }
 
-  /** The engine also calls this at the end of every run, so it must be fast and harmless without running operations. */
+  /** Newer engines also call this at the end of every run, so it must be fast and harmless without running operations. */
   async cancel(): Promise<void> {
     this.cancellation.abort(new Error(CANCELLED));
     await this.definition.close?.();

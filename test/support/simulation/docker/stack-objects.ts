@@ -47,7 +47,12 @@ export class StackObjects {
       throw new Refusal(409, `rpc error: code = AlreadyExists desc = ${kind.slice(0, -1)} ${Spec.Name} already exists`);
     }
     const ID = randomId();
-    this[kind].set(ID, { ID, Version: { Index: ++this.fileVersion }, CreatedAt: new Date(Date.now()).toISOString(), Spec });
+    this[kind].set(ID, {
+      ID,
+      Version: { Index: ++this.fileVersion },
+      CreatedAt: new Date(Date.now()).toISOString(),
+      Spec,
+    });
     return { ID };
   }
 
