@@ -71,24 +71,24 @@ export class ServerWatch {
     if (open.length === 0) return { done: convergence };
     if (!this.isOver || open.some(({ task }) => !this.tried.has(task.ID)))
       return { pending: open.flatMap((server) => this.faultOf(server)?.cause ?? [])[0] ?? 'trying ports and sites' };
+    const waited = `waited ${this.demands.seconds} s for it (convergeTimeoutSeconds)`;
+    const services = this.withFaults(convergence).services.map((service) =>
+      service.isServerFault ? { ...service, failed: true, errors: [...service.errors, waited] } : service,
+    );
+    const failed = services.some((service) => service.failed);
+    return { done: { services, converged: !failed, failed } };
+  }
+
+  /** Gives each service the fault that its server has so far. */
+  withFaults(convergence: Convergence): Convergence {
     const services = convergence.services.map((judged): ServiceConvergence => {
       const server = this.servers.find((one) => one.service.ID === judged.id && this.faultOf(one));
       const fault = server && this.faultOf(server);
       if (!fault) return judged;
-      const errors = [fault.cause, `waited ${this.demands.seconds} s for it (convergeTimeoutSeconds)`];
-      return {
-        ...judged,
-        converged: false,
-        failed: true,
-        early: false,
-        isServerFault: true,
-        errors,
-        suspect: server.task,
-        fix: fault.fix,
-      };
+      const evidence = { errors: [fault.cause], suspect: server.task, fix: fault.fix };
+      return { ...judged, ...evidence, converged: false, early: false, isServerFault: true };
     });
-    const failed = services.some((service) => service.failed);
-    return { done: { services, converged: !failed, failed } };
+    return { ...convergence, services };
   }
 
   /** The tasks that have still to pass. A node that can't be asked fails no release. */

@@ -77,9 +77,9 @@ export async function waitForServices(
     }
     const tasks = [...own.filter(({ ID }) => before.has(ID)), ...marked];
     const convergence = judgeConvergence(wanted, tasks, view.nodes, { before, touched });
-    onRead?.(convergence);
-    const ofTasks = progress.judge(convergence, Date.now(), view.tasks);
     servers?.follow(convergence, { ...view, services: wanted });
+    onRead?.(servers?.withFaults(convergence) ?? convergence);
+    const ofTasks = progress.judge(convergence, Date.now(), view.tasks);
     return servers && 'done' in ofTasks && !ofTasks.done.failed ? servers.judge(ofTasks.done) : ofTasks;
   });
   if (terms.lasting && !outcome.failed)
