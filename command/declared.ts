@@ -19,7 +19,7 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
     stacks,
     exposures: exposuresOf(stacks),
     backupNodes,
-    backedUpVolumes: backupNodes.flatMap(({ backup }) => Object.keys(backup.volumes ?? {})),
+    backedUpVolumes: backupNodes.flatMap(({ backup }) => Object.keys({ ...backup.volumes, ...backup.folders })),
     filteringNodes: filteringNodesAmong(resources),
     https: httpsAmong(resources),
     pending: pendingAmong(resources),

@@ -5,6 +5,7 @@ import { loggingContext } from '../../operations/context';
 import { listVolumes, type VolumeList } from '../../operations/volumes/list';
 import { VolumeSwarm } from '../../operations/volumes/swarm';
 import { type RunningEnvironment, withEnvironment } from '../open';
+import { stacksAmong } from '../stored';
 import { type Target } from '../target';
 import { interruption } from '../terminal/process';
 import { backupNodesAmong, readSnapshots } from './backup-nodes';
@@ -35,10 +36,8 @@ export async function withVolumes<T>(
       const context = loggingContext('', running.signal, (_machine, message) => {
         print(message);
       });
-      return work(
-        new VolumeSwarm(running.access, running.nodes, running.managers, context, target.environment),
-        running,
-      );
+      const { access, nodes, managers, environment, resources } = running;
+      return work(new VolumeSwarm(access, nodes, managers, context, environment, stacksAmong(resources)), running);
     });
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -1,12 +1,14 @@
 import type { Command } from 'commander';
 import { BEGUN_STACKS_VARIABLE } from '../../core/begun-stacks';
 import { withFix } from '../../core/errors';
+import { noteOnly } from '../../core/swarm/data/agreement';
 import { causeIn } from '../../core/swarm/releases/unfinished';
+import type { RunningEnvironment } from '../open';
 import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
 import { warnOfTrackedPassphrase } from '../project/init/gitignore';
 import { bootLab, labSharer } from '../project/lab';
-import { type RunEvent } from '../project/pulumi/events';
+import type { RunEvent } from '../project/pulumi/events';
 import { runOperation, type OperationExit } from '../project/pulumi/operation';
 import { previewRun } from '../project/pulumi/preview';
 import { actionOf } from '../project/pulumi/steps';
@@ -16,12 +18,13 @@ import { recover } from '../project/state/recover';
 import { createStack } from '../project/state/stack';
 import { withPendingRun, saveUnfinished } from '../project/state/unfinished';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
-import { type Screen } from '../screen/screen';
+import type { Screen } from '../screen/screen';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
 import { yesOption } from '../terminal/question';
 import { confirmUp, mustAskBeforeUp } from './confirm-removals';
 import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Outcome, type Pass } from './passes';
+import { copyPrunedImages } from './pruned-images';
 import { showFailure } from './show-failure';
 import { type Run, showSummary } from './summary/show-summary';
 
@@ -50,8 +53,16 @@ export function addUp(program: Command): void {
       process.exitCode = run.status;
       if (run.status !== 0) return;
       // What an earlier run has left undone may be in the parts that --only leaves out.
-      if (!only || !wasUnfinished) target.project.noteFinished(target.environment);
-      await showSummary(target, screen, run, { only });
+      const isFinished = !only || !wasUnfinished;
+      if (isFinished) target.project.noteFinished(target.environment);
+      const repair = async (running: RunningEnvironment): Promise<void> => {
+        const building = await copyPrunedImages(running, screen, only);
+        // The user's own options for Pulumi may have left the images out.
+        if (building.length === 0 || target.options.length > 0) return;
+        process.exitCode = (await up({ ...target, options: building }, screen)).status;
+        if (isFinished && process.exitCode === 0) target.project.noteFinished(target.environment);
+      };
+      await showSummary(target, screen, run, { only, repair });
     });
 }
 
@@ -73,6 +84,7 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
   const given = [...(mustRefresh ? ['--refresh'] : []), ...target.options];
   const { isNew } = await prepareState(target, settings);
   const checkout = isNew ? 'current' : warnIfBehind(target);
+  noteOnly(only);
   const limit = only && (await limitTo(only, { ...target, options: given }, screen, { isNew }));
   const options = [...given, ...(limit?.options ?? [])];
   if (!isNew && mustAskBeforeUp(settings, options)) {

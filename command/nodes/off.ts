@@ -5,18 +5,17 @@ import type { ApiNode } from '../../core/docker/types';
 import { messageOf, withFix } from '../../core/errors';
 import { MAC_ADDRESS } from '../../core/ip-addresses';
 import { readText } from '../../core/read-text';
-import { type StoredResource } from '../../core/state/exported';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import type { StoredResource } from '../../core/state/exported';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { volumesText } from '../../core/swarm/volumes/local';
 import { nodesText } from '../../core/swarm/volumes/location';
-import { type RunOnManager } from '../../operations/access/access';
+import type { RunOnManager } from '../../operations/access/access';
 import { readSwarm } from '../../operations/access/services';
 import { loggingContext, type MachineLog } from '../../operations/context';
-import { guardServices } from '../../operations/data/guard';
+import { guardServices, secureAndStop } from '../../operations/data/guard';
 import { LIST_HARDWARE_ADDRESSES, type PowerRecord, readRecord, writeRecord } from '../../operations/power/record';
 import { shutDown, shutDownGroups, unreachableError } from '../../operations/power/shut-down';
 import { stopOrder } from '../../operations/power/stop-order';
-import { stopServices } from '../../operations/services/stop';
 import { hold, servicesToHold } from '../../operations/volumes/holds';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { environmentFile, mergedSettingsIn } from '../project/environment-file';
@@ -134,16 +133,21 @@ async function stopAll(
     return [];
   }
   const access = { environment, onManager: on, machineOf };
-  if (await guardServices(() => true, access, loggingContext('services', signal, log)))
-    snapshot = await readSwarm(on, { signal });
   const stateful = servicesToHold(snapshot);
   for (const { service, nodes, volumes } of stateful) {
     log(service.Spec.Name, `stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
   }
   await hold(on, stateful, loggingContext('services', signal, log));
   const running = snapshot.services.map(({ Spec }) => Spec.Name);
-  for (const group of stopOrder(stackOrders(resources), running)) {
-    await stopServices(on, group, loggingContext(group.join(', '), signal, log));
+  const groups = stopOrder(stackOrders(resources), running);
+  // A service that a rollback has brought back is in no group, and ends with its machine.
+  await guardServices(
+    ({ Spec }) => !groups.flat().includes(Spec.Name),
+    access,
+    loggingContext('services', signal, log),
+  );
+  for (const group of groups) {
+    await secureAndStop(group, access, loggingContext(group.join(', '), signal, log));
     log(group.join(', '), 'stopped');
   }
   return snapshot.nodes;

@@ -73,7 +73,7 @@ async function announcePauses(running: RunningEnvironment, found: readonly Updat
 
 /** Updates the nodes that need it. @returns true if all nodes are up to date now */
 async function update(running: RunningEnvironment, found: readonly UpdateResult[]): Promise<boolean> {
-  const { access, nodes: all, managers, signal } = running;
+  const { access, nodes: all, managers, machineOf, signal } = running;
   const interrupted = await nodesLeftDrained(running);
   const due = new Set(found.filter((node) => needsUpdate(node) || interrupted.has(node.name)).map(({ name }) => name));
   const log = machineLog(all);
@@ -81,7 +81,7 @@ async function update(running: RunningEnvironment, found: readonly UpdateResult[
     if (due.has(name)) log(name, 'was left drained by an interrupted update, so it is updated first');
   const limits = all[0]?.limits;
   const machines = all.filter(({ name }) => due.has(name));
-  const results = await updateNodes({ access, managers, limits }, machines, signal, log);
+  const results = await updateNodes({ access, managers, machineOf, limits }, machines, signal, log);
   signal.throwIfAborted();
   for (const result of results) if ('failure' in result) console.error(`error: ${messageOf(result.failure)}`);
   const updated = results.filter(hasSucceeded);

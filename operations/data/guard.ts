@@ -2,35 +2,36 @@
  * Keeps a service from starting without its data. Whatever starts, replaces or removes tasks goes through these steps:
  * check, secure, make its change, record.
  */
-import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
+import { type ApiNode, type ApiService } from '../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../core/errors';
 import { type Cause } from '../../core/swarm/causes/cause';
 import { allowingEmptyVolumes, allowsEmptyVolumes } from '../../core/swarm/data/agreement';
 import { describeLoss } from '../../core/swarm/data/describe';
 import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import { homesOf, type Inventory, mountedData, serviceNamed, workloadOf } from '../../core/swarm/data/inventory';
+import { hasPassedCheck } from '../../core/swarm/data/next-record';
 import { type DataPlan, mayLeaveItsData, planData, type StackChange } from '../../core/swarm/data/plan';
 import { type DataRecord } from '../../core/swarm/data/record';
-import { isReady } from '../../core/swarm/membership/nodes';
+import { isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { imageOf } from '../../core/swarm/releases/undo';
-import { isAnyJob } from '../../core/swarm/services/mode';
+import { unhalted } from '../../core/swarm/services/halt';
 import { stackOf } from '../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { nodesWithDataOf } from '../../core/swarm/volumes/location';
 import { type StackToPin } from '../../core/swarm/volumes/plan';
-import { type ConnectedMachine } from '../access/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { type Logins } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
 import { resume } from '../services/halt';
+import { stopped, stopServices } from '../services/stop';
 import { waitForServices } from '../services/wait';
 import { readNextImage } from './images';
 import { readNextPlaces, takeInventory } from './inventory';
 import { type DataAccess, NodeReader } from './reader';
 import { readOwnRecords, recordData } from './record';
 import { createSubfolders, secureService } from './secure';
-import { rescueUnnamed } from './unnamed';
+import { type Rescue, rescueUnnamed, undoRescue } from './unnamed';
 
 /** A change was refused before any service was changed. */
 export class DataRefusal extends StepError {}
@@ -79,6 +80,9 @@ export interface GuardedChange extends StackChange {
 }
 
 export class DataGuard {
+  private readonly rescues: Rescue[] = [];
+  private readonly predecessors: DataGuard[] = [];
+
   private constructor(
     readonly change: GuardedChange,
     /** As it was read for the check. */
@@ -121,6 +125,14 @@ export class DataGuard {
     return new DataGuard(change, { ...inventory, disks: new Map(reader.disks) }, plan, access, context);
   }
 
+  /** Also guards the services of other stacks that the change removes. */
+  async addPredecessors(names: readonly string[]): Promise<void> {
+    if (names.length === 0) return;
+    this.predecessors.push(
+      ...(await checkServices(({ Spec }) => names.includes(Spec.Name), this.access, this.context)),
+    );
+  }
+
   /**
    * Takes the files out of the unnamed volumes of the tasks that are about to end. A service with data there is restarted
    * with mounts for it.
@@ -129,9 +141,9 @@ export class DataGuard {
    */
   async secure({ leavesHalted = false } = {}): Promise<boolean> {
     const { inventory, plan, access, context } = this;
-    const nodes = inventory.nodes.filter(({ ID }) => inventory.disks.has(ID));
+    await secureAll(this.predecessors, undefined);
     for (const ending of plan.ending) {
-      await Promise.all(nodes.map((node) => rescueUnnamed(ending, node, inventory, access.reader, context)));
+      await this.rescue(ending);
       if (ending.carries.length === 0) continue;
       await secureService(ending, inventory, access, context);
       if (!leavesHalted) await this.restart(ending.service);
@@ -158,22 +170,61 @@ export class DataGuard {
   }
 
   /**
-   * Records where the data is after the change. A failure is only a warning, as the old record still guards the data.
-   * @returns undefined after a failure, and for a stack without data
+   * Ends a change, also a failed one.
+   * @returns the stack with its new record; undefined if that couldn't be written, and for a stack without data
    */
   async record(): Promise<Inventory | undefined> {
+    await this.undoRescues();
+    return this.writeRecord();
+  }
+
+  /** Gives the tasks that haven't ended after all their files back. */
+  async undoRescues(): Promise<void> {
+    const { access, context } = this;
+    for (const guard of this.predecessors) await guard.undoRescues();
+    for (const rescue of this.rescues.splice(0)) {
+      try {
+        await undoRescue(rescue, await readSwarm(access.onManager, context), access.reader, context);
+      } catch (error) {
+        context.warn(`${rescue.from.service} may still write to the volume ${rescue.to.Name}: ${messageOf(error)}`);
+      }
+    }
+  }
+
+  /** Records where the data is now. A failure is only a warning, as the old record still guards the data. */
+  async writeRecord(): Promise<Inventory | undefined> {
     if (await this.isWithoutData()) return undefined;
-    const { change, access, context } = this;
+    const { change, inventory, access, context } = this;
     const { record, specs, touched, occasion } = change;
-    const wasChecked = (spec: ServiceSpec): boolean =>
-      touched.has(spec.Name) && (spec.Mode.Replicated?.Replicas !== 0 || isAnyJob(spec));
-    const accepted = new Set(occasion ? specs.filter(wasChecked).map(({ Name }) => Name) : []);
-    const isRemoved = (service: string): boolean => !specs.some(({ Name }) => Name === service);
-    return recordData(record, { accepted, isRemoved }, access.onManager, access.reader).catch((error: unknown) => {
+    const isAccepted = (service: string, now: Inventory): boolean =>
+      occasion !== undefined &&
+      touched.has(service) &&
+      (allowsEmptyVolumes(access.environment) || hasPassedCheck(service, inventory, now));
+    const isRemoved = (service: string): boolean => touched.has(service) && !specs.some(({ Name }) => Name === service);
+    return recordData(record, { isAccepted, isRemoved }, access.onManager, access.reader).catch((error: unknown) => {
       if (!context.signal.aborted)
         context.warn(`could not record where the data of ${record.stack} is: ${messageOf(error)}`);
       return undefined;
     });
+  }
+
+  private async rescue(ending: DataPlan['ending'][number]): Promise<void> {
+    const { change, inventory, access, context } = this;
+    // New mounts replace the tasks on all nodes.
+    const only = ending.carries.length > 0 ? undefined : change.nodeId;
+    const nodes = inventory.nodes.filter(({ ID }) => inventory.disks.has(ID) && ID === (only ?? ID));
+    const rescues = await Promise.all(
+      nodes.map((node) => rescueUnnamed(ending, node, inventory, access.reader, context)),
+    );
+    for (const rescue of rescues.flat()) {
+      const { node, from, to } = rescue;
+      this.rescues.push(rescue);
+      // A service that stays has a warning among the findings, with the line that decides.
+      const severity = change.specs.some(({ Name }) => Name === from.service) ? 'info' : 'warn';
+      context[severity](
+        `no new task of ${from.service} gets its files at ${from.path}; they are saved in the volume ${to.Name} on ${nameOf(node)}`,
+      );
+    }
   }
 
   /** Spares the release of a stack without data a further look at the swarm. Its new tasks are mostly on their old nodes. */
@@ -208,12 +259,17 @@ export class DataGuard {
 
 type Selection = (service: ApiService, snapshot: SwarmSnapshot) => boolean;
 
-/** Checks running services whose tasks end or start without a change of their specs. @returns a guard for each stack */
+/**
+ * Checks running services whose tasks end or start without a change of their specs.
+ * @param nodeId of the only node whose tasks do. Default: any node's
+ * @returns a guard for each stack
+ */
 export async function checkServices(
   isTouched: Selection,
   access: DataAccess,
   context: StepContext,
   occasion?: Occasion,
+  nodeId?: string,
 ): Promise<DataGuard[]> {
   const snapshot = await readSwarm(access.onManager, context);
   const selected = snapshot.services.filter((service) => isTouched(service, snapshot)).map(({ Spec }) => Spec);
@@ -222,7 +278,7 @@ export async function checkServices(
   const checks = records.map((record) => {
     const specs = snapshot.services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) === record.stack);
     const touched = new Set(specs.filter((spec) => selected.includes(spec)).map(({ Name }) => Name));
-    return DataGuard.check({ record, snapshot, specs, touched, occasion }, access, context);
+    return DataGuard.check({ record, snapshot, specs, touched, occasion, nodeId }, access, context);
   });
   return Promise.all(checks);
 }
@@ -234,28 +290,46 @@ export async function guardServices(
   context: StepContext,
   occasion?: Occasion,
 ): Promise<boolean> {
+  return secureAll(await checkServices(isTouched, access, context, occasion), occasion);
+}
+
+async function secureAll(guards: readonly DataGuard[], occasion: Occasion | undefined): Promise<boolean> {
   let hasChanged = false;
-  for (const guard of await checkServices(isTouched, access, context, occasion)) {
+  for (const guard of guards) {
     const isSecured = await guard.secure();
     const isAgreed = occasion !== undefined && guard.plan.losses.length > 0;
     for (const service of isAgreed ? guard.inventory.services : [])
       await guard.prepare(service.Spec.Name, homesOf(service, guard.inventory));
-    if (isSecured || isAgreed) await guard.record();
+    if (isSecured || isAgreed) await guard.writeRecord();
     hasChanged ||= isSecured;
   }
   return hasChanged;
 }
 
-/** Guards the services of one node before it is drained, or takes tasks again. The tasks of a dead node have ended already. */
-export async function guardNode(
-  node: { id: string; connect: () => Promise<ConnectedMachine> },
-  access: Omit<DataAccess, 'machineOf'>,
+/** Stops services for a shutdown. A service that has to be secured isn't started in between. */
+export async function secureAndStop(names: readonly string[], access: DataAccess, context: StepContext): Promise<void> {
+  const secured: DataGuard[] = [];
+  for (const guard of await checkServices(({ Spec }) => names.includes(Spec.Name), access, context))
+    if (await guard.secure({ leavesHalted: true })) secured.push(guard);
+  await stopServices(access.onManager, names, context, (spec) => stopped(unhalted(spec)));
+  for (const guard of secured) await guard.record();
+}
+
+/** Guards the services of a node while `work` drains it, or lets it take tasks again. A dead node's tasks have ended already. */
+export async function guardNode<Result>(
+  { nodeId, occasion }: { nodeId: string; occasion?: Occasion },
+  access: DataAccess,
   context: StepContext,
-  occasion?: Occasion,
-): Promise<void> {
-  const machineOf = ({ ID }: ApiNode): Promise<ConnectedMachine | undefined> =>
-    ID === node.id ? node.connect() : Promise.resolve(undefined);
+  work: () => Promise<Result>,
+): Promise<Result> {
   const isOnNode: Selection = (service, snapshot) =>
-    nodesWithDataOf(service, snapshot).some((one) => one.ID === node.id && isReady(one));
-  await guardServices(isOnNode, { ...access, machineOf }, context, occasion);
+    nodesWithDataOf(service, snapshot).some((node) => node.ID === nodeId && isReady(node));
+  const guards = await checkServices(isOnNode, access, context, occasion, nodeId);
+  try {
+    await secureAll(guards, occasion);
+    return await work();
+  } catch (error) {
+    for (const guard of guards) await guard.undoRescues();
+    throw error;
+  }
 }

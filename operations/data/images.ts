@@ -31,7 +31,7 @@ export async function readNextImage(
   context: StepContext,
 ): Promise<Cause | undefined> {
   const image = imageOf(spec);
-  if (reader.images.has(image) || !mayBeRescheduled(spec)) return undefined;
+  if (image === '' || reader.images.has(image) || !mayBeRescheduled(spec)) return undefined;
   const running = serviceNamed(spec.Name, inventory);
   const homes = running ? homesOf(running, inventory).filter(isReady) : [];
   if (isBuiltOnNodes(image)) {

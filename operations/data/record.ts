@@ -52,8 +52,8 @@ export async function readOwnRecords(
 }
 
 interface Changes {
-  /** The services whose present volumes count as their data, even if the record has others. Default: none. */
-  accepted?: ReadonlySet<string>;
+  /** True for a service whose present volumes count as its data, even if the record has others. Default: for none. */
+  isAccepted?: (service: string, now: Inventory) => boolean;
   /** True for a service that is no longer declared. Other services keep their entries while the swarm lacks them. */
   isRemoved?: (service: string) => boolean;
 }
@@ -64,7 +64,7 @@ interface Changes {
  */
 export async function recordData(
   old: DataRecord,
-  { accepted = new Set(), isRemoved }: Changes,
+  { isAccepted, isRemoved }: Changes,
   onManager: RunOnManager,
   reader: NodeReader,
 ): Promise<Inventory> {
@@ -72,11 +72,12 @@ export async function recordData(
   reader.forgetDisks();
   const inventory = await takeInventory(old, await onManager(({ api }) => viewStack(api, old.stack, signal)), reader);
   const { services } = inventory;
+  const accepted = new Set(services.map(({ Spec }) => Spec.Name).filter((name) => isAccepted?.(name, inventory)));
   const current = (): DataEntry[] =>
     services.flatMap((service) => entriesToRecord(service, inventory, accepted.has(service.Spec.Name)));
-  const missingOf = (isAccepted: boolean): string[] =>
+  const missingOf = (areAccepted: boolean): string[] =>
     services
-      .flatMap(({ Spec }) => (accepted.has(Spec.Name) === isAccepted ? missingData(Spec.Name, inventory) : []))
+      .flatMap(({ Spec }) => (accepted.has(Spec.Name) === areAccepted ? missingData(Spec.Name, inventory) : []))
       .map(({ entry }) => entry.source);
   // Services may share a volume, and the agreement for one of them holds for the volume.
   const [missing, agreed] = [missingOf(false), missingOf(true)];

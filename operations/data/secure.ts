@@ -18,11 +18,11 @@ import { type Logins } from '../access/registry-logins';
 import { changeService, ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
 import { halt } from '../services/halt';
-import { inspectPaths, keptFolders, runOnFiles } from '../volumes/files';
+import { inspectPaths, runOnFiles } from '../volumes/files';
 import { pin } from '../volumes/holds';
 import { pullImage } from './images';
 import { type DataAccess, type NodeReader } from './reader';
-import { createVolume } from './unnamed';
+import { createVolume, removeEmptied } from './unnamed';
 
 /**
  * Halts a service, moves its rescued files into place, and adds the mounts and a pin to the version that ran. So a failed
@@ -84,8 +84,7 @@ async function moveIntoPlace(
       signal,
     );
     if (kept) context.info(`the previous content of ${placeText(place)} is kept in ${kept} on ${machine.name}`);
-    const hasOlderFiles = (await keptFolders(machine, signal)).some(({ volume }) => volume === Name);
-    if (!hasOlderFiles) await machine.api.volumeRemove(Name, { signal });
+    await removeEmptied(machine, Name, signal);
   }
   context.info(`moved the files of ${spec.Name} at ${mount.Target} to ${placeText(place)} on ${machine.name}`);
 }

@@ -11,11 +11,12 @@ import { ownMount, useOf } from '../../core/swarm/data/image-volumes';
 import { type Inventory, rescuePlace, unnamedOf, workloadOf } from '../../core/swarm/data/inventory';
 import { contentOf, copiesOf, mayHaveFiles } from '../../core/swarm/data/places';
 import { isUnnamed, isUp, unnamedOn, type UnnamedVolume } from '../../core/swarm/data/unnamed';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { mounts } from '../../core/swarm/volumes/local';
 import { type ConnectedMachine } from '../access/access';
 import { ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
-import { inspectPaths, runOnFiles } from '../volumes/files';
+import { inspectPaths, keptFolders, runOnFiles } from '../volumes/files';
 import { type NodeReader } from './reader';
 
 /** Label of a container that never runs, and only keeps a volume in use; its value is the stack. */
@@ -44,6 +45,15 @@ export async function anchorUnnamed({ record, nodes, disks }: Inventory, reader:
   }
 }
 
+/** Files that were taken from under a running task, and that no new task gets. */
+export interface Rescue {
+  node: ApiNode;
+  from: UnnamedVolume;
+  to: ApiVolume;
+  /** The folder with the files that `to` had before; empty if it had none. */
+  kept: string;
+}
+
 /**
  * Moves the files that a service has written to unnamed volumes on a node into a named volume, and those of its older
  * tasks beside it. Running tasks go on writing to the moved folders.
@@ -54,7 +64,8 @@ export async function rescueUnnamed(
   inventory: Inventory,
   reader: NodeReader,
   context: StepContext,
-): Promise<void> {
+): Promise<Rescue[]> {
+  const rescues: Rescue[] = [];
   const { Spec } = service;
   const { signal } = context;
   const disk = inventory.disks.get(node.ID);
@@ -67,7 +78,7 @@ export async function rescueUnnamed(
   for (const path of new Set([...carried.map(({ mount }) => mount.Target), ...written.map((one) => one.path)])) {
     const machine = await reader.connect(node);
     const place = rescuePlace(Spec, path);
-    const { Mountpoint } = await createVolume(machine, ownMount(Spec, path), signal);
+    const to = await createVolume(machine, ownMount(Spec, path), signal);
     const here = written.filter((one) => one.path === path);
     const carry = carried.find(({ mount }) => mount.Target === path);
     const isInUse = inventory.services.some((other) => mounts(other.Spec, place.source));
@@ -76,16 +87,44 @@ export async function rescueUnnamed(
       if (folder) context.info(`earlier files of ${Spec.Name} at ${path} are kept in ${folder} on ${machine.name}`);
     };
     for (const { folder } of here.filter((one) => one.source !== source))
-      tell(await runOnFiles(machine.ssh, 'set_aside', [folder, Mountpoint], signal));
+      tell(await runOnFiles(machine.ssh, 'set_aside', [folder, to.Mountpoint], signal));
     const [current] = copiesOf(source, disk);
     // An interrupted run has left an empty folder in place of the one that it has moved.
     if (!current || (!mayHaveFiles({ kind: 'unnamed', source }, disk) && mayHaveFiles(place, disk))) continue;
-    tell(await runOnFiles(machine.ssh, 'take', [current.Mountpoint, Mountpoint, ''], signal));
-    if (!carry)
-      context.warn(
-        `no new task of ${Spec.Name} gets its files at ${path}; they are saved in the volume ${place.source} on ${machine.name}`,
-      );
+    const kept = await runOnFiles(machine.ssh, 'take', [current.Mountpoint, to.Mountpoint, ''], signal);
+    tell(kept);
+    const from = here.find((one) => one.source === source);
+    if (from && !carry) rescues.push({ node, from, to, kept });
   }
+  return rescues;
+}
+
+/**
+ * Takes a rescue back if its task goes on, as after a failed release. The task would otherwise write to a volume that no
+ * container has, and that a prune deletes.
+ */
+export async function undoRescue(
+  { node, from, to, kept }: Rescue,
+  { tasks }: SwarmSnapshot,
+  reader: NodeReader,
+  context: StepContext,
+): Promise<void> {
+  const { signal } = context;
+  const task = tasks.find(({ Status }) => Status.ContainerStatus?.ContainerID === from.container.Id);
+  if (task?.DesiredState !== 'running' || task.Status.State !== 'running') return;
+  const machine = await reader.connect(node);
+  await runOnFiles(machine.ssh, 'take', [to.Mountpoint, from.folder, ''], signal);
+  if (kept) {
+    await runOnFiles(machine.ssh, 'take', [kept, to.Mountpoint, ''], signal);
+    await runOnFiles(machine.ssh, 'discard', [kept], signal);
+  } else await removeEmptied(machine, to.Name, signal);
+  context.info(`${from.service} keeps its task on ${machine.name}, so its files at ${from.path} were moved back`);
+}
+
+/** Removes a volume whose files have moved on, unless older files are kept beside it. */
+export async function removeEmptied(machine: ConnectedMachine, name: string, signal: AbortSignal): Promise<void> {
+  const hasOlderFiles = (await keptFolders(machine, signal)).some(({ volume }) => volume === name);
+  if (!hasOlderFiles) await machine.api.volumeRemove(name, { signal });
 }
 
 /** Lists the unnamed volumes of these containers that may have other files than those of their image. */

@@ -1,7 +1,10 @@
 /** Advises on risks that aren't problems yet: volumes without backups, unlimited logs, and missing alarms. */
 import { page, subcommandLine } from '../../core/command-line';
+import { normalPath } from '../../core/compose/mounted';
 import { type ServiceSpec } from '../../core/docker/types';
+import { grouped } from '../../core/records';
 import { mountedData } from '../../core/swarm/data/inventory';
+import { isWithin } from '../../core/swarm/data/paths';
 import { hasUnlimitedLog, type LogDefault } from '../../core/swarm/services/log-limit';
 import { isAnyJob } from '../../core/swarm/services/mode';
 import { isFolder } from '../../core/swarm/volumes/local';
@@ -22,18 +25,17 @@ export function adviceOn(
   const onNodes = specs.flatMap((spec) => dataVolumes(spec, specs));
   // A volume may stand for a folder of its node.
   const bound = specs.flatMap((spec) => mountedData({ spec })).filter(({ device = '' }) => onNodes.includes(device));
-  const volumes = [
-    ...new Set([...onNodes.filter((name) => !isFolder(name)), ...bound.map(({ source }) => source)]),
-  ].sort();
-  const unsaved = volumes.filter((volume) => !backedUpVolumes.includes(volume));
-  if (unsaved.length > 0) {
-    const fix = `list each under backup.volumes, or mark it as disposable; see ${page('backups.md')}`;
-    findings.push({
-      severity: 'advice',
-      kind: 'backup',
-      message: `volumes without a backup: ${unsaved.join(', ')}`,
-      fix,
-    });
+  const hasBackup = (name: string): boolean =>
+    backedUpVolumes.some((saved) => (isFolder(saved) ? isWithin(name, normalPath(saved)) : name === saved));
+  const unsaved = onNodes.flatMap((name) => {
+    const { source = name } = bound.find(({ device }) => device === name) ?? {};
+    return [name, source].some(hasBackup) ? [] : source;
+  });
+  for (const [key, names] of grouped([...new Set(unsaved)].sort(), (name) =>
+    isFolder(name) ? 'folders' : 'volumes',
+  )) {
+    const fix = `list each under backup.${key}, or mark it as disposable; see ${page('backups.md')}`;
+    findings.push({ severity: 'advice', kind: 'backup', message: `${key} without a backup: ${names.join(', ')}`, fix });
   }
   // The log of a job ends with its run.
   const growing = specs.filter((spec) => !isAnyJob(spec) && logDefaults.some((one) => hasUnlimitedLog(spec, one)));

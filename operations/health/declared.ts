@@ -34,7 +34,7 @@ export interface DeclaredEnvironment {
   exposures: readonly Exposure[];
   /** The nodes that make backups. */
   backupNodes: readonly MachineEndpoint[];
-  /** Names of the volumes that have backups. */
+  /** Names of the volumes, and paths of the folders, that have backups. */
   backedUpVolumes: readonly string[];
   /** The nodes that have rules for published ports. */
   filteringNodes: readonly MachineEndpoint[];

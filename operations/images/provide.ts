@@ -7,8 +7,9 @@ import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/regis
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
 import { missingImageLabel, shortImage } from '../../core/swarm/missing-images';
 import type { Start } from '../../core/swarm/releases/starts';
-import { type Obstacle } from '../../core/swarm/releases/starts';
+import type { Obstacle } from '../../core/swarm/releases/starts';
 import { imageOf } from '../../core/swarm/releases/undo';
+import { isJob } from '../../core/swarm/services/mode';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { loadIn, rankNodes } from '../../core/swarm/volumes/choose-nodes';
 import { nodesText } from '../../core/swarm/volumes/location';
@@ -36,6 +37,8 @@ export interface ImageNeeds {
    * lack an image. A label then keeps the image's tasks off it. Default: no label is changed.
    */
   mayLack?: (node: ApiNode, image: string) => boolean;
+  /** Builds an image again for a machine, if its sources are known. Default: none are. */
+  rebuild?: (machine: string, image: string) => Promise<void>;
 }
 
 /** A node that the swarm reaches, but this computer doesn't, mustn't block a release. */
@@ -68,7 +71,7 @@ export async function provideImages(needs: ImageNeeds, access: DataAccess, conte
 
 async function copyBuilt(
   image: string,
-  { starts, swarm, mayLack }: ImageNeeds,
+  { starts, spare = [], swarm, mayLack, rebuild }: ImageNeeds,
   access: DataAccess,
   context: StepContext,
 ): Promise<Obstacle[]> {
@@ -81,8 +84,15 @@ async function copyBuilt(
     access,
     context,
   );
+  // A job that has run needs no image until it changes.
+  const isNeeded = starts.length > 0 || spare.some((spec) => imageOf(spec) === image && !isJob(spec.Mode));
+  const platforms = [...grouped(stocks, ({ platform }) => platform).values()];
   await Promise.all(
-    [...grouped(stocks, ({ platform }) => platform).values()].map((alike) => copyAmong(alike, image, context)),
+    platforms.map((alike) =>
+      rebuild && isNeeded && !alike.some(({ hasImage }) => hasImage)
+        ? rebuildFor(alike, image, rebuild, context)
+        : copyAmong(alike, image, context),
+    ),
   );
   const isLost = !stocks.some(({ hasImage }) => hasImage);
   const fix =
@@ -108,6 +118,23 @@ async function copyBuilt(
     context.warn(`${nameOf(node)} doesn’t answer, and lacks ${shortImage(image)}: its tasks are kept off that node`);
   }
   return [];
+}
+
+/** Updates `stocks`. Only warns of a build that fails, as no task may be about to start. */
+async function rebuildFor(
+  stocks: readonly NodeStock[],
+  image: string,
+  rebuild: NonNullable<ImageNeeds['rebuild']>,
+  context: StepContext,
+): Promise<void> {
+  const results = await Promise.allSettled(
+    stocks.map(async (stock) => {
+      await rebuild(stock.machine.name, image);
+      stock.hasImage = (await stockOf(stock.machine.ssh, image, context.signal)).hasImage;
+    }),
+  );
+  const failure = results.find((result) => result.status === 'rejected');
+  if (failure) context.warn(messageOf(failure.reason));
 }
 
 /** Updates `stocks`. Only warns of a copy that fails, as the tasks may not need that node. */

@@ -101,6 +101,12 @@ export class ImageSupply {
     }
   }
 
+  /** Builds an image of the program that all machines have lost. Does nothing for any other image. */
+  async rebuild(name: string, image: string, context: StepContext): Promise<void> {
+    const [machine, wanted] = [this.machines.get(name), this.declared.get(image)];
+    if (machine && wanted) await this.provide(machine, wanted, context);
+  }
+
   async close(): Promise<void> {
     await Promise.allSettled([...this.sources.values()].map(async (source) => (await source).original.close()));
   }

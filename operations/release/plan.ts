@@ -37,6 +37,7 @@ export interface ReleasePlan<Result = unknown, Guard = DataGuard | undefined> {
   /** The compose file, to find line numbers for messages. Default: none. */
   root?: Cursor;
   mayLack?: ImageNeeds['mayLack'];
+  rebuild?: ImageNeeds['rebuild'];
   /** @returns undefined for a service that was deployed by hand @throws DataRefusal */
   checkData(): Promise<Guard>;
   /** Gets the record of the stack's data, also after a failure. */

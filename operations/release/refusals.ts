@@ -19,7 +19,7 @@ import { pinOf } from '../../core/swarm/volumes/marks';
 import { readSwarm } from '../access/services';
 import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
-import { DataGuard } from '../data/guard';
+import { type DataGuard } from '../data/guard';
 import type { DataAccess } from '../data/reader';
 import { onNode } from '../health/network/routes';
 import { serversOf, tryServers } from '../health/network/servers';
@@ -43,7 +43,7 @@ export interface Checked extends ImageNeeds {
 
 /** Changes no service. @throws ReleaseRefusal or DataRefusal */
 export async function checkOrRefuse(plan: ReleasePlan, access: DataAccess, context: StepContext): Promise<Checked> {
-  const { stack, specs, isUnwanted, logins, mayLack, predecessors = [] } = plan;
+  const { stack, specs, isUnwanted, logins, mayLack, rebuild, predecessors = [] } = plan;
   const nodeAccess = { machineOf: access.machineOf, signal: context.signal };
   const swarm = await readSwarm(access.onManager, context);
   const running = swarm.services.filter(({ Spec }) =>
@@ -63,7 +63,7 @@ export async function checkOrRefuse(plan: ReleasePlan, access: DataAccess, conte
   await refuseDeadRoutes(plan, swarm, access, context);
   // The running versions too, as a failed release returns to them.
   const spare = [...specs, ...running.map(({ Spec }) => Spec)];
-  return { guard, baseline, touched, starts, spare, swarm, logins, mayLack };
+  return { guard, baseline, touched, starts, spare, swarm, logins, mayLack, rebuild };
 }
 
 function staysWithData(spec: ServiceSpec, { inventory, placement }: DataGuard): boolean {

@@ -1,6 +1,6 @@
 /** Changes the engine of a machine; if it is a member of a swarm, without interrupting services. */
-import { commandLine } from '../../core/command-line';
 import type { ApiInfo, ApiNode } from '../../core/docker/types';
+import { type Action, commandLine } from '../../core/command-line';
 import { StepError } from '../../core/errors';
 import type { MachineEndpoint, ManagerEndpoint } from '../../core/swarm/endpoints';
 import { hostnameOf, isManager, nameOf } from '../../core/swarm/membership/nodes';
@@ -13,10 +13,12 @@ import { waitReady, changeManagersAlone } from '../access/nodes';
 import { setRole } from '../access/roles';
 import { readUnlockKey, unlockIfLocked } from '../access/unlock';
 import type { StepContext } from '../context';
-import { guardNode } from '../data/guard';
+import { guardNode, type Occasion } from '../data/guard';
+import type { DataAccess } from '../data/reader';
 import type { ReleaseAccess } from '../release';
 import { restartServices } from '../release/restart';
 import { drain, restoreAvailability, isDrainedByProvider, fullyReplicatedServices } from './drain';
+import { prepareDrain, restockNodes } from './relocation';
 import type { RollingUpdate } from './rolling-update';
 import { isSplit, restartAfterSplit } from './split-encryption';
 import { isStuck, restartStuckEngine } from './stuck';
@@ -30,7 +32,7 @@ interface Membership {
   isFoundByName?: boolean;
 }
 
-const RETURNING = 'letting it take tasks again';
+type ChangedEngine = Omit<EngineChange, 'prepare' | 'change'>;
 
 /** Updates the engines of a swarm one at a time; all resources of a run share it. */
 export class EngineUpdater {
@@ -68,7 +70,7 @@ export class EngineUpdater {
   }
 
   /** Restores the availability of a node that an interrupted change has left drained. */
-  async completeInterrupted(change: Omit<EngineChange, 'prepare' | 'change'>, context: StepContext): Promise<void> {
+  async completeInterrupted(change: ChangedEngine, context: StepContext): Promise<void> {
     const { machine, managers, limits } = change;
     const { info } = await waitForEngine(this.access, machine, limits.engineSeconds, context);
     if (info.Swarm.LocalNodeState !== 'active' || managers.length === 0) return;
@@ -82,16 +84,8 @@ export class EngineUpdater {
       () => Promise.resolve(membership),
       context,
       async () => {
-        const onManager = this.onOtherManagers(change, context);
-        await this.guardData(change, node.ID, RETURNING, context);
-        await restoreAvailability(
-          onManager,
-          node.ID,
-          machine.name,
-          await fullyReplicatedServices(onManager, context),
-          limits,
-          context,
-        );
+        const fullyReplicated = await fullyReplicatedServices(this.onOtherManagers(change, context), context);
+        await this.activate(change, node.ID, fullyReplicated, context);
       },
     );
   }
@@ -131,10 +125,13 @@ export class EngineUpdater {
   ): Promise<void> {
     const { machine, limits } = change;
     const onManager = this.onOtherManagers(change, context);
-    await this.guardData(change, nodeId, 'draining it', context);
     const fullyReplicated = await fullyReplicatedServices(onManager, context);
     const wasSplit = await isSplit(onManager, context);
-    await drain(onManager, nodeId, machine.name, fullyReplicated, limits, context);
+    const access = this.accessAround(change, nodeId, context);
+    const judge = await prepareDrain({ nodeId, machine: machine.name, limits, isTemporary: true }, access, context);
+    await guardNode({ nodeId, occasion: this.occasionOf(change, 'draining it') }, access, context, () =>
+      drain(onManager, nodeId, machine.name, fullyReplicated, limits, context),
+    );
     const key = await onManager(async ({ api }) => {
       const swarm = await api.swarmInspect({ signal: context.signal });
       return readUnlockKey({ api, swarm }, context);
@@ -146,17 +143,10 @@ export class EngineUpdater {
       isBack = await this.isBack(change, nodeId, key, context);
     }
     if (!isBack && !isFoundByName) throw lostMemberError(machine.name);
-    if (isBack) {
-      await this.guardData(change, nodeId, RETURNING, context);
-      await restoreAvailability(onManager, nodeId, machine.name, fullyReplicated, limits, context);
-    }
-    if (!wasSplit || (await isSplit(onManager, context))) return;
-    const access: ReleaseAccess = {
-      environment: this.environment,
-      onManager,
-      machineOf: () => Promise.resolve(undefined),
-      withLock: (what, work) => this.access.lock.during(what, context, work),
-    };
+    if (isBack) await this.activate(change, nodeId, fullyReplicated, context);
+    // Services can't work across a split, and only the update of all nodes ends it.
+    if (await isSplit(onManager, context)) return;
+    if (!wasSplit) return isBack ? judge() : undefined;
     await restartAfterSplit(
       onManager,
       this.environment,
@@ -169,16 +159,31 @@ export class EngineUpdater {
     return this.access.owner?.environment ?? '<environment>';
   }
 
-  private guardData(
-    change: Pick<EngineChange, 'machine' | 'managers' | 'limits'>,
-    id: string,
-    step: string,
+  private async activate(
+    change: ChangedEngine,
+    nodeId: string,
+    fullyReplicated: ReadonlySet<string>,
     context: StepContext,
   ): Promise<void> {
-    const { environment } = this;
-    const node = { id, connect: () => this.access.connect(change.machine, context) };
-    const occasion = { machine: change.machine.name, step, command: commandLine('up', environment) };
-    return guardNode(node, { environment, onManager: this.onOtherManagers(change, context) }, context, occasion);
+    const access = this.accessAround(change, nodeId, context);
+    await restockNodes(access, context);
+    await guardNode({ nodeId, occasion: this.occasionOf(change, 'letting it take tasks again') }, access, context, () =>
+      restoreAvailability(access.onManager, nodeId, change.machine.name, fullyReplicated, change.limits, context),
+    );
+  }
+
+  private occasionOf({ machine, action = 'up' }: ChangedEngine, step: string): Occasion {
+    return { machine: machine.name, step, command: commandLine(action, this.environment) };
+  }
+
+  private accessAround(change: ChangedEngine, nodeId: string, context: StepContext): ReleaseAccess {
+    return {
+      environment: this.environment,
+      onManager: this.onOtherManagers(change, context),
+      machineOf: async (node) =>
+        node.ID === nodeId ? this.access.connect(change.machine, context) : change.machineOf?.(node),
+      withLock: (what, work) => this.access.lock.during(what, context, work),
+    };
   }
 
   /**
@@ -285,10 +290,14 @@ export interface EngineChange {
   machine: MachineEndpoint;
   /** All managers of the environment. */
   managers: ManagerEndpoint[];
+  /** Connects to the other nodes. Default: there is no login for them. */
+  machineOf?: DataAccess['machineOf'];
   limits: Limits;
   isRunning: boolean;
   /** Name of the change for messages. Default: `changing its engine`. */
   step?: string;
+  /** The subcommand that repeats the change. Default: `up`. */
+  action?: Action;
   /** Does everything that is possible, and checks everything that can be checked, before containers stop. */
   prepare: () => Promise<void>;
   change: () => Promise<void>;

@@ -3,6 +3,7 @@ import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/end
 import { type Access } from '../access/access';
 import { withDefaultLimits, type Limits } from '../access/limits';
 import { loggingContext, type MachineLog } from '../context';
+import { type DataAccess } from '../data/reader';
 import { EngineUpdater } from './engine-updater';
 import { managePackages, type PackageUpdates } from './packages';
 import { reboot } from './reboot';
@@ -14,6 +15,7 @@ export type UpdateResult = { name: string } & ({ updates: PackageUpdates } | { f
 export interface UpdatedSwarm {
   access: Access;
   managers: ManagerEndpoint[];
+  machineOf: DataAccess['machineOf'];
   /** Timeouts. Default: those of the provider. */
   limits?: Partial<Limits>;
 }
@@ -36,7 +38,7 @@ export async function findUpdates(
  * updated. A machine that an interrupted update has left drained comes first.
  */
 export async function updateNodes(
-  { access, managers, limits: given }: UpdatedSwarm,
+  { access, managers, machineOf, limits: given }: UpdatedSwarm,
   machines: readonly MachineEndpoint[],
   signal: AbortSignal,
   log: MachineLog,
@@ -54,7 +56,17 @@ export async function updateNodes(
       if (updates.rebootFor.length > 0) await reboot(access, machine, context);
     };
     await updater.change(
-      { machine, managers, limits, isRunning: true, step: 'updating its operating system', prepare, change },
+      {
+        machine,
+        managers,
+        limits,
+        machineOf,
+        isRunning: true,
+        step: 'updating its operating system',
+        action: 'update',
+        prepare,
+        change,
+      },
       context,
     );
     return updates;

@@ -3,13 +3,18 @@
  * interruption, a service is stopped or runs on a complete copy, and any computer can continue.
  */
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
-import { StepError } from '../../core/errors';
 import { markerOf } from '../../core/swarm/data/places';
+import { nodesRunning } from '../../core/swarm/membership/drain';
+import { takesTasks } from '../../core/swarm/membership/nodes';
+import { type Start } from '../../core/swarm/releases/starts';
+import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { isScheduled, resumed } from '../../core/swarm/schedules/marks';
+import { startsNoTasks } from '../../core/swarm/services/halt';
 import { isGlobal } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type Handover } from '../../core/swarm/volumes/handover';
+import { nodesWithDataOf } from '../../core/swarm/volumes/location';
 import {
   liveLabel,
   pinOf,
@@ -17,17 +22,46 @@ import {
   withPlacement,
   withReplicasBeforeStop,
 } from '../../core/swarm/volumes/marks';
-import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { changeService } from '../access/services';
 import { guardServices } from '../data/guard';
 import { NodeReader } from '../data/reader';
 import { readRecords, recordData } from '../data/record';
 import { NOWHERE, stopped, stopServices } from '../services/stop';
-import { waitForServices } from '../services/wait';
+import { changeUnfinishedDeployment } from '../stacks/unfinished';
+import { Relocation } from '../update/relocation';
 import { runOnFiles } from './files';
 import { hold, pinLabelsOf, release, type Selection, servicesToHold } from './holds';
 import { labelNodes } from './labels';
 import { type VolumeSwarm } from './swarm';
+
+/** Brings the images to the nodes on which the services will start. @throws ReleaseRefusal if a running one couldn't */
+export function prepareUsers(swarm: VolumeSwarm, handover: Handover, snapshot: SwarmSnapshot): Promise<Relocation> {
+  const starts = handover.stopping.flatMap((service): Start[] => {
+    const spec = started(service.Spec);
+    const { nodes = nodesWithDataOf(service, snapshot) } =
+      handover.moving.find((one) => one.service.ID === service.ID) ?? {};
+    const active = nodes.filter(takesTasks);
+    return active.length === 0 || startsNoTasks(spec)
+      ? []
+      : [{ spec, nodes: active, stopsOn: nodesRunning(service, snapshot) }];
+  });
+  const plan = {
+    swarm: snapshot,
+    starts,
+    essential: starts,
+    spare: handover.stopping.map(({ Spec }) => Spec),
+    names: stoppingServices(handover),
+    registries: Object.fromEntries(
+      stacksOf(swarm, handover).flatMap(({ registries = {} }) => Object.entries(registries)),
+    ),
+    work: { machine: handover.volumes.join(', '), step: 'preparing its services (none was stopped)' },
+  };
+  return Relocation.prepare(plan, swarm, swarm.context);
+}
+
+function stacksOf({ stacks }: VolumeSwarm, { stopping }: Handover): VolumeSwarm['stacks'] {
+  return stacks.filter(({ name }) => stopping.some(({ Spec }) => stackOf(Spec) === name));
+}
 
 export async function stopUsers(
   { onManager, context }: VolumeSwarm,
@@ -46,7 +80,7 @@ export async function stopUsers(
 /** Makes the new copy the live one. */
 export async function switchCopies(
   swarm: VolumeSwarm,
-  { moving, stopping, live }: Handover,
+  { moving, stopping, live, volumes }: Handover,
   target: ApiNode,
 ): Promise<void> {
   const { onManager, context } = swarm;
@@ -56,6 +90,19 @@ export async function switchCopies(
   const labels = [...live].map(([volume, nodes]) => [liveLabel(volume), staysThere ? nodes : []] as const);
   await labelNodes(onManager, new Map([...pinLabelsOf(moving), ...labels]), context);
   await hold(onManager, moving, context);
+  await changeUnfinishedDeployment({ onManager, signal: context.signal }, (stored) => withDataBack(stored, volumes));
+}
+
+/** Replaces the refusals that have missed one of these volumes. Their stacks still have to be deployed. */
+function withDataBack(
+  stored: UnfinishedDeployment | undefined,
+  volumes: readonly string[],
+): UnfinishedDeployment | undefined {
+  const steps = stored?.steps.map((step) => {
+    const volume = volumes.find((name) => step.error?.includes(`without its data: the volume ${name} `));
+    return volume ? { ...step, error: `it was refused for lack of the volume ${volume}, which is back now` } : step;
+  });
+  return stored && steps?.some((step) => !stored.steps.includes(step)) ? { ...stored, steps } : stored;
 }
 
 /** Marks the volumes on `target` as the ones with the data, and takes the marker from their old copies. */
@@ -85,27 +132,20 @@ async function recordUsers({ onManager, machineOf, context }: VolumeSwarm, { sto
     if (stopping.some(({ Spec }) => stackOf(Spec) === stack)) await recordData(record, {}, onManager, reader);
 }
 
-/** Starts the stopped services, and waits until they keep running. @throws StepError if they don't */
-export async function startUsers(swarm: VolumeSwarm, handover: Handover): Promise<void> {
+/** Starts the stopped services, and waits until they work. @throws StepError if they don't */
+export async function startUsers(swarm: VolumeSwarm, handover: Handover, relocation: Relocation): Promise<void> {
   const { onManager, context } = swarm;
-  const services = new Set(stoppingServices(handover));
-  if (services.size === 0) return;
+  const names = stoppingServices(handover);
+  if (names.length === 0) return;
   const before = new Set((await swarm.snapshot()).tasks.map(({ ID }) => ID));
   for (const { ID } of handover.stopping) await changeService(onManager, ID, context, started);
-  const wait = { services, before, touched: new Map(), limitSeconds: DEFAULT_CONVERGE_SECONDS, lasting: true };
-  const convergence = await waitForServices(wait, onManager, context);
-  const failed = convergence.services.filter((service) => service.failed);
-  if (convergence.failed) {
-    throw new StepError({
-      machine: failed.map(({ name }) => name).join(', '),
-      step: 'starting again',
-      cause: failed.flatMap(({ line, errors }) => [line, ...errors]).join('; '),
-      fix: 'find the cause with the command `logs`; the previous data is kept, see above',
-    });
-  }
+  const limits = stacksOf(swarm, handover).flatMap(({ convergeTimeoutSeconds }) => convergeTimeoutSeconds ?? []);
+  const seconds = limits.length > 0 ? Math.max(...limits) : undefined;
+  const work = { machine: names.join(', '), step: 'starting again (the previous data is kept, see above)' };
+  const services = await relocation.judge({ names, before, seconds, work }, swarm, context);
   await recordUsers(swarm, handover);
   await release(onManager, among(handover), context);
-  for (const { name, nodes } of convergence.services) {
+  for (const { name, nodes } of services) {
     const isJob = handover.stopping.some(({ Spec }) => Spec.Name === name && isScheduled(Spec));
     const idle = isJob ? 'runs on its schedule again' : 'has no replicas, as before';
     context.info(`${name} ${nodes.length > 0 ? `runs on ${nodes.join(', ')}` : idle}`);

@@ -11,9 +11,10 @@ import { isLocal } from '../../core/swarm/volumes/local';
 import { liveNodes } from '../../core/swarm/volumes/location';
 import { type ConnectedMachine } from '../access/access';
 import { NodeReader } from '../data/reader';
+import { type Relocation } from '../update/relocation';
 import { copyFolder, runOnFiles, sizesOf } from './files';
 import { sizeText } from '../../core/text/sizes';
-import { secureUsers, startUsers, stopUsers, switchCopies } from './handover';
+import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 export interface Move {
@@ -37,19 +38,20 @@ export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move)
   const handover = planHandover(snapshot, volume, target, (node) => !movesLiveCopy || node === source);
   const originals = handover.volumes.map((name) => copyOn(swarm, source, name, found));
   await assertFoldersCopied(swarm, volume, handover, [source, target]);
+  const inUse = handover.volumes.find((name) => movesLiveCopy && liveNodes(name, snapshot).includes(target));
+  if (inUse) throw refusal(inUse, `${to} has another copy that is in use`, 'choose another node');
+  const relocation = await prepareUsers(swarm, handover, snapshot);
   // The services may have further volumes afterwards.
   if (await secureUsers(swarm, handover)) return moveVolume(swarm, { volume, to, from });
   if (source === target) {
     swarm.context.info(`is on ${to}`);
     if (handover.moving.length > 0) await stopUsers(swarm, handover, snapshot);
   } else {
-    const inUse = handover.volumes.find((name) => movesLiveCopy && liveNodes(name, snapshot).includes(target));
-    if (inUse) throw refusal(inUse, `${to} has another copy that is in use`, 'choose another node');
     const [sender, receiver] = await Promise.all([swarm.connect(source), swarm.connect(target)]);
-    await stopAndCopy(swarm, { sender, receiver, originals }, handover, snapshot);
+    await stopAndCopy(swarm, { sender, receiver, originals }, handover, snapshot, relocation);
   }
   await switchCopies(swarm, handover, target);
-  await startUsers(swarm, handover);
+  await startUsers(swarm, handover, relocation);
 }
 
 async function assertFoldersCopied(
@@ -110,6 +112,7 @@ async function stopAndCopy(
   transfer: Transfer,
   handover: Handover,
   snapshot: SwarmSnapshot,
+  relocation: Relocation,
 ): Promise<void> {
   const { sender, receiver, originals } = transfer;
   const { context } = swarm;
@@ -125,7 +128,7 @@ async function stopAndCopy(
       await copyFolder({ ssh: sender.ssh, path: Mountpoint }, { ssh: receiver.ssh, path: `${stage}/${Name}` }, context);
     }
   } catch (error) {
-    await undo(swarm.uninterrupted(), handover, receiver, stage);
+    await undo(swarm.uninterrupted(), handover, relocation, receiver, stage);
     throw error;
   }
   for (const original of originals) {
@@ -173,10 +176,19 @@ async function assertUnused({ name, api }: ConnectedMachine, volume: string, sig
 }
 
 /** Reports its own failures as warnings, so that the user sees the first error last. */
-async function undo(swarm: VolumeSwarm, handover: Handover, { ssh }: ConnectedMachine, stage: string): Promise<void> {
+async function undo(
+  swarm: VolumeSwarm,
+  handover: Handover,
+  relocation: Relocation,
+  { ssh }: ConnectedMachine,
+  stage: string,
+): Promise<void> {
   const { context } = swarm;
   const { signal } = context;
   context.info('was not moved: starting its services on their previous nodes');
-  const results = await Promise.allSettled([startUsers(swarm, handover), runOnFiles(ssh, 'discard', [stage], signal)]);
+  const results = await Promise.allSettled([
+    startUsers(swarm, handover, relocation),
+    runOnFiles(ssh, 'discard', [stage], signal),
+  ]);
   for (const result of results) if (result.status === 'rejected') context.warn(messageOf(result.reason));
 }

@@ -11,7 +11,7 @@ import { liveNodes, nodesText } from '../../core/swarm/volumes/location';
 import { backupFor } from '../backup/live-copies';
 import { tagValues } from '../backup/snapshots';
 import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
-import { secureUsers, startUsers, stopUsers, switchCopies } from './handover';
+import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
 import { type VolumeSwarm } from './swarm';
 
 export interface VolumeRestore {
@@ -52,6 +52,7 @@ export async function restoreVolume(
   }
   for (const folder of handover.folders ?? [])
     context.warn(`its service also writes to the folder ${folder}, which is not restored on ${node}`);
+  const relocation = await prepareUsers(swarm, handover, snapshot);
   await stopUsers(swarm, handover, snapshot);
   for (const backup of backups) {
     const kept = await placeVolume(ssh, id, backup, signal).catch((error: unknown) => {
@@ -66,7 +67,7 @@ export async function restoreVolume(
     );
   }
   await switchCopies(swarm, handover, target);
-  await startUsers(swarm, handover);
+  await startUsers(swarm, handover, relocation);
 }
 
 async function plan(

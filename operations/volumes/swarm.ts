@@ -5,6 +5,7 @@ import { type ManagerEndpoint, type NodeEndpoint } from '../../core/swarm/endpoi
 import { isAt, isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type Access, type ConnectedMachine, type RunOnManager } from '../access/access';
+import { type Logins } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
 
@@ -15,6 +16,13 @@ export interface NodeVolumes {
   failure?: string;
 }
 
+/** The settings of a stack by which its services start again. */
+interface DeployedStack {
+  name: string;
+  convergeTimeoutSeconds?: number;
+  registries?: Logins;
+}
+
 export class VolumeSwarm {
   constructor(
     private readonly access: Access,
@@ -23,6 +31,7 @@ export class VolumeSwarm {
     readonly context: StepContext,
     /** For the commands that messages name. */
     readonly environment: string,
+    readonly stacks: readonly DeployedStack[] = [],
   ) {}
 
   readonly onManager: RunOnManager = (work) => this.access.onManager({ managers: this.managers }, this.context, work);
@@ -30,7 +39,7 @@ export class VolumeSwarm {
   /** Returns the same swarm for cleaning up, which has to go on after Ctrl-C. */
   uninterrupted(): VolumeSwarm {
     const context = { ...this.context, signal: new AbortController().signal };
-    return new VolumeSwarm(this.access, this.machines, this.managers, context, this.environment);
+    return new VolumeSwarm(this.access, this.machines, this.managers, context, this.environment, this.stacks);
   }
 
   snapshot(): Promise<SwarmSnapshot> {

@@ -11,6 +11,17 @@ export class Membership {
   private readonly joins = new Map<string, number>();
   private readonly refusals = new Map<string, string>();
   private readonly replaced = new Set<string>();
+  private readonly activeByName = new Map<string, boolean>();
+
+  /** Records from a node's `check` whether it is to take tasks. */
+  declareActive(machine: string, isActive: boolean): void {
+    this.activeByName.set(machine, isActive);
+  }
+
+  /** True for each checked node that is to take tasks, by machine name. */
+  get activeSoFar(): ReadonlyMap<string, boolean> {
+    return this.activeByName;
+  }
 
   /** Returns the first node list of a swarm in this run. If another resource failed to read it, reads it again. */
   async firstList(clusterId: string, list: () => Promise<ApiNode[]>): Promise<ApiNode[]> {

@@ -5,10 +5,10 @@ import { currentRelease } from '../../../core/swarm/releases/history';
 import { declaredServices } from '../../../operations/health/declared';
 import { serviceOf } from '../../../operations/health/network/routes';
 import { tasksCell } from '../../../operations/health/workloads/service-findings';
-import { type Scope, type Settled } from '../../../operations/health/settle';
-import { type Health } from '../../../operations/health/verdict';
+import type { Scope, Settled } from '../../../operations/health/settle';
+import type { Health } from '../../../operations/health/verdict';
 import { type RunningEnvironment, withEnvironment } from '../../open';
-import { type Screen } from '../../screen/screen';
+import type { Screen } from '../../screen/screen';
 import { stacksAmong, ofOneSwarm, type StoredNode } from '../../stored';
 import type { Target } from '../../target';
 import { print } from '../../terminal/print';
@@ -37,6 +37,8 @@ interface SummaryOptions {
   allNodes?: boolean;
   /** Names of the stacks whose services are shown and have to run. Default: all. */
   only?: readonly string[];
+  /** Work before the verdict, which shares its connections. Default: none. */
+  repair?: (running: RunningEnvironment) => Promise<void>;
 }
 
 /** Prints the summary that is shown after a successful run of Pulumi, and fails unless the services work. */
@@ -78,6 +80,7 @@ async function summarize(
     else print(`${environment}: ${screen.changed.size > 0 ? 'deployed' : 'nothing to change'} (${screen.elapsed})`);
     return;
   }
+  await options.repair?.(running);
   const scope: Scope = {
     hasService: (_, stack) => only?.includes(stack) ?? true,
     ...(!only && { nodes: allNodes ? 'ready' : 'members' }),

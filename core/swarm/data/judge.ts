@@ -20,7 +20,7 @@ import {
   workloadOf,
 } from './inventory';
 import { missingData, type MissingData } from './missing';
-import { isScratch, isWithin } from './paths';
+import { areNested, isScratch, isWithin } from './paths';
 import { isSamePlace, mayHaveFiles, nameOfPlace, type Place } from './places';
 import type { DataEntry } from './record';
 
@@ -76,12 +76,12 @@ export function findLosses(task: NextTask, inventory: Inventory): Loss[] {
     .filter((entry) => !isAboveData(entry))
     .flatMap((entry) => leftBy(task, entry, entries, inventory) ?? []);
   const isStopped = spec.Mode.Replicated?.Replicas === 0 && !isAnyJob(spec);
-  return oncePerSource([...(isStopped ? [] : missing), ...left]);
+  return [...(isStopped ? [] : missing), ...left];
 }
 
 export function oncePerSource<One extends Loss>(losses: readonly One[]): One[] {
   const isSame = (one: Loss, other: Loss): boolean =>
-    one.entry.source === other.entry.source && one.reason === other.reason;
+    one.entry.service === other.entry.service && one.entry.source === other.entry.source && one.reason === other.reason;
   return losses.filter((loss, index) => losses.findIndex((other) => isSame(loss, other)) === index);
 }
 
@@ -191,8 +191,4 @@ function nodesFor({ kind, source }: Place, spec: ServiceSpec, inventory: Invento
   const volumes = kind === 'volume' ? [source] : dataVolumes(spec, [spec]).filter((name) => !isFolder(name));
   const live = volumes.flatMap((volume) => liveNodes(volume, inventory));
   return live.length > 0 ? live : inventory.nodes.filter((node) => matchesConstraints(node, ownConstraints(spec)));
-}
-
-function areNested(one: string, other: string): boolean {
-  return isWithin(one, other) || isWithin(other, one);
 }

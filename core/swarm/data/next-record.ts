@@ -4,8 +4,8 @@ import { isAnyJob } from '../services/mode';
 import { isComplete } from '../services/tasks';
 import { pinOf } from '../volumes/marks';
 import { dataOf, type Inventory, recordedFor } from './inventory';
-import { missingData } from './missing';
-import { contentOf, type Disks, isMarkedOn, isSamePlace, rootsOf } from './places';
+import { missingData, type MissingData } from './missing';
+import { contentOf, type Disks, isInspected, isMarkedOn, isSamePlace, rootsOf } from './places';
 import type { DataEntry } from './record';
 
 /**
@@ -25,10 +25,24 @@ export function entriesToRecord(service: ApiService, inventory: Inventory, isLos
   const missing = isLossAgreed ? [] : missingData(Spec.Name, inventory).map(({ entry }) => entry);
   const present = dataOf(Spec.Name, inventory).filter(({ path }) => !missing.some((entry) => entry.path === path));
   const seen = present.flatMap((entry) => {
-    if (entry.nodes.some(({ id }) => inventory.disks.has(id))) return asFound(entry, inventory.disks) ?? [];
-    return recorded.filter((old) => old.path === entry.path && isSamePlace(old, entry));
+    const old = recorded.find((one) => one.path === entry.path && isSamePlace(one, entry));
+    const isKnown =
+      entry.nodes.length > 0 && entry.nodes.every(({ id }) => isInspected(entry, inventory.disks.get(id)));
+    return old && !isKnown ? { ...old, image: entry.image } : (asFound(entry, inventory.disks) ?? []);
   });
   return [...new Set(missing), ...seen];
+}
+
+/**
+ * True if the check before a change has seen, and passed, the places in which a service now differs from the record. For
+ * example, the files of a restored machine have no marker.
+ */
+export function hasPassedCheck(service: string, checked: Inventory, now: Inventory): boolean {
+  const wasSeen = ({ entry, node }: MissingData): boolean => {
+    const disk = node && checked.disks.get(node.ID);
+    return isInspected(entry, disk) && isMarkedOn(entry, disk) !== true;
+  };
+  return missingData(service, checked).length === 0 && missingData(service, now).every(wasSeen);
 }
 
 /** Returns undefined if none of the entry's nodes has such a volume or folder. */

@@ -7,6 +7,10 @@ export function isWithin(path: string, folder: string): boolean {
   return path === folder || path.startsWith(folder.endsWith('/') ? folder : `${folder}/`);
 }
 
+export function areNested(one: string, other: string): boolean {
+  return isWithin(one, other) || isWithin(other, one);
+}
+
 /** True for a folder with installed or built code, whose files must change with the image. */
 export function holdsCode(path: string): boolean {
   return /\/(node_modules|vendor|\.venv|\.next|dist|build|target)$/.test(path);

@@ -112,6 +112,11 @@ export function contentOf(place: Place, disk: Disk | undefined): Content {
   return BY_WEIGHT.find((content) => contents.includes(content)) ?? 'missing';
 }
 
+/** True if the node has said all that it can say about a place. */
+export function isInspected(place: Place, disk: Disk | undefined): boolean {
+  return disk !== undefined && (!rootsOf(place, disk) || contentOf(place, disk) !== 'unknown');
+}
+
 /** True unless the place is known to have no files on this node. */
 export function mayHaveFiles(place: Place, disk: Disk | undefined): boolean {
   return ['files', 'unknown'].includes(contentOf(place, disk));

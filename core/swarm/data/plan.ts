@@ -20,7 +20,7 @@ import {
   unnamedData,
   workloadOf,
 } from './inventory';
-import { findLosses, type Loss } from './judge';
+import { findLosses, type Loss, oncePerSource } from './judge';
 import { findNodeStorage } from './node-storage';
 import { contentOf } from './places';
 
@@ -29,6 +29,8 @@ export interface StackChange {
   specs: readonly ServiceSpec[];
   /** Names of the services whose tasks are started, replaced or removed. */
   touched: ReadonlySet<string>;
+  /** Id of the only node whose tasks end or start, as in a drain. Default: those of all nodes do. */
+  nodeId?: string;
 }
 
 export interface DataPlan {
@@ -39,7 +41,7 @@ export interface DataPlan {
   losses: Loss[];
 }
 
-export function planData({ specs, touched }: StackChange, inventory: Inventory): DataPlan {
+export function planData({ specs, touched, nodeId }: StackChange, inventory: Inventory): DataPlan {
   const { nodes, disks, services, record } = inventory;
   const keep = (spec: ServiceSpec, before: ServiceSpec | undefined, all: readonly ServiceSpec[]): ServiceSpec =>
     keepImageVolumes(workloadOf(spec, inventory), before, { policies: record.policies, nodes, disks, specs: all });
@@ -68,7 +70,8 @@ export function planData({ specs, touched }: StackChange, inventory: Inventory):
     const stuck = service ? unnamedData(service, inventory).filter(({ path }) => !carried.has(path)) : [];
     return stuck.map((entry) => ({ entry, reason: 'unreadable', nodes: nodesThatMayHave(entry, inventory) }));
   });
-  return { specs: next, ending, losses };
+  const isElsewhere = (loss: Loss): boolean => nodeId !== undefined && 'node' in loss && loss.node?.ID !== nodeId;
+  return { specs: next, ending, losses: oncePerSource(losses.filter((loss) => !isElsewhere(loss))) };
 }
 
 /** True if a service has its files on one node, and swarm could start its only task on another. */

@@ -3,11 +3,13 @@
  */
 import { normalImage } from '../../compose/image';
 import type { MountModel, VolumeModel } from '../../compose/model';
+import { normalPath } from '../../compose/mounted';
 import { mountsOf } from '../../compose/swarm-spec/mounts';
 import { overlap } from '../../compose/yaml/paths';
 import type { ApiMount, ServiceSpec } from '../../docker/types';
 import { grouped, isRecord, mapValues } from '../../records';
 import { isBuiltOnNodes } from '../../registries';
+import { isOfSystem } from '../data/paths';
 import { stackOf } from '../services/refusals';
 
 /** A named volume in a container. */
@@ -21,7 +23,23 @@ export interface MountOutline {
   hasDevice: boolean;
 }
 
-interface ServiceOutline {
+type DataMount = Pick<ApiMount, 'Type' | 'Target' | 'ReadOnly'> & {
+  Source: string;
+  VolumeOptions?: { Subpath: string };
+};
+
+/** What decides where a declared service looks for its data. */
+interface DataOutline {
+  /** With its tag. Absent if it is unknown. */
+  image?: string;
+  /** Its named volumes and its folders, without the options of drivers, which may hold passwords. */
+  mounts: DataMount[];
+  /** The value of `PGDATA`. */
+  postgresFolder?: string;
+  replicas?: number;
+}
+
+export interface ServiceOutline {
   /**
    * The image without its tag. Absent if it is unknown, or if it is built for the stack, as its name may then change
    * with the stack's.
@@ -29,6 +47,8 @@ interface ServiceOutline {
   image?: string;
   /** Absent if the mounts are unknown. */
   mounts?: MountOutline[];
+  /** Absent for a running service, and without known volumes or folders. */
+  data?: DataOutline;
 }
 
 /** By the services' names in the compose file. */
@@ -61,16 +81,34 @@ export function outlineOf(
     const isNamed = isRecord(volume) && typeof volume.external === 'boolean' && typeof (volume.name ?? '') === 'string';
     return isNamed && !isUnknownAt('volumes', mount.source, 'name');
   };
-  const outlineMount = (mount: MountModel): MountOutline[] =>
-    mountsOf([mount], { stack, volumes: volumes as Record<string, VolumeModel> }).flatMap((one) =>
-      mountOutline(one, mount.source ?? ''),
-    );
+  const onSwarm = (mount: MountModel): ApiMount[] =>
+    mountsOf([mount], { stack, volumes: volumes as Record<string, VolumeModel> });
   return mapValues(model.services, (service, name): ServiceOutline => {
-    const { image, volumes: mounts } = isRecord(service) ? service : {};
+    const { image, volumes: mounts, environment, deploy } = isRecord(service) ? service : {};
     const hasImage = typeof image === 'string' && !isUnknownAt('services', name, 'image');
-    const hasMounts = Array.isArray(mounts) && mounts.every(isKnown) && !isUnknownAt('services', name, 'volumes');
-    return { ...(hasImage && imageOutline(stack, image)), ...(hasMounts && { mounts: mounts.flatMap(outlineMount) }) };
+    const outline = hasImage ? imageOutline(stack, image) : {};
+    if (!Array.isArray(mounts) || !mounts.every(isKnown) || isUnknownAt('services', name, 'volumes')) return outline;
+    const [{ PGDATA }, { replicas }] = [isRecord(environment) ? environment : {}, isRecord(deploy) ? deploy : {}];
+    const data: DataOutline = {
+      // Without the variable, the image would seem to keep its data elsewhere.
+      ...(hasImage && !isUnknownAt('services', name, 'environment', 'PGDATA') && { image }),
+      mounts: mounts.flatMap(onSwarm).flatMap(dataMount),
+      ...(typeof PGDATA === 'string' && { postgresFolder: PGDATA }),
+      ...(typeof replicas === 'number' && { replicas }),
+    };
+    return {
+      ...outline,
+      mounts: mounts.flatMap((mount) => onSwarm(mount).flatMap((one) => mountOutline(one, mount.source ?? ''))),
+      ...(data.mounts.length > 0 && { data }),
+    };
   });
+}
+
+function dataMount({ Type, Source, Target, ReadOnly, VolumeOptions: { Subpath } = {} }: ApiMount): DataMount[] {
+  if (typeof Source !== 'string' || typeof Target !== 'string') return [];
+  const mount = { Type, Source, Target: normalPath(Target), ...(ReadOnly === true && { ReadOnly }) };
+  if (Type === 'bind') return isOfSystem(normalPath(Source)) ? [] : [{ ...mount, Source: normalPath(Source) }];
+  return Type === 'volume' && Source ? [{ ...mount, ...(Subpath && { VolumeOptions: { Subpath } }) }] : [];
 }
 
 /** Returns the stacks that run in a swarm. */
@@ -90,6 +128,11 @@ export function runningOutlines(specs: readonly ServiceSpec[]): Record<string, S
 /** Lists the volumes that the services of a stack mount. */
 export function volumesIn(outline: StackOutline | null | undefined): string[] {
   return Object.values(outline ?? {}).flatMap(({ mounts = [] }) => mounts.map(({ volume }) => volume));
+}
+
+/** Lists the volumes and the folders that the services of a declared stack mount. */
+export function sourcesIn(outline: StackOutline | null | undefined): string[] {
+  return Object.values(outline ?? {}).flatMap(({ data }) => data?.mounts.map(({ Source }) => Source) ?? []);
 }
 
 function mountOutline({ Type, Source, Target, VolumeOptions }: ApiMount, key: string): MountOutline[] {

@@ -20,7 +20,7 @@
 import { ownValue } from '../../records';
 import { isUnnamed } from '../data/unnamed';
 import { namingLine } from './advice';
-import { policyOf, type VolumePolicies } from './local';
+import { isFolder, policyOf, type VolumePolicies } from './local';
 import { type MountOutline, type StackOutlines, volumesIn } from './outline';
 
 /** A named volume as one service mounts it. */
@@ -94,13 +94,15 @@ export function serviceNameOf({ stack, service }: Use): string {
 
 export function describeSwitch({ from, to }: VolumeSwitch): string {
   const whose = isSameService(from, to) ? 'its data' : `the data of ${serviceNameOf(from)}`;
-  const start = to.key === '' ? `empty at ${to.target}` : `on an empty volume, ${to.volume}`;
+  const place = `on an empty ${isFolder(to.volume) ? 'folder' : 'volume'}, ${to.volume}`;
+  const start = to.key === '' && !isFolder(to.volume) ? `empty at ${to.target}` : place;
   return `${serviceNameOf(to)} would start ${start}, while ${whose} is in ${from.volume}`;
 }
 
 /** Returns the change of the compose file that keeps the data. */
 export function keepingLine({ from, to }: VolumeSwitch): string {
   if (isUnnamed(from.volume)) return `first restart ${serviceNameOf(from)}, which moves its data to a named volume`;
+  if (isFolder(from.volume)) return `give ${serviceNameOf(to)} the folder ${from.volume} at ${to.target}`;
   if (to.key === '') return `give ${serviceNameOf(to)} a volume with \`name: ${from.volume}\` at ${to.target}`;
   return namingLine(from, to);
 }

@@ -17,7 +17,7 @@ import { oncePerSource } from '../../../core/swarm/data/judge';
 import { missingData } from '../../../core/swarm/data/missing';
 import { contentOf } from '../../../core/swarm/data/places';
 import { isUp } from '../../../core/swarm/data/unnamed';
-import { compareNames } from '../../../core/swarm/membership/nodes';
+import { compareNames, takesTasks } from '../../../core/swarm/membership/nodes';
 import { isAnyJob } from '../../../core/swarm/services/mode';
 import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { nodesText } from '../../../core/swarm/volumes/location';
@@ -56,15 +56,15 @@ export function dataFindings(environment: string, inventory: Inventory): Finding
   });
 }
 
-function lostData({ ID, Spec }: ApiService, inventory: Inventory, environment: string, restart: string): Part[] {
+function lostData(service: ApiService, inventory: Inventory, environment: string, restart: string): Part[] {
+  const { Spec } = service;
   return oncePerSource(missingData(Spec.Name, inventory)).map((missing) => {
     const { cause, fix } = describeMissing(missing, inventory, environment);
     const hasTasks = Spec.Mode.Replicated?.Replicas !== 0 && !isAnyJob(Spec);
-    const isRunning = inventory.tasks.some(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
-    const agreement = allowingEmptyVolumes(
-      environment,
-      hasTasks && isRunning ? restart : commandLine('up', environment),
-    );
+    // The refresh finds a service that was scaled to 0, or a node that was drained, by hand.
+    const up = commandLine('up', environment, '--refresh');
+    const start = homesOf(service, inventory).every(takesTasks) ? restart : `${up} (with its node active)`;
+    const agreement = allowingEmptyVolumes(environment, hasTasks ? start : up);
     return {
       severity: hasTasks || missing.reason === 'replaced' ? 'problem' : 'warning',
       message: `${Spec.Name}: is without its data: ${cause}`,

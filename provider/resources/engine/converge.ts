@@ -7,6 +7,7 @@ import { applyDaemonFile, validateDaemonFile, type DaemonConfiguration } from '.
 import { type EngineUpdater } from '../../../operations/update/engine-updater';
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { type OperationContext } from '../../protocol/resource';
+import { dataAccess } from '../../run/node-access';
 import { allowsTakeover, assertHarmless } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
 import { requireMachine } from '../../run/outages/unreachable';
@@ -41,7 +42,7 @@ interface EngineWork {
  * @throws StepError; everything that can be checked in advance is checked before containers stop
  */
 export async function convergeEngine(
-  run: RunParts<'access' | 'downNodes' | 'firstContact'>,
+  run: RunParts<'access' | 'checked' | 'downNodes' | 'environment' | 'firstContact'>,
   updater: EngineUpdater,
   inputs: EngineInputs,
   context: OperationContext,
@@ -63,7 +64,8 @@ export async function convergeEngine(
   const changesStore = plan.disruptive && mayChangeStore(found, next);
   const work: EngineWork = { ssh, inputs, daemon, limits, facts, software, plan, changesStore, context };
   const { isRunning, hasDocker } = facts;
-  const engineChange = { machine: { name, connection }, managers, limits, isRunning };
+  const { machineOf } = dataAccess(run, { managers, limits }, context);
+  const engineChange = { machine: { name, connection }, managers, machineOf, limits, isRunning };
   if (plan.disruptive || (hasDocker && !isRunning)) {
     await updater.change({ ...engineChange, prepare: () => prepare(work), change: () => change(work) }, context);
   } else {

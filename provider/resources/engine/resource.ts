@@ -51,7 +51,9 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   private readonly updater: EngineUpdater;
 
   constructor(
-    private readonly run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'notices'>,
+    private readonly run: RunParts<
+      'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'notices'
+    >,
   ) {
     this.rollingUpdate = new RollingUpdate(run.failures);
     this.updater = new EngineUpdater(run.access, this.rollingUpdate);

@@ -1,6 +1,7 @@
 /** Updates a node: labels, role, availability, or its membership after the machine was down or replaced. */
 import { type ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
+import { upCommand } from '../../../core/swarm/data/agreement';
 import { isReady } from '../../../core/swarm/membership/nodes';
 import { missingManagers, planUpdate } from '../../../core/swarm/membership/plan';
 import { type RunOnManager, type ConnectedMachine } from '../../../operations/access/access';
@@ -8,6 +9,8 @@ import { withDefaultLimits } from '../../../operations/access/limits';
 import { waitReady, changeManagersAlone } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { guardNode } from '../../../operations/data/guard';
+import { restockNodes } from '../../../operations/update/relocation';
 import { restartStuckEngine, STUCK_AFTER, mayRestart } from '../../../operations/update/stuck';
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { holdOnNode, release, withDataOn } from '../../../operations/volumes/holds';
@@ -20,12 +23,15 @@ import { executeSteps } from './execute';
 import { hasFailedToJoin, joinSwarm } from './join';
 import { listManagersAndNode, listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
+import { prepareRelief, waitForRelief } from './relief';
 import { cleanUpAfterFailedJoin } from './stale-entries';
-import { guardDataOn } from './volumes';
+import { accessAround } from './volumes';
 
 /** Updates a node. @returns its id; a new one if the machine had to join again */
 export async function changeMember(
-  run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'membership' | 'notices'>,
+  run: RunParts<
+    'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'membership' | 'notices'
+  >,
   old: Existing<NodeInputs, NodeOutputs>,
   inputs: NodeInputs,
   context: OperationContext,
@@ -40,19 +46,37 @@ export async function changeMember(
   if (old.outputs.role === 'manager' && inputs.role === 'worker') await waitForManagers(run, inputs, context);
   const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work);
   const [wasDrained, isDrained] = [found?.Spec.Availability === 'drain', inputs.availability === 'drain'];
-  if (isDrained !== wasDrained) await guardDataOn(run.access, inputs, nodeId, context, 'changing its availability');
-  if (isDrained && !wasDrained) await holdOnNode(onManager, await readSwarm(onManager, context), nodeId, context);
-  const change = async (known?: ApiNode[]): Promise<void> => {
+  const change = async (wanted: NodeInputs, known?: ApiNode[]): Promise<void> => {
     const observed = known ?? (await listManagersAndNode(run, nodeId, inputs, context));
     const entry = observed.find(({ ID }) => ID === nodeId);
-    const plan = planUpdate(observed, nodeId, wantedNode(inputs, entry, formerly));
+    const plan = planUpdate(observed, nodeId, wantedNode(wanted, entry, formerly));
     const steps = allowedSteps(plan, inputs.name, 'changing the node', context);
     await executeSteps(run.access, steps, { ...inputs, nodeId, entry }, context);
   };
-  // The list was read before the wait, so it is outdated if there was one.
-  const known = found && isReady(found) ? before : undefined;
-  await (inputs.role === old.outputs.role ? change(known) : changeManagersAlone(run.access, inputs, context, change));
-  if (wasDrained && !isDrained) {
+  const apply = (wanted: NodeInputs, known?: ApiNode[]): Promise<void> =>
+    inputs.role === old.outputs.role
+      ? change(wanted, known)
+      : changeManagersAlone(run.access, inputs, context, () => change(wanted));
+  const access = accessAround(run, inputs, nodeId, context);
+  const occasion = { machine: inputs.name, step: 'changing its availability', command: upCommand(access.environment) };
+  if (found?.Spec.Availability !== 'active' && (inputs.availability ?? 'active') === 'active')
+    await restockNodes(access, context);
+  if (isDrained === wasDrained) {
+    // The list was read before the wait, so it is outdated if there was one.
+    await apply(inputs, found && isReady(found) ? before : undefined);
+  } else if (isDrained) {
+    // The node that is to take the tasks may be a manager whose demotion waits for this promotion.
+    if (old.outputs.role === 'worker' && inputs.role === 'manager')
+      await apply({ ...inputs, availability: found?.Spec.Availability });
+    await waitForRelief(run, inputs, nodeId, context);
+    const judge = await prepareRelief(run, inputs, nodeId, context);
+    await guardNode({ nodeId, occasion }, access, context, async () => {
+      await holdOnNode(onManager, await readSwarm(onManager, context), nodeId, context);
+      await apply(inputs);
+    });
+    await judge();
+  } else {
+    await guardNode({ nodeId, occasion }, access, context, () => apply(inputs));
     await release(onManager, withDataOn(nodeId), context, withDefaultLimits(inputs.limits).readySeconds);
   }
   if (hasFailedToJoin(old.outputs)) await cleanUpAfterFailedJoin(run, inputs, context);

@@ -31,6 +31,8 @@ export interface StepTarget extends SwarmTarget, MachineEndpoint {
   /** Addresses of the managers that it can join through; only needed for a join. */
   remotes?: readonly string[];
   limits?: Partial<Limits>;
+  /** Is called once the node's tasks have ended, and may stop the further steps. Default: nothing. */
+  afterDrain?: () => Promise<void>;
 }
 
 /** Describes a step for the status line. */
@@ -114,6 +116,7 @@ async function executeByManager(
     }
     case 'waitEmpty':
       await waitEmpty(onManager, nodeId, target.name, context, limits.drainSeconds);
+      await target.afterDrain?.();
       break;
     case 'waitLeader':
       await onManager(({ api }) => api.swarmInspect({ signal: context.signal })); // fails until there is a leader

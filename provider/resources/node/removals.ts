@@ -16,15 +16,19 @@ import { waitDown, changeManagersAlone } from '../../../operations/access/nodes'
 import { allowsServiceLoss, serviceLossError } from '../../../operations/access/ownership';
 import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { guardNode } from '../../../operations/data/guard';
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../../run/run';
 import { StoredStacks } from '../stack/state/stored-stacks';
 import { swarmIdOf } from './certificate';
 import { allowedSteps, hasOtherRunningNodes, isLastManager, unreachableManagersFirst } from './decide';
-import { executeSteps } from './execute';
+import { executeSteps, type StepTarget } from './execute';
 import { listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
-import { guardDataOn, prepareRemoval } from './volumes';
+import { prepareRelief } from './relief';
+import { accessAround, prepareRemoval } from './volumes';
+
+type Removal = NodeInputs & StepTarget & { nodeId: string };
 
 /** Drains, demotes and removes nodes. An unreachable machine is removed once the swarm reports it as Down. */
 export class Removals {
@@ -75,13 +79,16 @@ export class Removals {
         context,
       ));
     }
-    const target = { ...inputs, machine, nodeId };
+    const target: Removal = { ...inputs, machine, nodeId };
     if (this.run.membership.isBeingReplaced(inputs.clusterId)) {
       if (machine) await executeSteps(this.run.access, [{ kind: 'leave', force: true }], target, context);
       return;
     }
-    if (machine && run.checked.isUpdate) await guardDataOn(run.access, inputs, nodeId, context);
-    await prepareRemoval(this.run, inputs, [...this.leaving], context);
+    const prepare = (): Promise<void> => prepareRemoval(run, inputs, [...this.leaving], context);
+    if (machine && run.checked.isUpdate) {
+      target.afterDrain = await prepareRelief(run, inputs, nodeId, context, [...this.leaving]);
+      await guardNode({ nodeId }, accessAround(run, inputs, nodeId, context), context, prepare);
+    } else await prepare();
     const { downSeconds, drainSeconds } = withDefaultLimits(inputs.limits);
     // If the machine was just switched off, the swarm takes a moment to notice it.
     const onManager: RunOnManager = (work) => this.run.access.onManager(inputs, context, work);
@@ -103,10 +110,7 @@ export class Removals {
    * Executes the steps that change the managers, which needs the mutex. @returns the remaining steps, which are slow
    * and run at the same time as other removals
    */
-  private async changeManagers(
-    target: NodeInputs & { machine?: ConnectedMachine; nodeId: string },
-    context: OperationContext,
-  ): Promise<Observation<MembershipStep[]>> {
+  private async changeManagers(target: Removal, context: OperationContext): Promise<Observation<MembershipStep[]>> {
     const { name, nodeId, machine } = target;
     const observed = await listNodes(this.run, target, context);
     if (isLastManager(observed, nodeId)) {

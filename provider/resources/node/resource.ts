@@ -61,6 +61,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     if (isPresent(address) && isPresent(name) && isPresent(connection)) {
       this.run.checked.addNode(canonicalAddress(address), { name, connection });
     }
+    if (isPresent(name)) this.run.membership.declareActive(name, (availability ?? 'active') === 'active');
     if (isPresent(clusterId) && isPresent(managers)) this.run.access.knownManagers.declare(clusterId, managers);
     if (isPresent(address)) this.run.checked.addResource(nodeAt(address), urn);
     const problems = [

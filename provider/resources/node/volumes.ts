@@ -1,7 +1,5 @@
 /** Keeps services with their volumes when a node leaves the swarm, or joins it again. */
-import { commandLine } from '../../../core/command-line';
 import { type ApiNode } from '../../../core/docker/types';
-import { environmentOf } from '../../../core/state/urn';
 import { isNamed } from '../../../core/swarm/membership/nodes';
 import { isFolder, NODE_STORAGE_LABEL, nodeStorageOf, writesTo } from '../../../core/swarm/volumes/local';
 import { statefulServices } from '../../../core/swarm/volumes/location';
@@ -9,11 +7,12 @@ import { liveLabel, pinOf } from '../../../core/swarm/volumes/marks';
 import { type Access, type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { readSwarm } from '../../../operations/access/services';
-import { guardNode } from '../../../operations/data/guard';
+import { type DataAccess } from '../../../operations/data/reader';
 import { inspectPaths } from '../../../operations/volumes/files';
 import { hold, pinLabelsOf, release, withDataOn } from '../../../operations/volumes/holds';
 import { labelNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
 import { type OperationContext } from '../../protocol/resource';
+import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 import { assertNoVolumeLeaves, type Departure } from '../../run/volume-guard';
 import { type NodeInputs } from './properties';
@@ -38,27 +37,18 @@ export async function prepareRemoval(
   await prepareDeparture(run, inputs, { nodeIds, step: 'removing the node', returns: () => joinsAgain }, context);
 }
 
-/**
- * Secures the data in a node's unnamed volumes before its tasks end.
- * @param step names the work if it starts these tasks again, and is refused for a service whose data is gone
- */
-export function guardDataOn(
-  access: Access,
+/** Also reaches the node itself after it has left the program. */
+export function accessAround(
+  run: RunParts<'access' | 'checked' | 'environment'>,
   inputs: NodeInputs,
-  id: string,
+  nodeId: string,
   context: OperationContext,
-  step?: string,
-): Promise<void> {
-  const environment = environmentOf(context.urn);
-  const onManager: RunOnManager = (work) => access.onManager(inputs, context, work);
-  const occasion =
-    step === undefined ? undefined : { machine: inputs.name, step, command: commandLine('up', environment) };
-  return guardNode(
-    { id, connect: () => access.connect(inputs, context) },
-    { environment, onManager },
-    context,
-    occasion,
-  );
+): DataAccess {
+  const access = dataAccess(run, inputs, context);
+  return {
+    ...access,
+    machineOf: (node) => (node.ID === nodeId ? run.access.connect(inputs, context) : access.machineOf(node)),
+  };
 }
 
 /** Returns the volumes of a machine that joins, and the folders with files that services are pinned to. */

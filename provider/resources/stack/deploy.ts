@@ -119,6 +119,7 @@ async function planOf(
     current,
     isUnwanted: isUnwantedIn(deployment),
     forcedIn: (now) => forceUpdateValues(now, deployment),
+    rebuild: (machine, image) => run.images.rebuild(machine, image, context),
     checkData: () =>
       checkDeployment(deployment, { specs: interim.specs, before: found, logins, forced }, run, access, context),
     onDataRecord: (inventory) => {

@@ -47,7 +47,7 @@ import { describeStack, stackChanges, volumeChanges } from './changes';
 import { commitOf } from './commit';
 import { secureBeforeRemoval } from './data/guard';
 import { RenameGuard } from './data/renames';
-import { recordChanges, storedEntries, storedRecord } from './data/stored-record';
+import { idleServicesToAccept, recordChanges, storedEntries, storedRecord } from './data/stored-record';
 import { surveyData } from './data/survey';
 import { deploy } from './deploy';
 import { warnOfCrashLoops } from './state/crash-loops';
@@ -189,7 +189,14 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       if (!isOnlyRecord) return this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old);
       // A deployment would also end a rollback, and undo changes made by hand.
       const access = dataAccess(this.run, inputs, context);
-      const { entries } = await surveyData(storedRecord(inputs, old), access, inputs.registries ?? {}, context);
+      const accepted = idleServicesToAccept(old, context.urn);
+      const { entries } = await surveyData(
+        storedRecord(inputs, old),
+        accepted,
+        access,
+        inputs.registries ?? {},
+        context,
+      );
       return { ...old.outputs, data: JSON.stringify(entries) };
     });
   }

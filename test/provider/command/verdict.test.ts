@@ -89,19 +89,28 @@ it('an edit that was never deployed is no fault, even if up has refused it', asy
   expect(await up()).toContain(`${NAME}: healthy`);
 });
 
-it('a removed service, a service that was scaled down and a pruned image fail status and up alike', async () => {
+it('a removed or scaled-down service fails status and up alike, and up builds a pruned image again', async () => {
   const { workload } = simulation.swarm;
   const web = service('shop_web');
   workload.remove(service('shop_worker')?.ID ?? '');
   if (web) web.Spec = { ...web.Spec, Mode: { Replicated: { Replicas: 1 } } };
   for (const { images } of simulation.machines) images.clear();
-  for (const text of [await status(), await up()]) {
+  const [before, after] = [await status(), await up()];
+  for (const text of [before, after]) {
     expect(text).toMatch(/^failed/);
     expect(text).toMatch(/shop_worker: is not in the swarm\n +fix: make up ENV=e2e-verdict ARGS=--refresh/);
     expect(text).toContain('shop_web: was scaled to 1, but is declared with 2');
-    expect(text).toMatch(/shop_web: the built image shop-web:\w+ is missing on n1, n2/);
   }
+  expect(before).toMatch(/shop_web: the built image shop-web:\w+ is missing on n1, n2/);
+  expect(after).not.toContain('is missing on');
   expect(await up('ARGS=--refresh')).toContain(`${NAME}: healthy`);
+});
+
+it('up copies a pruned image from another node', async () => {
+  simulation.machine('n2').images.clear();
+  const text = await up();
+  expect(text).toContain('n2 lacks the image shop-web');
+  expect(text).not.toContain('is missing on');
 });
 
 it('a failed build is a problem until the stack is released, also by --only', async () => {

@@ -11,6 +11,7 @@ import { type SimulatedNode } from './environment';
 import { Scene } from './scene';
 import { StackRun } from './stack-run';
 
+export const APP_URN = 'urn:pulumi:test::swarm::swarm:index:Stack::app';
 export const PINNED: VolumePolicies = { default: 'pinned' };
 
 /** Returns a service on the workers n4 and n5 with the volume `data`. */
@@ -28,7 +29,7 @@ export class VolumeScene {
   volumes: Record<string, object> = { data: {}, logs: {} };
 
   private constructor(readonly scene: Scene) {
-    this.run = new StackRun(scene);
+    this.run = new StackRun(scene, 'app', APP_URN);
     for (const { name, address } of scene.simulation.machines) {
       scene.run.checked.addNode(address, { name, connection: { host: name, privateKey: 'a key' } });
     }

@@ -3,6 +3,7 @@ import { type ApiService, type ApiTask } from '../../../core/docker/types';
 import { ApiError } from '../../../core/docker/engine-api';
 import { type Release } from '../../../core/swarm/releases/history';
 import { withSchedule } from '../../../core/swarm/schedules/marks';
+import { withNodeStorage } from '../../../core/swarm/volumes/marks';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { adviceOn } from '../../../operations/health/advice';
 import { declaredServices } from '../../../operations/health/declared';
@@ -302,6 +303,13 @@ describe('advice', () => {
       expect.stringMatching(/^note: volumes without a backup: app_uploads\n/),
       expect.stringMatching(/^note: no alarms .*\n {2}fix: .* add visualizer home --alarms ntfy$/),
     ]);
+  });
+
+  it('names a folder that pins a service, unless a backup includes it', () => {
+    const spec = withNodeStorage(aService().Spec, ['/srv/pg', '/opt/shop/files']);
+    expect(adviceOn({ name: 'home', backedUpVolumes: ['/opt/shop'] }, [spec], []).map(findingText)[0]).toMatch(
+      /^note: folders without a backup: \/srv\/pg\n.*backup\.folders/,
+    );
   });
 
   it('ends when it was followed', () => {

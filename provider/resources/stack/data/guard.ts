@@ -1,9 +1,9 @@
 /** Applies the guard for data (operations/data/guard.ts) to the deployment and the removal of a stack. */
-import { commandLine } from '../../../../core/command-line';
 import { type ServiceSpec } from '../../../../core/docker/types';
 import { withFix } from '../../../../core/errors';
 import { environmentOf } from '../../../../core/state/urn';
 import { type Cause } from '../../../../core/swarm/causes/cause';
+import { upCommand } from '../../../../core/swarm/data/agreement';
 import { placeText } from '../../../../core/swarm/data/describe';
 import { placeOfMount } from '../../../../core/swarm/data/image-volumes';
 import { type Inventory, serviceNamed } from '../../../../core/swarm/data/inventory';
@@ -19,7 +19,7 @@ import { outlineOf, volumesIn } from '../../../../core/swarm/volumes/outline';
 import { nearest } from '../../../../core/text/suggest';
 import { type Logins } from '../../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../../operations/access/services';
-import { DataGuard, guardServices, type Occasion, refuseLosses } from '../../../../operations/data/guard';
+import { DataGuard, type Occasion, refuseLosses } from '../../../../operations/data/guard';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { readRecords, storeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
@@ -30,7 +30,7 @@ import { type Deployment } from '../deployment';
 import { isChanged, isConnected } from '../networks';
 
 export function occasionOf(stack: string, step: string, environment: string): Occasion {
-  return { machine: `stack ${stack}`, step, command: commandLine('up', environment) };
+  return { machine: `stack ${stack}`, step, command: upCommand(environment) };
 }
 
 /**
@@ -76,7 +76,8 @@ export async function checkDeployment(
   ]);
   const replaced = networks.filter((network) => isChanged(network, deployment));
   const names = [...specs, ...before.services.map(({ Spec }) => Spec)].map(({ Name }) => Name);
-  const touched = names.filter((service) => {
+  // A service may have been removed by hand before it left the compose file.
+  const touched = [...names, ...record.entries.map(({ service }) => service)].filter((service) => {
     const [running, spec] = [serviceNamed(service, before), specs.find(({ Name }) => Name === service)];
     if (!running || !spec || forced.includes(service)) return true;
     return (
@@ -108,7 +109,7 @@ export async function checkDeployment(
     environment,
     context,
   );
-  if (predecessors.length > 0) await guardServices(({ Spec }) => predecessors.includes(Spec.Name), access, context);
+  await guard.addPredecessors(predecessors);
   announceMounts(guard, context);
   return guard;
 }
@@ -178,6 +179,6 @@ export async function secureBeforeRemoval(
   const touched = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
   const occasion = isDestroy ? undefined : occasionOf(stack, 'removing it (it keeps running)', environment);
   const guard = await DataGuard.check({ record, snapshot, specs: [], touched, occasion }, access, context);
-  if (await guard.secure({ leavesHalted: true })) await guard.record();
+  if (await guard.secure({ leavesHalted: true })) await guard.writeRecord();
   await storeRecord(stack, undefined, onManager, signal);
 }

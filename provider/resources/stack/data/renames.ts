@@ -8,24 +8,30 @@
  * - `store_data` has files, as after a copy: the run continues, and the database starts on the node with those files.
  * - Neither has files: the run continues, unless a node can't be asked. That node might have the data.
  */
-import { commandLine } from '../../../../core/command-line';
 import { STACK_LABEL } from '../../../../core/compose/objects';
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../../../core/errors';
 import { ownValue } from '../../../../core/records';
 import { environmentOf } from '../../../../core/state/urn';
-import { allowingEmptyVolumes, allowsEmptyVolumes } from '../../../../core/swarm/data/agreement';
+import { allowingEmptyVolumes, allowsEmptyVolumes, upCommand } from '../../../../core/swarm/data/agreement';
+import { mountedData, serviceNamed } from '../../../../core/swarm/data/inventory';
 import { isWithin } from '../../../../core/swarm/data/paths';
-import { mayHaveFiles, type Place } from '../../../../core/swarm/data/places';
-import { type DataRecord } from '../../../../core/swarm/data/record';
-import { withImageVolumes } from '../../../../core/swarm/data/successors';
+import { mayHaveFiles, type Place, placeIn } from '../../../../core/swarm/data/places';
+import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
+import { heirsIn, withRecordedPlaces } from '../../../../core/swarm/data/successors';
 import { stackOf } from '../../../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../../../core/swarm/services/replicas';
 import { withoutKeptMounts } from '../../../../core/swarm/volumes/kept-mounts';
-import { localNames, mounts, volumeMounts, writesTo } from '../../../../core/swarm/volumes/local';
+import { isFolder, localNames, mounts, mountsIn, volumeMounts } from '../../../../core/swarm/volumes/local';
 import { liveNodes, nodesText } from '../../../../core/swarm/volumes/location';
 import { liveLabel } from '../../../../core/swarm/volumes/marks';
-import { outlineOf, runningOutlines, type StackOutlines, volumesIn } from '../../../../core/swarm/volumes/outline';
+import {
+  outlineOf,
+  runningOutlines,
+  sourcesIn,
+  type StackOutlines,
+  volumesIn,
+} from '../../../../core/swarm/volumes/outline';
 import {
   describeSwitch,
   findSwitches,
@@ -37,8 +43,9 @@ import {
   type VolumeSwitch,
 } from '../../../../core/swarm/volumes/switches';
 import { type RunOnManager } from '../../../../operations/access/access';
+import { loginsFor } from '../../../../operations/access/registry-logins';
 import { readSwarm } from '../../../../operations/access/services';
-import { refuseLosses } from '../../../../operations/data/guard';
+import { DataGuard, refuseLosses } from '../../../../operations/data/guard';
 import { NodeReader } from '../../../../operations/data/reader';
 import { readRecords } from '../../../../operations/data/record';
 import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/volumes/labels';
@@ -50,6 +57,14 @@ import { type RunParts } from '../../../run/run';
 import { type StackInputs } from '../state/properties';
 import { StoredStacks } from '../state/stored-stacks';
 import { occasionOf } from './guard';
+
+/** The deployment or removal of a stack. */
+interface Change {
+  inputs: StackInputs;
+  /** Of all stacks with a service that is no longer declared. */
+  records: readonly DataRecord[];
+  step: string;
+}
 
 /** Compares the swarm with all declared stacks, so that the old and the new stack of a service come to the same result. */
 export class RenameGuard {
@@ -94,18 +109,19 @@ export class RenameGuard {
     context: OperationContext,
   ): Promise<string[]> {
     const { name, clusterId } = inputs;
-    const wanted = volumesIn(outlineOf(name, inputs.model));
+    const wanted = sourcesIn(outlineOf(name, inputs.model));
     const records = await this.recordsOf(inputs, context);
     if (wanted.length + volumesIn(outlineOf(name, old?.model)).length + records.length === 0) return [];
     const snapshot = await readSwarm(this.managerOf(inputs, context), context);
     const running = outlinesBefore(snapshot, name, old);
     const own = snapshot.services.filter(({ Spec }) => stackOf(Spec) === name);
-    const added = wanted.filter((volume) => !own.some(({ Spec }) => mounts(Spec, volume)));
+    const mounted = own.flatMap(({ Spec }) => mountsIn(Spec).map((mount) => placeIn(mount)?.source));
+    const added = wanted.filter((source) => !mounted.includes(source));
     const writers = snapshot.services.filter(
       (service) =>
         stackOf(service.Spec) !== name &&
         !this.isDeclared(service) &&
-        added.some((volume) => writesTo(service.Spec, volume)),
+        mountedData({ spec: service.Spec }).some(({ source }) => added.includes(source)),
     );
     // An undeclared stack was either removed from the program or deployed by hand, and only the state tells which.
     // Reading the state takes time, so it is only read if such a stack is involved.
@@ -117,14 +133,17 @@ export class RenameGuard {
     const stored = needsState ? await this.storedBeside(clusterId, context).catch(unlessAllowed(name, context)) : {};
     const isOwn = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
     const switches = this.switchesOf(inputs, only(running, isOwn), records);
-    const found = await this.assertFilled(
-      switches,
-      { inputs, records, step: 'deploying it (nothing was changed)' },
-      snapshot,
-      context,
-    );
+    const change = { inputs, records, step: 'deploying it (nothing was changed)' };
+    const found = await this.assertFilled(switches, change, snapshot, context);
+    await this.checkHeirs(change, snapshot, context);
     await this.labelLiveCopies(inputs, found, snapshot, context);
-    return writers.filter(({ Spec }) => isOwn(stackOf(Spec))).map(({ Spec }) => Spec.Name);
+    const removedByHand = records
+      .flatMap((record) => (record.stack === name ? [] : this.orphansIn(record)))
+      .filter(({ service, source }) => added.includes(source) && !serviceNamed(service, snapshot));
+    return [
+      ...writers.filter(({ Spec }) => isOwn(stackOf(Spec))).map(({ Spec }) => Spec.Name),
+      ...removedByHand.map(({ service }) => service),
+    ];
   }
 
   /** @throws StepError if the successor of one of the stack's services would start on an empty volume */
@@ -138,12 +157,9 @@ export class RenameGuard {
     const before = only(running, (stack) => stack === name || Object.hasOwn(this.declared, stack));
     const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
     const switches = this.switchesOf({ name, volumes: policies }, before, records);
-    const found = await this.assertFilled(
-      switches,
-      { inputs, records, step: 'removing it (it keeps running)' },
-      snapshot,
-      context,
-    );
+    const change = { inputs, records, step: 'removing it (it keeps running)' };
+    const found = await this.assertFilled(switches, change, snapshot, context);
+    await this.checkHeirs(change, snapshot, context);
     await this.labelLiveCopies(inputs, found, snapshot, context);
   }
 
@@ -173,9 +189,41 @@ export class RenameGuard {
   /** Returns the records of the services that are no longer declared. */
   private async recordsOf(inputs: StackInputs, context: OperationContext): Promise<DataRecord[]> {
     const records = [...(await readRecords(this.managerOf(inputs, context), context.signal)).values()];
-    return records.filter(({ stack, entries }) =>
-      entries.some(({ service }) => !this.isDeclared({ Spec: { Name: service, Labels: { [STACK_LABEL]: stack } } })),
+    return records.filter((record) => this.orphansIn(record).length > 0);
+  }
+
+  private orphansIn({ stack, entries }: DataRecord): DataEntry[] {
+    return entries.filter(
+      ({ service }) => !this.isDeclared({ Spec: { Name: service, Labels: { [STACK_LABEL]: stack } } }),
     );
+  }
+
+  /**
+   * Judges the new services of other stacks that get this stack's data. Their own deployment would refuse them only after
+   * the old services are gone.
+   */
+  private async checkHeirs(
+    { inputs, records, step }: Change,
+    snapshot: SwarmSnapshot,
+    context: OperationContext,
+  ): Promise<void> {
+    const entries = records.flatMap((record) => (record.stack === inputs.name ? this.orphansIn(record) : []));
+    const access = dataAccess(this.run, inputs, context);
+    const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
+    const occasion = occasionOf(inputs.name, step, access.environment);
+    for (const [stack, outline] of Object.entries(this.declared)) {
+      const specs = heirsIn(stack, outline, entries, snapshot).filter(({ Name }) => !serviceNamed(Name, snapshot));
+      if (stack === inputs.name || specs.length === 0) continue;
+      const touched = new Set(specs.map(({ Name }) => Name));
+      const logins = await access.onManager((manager) => loginsFor(manager, inputs.registries ?? {}, context));
+      // The deployment of the other stack has the warnings.
+      const quiet = { ...context, warn: (): void => undefined };
+      await DataGuard.check(
+        { record: { stack, policies, entries }, snapshot, specs, touched, logins, occasion },
+        access,
+        quiet,
+      );
+    }
   }
 
   private switchesOf(
@@ -183,7 +231,7 @@ export class RenameGuard {
     before: StackOutlines,
     records: readonly DataRecord[],
   ): VolumeSwitch[] {
-    return findSwitches(...withImageVolumes(before, this.declared, records), volumes).filter(({ from, to }) =>
+    return findSwitches(...withRecordedPlaces(before, this.declared, records), volumes).filter(({ from, to }) =>
       [from.stack, to.stack].includes(name),
     );
   }
@@ -191,7 +239,7 @@ export class RenameGuard {
   /** @returns the nodes on which the new volumes have data */
   private async assertFilled(
     switches: readonly VolumeSwitch[],
-    { inputs, records, step }: { inputs: StackInputs; records: readonly DataRecord[]; step: string },
+    { inputs, records, step }: Change,
     snapshot: SwarmSnapshot,
     context: OperationContext,
   ): Promise<LabelledNodes> {
@@ -199,7 +247,7 @@ export class RenameGuard {
     const { nodes } = snapshot;
     const { environment, machineOf } = dataAccess(this.run, inputs, context);
     const reader = new NodeReader(machineOf, context.signal);
-    const placeOf = ({ volume }: Use): Place => ({ kind: 'volume', source: volume });
+    const placeOf = ({ volume }: Use): Place => ({ kind: isFolder(volume) ? 'folder' : 'volume', source: volume });
     await reader.readDisks(
       nodes,
       switches.flatMap(({ from, to }) => [from, to].map(placeOf)),
@@ -248,7 +296,7 @@ export class RenameGuard {
     );
     const labels = new Map([
       ...[...found].flatMap(([volume, nodes]) =>
-        liveNodes(volume, snapshot).length > 0 ? [] : [[liveLabel(volume), nodes] as const],
+        isFolder(volume) || liveNodes(volume, snapshot).length > 0 ? [] : [[liveLabel(volume), nodes] as const],
       ),
       ...volumes.map((volume) => [liveLabel(volume), liveNodes(volume, snapshot)] as const),
     ]);
@@ -274,7 +322,7 @@ function only(stacks: StackOutlines, isWanted: (stack: string) => boolean): Stac
 
 function overrideCommand({ urn }: OperationContext): string {
   const environment = environmentOf(urn);
-  return allowingEmptyVolumes(environment, commandLine('up', environment));
+  return allowingEmptyVolumes(environment, upCommand(environment));
 }
 
 function keepingFix(switches: readonly VolumeSwitch[]): string {

@@ -5,7 +5,7 @@ import { allowsEmptyVolumes } from '../../../../core/swarm/data/agreement';
 import { isOfSystem } from '../../../../core/swarm/data/paths';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
 import { policyOf, type VolumePolicies } from '../../../../core/swarm/volumes/local';
-import { outlineOf, volumesIn } from '../../../../core/swarm/volumes/outline';
+import { outlineOf, sourcesIn } from '../../../../core/swarm/volumes/outline';
 import { type Diff, type Existing } from '../../../protocol/resource';
 import { type StackInputs, type StackOutputs } from '../state/properties';
 
@@ -18,9 +18,9 @@ export function storedRecord(
   deleted: readonly ExistingStack[] = [],
 ): DataRecord {
   const { name, model } = inputs;
-  const volumes = volumesIn(outlineOf(name, model));
+  const sources = sourcesIn(outlineOf(name, model));
   const inherited = deleted.flatMap((stack) =>
-    storedEntries(stack).filter(({ source }) => stack.inputs.name === name || volumes.includes(source)),
+    storedEntries(stack).filter(({ source }) => stack.inputs.name === name || sources.includes(source)),
   );
   return { stack: name, policies: policiesOf(inputs), entries: [...(old ? storedEntries(old) : []), ...inherited] };
 }
@@ -56,8 +56,22 @@ export function storedEntries({
 /** A stack is updated for its record alone if it has none yet, or if the user gives up data that may be missing. */
 export function recordChanges(old: ExistingStack, urn: string): Diff['changes'] {
   if (old.outputs.data === undefined) return { data: { kind: 'add', input: false } };
-  const mayGiveUp = allowsEmptyVolumes(environmentOf(urn)) && storedEntries(old).length > 0;
-  return mayGiveUp ? { data: { kind: 'update', input: false } } : {};
+  return idleServicesToAccept(old, urn).length > 0 ? { data: { kind: 'update', input: false } } : {};
+}
+
+/**
+ * Lists the jobs and the services without replicas that have data, if the user agrees to empty starts. Other services get
+ * the agreement when their tasks start, if only by `restart`.
+ */
+export function idleServicesToAccept(old: ExistingStack, urn: string): string[] {
+  if (!allowsEmptyVolumes(environmentOf(urn))) return [];
+  const { name, model } = old.inputs;
+  return Object.entries(model?.services ?? {})
+    .filter(
+      ([, { deploy, schedule }]) => schedule !== undefined || deploy.mode.endsWith('-job') || deploy.replicas === 0,
+    )
+    .map(([key]) => `${name}_${key}`)
+    .filter((service) => storedEntries(old).some((entry) => entry.service === service));
 }
 
 /** Returns the policies of volumes, in which an image's `VOLUME` that `mounts` calls `source` is disposable. */

@@ -1,5 +1,4 @@
 /** Records the data of a stack that doesn't change, as after an upgrade from 0.3.0. Restarts no task. */
-import { allowsEmptyVolumes } from '../../../../core/swarm/data/agreement';
 import { describeMissing } from '../../../../core/swarm/data/describe';
 import { homesOf, type Inventory } from '../../../../core/swarm/data/inventory';
 import { oncePerSource } from '../../../../core/swarm/data/judge';
@@ -19,9 +18,10 @@ import { pin } from '../../../../operations/volumes/holds';
 import { type OperationContext } from '../../../protocol/resource';
 import { currentRecord, reportData } from './guard';
 
-/** With the agreement to start empty, also gives up the data that is missing. */
+/** @param accepted names of the services whose missing data is given up */
 export async function surveyData(
   stored: DataRecord,
+  accepted: readonly string[],
   access: DataAccess,
   logins: Logins,
   context: OperationContext,
@@ -37,13 +37,12 @@ export async function surveyData(
   const specs = inventory.services.map(({ Spec }) => Spec);
   await readNextPlaces(specs, inventory, reader);
   await pinToNodeStorage(inventory, access, context);
-  const accepted = allowsEmptyVolumes(environment) ? specs.map(({ Name }) => Name) : [];
   for (const missing of oncePerSource(accepted.flatMap((name) => missingData(name, inventory))))
     context.warn(`continuing as requested: ${describeMissing(missing, inventory, environment).cause}`);
   // A volume that was created again may lack the subfolder for an image's `VOLUME`.
   for (const service of inventory.services.filter(({ Spec }) => accepted.includes(Spec.Name)))
     await createSubfolders(service.Spec, homesOf(service, inventory), reader, logins, context);
-  const recorded = await recordData(record, { accepted: new Set(accepted) }, onManager, reader);
+  const recorded = await recordData(record, { isAccepted: (name) => accepted.includes(name) }, onManager, reader);
   reportData(recorded, context);
   return recorded.record;
 }

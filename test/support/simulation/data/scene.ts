@@ -10,7 +10,7 @@ import { POPULAR_IMAGES } from '../../stacks/popular-images';
 import { type SimulatedMachine } from '../machines/machine';
 import { refusalOf } from '../scene';
 import { changeByHand } from '../stack-run';
-import { on, PINNED, VolumeScene } from '../volume-scene';
+import { APP_URN, on, PINNED, VolumeScene } from '../volume-scene';
 
 export const PGDATA = '/var/lib/postgresql/data';
 
@@ -25,7 +25,7 @@ export class DataScene {
 
   private constructor(readonly app: VolumeScene) {
     const { simulation, context } = app.scene;
-    context.urn = 'urn:pulumi:test::swarm::swarm:index:Stack::app';
+    context.urn = APP_URN;
     for (const { image, volumes, env } of POPULAR_IMAGES) this.addImage(image, volumes, { Env: env });
     for (const machine of simulation.machines) machine.emptyVolumes.has = () => true;
   }

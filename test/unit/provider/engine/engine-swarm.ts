@@ -92,7 +92,12 @@ export class FakeSwarm {
   }
 
   private manager(): LiveManager {
-    return { name: 'manager', api: this.api(''), swarm: this.swarm() } as unknown as LiveManager;
+    return {
+      name: 'manager',
+      api: this.api(''),
+      ssh: { run: () => Promise.resolve('') },
+      swarm: this.swarm(),
+    } as unknown as LiveManager;
   }
 
   private connect({ name }: { name: string }): Promise<unknown> {

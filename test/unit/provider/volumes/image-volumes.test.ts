@@ -1,7 +1,8 @@
 /** The `VOLUME`s of images on a simulated swarm. Rows are read as the service sees them. */
+import { setTimeout } from 'node:timers/promises';
+import { startsNoTasks } from '../../../../core/swarm/services/halt';
 import { pinOf } from '../../../../core/swarm/volumes/marks';
-import { guardServices } from '../../../../operations/data/guard';
-import { stopServices } from '../../../../operations/services/stop';
+import { secureAndStop } from '../../../../operations/data/guard';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { on } from '../../../support/simulation/volume-scene';
@@ -120,8 +121,9 @@ describe.each(LAYOUTS.slice(0, 3))('a database that already has an unnamed volum
     await expect(data.up({ image: 'postgres:broken' })).rejects.toThrow('rolled back');
   };
   const stopAndStart = async (): Promise<void> => {
-    await guardServices(() => true, data.access, data.app.scene.context);
-    await stopServices(data.app.onManager, ['app_db'], data.app.scene.context);
+    const updates = jest.spyOn(data.app.scene.simulation.swarm.workload, 'update');
+    await secureAndStop(['app_db'], data.access, data.app.scene.context);
+    expect(updates.mock.calls.filter(([, next]) => !startsNoTasks(next))).toEqual([]);
     await data.app.run.refresh();
     await data.up();
   };
@@ -241,6 +243,32 @@ describe('the VOLUMEs of a web service', () => {
     expect(data.rows('/srv/storage')).toBe('rows');
   });
 
+  const failBeforeIt = async (): Promise<void> => {
+    data.others = { queue: { image: 'queue:1' } };
+    await expect(data.release({ depends_on: { queue: { condition: 'service_healthy' } } })).rejects.toThrow(
+      'app_queue',
+    );
+  };
+
+  it('are warned of once in a release', async () => {
+    data.write('/srv/storage');
+    await data.release();
+    expect(data.app.scene.warnings).toEqual([expect.stringContaining('earlier ones are saved in the volume')]);
+  });
+
+  it.each<[string, () => Promise<unknown>]>([
+    ['a failed release', failBeforeIt],
+    ['a further replica', () => data.up({ deploy: { ...on('node.role == worker'), replicas: 2 } })],
+  ])('stay with the task that outlasts %s', async (_, step) => {
+    const { simulation } = data.app.scene;
+    const container = simulation.containerOf('app_db');
+    simulation.swarm.workload.brokenImages.add('queue:1');
+    data.write('/srv/storage');
+    await step();
+    expect([container.read('/srv/storage/table'), data.rowsOnDisks]).toEqual(['rows', ['rows']]);
+    expect(data.app.copies('app_folder-db-srv-storage')).toEqual([]);
+  });
+
   it('are given up by the line `source`, which restarts nothing', async () => {
     data.write('/srv/storage');
     const tasks = data.app.tasks();
@@ -248,6 +276,21 @@ describe('the VOLUMEs of a web service', () => {
     await data.up();
     expect([await data.status(), data.app.tasks()]).toEqual(['', tasks]);
   });
+});
+
+it('drains one of the nodes on which a service has data in unnamed volumes', async () => {
+  data.policies = undefined;
+  data.addImage('files:1', []);
+  const placement = { constraints: ['node.role == worker'], max_replicas_per_node: 1 };
+  await data.up({ image: 'files:1', volumes: ['data:/srv'], deploy: { replicas: 2, placement } });
+  data.addImage('files:1', ['/srv/files']);
+  await data.crash();
+  await setTimeout(60_000);
+  data.app.scene.simulation.swarm.settle();
+  data.write('/srv/files');
+  expect(await data.status()).toMatch(/unnamed volume \w+ on n4[^]*unnamed volume \w+ on n5/);
+  expect(await data.app.setWorkers({ n4: { availability: 'drain' }, n5: {} })).toBe('');
+  expect([data.rowsOnDisks, await data.status()]).toEqual([['rows'], '']);
 });
 
 it('releases a service without data without a pull, a list of volumes or a script', async () => {

@@ -1,11 +1,14 @@
 /** Changes after which a service would start without its data, on a simulated swarm. */
+import { noteOnly } from '../../../../core/swarm/data/agreement';
 import { pinOf, withReplicasBeforeStop } from '../../../../core/swarm/volumes/marks';
+import { outlineOf } from '../../../../core/swarm/volumes/outline';
 import { stopped } from '../../../../operations/services/stop';
 import type * as simulatedTime from '../../../support/simulated-time';
+import { modelOf } from '../../core/compose/fixtures/read';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { volumeNamed } from '../../../support/simulation/data/volumes';
 import { changeByHand, StackRun } from '../../../support/simulation/stack-run';
-import { on } from '../../../support/simulation/volume-scene';
+import { on, PINNED } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -55,6 +58,75 @@ describe('a service with rows in a volume', () => {
     expect(await data.status()).toBe('');
   });
 
+  it('stays a problem after a release whose check could not look at the volume', async () => {
+    data.machine().volumes.delete('app_data');
+    await data.crash();
+    const { faults } = data.app.scene.simulation;
+    const before = faults.before.bind(faults);
+    let isBlind = true;
+    faults.before = (machine, request) => {
+      isBlind &&= !/^POST \/services\/.*update/.test(request);
+      return isBlind && request === 'exec inspect' ? Promise.reject(new Error('cut')) : before(machine, request);
+    };
+    await data.release();
+    expect(await data.status()).toContain('was removed and created again');
+  });
+
+  it('stays in the record after it was removed by hand, until it leaves the compose file', async () => {
+    const { scene } = data.app;
+    data.others = { files: { image: 'files:1', volumes: ['logs:/files'] } };
+    await data.up();
+    scene.simulation.swarm.workload.remove(scene.service('app_files').ID);
+    for (const { volumes } of scene.simulation.machines) volumes.delete('app_logs');
+    await data.restart();
+    expect(await data.refusal(() => data.release())).toContain('app_files would start without its data');
+    const { others } = data;
+    data.others = {};
+    await data.up();
+    data.others = others;
+    await data.up();
+  });
+
+  it('is not updated for an agreement that is meant for another stack', async () => {
+    await data.agreeing(async () => {
+      expect(await data.up()).toEqual([]);
+    });
+  });
+
+  it('gives up its pruned volume by an agreed `up` while it has no replicas', async () => {
+    await data.up({ deploy: { replicas: 0 } });
+    data.machine('n4').volumes.delete('app_data');
+    await data.agreeing(() => data.up());
+    expect(await data.status()).toBe('');
+  });
+
+  it('keeps --only in the command that agrees', async () => {
+    noteOnly(['app']);
+    const refusal = await data.refusal(() => data.up({ volumes: [] })).finally(noteOnly);
+    expect(refusal).toMatch(/=test \S+ up test --only app$/);
+  });
+
+  it('keeps the other node active if its own can’t take over', async () => {
+    const drained = { availability: 'drain' } as const;
+    await data.app.setWorkers({ n4: drained, n5: {} });
+    data.others = { web: { image: 'web:1', deploy: on('node.role == worker') } };
+    await data.up();
+    data.machine('n4').volumes.delete('app_data');
+    const swap = (): Promise<string> => data.app.setWorkers({ n4: {}, n5: drained });
+    expect(await swap()).toContain('no other node could run app_web, as n4 could not become active');
+    expect(data.app.runsOn('web')).toEqual(['n5']);
+    await data.agreeing(() => expect(swap()).resolves.toBe(''));
+  });
+
+  it('gets a new name together with a folder, once that has the files', async () => {
+    makeFolders();
+    data.app.services = { renamed: { image: 'store:1', volumes: ['/srv/data:/data'] } };
+    expect(await data.refusal(() => data.app.up(PINNED))).toContain('would start on an empty folder, /srv/data');
+    data.machine('n5').files.write('/srv/data/table', 'copied');
+    await data.app.up(PINNED);
+    expect(data.rows('/data', 'app_renamed')).toBe('copied');
+  });
+
   it('keeps its node drained if the volume was pruned meanwhile', async () => {
     await data.app.setWorkers({ n4: { availability: 'drain' }, n5: {} });
     data.machine('n4').volumes.delete('app_data');
@@ -94,8 +166,9 @@ describe('a service with rows in a volume', () => {
     expect(await data.refusal(() => data.app.up())).toContain('app_renamed would start empty at /data');
   });
 
-  it('does not start in another stack after its volume was pruned', async () => {
+  it.each([false, true])('does not start in another stack after a prune; removed by hand: %s', async (isRemoved) => {
     await data.up({ deploy: { replicas: 0 } });
+    if (isRemoved) data.app.scene.simulation.swarm.workload.remove(data.app.scene.service('app_db').ID);
     data.machine('n4').volumes.delete('app_data');
     data.app.scene.run.stacks.add('app', {});
     const moved =
@@ -192,6 +265,72 @@ describe.each([
     await data.up();
     expect([isPinned(), taskIds()]).toEqual([expected, tasks]);
   });
+});
+
+it('compares the folders of a renamed service', async () => {
+  makeFolders();
+  await data.up({ image: 'store:1', volumes: ['/srv/data:/data'] });
+  data.write('/data');
+  const rename = (volumes: string[]): Promise<unknown> => {
+    data.app.services = { renamed: { image: 'store:1', volumes } };
+    return data.app.up(PINNED);
+  };
+  for (const volumes of [[], ['data:/data'], ['/srv/other:/data']])
+    expect(await data.refusal(() => rename(volumes))).toContain('give app_renamed the folder /srv/data at /data');
+  await rename(['/srv/data:/data']);
+  expect(data.rows('/data', 'app_renamed')).toBe('rows');
+});
+
+describe.each(['data', '/srv/data'])('a database on %s that goes to another stack', (source) => {
+  const volumes = [`${source}:${PGDATA}`];
+  /** @returns the compose file of the other stack */
+  const declare = (image: string): string => {
+    const text = JSON.stringify({ services: { db: { image, volumes } }, volumes: { data: { name: 'app_data' } } });
+    data.app.scene.run.stacks.add('app', {});
+    data.app.scene.run.stacks.add('other', outlineOf('other', modelOf(text)));
+    data.app.services = { web: { image: 'web:1' } };
+    return text;
+  };
+  const deploy = (text: string): Promise<unknown> =>
+    new StackRun(data.app.scene, 'other').up(text, { volumes: PINNED });
+  const expectRefusals = async (text: string, cause: string): Promise<void> => {
+    for (const step of [() => data.app.run.down(), () => data.app.up(PINNED)])
+      expect(await data.refusal(step)).toContain(cause);
+    await expect(deploy(text)).rejects.toThrow(cause);
+    expect(data.app.scene.services.map(({ Spec }) => Spec.Name)).toEqual(['app_db']);
+  };
+
+  beforeEach(async () => {
+    makeFolders();
+    await data.up({ image: 'postgres:17', volumes });
+    data.write(PGDATA);
+    await data.release();
+  });
+
+  it('is refused PostgreSQL 18 before any change, whichever stack is first', () =>
+    expectRefusals(declare('postgres:18'), 'stay with postgres:17'));
+
+  it('is refused before any change if its data is gone', async () => {
+    data.machine().volumes.delete('app_data');
+    data.machine().files.remove('/srv/data');
+    await expectRefusals(declare('postgres:17'), 'on n4 is gone');
+  });
+
+  it.each([true, false])('keeps its rows; the old stack is removed first: %s', async (isFirst) => {
+    const text = declare('postgres:17');
+    if (isFirst) await data.app.run.down();
+    await deploy(text);
+    expect([data.rows(PGDATA, 'other_db'), data.app.scene.services.length]).toEqual(['rows', 1]);
+    if (!isFirst) await data.app.run.down();
+  });
+});
+
+it('drains the node of a replica although another replica has lost its volume, which stays a problem', async () => {
+  const placement = { constraints: ['node.role == worker'], max_replicas_per_node: 1 };
+  await data.up({ image: 'store:1', volumes: ['data:/data'], deploy: { replicas: 2, placement } });
+  data.machine('n5').volumes.delete('app_data');
+  expect(await data.app.setWorkers({ n4: { availability: 'drain' }, n5: {} })).toBe('');
+  expect(await data.status()).toContain('app_data on n5 is gone');
 });
 
 it('pins no service to a read-only folder, a socket, a single file or the node’s logs', async () => {

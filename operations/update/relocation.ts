@@ -1,0 +1,156 @@
+/** Gives the images and the judge of a release to tasks that start again without one: in a drain, a move or a restore. */
+import { type ServiceSpec } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { lastTasksAmong, servicesToJudge, startsOfDrain, waitsForRoom } from '../../core/swarm/membership/drain';
+import { type Obstacle, type Start } from '../../core/swarm/releases/starts';
+import { isJob } from '../../core/swarm/services/mode';
+import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import { isEnded } from '../../core/swarm/services/tasks';
+import { DEFAULT_CONVERGE_SECONDS, type Limits } from '../access/limits';
+import { waitEmpty } from '../access/nodes';
+import { type Logins, loginsFor } from '../access/registry-logins';
+import { readSwarm } from '../access/services';
+import { type StepContext } from '../context';
+import { type Occasion } from '../data/guard';
+import { type DataAccess } from '../data/reader';
+import { type ImageNeeds, provideImages } from '../images/provide';
+import { asBefore, type Baseline, judgeTasks, readBaseline } from '../release/judge';
+import { findObstacles, refuseObstacles } from '../release/refusals';
+import { explainFailures } from '../stacks/failures';
+
+/** Swarm keeps each service's login to itself, so its tasks may pull an image that we are denied. */
+const NEEDS_LOGIN = /denied|unauthorized|authentication required|no basic auth|forbidden/i;
+
+type Work = Pick<Occasion, 'machine' | 'step'>;
+
+interface RelocationPlan extends Pick<ImageNeeds, 'swarm' | 'starts' | 'spare'> {
+  /** Names the work in a refusal. */
+  work: Work;
+  /** The starts whose nodes must have room, and the paths that they mount. */
+  essential: readonly Start[];
+  /** Names of the services that may be judged afterwards. */
+  names: readonly string[];
+  /** Default: those of the user on the manager. */
+  registries?: Logins;
+}
+
+/** Tasks have started, but don't work. */
+export class RelocationFailed extends StepError {}
+
+export class Relocation {
+  private constructor(
+    private readonly baseline: Baseline,
+    private readonly logins: Logins,
+  ) {}
+
+  /** Changes no service. @throws ReleaseRefusal if a task would stop whose successor can't start */
+  static async prepare(plan: RelocationPlan, access: DataAccess, context: StepContext): Promise<Relocation> {
+    const { swarm, starts, essential, names, work, registries = {} } = plan;
+    const nodeAccess = { machineOf: access.machineOf, signal: context.signal };
+    const refuse = (obstacles: readonly Obstacle[]): void => {
+      const stopping = starts.filter(({ stopsOn }) => stopsOn.length > 0).map(({ spec }) => spec.Name);
+      const certain = obstacles.filter(({ image, cause }) => !(image?.includes('@') && NEEDS_LOGIN.test(cause)));
+      refuseObstacles(
+        certain.filter(({ service }) => stopping.includes(service)),
+        { occasion: { ...work, command: '' }, stack: undefined },
+      );
+    };
+    refuse(await findObstacles(essential, swarm, [], nodeAccess));
+    const logins =
+      starts.length > 0 ? await access.onManager((manager) => loginsFor(manager, registries, context)) : {};
+    refuse(await provideImages({ ...plan, logins }, access, context));
+    return new Relocation(await readBaseline(names, swarm, nodeAccess), logins);
+  }
+
+  /**
+   * Waits until services keep running, and answer as they did before.
+   * @param terms `before`: ids of the tasks that don't count. `seconds`: default: the limits of a release
+   * @throws RelocationFailed with the errors of the tasks and their last log lines
+   */
+  async judge(
+    {
+      names,
+      before,
+      seconds,
+      work,
+    }: { names: readonly string[]; before: ReadonlySet<string>; seconds?: number; work: Work },
+    access: DataAccess,
+    context: StepContext,
+  ): Promise<readonly ServiceConvergence[]> {
+    if (names.length === 0) return [];
+    const { environment, onManager, machineOf } = access;
+    const investigation = { environment, onManager, machineOf, logins: this.logins, signal: context.signal };
+    const limitSeconds = seconds ?? DEFAULT_CONVERGE_SECONDS;
+    const wait = { services: new Set(names), before, touched: new Map(), limitSeconds, lasting: true, investigation };
+    const { services } = await judgeTasks(wait, asBefore(this.baseline, seconds), access, context);
+    const failing = services.filter(({ failed }) => failed);
+    if (failing.length === 0) return services;
+    const { cause, fix } = (await explainFailures({}, failing, investigation)).parts;
+    throw new RelocationFailed({ ...work, cause, fix });
+  }
+}
+
+interface Drain {
+  nodeId: string;
+  machine: string;
+  limits: Limits;
+  /** Ids of the further nodes that get no more tasks. Default: none. */
+  leaving?: readonly string[];
+  /** True if the node takes tasks again before they are judged. Default: false. */
+  isTemporary?: boolean;
+}
+
+/**
+ * Brings the images to where the tasks of a node will go. The node may also have the last copy of any other built image.
+ * @returns the judge, to be called after the drain
+ * @throws ReleaseRefusal
+ */
+export async function prepareDrain(
+  drain: Drain,
+  access: DataAccess,
+  context: StepContext,
+): Promise<() => Promise<void>> {
+  const { nodeId, machine, limits, leaving = [], isTemporary = false } = drain;
+  const swarm = await readSwarm(access.onManager, context);
+  const starts = startsOfDrain(swarm, nodeId, leaving);
+  const names = servicesToJudge(swarm, nodeId, leaving, isTemporary);
+  const work = { machine, step: 'draining it (it keeps its tasks)' };
+  const essential = lastTasksAmong(starts, swarm, isTemporary);
+  const plan = { swarm, starts, essential, spare: lastingSpecs(swarm), names, work };
+  const relocation = await Relocation.prepare(plan, access, context);
+  return async () => {
+    if (names.length === 0) return;
+    if (!isTemporary) await waitEmpty(access.onManager, nodeId, machine, context, limits.drainSeconds);
+    const now = await readSwarm(access.onManager, context);
+    // Tasks may have crashed while their database was waiting for the node.
+    const past = [...swarm.tasks, ...(isTemporary ? now.tasks.filter(isEnded) : [])];
+    const terms = {
+      names: names.filter((name) => !waitsForRoom(name, now)),
+      before: new Set(past.map(({ ID }) => ID)),
+      seconds: limits.drainSeconds,
+      work: { machine, step: 'starting its tasks again' },
+    };
+    await relocation.judge(terms, access, context).catch((error: unknown) => {
+      if (!(error instanceof RelocationFailed)) throw error;
+      const [cause = '', fix] = [error.parts.cause, error.parts.fix].map((text) =>
+        text?.replaceAll(STACK_LIMIT, 'limits.drainSeconds'),
+      );
+      throw new RelocationFailed({ ...error.parts, cause, fix });
+    });
+  };
+}
+
+/** The setting that the judge names. A node doesn't know the settings of stacks. */
+const STACK_LIMIT = 'convergeTimeoutSeconds';
+
+/** Copies the built images back that nodes have lost, as by a prune while they were drained. Refuses nothing. */
+export async function restockNodes(access: DataAccess, context: StepContext): Promise<void> {
+  const swarm = await readSwarm(access.onManager, context);
+  await provideImages({ starts: [], spare: lastingSpecs(swarm), swarm, logins: {} }, access, context);
+}
+
+/** A job without a schedule only runs in a release. */
+function lastingSpecs({ services }: SwarmSnapshot): ServiceSpec[] {
+  return services.map(({ Spec }) => Spec).filter(({ Mode }) => !isJob(Mode));
+}
