@@ -26,7 +26,7 @@ esac
 sleep 9999 & wait
 `;
 
-const CHECKED = { healthcheck: { test: ['CMD', 'true'], interval: '2s' } };
+const CHECKED = { healthcheck: { test: ['CMD-SHELL', 'exit 0'], interval: '2s' } };
 
 function setWeb(MODE: string, more: object = {}): void {
   const web = { build: '.', environment: { MODE }, ports: ['8081:8080'], deploy: { replicas: 2 }, ...more };
