@@ -11,6 +11,7 @@ import {
   type ServicePort,
   sourcesOf,
 } from '../../../core/hosts/published-ports';
+import { interimPorts } from '../../../core/https/interim';
 import { grouped } from '../../../core/records';
 import { NODE_IN_FIX } from '../../../core/swarm/causes/port';
 import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
@@ -45,8 +46,12 @@ export function portStatuses(
   });
   const rules = declared.find((stack) => stack.rules)?.rules;
   const known = new Map(declared.flatMap(({ ports }) => ports).map((port) => [portName(port), port]));
+  const interim = snapshot.services.flatMap(({ Spec }) => interimPorts(Spec));
   const reachedBy = (port: ServicePort): string => {
     const own = known.get(portName(port));
+    // Its old rule is still in force, but no stack in the state has that rule any more.
+    if (!own && interim.some(({ PublishedPort }) => PublishedPort === port.published))
+      return 'as before, until the proxies are deployed';
     const sources = describeSources({ ...port, loopback: own?.loopback }, rules);
     const lacksRule = port.mode === 'host' ? own?.mode !== 'host' : hasMeshOverIPv6 && !own;
     const isOpenForIPv6 = lacksRule && sourcesOf(port, rules) !== 'anybody';

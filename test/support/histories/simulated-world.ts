@@ -31,9 +31,9 @@ const TICK_MS = 50;
 /** A swarm with a crash loop never comes to rest. */
 const TICKS = { atRest: 6, most: 80 };
 
-/** Requests and scripts that change a machine or the swarm. */
+/** Requests and scripts that change a machine or the swarm, but for the renewals of the lock. */
 const CHANGE =
-  /^(POST|DELETE) (?!\/images\/(127\.|.*\/tag$))|^exec (set-up|build|load|install|mark|set_aside|take|seed)/;
+  /^(POST|DELETE) (?!\/images\/(127\.|.*\/tag$)|\/configs\/\w+\/update)|^exec (set-up|build|load|install|mark|set_aside|take|seed)/;
 
 export class SimulatedWorld implements World {
   readonly friend = ADDRESSES.friend;
@@ -141,11 +141,12 @@ export class SimulatedWorld implements World {
 
   /** The moment is that after so many changes, before the run learns that the last one was made. */
   atMoment(moment: number, act: () => void): () => void {
-    let left = moment;
+    // The first change takes the lock.
+    let left = moment + 1;
     const happens = (): void => {
       if (--left === 0) act();
     };
-    this.simulation.faults.add({ request: CHANGE, when: 'after', times: moment, happens });
+    this.simulation.faults.add({ request: CHANGE, when: 'after', times: left, happens });
     return () => (left = 0);
   }
 

@@ -1,6 +1,6 @@
 /** Keeps, takes and ends the interim ports and services of stacks (core/https/interim.ts). */
 import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
-import { messageOf } from '../../../../core/errors';
+import { messageOf, StepError } from '../../../../core/errors';
 import {
   asInterimService,
   type InterimPlan,
@@ -17,8 +17,9 @@ import { type Release } from '../../../../core/swarm/releases/history';
 import { stackOf } from '../../../../core/swarm/services/refusals';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { changeService, type StackView } from '../../../../operations/access/services';
-import { checkServices } from '../../../../operations/data/guard';
+import { checkServices, DataRefusal } from '../../../../operations/data/guard';
 import { type ReleaseAccess } from '../../../../operations/release';
+import { ReleaseRefusal } from '../../../../operations/release/refusals';
 import { restartServices } from '../../../../operations/release/restart';
 import { pruneServices, removeService } from '../../../../operations/stacks/services';
 import { readStack } from '../../../../operations/stacks/view';
@@ -122,7 +123,12 @@ export class Interims {
   private async change(spec: ServiceSpec, change: (now: ServiceSpec) => ServiceSpec): Promise<void> {
     const stack = stackOf(spec) ?? '';
     const { registries, convergeTimeoutSeconds: timeoutSeconds } = this.run.stacks.settingsSoFar.get(stack) ?? {};
-    await restartServices({ stack, names: [spec.Name], registries, timeoutSeconds, change }, this.access, this.context);
+    const restart = { stack, names: [spec.Name], registries, timeoutSeconds, change };
+    await restartServices(restart, this.access, this.context).catch((error: unknown) => {
+      // The current stack may have changed already, so this must not pass for a refusal of that stack.
+      const isRefusal = error instanceof ReleaseRefusal || error instanceof DataRefusal;
+      throw isRefusal ? new StepError({ ...error.parts, step: `changing its ${portsText(spec)}` }) : error;
+    });
   }
 
   private remove(service: ApiService): Promise<void> {

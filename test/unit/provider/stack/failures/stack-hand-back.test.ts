@@ -2,6 +2,7 @@
 import { mapValues } from '../../../../../core/records';
 import { type Intent } from '../../../../../core/swarm/takeover/intent';
 import { outlineOf } from '../../../../../core/swarm/volumes/outline';
+import { portStatuses } from '../../../../../operations/health/network/ports';
 import { type Diff } from '../../../../../provider/protocol/resource';
 import { ClaimResource } from '../../../../../provider/resources/claim/resource';
 import { StoredStacks } from '../../../../../provider/resources/stack/state/stored-stacks';
@@ -78,6 +79,14 @@ describe('a stack that gets a site', () => {
     expect(running()).toEqual({ app_web: [port] });
     await app.up('services: {web: {image: web:2}}');
     expect(running()).toEqual({ app_web: [port] });
+  });
+
+  it('isn’t said to have closed a port that it keeps', async () => {
+    await turnHttpsOn(on(8080));
+    const declared = { ports: [], rules: { policy: 'closed' as const, allow: [] } };
+    expect(portStatuses({ services: scene.services, nodes: [] }, [declared])).toMatchObject([
+      { port: '8080/tcp', reachedBy: 'as before, until the proxies are deployed' },
+    ]);
   });
 
   it('keeps its own former proxy until the proxies work', async () => {
