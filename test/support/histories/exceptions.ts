@@ -185,6 +185,10 @@ export const LOSSES: Record<string, (lost: Answer, attempt: Attempt) => boolean>
       !after.answers.some(({ port }) => port === SITE_PORT);
     return !isAllowed(lost, stacks) && (isTaken || (own !== undefined && (isPassedOn || !awaitsSite)));
   },
+  'guarantees.md: a run that only fails in its final check has removed what has left the files': (
+    { role },
+    { now, text },
+  ) => isVerdict(text) && !servicesOf(now.files).some((service) => service.role === role),
   'recovery.md: a run goes on with the changes of nodes that don’t depend on the failure': (
     { role, node, port },
     { after, now },
