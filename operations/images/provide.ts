@@ -189,6 +189,11 @@ async function pullEarly(
   // A registry that doesn't answer may be a service of the same run, and be there in time.
   const isCertain = ({ stopsOn }: Start): boolean =>
     stopsOn.length > 0 ? failure !== '' : NOT_IN_REGISTRY.test(failure);
+  // The nodes that run the service have the image, so a registry that is away blocks no restart or rollback.
+  for (const start of failure === ''
+    ? []
+    : due.filter((one) => one.stopsOn.length > 0 && blockingNodes(one, stocks).length === 0))
+    context.warn(`${start.spec.Name} fails if swarm starts it on a node that can’t pull its image: ${failure}`);
   return due
     .filter((start) => isCertain(start) && blockingNodes(start, stocks).length > 0)
     .map(({ spec }) => ({

@@ -106,6 +106,14 @@ describe('an image', () => {
     expect(app.tasks('web')[0]?.Spec.ContainerSpec?.Image).toBe('web:2');
   });
 
+  it('that only the service’s own node has gets a warning', async () => {
+    const { swarm } = app.scene.simulation;
+    swarm.workload.missingImages.add('web:2');
+    app.scene.simulation.machine('n5').images.add('web:2');
+    await up({ db: database(), web: web('web:2') });
+    expect(app.scene.warnings).toEqual([expect.stringContaining('a node that can’t pull its image: n4: manifest')]);
+  });
+
   it('is on the nodes of a service before that stops', async () => {
     const { faults, machines } = app.scene.simulation;
     let holders: string[] = [];
