@@ -7,11 +7,12 @@ import { hasPendingOperations } from '../../core/state/exported';
 import { isSwarmUnreachable } from '../../operations/access/no-manager';
 import { readHealth } from '../../operations/health';
 import { healthText } from '../../operations/health/text';
-import { type Health } from '../../operations/health/verdict';
+import type { Health } from '../../operations/health/verdict';
 import { declaredIn } from '../declared';
 import { neededRecords } from '../deploy/summary/https-summary';
 import { withEnvironment } from '../open';
 import { resourcesOf } from '../project/pulumi/state';
+import { hasEndedSince } from '../project/state/history';
 import { hasJournal } from '../project/state/journal';
 import { environmentCommand, type Target, targetOf } from '../target';
 import { print } from '../terminal/print';
@@ -74,7 +75,8 @@ function withHealth<T>(
 ): Promise<T> {
   const exported = exportForVerdict(target, { withLogins: true });
   return withEnvironment(target, { signal, resources: resourcesOf(target, exported) }, async (running) => {
-    const declared = declaredIn(running, hasPendingOperations(exported) || hasJournal(target));
+    const isPending = hasPendingOperations(exported, (time) => hasEndedSince(target, time));
+    const declared = declaredIn(running, isPending || hasJournal(target));
     const tables = await neededRecords(running);
     return work(() =>
       readHealth(declared, running).then(

@@ -28,6 +28,7 @@ export interface StoredResource<Properties = object> {
 export interface ExportedState<Properties = object> {
   deployment?: {
     resources?: StoredResource<Properties>[];
+    manifest?: { time?: string };
     /** The steps that had begun when the state was written. */
     pending_operations?: { resource: StoredResource<Properties> }[];
     secrets_providers?: { type: string };
@@ -58,9 +59,19 @@ export function outputsIn({ deployment }: ExportedState): object {
   return replaceSecrets(outputs, () => HIDDEN) as object;
 }
 
-/** True if a run had begun a step when the state was written: the run is still going on, or was killed. */
-export function hasPendingOperations({ deployment }: ExportedState): boolean {
-  return (deployment?.pending_operations?.length ?? 0) > 0;
+/**
+ * True if the state shows a run that hasn't ended. Plain Pulumi keeps the pending creates of a killed run for ever, so they
+ * don't count once a later run has created their resources.
+ * @param hasEndedSince returns true if a run has ended at or after a time, in milliseconds since 1970
+ */
+export function hasPendingOperations(
+  { deployment = {} }: ExportedState,
+  hasEndedSince: (time: number) => boolean,
+): boolean {
+  const { pending_operations: pending = [], resources = [], manifest } = deployment;
+  if (pending.length === 0) return false;
+  const urns = new Set(resources.map(({ urn }) => urn));
+  return !pending.every(({ resource }) => urns.has(resource.urn)) || !hasEndedSince(Date.parse(manifest?.time ?? ''));
 }
 
 /** An exported secret is an object with a signature. A decrypted one has its value as JSON. */

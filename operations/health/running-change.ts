@@ -52,7 +52,7 @@ export function findingsDuring(running: RunningChange | undefined, findings: Fin
   const message = `${running.what} is running, by ${running.by} since ${describeTime(running.since)}`;
   const details = passing.map((finding) => finding.message);
   return [
-    { severity: 'intended', kind: 'deployment', message, details },
+    { severity: passing.length > 0 ? 'warning' : 'intended', kind: 'deployment', message, details },
     ...findings.filter((finding) => !passing.includes(finding)),
   ];
 }

@@ -11,8 +11,10 @@ import { type Health } from './verdict';
 /** Returns the tables, and below them the findings. @param moreTables default: none */
 export function healthText(environment: string, health: Health, moreTables: readonly string[] = []): string {
   const { isHealthy, managers, nodes, services, ports, reachability, jobs, backups, certificates, findings } = health;
+  // The services that a running change has touched aren't judged yet.
+  const good = health.running?.services.length ? 'being changed, see below' : 'healthy';
   const sections = [
-    `${environment}: ${isHealthy ? 'healthy' : 'unhealthy, see below'}; ${quorumText(managers)}`,
+    `${environment}: ${isHealthy ? good : 'unhealthy, see below'}; ${quorumText(managers)}`,
     nodesTable(nodes),
     services.length > 0 && servicesTable(services),
     ports && portsText(ports, reachability),

@@ -4,9 +4,11 @@ import { StepError } from '../../core/errors';
 import { type Inventory, serviceNamed } from '../../core/swarm/data/inventory';
 import { excludes } from '../../core/swarm/services/change';
 import { type Convergence, judgeService, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import { crashingServices } from '../../core/swarm/services/rollout/crash-loops';
 import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
 import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { NoManager } from '../access/no-manager';
+import { changeVersioned } from '../access/services';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
 import { forgetHalt } from '../services/halt';
@@ -116,6 +118,7 @@ export class Rollout<Result> {
     const { plan, checked, context } = this;
     const { services = [], readings = [] } = this.verdict ?? {};
     for (const id of this.begun.all.halted) await forgetHalt(this.access.onManager, id, context);
+    for (const { id, tasks, running } of services) if (tasks.length > running) await this.dropSurplusTasks(id);
     await this.prune((service) => plan.isUnwanted(service) && !plan.spared?.includes(service.Spec.Name));
     const inventory = await this.recordData();
     return plan.record({
@@ -129,6 +132,12 @@ export class Rollout<Result> {
   private get begun(): Applied {
     if (!this.applied) throw new Error('the release has not been applied');
     return this.applied;
+  }
+
+  private get unproven(): string[] {
+    const crashing = crashingServices(this.begun.placed.found, Date.now()).map(({ name }) => name);
+    const released = this.plan.current?.services.map(({ Name }) => Name) ?? [];
+    return [...crashing, ...this.checked.baseline.faults.keys()].filter((name) => !released.includes(name));
   }
 
   private staysUntouched(name: string): boolean {
@@ -189,7 +198,7 @@ export class Rollout<Result> {
     const demands = asBefore(this.checked.baseline, plan.timeoutSeconds);
     context.report?.({ state: 'running', label });
     const outcome = await undoDeployment(
-      { wave, found: placed.found, failed: new Set(failed.map(({ id }) => id)), demands },
+      { wave, found: placed.found, failed: new Set(failed.map(({ id }) => id)), unproven: this.unproven, demands },
       access,
       context,
     );
@@ -197,6 +206,17 @@ export class Rollout<Result> {
     // The error says what has become of each service.
     context.report?.({ state: 'abandoned', label });
     return outcome;
+  }
+
+  /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */
+  private async dropSurplusTasks(id: string): Promise<void> {
+    const { signal } = this.context;
+    await this.access.onManager(({ api }) =>
+      changeVersioned(async () => {
+        const { Version, Spec } = await api.service(id, { signal });
+        await api.serviceUpdate(id, Version.Index, { spec: Spec }, { signal });
+      }),
+    );
   }
 
   private async recordData(): Promise<Inventory | undefined> {

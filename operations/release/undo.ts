@@ -2,7 +2,7 @@
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
-import { planUndo, sharesStorage, type UndoPlan } from '../../core/swarm/releases/undo';
+import { type FailedDeployment, planUndo, sharesStorage, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isHalted, unhalted } from '../../core/swarm/services/halt';
@@ -30,7 +30,7 @@ import { readStack } from '../stacks/view';
 import { findDowngrades } from './downgrades';
 import { judgeTasks } from './judge';
 
-interface FailedRelease {
+interface FailedRelease extends Pick<FailedDeployment, 'unproven'> {
   wave: Wave;
   /** The stack before the release. */
   found: StackView;
@@ -42,7 +42,7 @@ interface FailedRelease {
 
 /** @returns what has become of the services, as parts of the error; empty if nothing was changed */
 export async function undoDeployment(
-  { wave, found, failed, demands }: FailedRelease,
+  { wave, found, failed, unproven, demands }: FailedRelease,
   access: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
@@ -70,7 +70,7 @@ export async function undoDeployment(
       machineOf,
       signal: context.signal,
     });
-    const plan = planUndo({ ...wave, updated, removed, failed, downgrades }, services);
+    const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven }, services);
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
     const slow = slowToRevert(plan, services);
     await revert(plan, slow, wave, onManager, context);

@@ -1,22 +1,23 @@
 /** Reads and writes the releases of a stack in its swarm. */
-import { type ApiSwarmFile } from '../../core/docker/types';
+import type { ApiSwarmFile } from '../../core/docker/types';
 import { ApiError } from '../../core/docker/engine-api';
 import {
+  begunConfig,
   type History,
   type HistoryConfig,
   historyOf,
   isOfHistory,
   type Release,
   releaseConfig,
-  rollbackConfig,
   ROLLBACK_LABEL,
+  rollbackConfig,
   withRelease,
 } from '../../core/swarm/releases/history';
 import { withoutRuns } from '../../core/swarm/schedules/marks';
 import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
-import { type ConnectedMachine } from '../access/access';
+import type { ConnectedMachine } from '../access/access';
 import { ignoreConflict, ignoreNotFound, stackFilter, type StackView } from '../access/services';
-import { type StepContext } from '../context';
+import type { StepContext } from '../context';
 import { viewServices } from './view';
 
 type Context = Pick<StepContext, 'signal'>;
@@ -25,14 +26,24 @@ export async function readHistory(manager: ConnectedMachine, stack: string, cont
   return historyOf(await historyConfigs(manager, stack, context));
 }
 
-/** Records a stack that runs without a history as its first release, so that a rollback can return to it. */
+/** True if the stack's services are those of a first deployment that has failed or was killed. */
+export async function isOnlyBegun(manager: ConnectedMachine, stack: string, context: Context): Promise<boolean> {
+  const [first, ...others] = await historyConfigs(manager, stack, context);
+  return first?.Spec.Name === begunConfig(stack).name && others.length === 0;
+}
+
+/**
+ * Records a stack that runs without a history as its first release, so that a rollback can return to it. A new stack gets a
+ * mark instead, so that the next run takes its services neither for a release nor for somebody else's.
+ */
 export async function beginHistory(
   manager: ConnectedMachine,
   stack: string,
   { services, tasks, nodes }: StackView,
   context: StepContext,
 ): Promise<void> {
-  if (services.length === 0 || !judgeConvergence(services, tasks, nodes).converged) return;
+  if (services.length === 0) return create(manager, begunConfig(stack), context);
+  if (!judgeConvergence(services, tasks, nodes).converged) return;
   if ((await historyConfigs(manager, stack, context)).length > 0) return;
   const { networkNames } = await viewServices(manager.api, stack, context.signal);
   const specs = services.map(({ Spec }) => {

@@ -1,6 +1,6 @@
 /** Changes the engine of a machine; if it is a member of a swarm, without interrupting services. */
 import type { ApiInfo, ApiNode } from '../../core/docker/types';
-import { type Action, commandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { StepError } from '../../core/errors';
 import type { MachineEndpoint, ManagerEndpoint } from '../../core/swarm/endpoints';
 import { hostnameOf, isManager, nameOf } from '../../core/swarm/membership/nodes';
@@ -155,7 +155,7 @@ export class EngineUpdater {
     );
   }
 
-  private get environment(): string {
+  get environment(): string {
     return this.access.owner?.environment ?? '<environment>';
   }
 
@@ -172,8 +172,8 @@ export class EngineUpdater {
     );
   }
 
-  private occasionOf({ machine, action = 'up' }: ChangedEngine, step: string): Occasion {
-    return { machine: machine.name, step, command: commandLine(action, this.environment) };
+  private occasionOf({ machine, command }: ChangedEngine, step: string): Occasion {
+    return { machine: machine.name, step, command: command ?? commandLine('up', this.environment) };
   }
 
   private accessAround(change: ChangedEngine, nodeId: string, context: StepContext): ReleaseAccess {
@@ -296,8 +296,8 @@ export interface EngineChange {
   isRunning: boolean;
   /** Name of the change for messages. Default: `changing its engine`. */
   step?: string;
-  /** The subcommand that repeats the change. Default: `up`. */
-  action?: Action;
+  /** The command line that repeats the change. Default: `up`. */
+  command?: string;
   /** Does everything that is possible, and checks everything that can be checked, before containers stop. */
   prepare: () => Promise<void>;
   change: () => Promise<void>;

@@ -1,9 +1,10 @@
 /** Updates the operating systems of a swarm's nodes while its services go on: one drained node at a time, the leader last. */
-import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
-import { type Access } from '../access/access';
+import { commandLine } from '../../core/command-line';
+import type { MachineEndpoint, ManagerEndpoint } from '../../core/swarm/endpoints';
+import type { Access } from '../access/access';
 import { withDefaultLimits, type Limits } from '../access/limits';
 import { loggingContext, type MachineLog } from '../context';
-import { type DataAccess } from '../data/reader';
+import type { DataAccess } from '../data/reader';
 import { EngineUpdater } from './engine-updater';
 import { managePackages, type PackageUpdates } from './packages';
 import { reboot } from './reboot';
@@ -63,7 +64,7 @@ export async function updateNodes(
         machineOf,
         isRunning: true,
         step: 'updating its operating system',
-        action: 'update',
+        command: commandLine('update', updater.environment),
         prepare,
         change,
       },

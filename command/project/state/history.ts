@@ -13,6 +13,7 @@ export interface Update {
   result: string;
   /** Seconds since 1970 in a file, a date in Pulumi's output. */
   startTime: number | string;
+  endTime?: Update['startTime'];
   /** The commit's subject, unless `--message` gave another. */
   message?: string;
   environment?: Record<string, string | undefined> | null;
@@ -65,6 +66,15 @@ export function hasSucceededSince(stack: NamedEnvironment, time: number, { withC
     (!withChanges || hasDeployedPart(update));
   try {
     return readUpdates(stack, MOST_UPDATES).some(counts);
+  } catch {
+    return false;
+  }
+}
+
+/** True if the last run has ended at or after a time, to the second. A killed run never does. False if the history can't be read. */
+export function hasEndedSince(stack: NamedEnvironment, time: number): boolean {
+  try {
+    return readUpdates(stack, 1).some(({ endTime = 0 }) => secondsOf(endTime) >= Math.floor(time / 1000));
   } catch {
     return false;
   }

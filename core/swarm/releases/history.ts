@@ -21,6 +21,9 @@ const FORMAT = '1';
 /** Label of the config that marks a stack as rolled back; its value is the number of the release. */
 export const ROLLBACK_LABEL = 'pulumi-swarm.rolled-back-to';
 
+/** Label of the config that marks a stack whose first deployment has begun, until its first release. */
+const BEGUN_LABEL = 'pulumi-swarm.begun';
+
 /** A deployment that has succeeded. */
 export interface Release {
   /** Counts from 1 for each stack. */
@@ -72,6 +75,14 @@ export function rollbackConfig(stack: string, number: number): HistoryConfig {
   };
 }
 
+export function begunConfig(stack: string): HistoryConfig {
+  return {
+    name: configName(stack, 'begun'),
+    data: Buffer.from(stack),
+    labels: { [STACK_LABEL]: stack, [BEGUN_LABEL]: FORMAT },
+  };
+}
+
 /** A name has at most 64 characters (swarmkit controlapi). */
 const LONGEST_STACK = 40;
 
@@ -83,7 +94,7 @@ function configName(stack: string, suffix: string): string {
 
 /** True for the configs that hold a history. */
 export function isOfHistory({ Spec: { Labels = {} } }: Pick<ApiSwarmFile, 'Spec'>): boolean {
-  return RELEASE_LABEL in Labels || ROLLBACK_LABEL in Labels;
+  return [RELEASE_LABEL, ROLLBACK_LABEL, BEGUN_LABEL].some((label) => label in Labels);
 }
 
 /** Returns the history of each stack, by its name. */

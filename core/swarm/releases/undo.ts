@@ -19,6 +19,8 @@ export interface FailedDeployment {
   failed: ReadonlySet<string>;
   /** Names of the services to which their previous spec would give an older base image (downgrades.ts). */
   downgrades: readonly string[];
+  /** Names of the services whose previous version is in no release, and didn't work. */
+  unproven: readonly string[];
 }
 
 export interface UndoPlan {
@@ -44,7 +46,7 @@ export interface UndoPlan {
  * @param services the current services of the stack
  */
 export function planUndo(deployment: FailedDeployment, services: readonly ApiService[]): UndoPlan {
-  const { specs, updated, created, removed, failed, downgrades } = deployment;
+  const { specs, updated, created, removed, failed, downgrades, unproven } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
   const wantsToStay = ({ Spec }: ApiService): boolean =>
     (specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback') !== 'rollback';
@@ -52,11 +54,16 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
   if (failing.length > 0 && failing.every(wantsToStay))
     return { reverted: [], discarded: [], restored: [], upgraded: [] };
 
+  const hasNoWayBack = ({ Spec }: ApiService): boolean =>
+    unproven.includes(Spec.Name) &&
+    ![...removed, ...updated.values()].some((old) => old.Name !== Spec.Name && excludes(Spec, old));
   const changed = services.filter((service) => {
     const previous = updated.get(service.ID);
     if (!previous || created.has(service.Spec.Name) || isJob(service.Spec.Mode)) return false;
     if (service.UpdateStatus?.State.startsWith('rollback')) return false;
-    return failed.has(service.ID) ? !wantsToStay(service) : !isSameVersion(previous, service.Spec);
+    return failed.has(service.ID)
+      ? !wantsToStay(service) && !hasNoWayBack(service)
+      : !isSameVersion(previous, service.Spec);
   });
   const upgraded = changed.filter(({ ID, Spec }) => downgrades.includes(Spec.Name) && !failed.has(ID));
   const reverted = changed.filter((service) => !upgraded.includes(service));

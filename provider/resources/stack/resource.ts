@@ -8,6 +8,7 @@ import { contentsWithProblems } from '../../../core/compose/objects/sizes';
 import { formatProblem } from '../../../core/compose/yaml/source';
 import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
+import type { DataRecord } from '../../../core/swarm/data/record';
 import { changedTriggers } from '../../../core/swarm/services/rebalance';
 import { outlineOf } from '../../../core/swarm/volumes/outline';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
@@ -297,7 +298,9 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const { clusterId, name, file, model, rebalance: reasons = {} } = inputs;
     if (!model) throw new Error(`stack ${name}: the compose file has not been checked`);
     const outputs = { clusterId, name, file, services: summarize(model) as StackOutputs['services'], nameKey };
-    let data = storedRecord(inputs, old, this.deleted);
+    const stored = storedRecord(inputs, old, this.deleted);
+    const lost = await this.renames.lostVolumes(inputs, [...new Set(this.run.handOver.replacedBy(name))], context);
+    let data: DataRecord = { ...stored, entries: [...stored.entries, ...lost] };
     const limitSeconds = inputs.convergeTimeoutSeconds ?? DEFAULT_CONVERGE_SECONDS;
     const contents = { configs: inputs.configs ?? {}, secrets: inputs.secrets ?? {} };
     const target = { run: this.run, swarm: inputs };

@@ -3,11 +3,12 @@ import { digestOf } from '../../../core/compose/objects/kept';
 import { mapValues } from '../../../core/records';
 import { stackHarms } from '../../../core/swarm/takeover/stacks';
 import { readRunningSwarm, stackFilter } from '../../../operations/access/services';
+import { isOnlyBegun } from '../../../operations/stacks/history';
 import { nameInStack } from '../../../operations/stacks/view';
-import { type OperationContext } from '../../protocol/resource';
+import type { OperationContext } from '../../protocol/resource';
 import { assertHarmless } from '../../run/outages/override';
-import { type RunParts } from '../../run/run';
-import { type StackInputs } from './state/properties';
+import type { RunParts } from '../../run/run';
+import type { StackInputs } from './state/properties';
 
 /**
  * Returns true if the swarm already runs the stack, and logs which services are taken over.
@@ -23,7 +24,10 @@ export async function takeOverStack(
     api.services(stackFilter(name), { signal: context.signal }),
   );
   if (services.length === 0 || !model) return false;
-  if (!firstContact.isContinued(context.urn)) {
+  const isContinued =
+    firstContact.isContinued(context.urn) ||
+    (await run.access.onManager(swarm, context, (manager) => isOnlyBegun(manager, name, context)));
+  if (!isContinued) {
     const running = await run.access.onManager(swarm, context, (manager) => readRunningSwarm(manager, context));
     const configDigests = mapValues(configs, (content) => digestOf(content));
     const harms = stackHarms({ name, model, configDigests, isOwn: firstContact.isOwnSwarm }, running);

@@ -10,6 +10,7 @@ import { machinesForPulumi } from '../../support/simulation/for-pulumi';
 describe('a database on the only server', () => {
   const { simulation, lan, key, createEnvironment } = machinesForPulumi();
   let environment: Environment;
+  let machines: object;
 
   const loseSwarm = (): void => {
     simulation.machine('n1').membership = undefined;
@@ -20,7 +21,7 @@ describe('a database on the only server', () => {
   beforeAll(async () => {
     simulation.addMachines(1);
     await lan.connect();
-    const machines = simulatedEnvironment(lan.machines, key.path, new Map([['n1', { role: 'manager' }]]));
+    machines = simulatedEnvironment(lan.machines, key.path, new Map([['n1', { role: 'manager' }]]));
     environment = await createEnvironment('e2e-lost', {
       ...machines,
       volumes: { default: 'pinned' },
@@ -53,10 +54,13 @@ describe('a database on the only server', () => {
     expect([services(), done.filter((step) => !step.startsWith('refresh '))]).toEqual([1, []]);
   });
 
-  it('is no obstacle to a destroy after its swarm is gone', async () => {
+  it('is refused under another name too, and is no obstacle to a destroy', async () => {
     loseSwarm();
     simulation.machine('n1').volumes.clear();
-    expect((await environment.up({ refresh: true })).succeeded).toBe(false);
+    const stacks = { store: { compose: 'test/support/compose/renamed-database.yaml' } };
+    environment.configure({ ...machines, volumes: { default: 'pinned' }, stacks });
+    const { text } = await environment.up({ refresh: true });
+    expect([text, services()]).toEqual([expect.stringContaining('without its data: the volume shop_data'), 0]);
     succeed(await environment.destroy());
   });
 });

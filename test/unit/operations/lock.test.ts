@@ -205,7 +205,7 @@ describe('status', () => {
     });
     expect(findingsDuring(running, [problem('app_web'), problem('other_db')])).toMatchObject([
       {
-        severity: 'intended',
+        severity: 'warning',
         message: expect.stringContaining('a deployment is running, by ann on laptop') as string,
         details: ['app_web: 0/1'],
       },

@@ -170,6 +170,9 @@ function judge(
   const old = tasks.filter((task) => !current.includes(task) && isWanted(task) && onReady(task)).length;
   const desired =
     service.Spec.Mode.GlobalJob && current.length > 0 ? begunBy(current, onReady) : desiredOf(service, nodes);
+  // If a task crashes during its start-first update, both the update and the restart policy give its replica a new task.
+  const running =
+    service.Spec.Mode.Replicated && done.length > desired ? placesOf(service, done, byId).size : done.length;
   const update = updateOf(service, touched.get(service.ID));
   const recent = tasks.filter((task) => onReady(task) && !before.has(task.ID));
   const troubled = recent.filter((task) => current.includes(task));
@@ -190,7 +193,7 @@ function judge(
     id: service.ID,
     name: service.Spec.Name,
     desired,
-    running: done.length,
+    running,
     states: countStates(waiting),
     tasks: done.filter(isRunning).map(({ ID }) => ID),
     nodes: [...new Set(done.flatMap((task) => nodeNameOf(task, byId) ?? []))].sort(),
@@ -203,7 +206,7 @@ function judge(
     failedPull: failedPullOf(failures),
     fix: meantToRunOnce(service, tried),
     converged:
-      done.length === desired && old === 0 && !update.inProgress && update.errors.length === 0 && portsApplied(service),
+      running === desired && old === 0 && !update.inProgress && update.errors.length === 0 && portsApplied(service),
     failed: problems.length > 0,
     ended: ended.length > 0 || service.UpdateStatus?.State === 'paused',
     early: startedTooEarly(failures),

@@ -146,6 +146,33 @@ export class RenameGuard {
     ];
   }
 
+  /**
+   * Returns the volumes that a stack gets from stacks whose swarm is gone. Their records are in no swarm, and encrypted in
+   * the exported state, so each declared volume counts as data.
+   * @param replaced names of the stacks that it replaces
+   */
+  async lostVolumes(inputs: StackInputs, replaced: readonly string[], context: OperationContext): Promise<DataEntry[]> {
+    const wanted = volumesIn(outlineOf(inputs.name, inputs.model));
+    if (replaced.length === 0 || wanted.length === 0) return [];
+    const records = await readRecords(this.managerOf(inputs, context), context.signal);
+    if (replaced.every((stack) => records.has(stack))) return [];
+    const lost = await this.stored.lost(context.urn).catch(unlessAllowed(inputs.name, context));
+    return replaced.flatMap((stack) =>
+      Object.entries(ownValue(lost, stack) ?? {}).flatMap(([service, { mounts = [], data }]) =>
+        mounts
+          .filter(({ volume, hasDevice }) => wanted.includes(volume) && !hasDevice)
+          .map(({ volume: source, target: path }): DataEntry => ({
+            kind: 'volume',
+            source,
+            path,
+            service: `${stack}_${service}`,
+            image: data?.image ?? '',
+            nodes: [],
+          })),
+      ),
+    );
+  }
+
   /** @throws StepError if the successor of one of the stack's services would start on an empty volume */
   async beforeRemoval(inputs: StackInputs, context: OperationContext): Promise<void> {
     const { name, model } = inputs;

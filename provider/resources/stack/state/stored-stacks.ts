@@ -28,6 +28,17 @@ export class StoredStacks {
     return Object.fromEntries(stacks);
   }
 
+  /** Returns the stacks with data whose swarm is gone. */
+  async lost(urn: string): Promise<StackOutlines> {
+    const resources = await (this.resources ??= readPatiently(this.read, environmentOf(urn)));
+    const stacks = resources.flatMap(({ type, inputs = {}, outputs }) =>
+      type === 'swarm:index:Stack' && outputs?.isLost === true && typeof inputs.name === 'string'
+        ? [[inputs.name, outlineOf(inputs.name, stackEncoding.decode(inputs).model)] as const]
+        : [],
+    );
+    return Object.fromEntries(stacks);
+  }
+
   /** Returns the names of all stacks of a swarm. */
   async namesIn(urn: string, clusterId: string): Promise<string[]> {
     const resources = await (this.resources ??= readPatiently(this.read, environmentOf(urn)));

@@ -1,5 +1,5 @@
 import { taskTable } from '../../../../command/services/tasks';
-import { outputsIn } from '../../../../core/state/exported';
+import { hasPendingOperations, outputsIn } from '../../../../core/state/exported';
 import { SIGNATURE_KEY } from '../../../../core/state/values';
 import { aNode, aService, aTask } from '../../core/swarm/builders';
 
@@ -21,4 +21,17 @@ describe('tasks', () => {
   it('does not call a task running whose node is down', () => {
     expect(taskTable([aTask(aService(), { node: 'n2' })], nodes, 0)).toMatch(/n2 +unknown .*its node is down/);
   });
+});
+
+it('the pending create of a killed run counts until a later run has created the resource, and has ended', () => {
+  const resource = { urn: 'urn', type: 'swarm:index:Stack' };
+  const isPending = (resources: (typeof resource)[], end: number) => {
+    const deployment = {
+      resources,
+      pending_operations: [{ resource }],
+      manifest: { time: new Date(5000).toISOString() },
+    };
+    return hasPendingOperations({ deployment }, (time) => end >= time);
+  };
+  expect([isPending([], 6000), isPending([resource], 4000), isPending([resource], 6000)]).toEqual([true, true, false]);
 });

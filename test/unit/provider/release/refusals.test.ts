@@ -109,9 +109,9 @@ describe('an image', () => {
   it('that only the service’s own node has gets a warning', async () => {
     const { swarm } = app.scene.simulation;
     swarm.workload.missingImages.add('web:2');
-    app.scene.simulation.machine('n5').images.add('web:2');
+    app.scene.simulation.machine(app.runsOn('web').join()).images.add('web:2');
     await up({ db: database(), web: web('web:2') });
-    expect(app.scene.warnings).toEqual([expect.stringContaining('a node that can’t pull its image: n4: manifest')]);
+    expect(app.scene.warnings).toEqual([expect.stringContaining('a node that can’t pull its image: n5: manifest')]);
   });
 
   it('is on the nodes of a service before that stops', async () => {

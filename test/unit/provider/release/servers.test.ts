@@ -87,6 +87,15 @@ describe('a server that never listens on its published port', () => {
   });
 });
 
+it('a first deployment that has failed is no release, no takeover, and nothing to go back to', async () => {
+  // The state doesn't learn of these runs, as after a kill.
+  await expect(release(1, 'deaf', PUBLISHED)).rejects.toThrow('listens on no port');
+  await expect(release(2, 'deaf', PUBLISHED)).rejects.toThrow('listens on no port');
+  expect([image(), await releases()]).toEqual(['web:2', []]);
+  await release(3, 200, PUBLISHED);
+  expect([await releases(), app.scene.simulation.swarm.objects.configs.size]).toEqual([[1], 1]);
+});
+
 it('a server gets a minute and a half to start', async () => {
   setTimeout(turn, 90_000, 200);
   app.scene.simulation.swarm.workload.servers.set('web:1', 'deaf');

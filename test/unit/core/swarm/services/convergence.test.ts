@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import type { ApiService, ApiTask } from '../../../../../core/docker/types';
+import { judgeConvergence } from '../../../../../core/swarm/services/rollout/convergence';
 import { aNode, aService, aTask } from '../builders';
 import { judge, nodes, running } from '../judge';
 
@@ -232,4 +233,15 @@ describe('whatever the tasks', () => {
       }),
     );
   });
+});
+
+it('a replica to which swarm has given two tasks counts once, but a surplus replica counts', () => {
+  const service = aService({ mode: { Replicated: { Replicas: 1 } } });
+  const judged = (...slots: number[]) =>
+    judgeConvergence(
+      [service],
+      slots.map((Slot) => ({ ...aTask(service, { node: 'node1', state: 'running' }), Slot })),
+      [aNode({ name: 'node1' })],
+    ).converged;
+  expect([judged(1, 1), judged(1, 2)]).toEqual([true, false]);
 });
