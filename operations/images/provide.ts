@@ -4,6 +4,7 @@ import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { grouped } from '../../core/records';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
+import { serviceNamed } from '../../core/swarm/data/inventory';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
 import { missingImageLabel, shortImage } from '../../core/swarm/missing-images';
 import type { Start } from '../../core/swarm/releases/starts';
@@ -186,21 +187,22 @@ async function pullEarly(
       }
     });
   await Promise.all(pulls);
-  // A registry that doesn't answer may be a service of the same run, and be there in time.
-  const isCertain = ({ stopsOn }: Start): boolean =>
-    stopsOn.length > 0 ? failure !== '' : NOT_IN_REGISTRY.test(failure);
-  // The nodes that run the service have the image, so a registry that is away blocks no restart or rollback.
-  for (const start of failure === ''
-    ? []
-    : due.filter((one) => one.stopsOn.length > 0 && blockingNodes(one, stocks).length === 0))
-    context.warn(`${start.spec.Name} fails if swarm starts it on a node that can’t pull its image: ${failure}`);
-  return due
-    .filter((start) => isCertain(start) && blockingNodes(start, stocks).length > 0)
-    .map(({ spec }) => ({
-      service: spec.Name,
-      image,
-      ...explainPullFailure(image, failure, registryOf(image) in logins),
-    }));
+  if (failure === '') return [];
+  return due.flatMap((start): Obstacle[] => {
+    const { spec, stopsOn } = start;
+    const obstacle = { service: spec.Name, image, ...explainPullFailure(image, failure, registryOf(image) in logins) };
+    const isBlocked = blockingNodes(start, stocks).length > 0;
+    // A registry that doesn't answer may be a service of the same run, and be there in time.
+    if (stopsOn.length === 0) return isBlocked && NOT_IN_REGISTRY.test(failure) ? [obstacle] : [];
+    const lacking = stocks.filter(
+      ({ node, hasImage }) => !hasImage && targets.includes(node) && start.nodes.includes(node),
+    );
+    if (lacking.length === 0) return [];
+    if (isBlocked || image !== imageOf(serviceNamed(spec.Name, swarm)?.Spec ?? spec)) return [obstacle];
+    // A registry that is away must not block a restart or a drain: in the end, swarm finds a node that has the image.
+    context.warn(`${spec.Name} may be away for longer, as not all of its nodes can pull its image: ${failure}`);
+    return [];
+  });
 }
 
 /** Returns the nodes that lack an image, if the service has no others, or would stop its task on one of them. */

@@ -66,6 +66,10 @@ export class HandOver {
     return this.changing.has(stack);
   }
 
+  get changingNow(): string[] {
+    return [...this.changing];
+  }
+
   /** Records that Pulumi is about to delete a stack in the middle of the run. */
   markLeaving(stack: string): void {
     this.leaving.add(stack);

@@ -1,23 +1,24 @@
 /** Checks the whole swarm before a deployment, and refuses a stack that can't work. */
-import { type StackModel } from '../../../core/compose/model';
-import { type Cursor } from '../../../core/compose/yaml/cursor';
+import type { StackModel } from '../../../core/compose/model';
+import type { Cursor } from '../../../core/compose/yaml/cursor';
 import { formatProblem } from '../../../core/compose/yaml/source';
-import { type ApiService } from '../../../core/docker/types';
+import type { ApiService } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
-import { type ServicePort } from '../../../core/hosts/published-ports';
+import type { ServicePort } from '../../../core/hosts/published-ports';
 import { withDeclaredPorts } from '../../../core/https/interim';
 import { environmentOf } from '../../../core/state/urn';
 import { refusalsOf, stackOf, type StackRefusal } from '../../../core/swarm/services/refusals';
 import { assertNotStopped } from '../../../core/swarm/volumes/handover';
 import { mounts } from '../../../core/swarm/volumes/local';
 import { outlineOf, volumesIn } from '../../../core/swarm/volumes/outline';
-import { type SwarmTarget } from '../../../operations/access/access';
+import type { SwarmTarget } from '../../../operations/access/access';
 import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { nameInStack } from '../../../operations/stacks/view';
-import { type OperationContext } from '../../protocol/resource';
+import type { OperationContext } from '../../protocol/resource';
 import { warnAboutDownNodes } from '../../run/outages/down-nodes';
-import { type RunParts } from '../../run/run';
+import type { RunParts } from '../../run/run';
+import { cutsOffSite, goLast } from './hand-over/go-last';
 import { Predecessors, type Successor } from './hand-over/predecessors';
 import { assertFiltered } from './ports';
 
@@ -73,6 +74,7 @@ export async function assertDeployable(
       .map((service) => (isSettled(service) ? withDeclaredPorts(service) : service));
     const found = refusalsOf(model, name, { ...contents, services });
     const passing = found.find(({ holder }) => holder !== undefined && run.handOver.canWaitFor(holder, name));
+    if (found.length === 0 && cutsOffSite(leaving, contents.services)) await goLast(name, run, context);
     if (!passing) return { done: found };
     run.failures.abandonWaitIfEnding(wait, context);
     return { pending: passing.message };

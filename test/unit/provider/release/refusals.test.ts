@@ -1,4 +1,6 @@
 /** What can't start stops nothing. Each simulated node has 954M of memory and two CPUs. */
+import { startOf } from '../../../../core/swarm/releases/starts';
+import { provideImages } from '../../../../operations/images/provide';
 import { refusalOf } from '../../../support/simulation/scene';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
 import type * as simulatedTime from '../../../support/simulated-time';
@@ -106,12 +108,18 @@ describe('an image', () => {
     expect(app.tasks('web')[0]?.Spec.ContainerSpec?.Image).toBe('web:2');
   });
 
-  it('that only the service’s own node has gets a warning', async () => {
-    const { swarm } = app.scene.simulation;
-    swarm.workload.missingImages.add('web:2');
-    app.scene.simulation.machine(app.runsOn('web').join()).images.add('web:2');
-    await up({ db: database(), web: web('web:2') });
-    expect(app.scene.warnings).toEqual([expect.stringContaining('a node that can’t pull its image: n5: manifest')]);
+  it('that only one of two nodes can get is refused, unless the service runs it already', async () => {
+    const { simulation } = app.scene;
+    simulation.swarm.workload.missingImages.add('web:2');
+    simulation.machine(app.runsOn('web').join()).images.add('web:2');
+    expect(await refusal({ db: database(), web: web('web:2') })).toContain('cannot pull web:2');
+    const swarm = await app.look();
+    simulation.swarm.workload.missingImages.add('web:1');
+    for (const { name, pulledImages } of simulation.machines)
+      if (!app.runsOn('web').includes(name)) pulledImages.clear();
+    const needs = { swarm, starts: startOf(app.scene.service('app_web').Spec, swarm, false), logins: {} };
+    expect(await provideImages(needs, app.scene.access, app.scene.context)).toEqual([]);
+    expect(app.scene.warnings).toEqual([expect.stringContaining('not all of its nodes can pull its image')]);
   });
 
   it('is on the nodes of a service before that stops', async () => {

@@ -174,6 +174,7 @@ describe('a stack that is replaced', () => {
   beforeEach(async () => {
     // The guard of renames reads the state, which Pulumi would have.
     jest.spyOn(StoredStacks.prototype, 'beside').mockResolvedValue({ app: null, next: null });
+    jest.spyOn(StoredStacks.prototype, 'lost').mockResolvedValue({});
     await app.up(shop(), { claims });
   });
 
@@ -192,6 +193,20 @@ describe('a stack that is replaced', () => {
   it('doesn’t get its database back after a newer image has run on the data', async () => {
     await expect(replace('app', 'next', shop('broken:1', 'db:2'))).rejects.toThrow('previous version: app_web');
     expect(running()).toEqual({ next_db: [], app_web: [80] });
+  });
+
+  it.each([
+    ['broken:1', 'app_db'],
+    ['wiki:1', 'next_db'],
+  ])('and has a site waits for the release of another stack: after %s, %s runs', async (image, database) => {
+    await scene.deploy('services: {tls-proxy: {image: caddy:1, labels: {pulumi-swarm.route.a.org/: "app_web:80"}}}', {
+      name: 'https',
+    });
+    await Promise.allSettled([
+      replace('app', 'next', shop()),
+      new StackRun(scene, 'wiki').up(`services: {web: {image: ${image}}}`),
+    ]);
+    expect(Object.keys(running()).filter((name) => name.endsWith('_db'))).toEqual([database]);
   });
 
   it('is deployed again if it is put back before Pulumi has removed it', async () => {
