@@ -3,7 +3,7 @@ import { type StatefulService, statefulServices } from '../../core/swarm/volumes
 import type { RunOnManager } from '../access/access';
 import { readSwarm } from '../access/services';
 import type { StepContext } from '../context';
-import { DataGuard } from '../data/guard';
+import type { DataGuard } from '../data/guard';
 import { hold, release, servicesToHold } from '../volumes/holds';
 
 /** @returns those of the named services that have data */

@@ -18,7 +18,7 @@ import { pollUntilDone, waitUntil, type Observation } from '../access/wait';
 import type { StepContext } from '../context';
 import { readStack } from '../stacks/view';
 import { diagnose, type Investigation } from './diagnose';
-import { ServerWatch } from './server-watch';
+import type { ServerWatch } from './server-watch';
 import { markUnhealthy } from './unhealthy';
 
 export interface ServicesToWaitFor extends ProgressOptions {

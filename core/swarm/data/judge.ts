@@ -8,7 +8,7 @@ import { canonical } from '../services/tasks';
 import { isFolder, mountsIn } from '../volumes/local';
 import { dataVolumes, liveNodes } from '../volumes/location';
 import { ownConstraints } from '../volumes/marks';
-import { dataPaths, placeAt, useOf, unnamedAbove, type Workload } from './image-volumes';
+import { dataPaths, isDatabaseAt, placeAt, unnamedAbove, useOf, type Workload } from './image-volumes';
 import {
   dataOf,
   type Inventory,
@@ -121,7 +121,13 @@ function leftBy(
     : entries.filter(({ isOfImage }) => isOfImage).map(({ path }) => path);
   const wanted = dataPaths(next);
   const isAbandoned = known.some((path) => isWithin(path, entry.path) && !wanted.includes(path));
-  const successors = entry.isOfImage && isAbandoned ? wanted.filter((path) => !known.includes(path)) : [];
+  // If the old image has named no folder, any volume may hold the database that the new image looks for.
+  const mayBeDatabase = before?.image !== undefined && known.length === 0 && !isScratch(entry.path);
+  const successors = wanted.filter((path) =>
+    mayBeDatabase
+      ? isDatabaseAt(next, path) && placeAt(next, path) !== undefined
+      : entry.isOfImage && isAbandoned && !known.includes(path),
+  );
   if (successors.length > 0)
     return successors.some(leadsToData) ? undefined : { entry, nodes, reason: 'image', path: successors[0] };
   if (leadsToData(entry.path)) return undefined;

@@ -158,14 +158,14 @@ describe('stacks on a running swarm', () => {
       expect(await services()).toContain('back_app 2/2');
     });
 
-    it('fail the run whose change is overwritten, and run what the other run wants', async () => {
+    it('refuse the run that comes second, and run what the other run wants', async () => {
       environment.configure(config({ ...stacks.web('one', 'three'), ...stacks.others('good') }));
       second.configure(config(stacks.web('other', 'four')));
       const runs = { one: up(), other: second.up() };
       const [one, other] = [await runs.one, await runs.other];
       const winners = [...(one.succeeded ? ['one'] : []), ...(other.succeeded ? ['other'] : [])];
       for (const { succeeded, text } of [one, other]) {
-        if (!succeeded) expect(text).toMatch(/somebody else is changing stack web\n\s+fix: run it again when they/);
+        if (!succeeded) expect(text).toMatch(/the swarm is being changed by another run: a deployment/);
       }
       expect(winners).toContain(await owner());
       expect(await services()).toContain('web_app 2/2');

@@ -368,3 +368,11 @@ it('warns of replicas on the same database files, but not on a copy each', async
   await data.up({ deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } } });
   expect(await data.status()).toBe('');
 });
+
+it('a database whose image has named no folder is refused an image that looks in an empty one', async () => {
+  await data.up({ image: 'own-postgres:17', volumes: [`data:${PGDATA}`] });
+  data.write(PGDATA);
+  expect(await data.refusal(() => data.up({ image: 'postgres:18' }))).toContain('/var/lib/postgresql/18/docker');
+  await data.up({ image: 'postgres:17' });
+  expect(data.rows(PGDATA)).toBe('rows');
+});
