@@ -1,4 +1,5 @@
 /** Puts simulated machines into the state in which a release left them, and opens its Pulumi state. */
+import { LOCK_NAME } from '../../../core/swarm/lock';
 import { KeyFile } from '../simulation/environment';
 import { Lan } from '../simulation/lan';
 import { restore } from '../simulation/restore';
@@ -6,13 +7,13 @@ import { Simulation } from '../simulation/simulation';
 import { type EnvironmentConfig, loginKeyOf, scriptsRunOn, type SimulatedEnvironment } from './fixtures';
 import { Project } from './project';
 
-/** Requests to engines, and scripts, that change something. */
-const CHANGE = /^(POST|DELETE) |^exec (set-up|end backups|daemon|install|force-new-cluster)$/;
+/** Requests to engines, and scripts, that change something other than a config. */
+const CHANGE = /^(POST|DELETE) (?!\/configs\/)|^exec (set-up|end backups|daemon|install|force-new-cluster)$/;
 
 export class ReleasedMachines {
   readonly simulation = new Simulation();
   readonly project: Project;
-  /** The name of the machine for each request that changes something. */
+  /** The name of the machine for each request that changes something, other than the swarm's lock. */
   readonly changed: string[] = [];
   private readonly lan: Lan;
   private readonly key: KeyFile;
@@ -47,6 +48,7 @@ export class ReleasedMachines {
       times: Infinity,
       happens: ({ name }) => void this.changed.push(name),
     });
+    this.noteChangedConfigs();
     return state;
   }
 
@@ -64,6 +66,22 @@ export class ReleasedMachines {
     await this.lan.close();
     this.key.remove();
     this.project.remove();
+  }
+
+  private noteChangedConfigs(): void {
+    const readConfigs = (): string =>
+      JSON.stringify(
+        this.simulation.swarms.flatMap(({ objects }) =>
+          [...objects.configs.values()].filter(({ Spec }) => Spec.Name !== LOCK_NAME),
+        ),
+      );
+    let before = readConfigs();
+    const happens = ({ name }: { name: string }): void => {
+      const now = readConfigs();
+      if (now !== before) this.changed.push(name);
+      before = now;
+    };
+    this.simulation.faults.add({ request: /^(POST|DELETE) \/configs\//, when: 'after', times: Infinity, happens });
   }
 
   /** Replaces the recorded ports, and the host keys whose private half isn't recorded. */
