@@ -97,13 +97,13 @@ describe('an application under load (the long form: matrix/stacks/releases)', ()
     expect(tasks).toEqual([labImage('httpd:2')]);
   });
 
-  it('is left with one version by a release whose image isn’t there; another stack is not touched', async () => {
+  it('refuses a release whose image isn’t there; another stack is not touched', async () => {
     const version = "service inspect home_visualizer --format '{{.Version.Index}}'";
     const before = await swarm.docker(version);
     const { succeeded, text } = await underLoad(() => release({ VERSION: 'v3', WEB_IMAGE: labImage('nothing:1') }));
     expect(succeeded).toBe(false);
     expect(text).toMatch(
-      /stack shop: waiting for its services failed: test\/e2e\/release.compose.yaml:\d+: services.web: shop_web .*nothing:1.*; rolled back to the previous version: shop_web, shop_worker/,
+      /stack shop: deploying it \(no service was changed\) failed: test\/e2e\/release.compose.yaml:\d+: services.web: shop_web can’t start: cannot pull .*nothing:1/,
     );
     expect(await versions()).toEqual(['v2', 'VERSION=v2']);
     expect(await swarm.docker(version)).toEqual(before);
