@@ -95,13 +95,13 @@ describe('stacks on a running swarm', () => {
 
     it.each(FAILURES)('%s: names %s, and the fix', (stack, _fault, message) => {
       const lines = outcome.text.split('\n');
-      const at = lines.findIndex((line) => line.includes(`stack ${stack}: waiting for its services failed: `));
+      const at = lines.findIndex((line) => new RegExp(`stack ${stack}: .* failed: `).test(line));
       expect(lines[at]).toMatch(message);
       expect(lines[at + 1]).toMatch(/^\s+fix: /);
     });
 
-    it.each(['image', 'silent', 'bind'])('%s: says that it was rolled back', (stack) => {
-      expect(outcome.text).toMatch(new RegExp(`stack ${stack}: .*; rolled back to the previous version: ${stack}_app`));
+    it.each(['image', 'silent', 'bind'])('%s: is refused before any change', (stack) => {
+      expect(outcome.text).toContain(`stack ${stack}: deploying it (no service was changed)`);
     });
 
     it('leaves what ran before running, each with all its replicas', async () => {
