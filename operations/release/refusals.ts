@@ -22,7 +22,7 @@ import type { StepContext } from '../context';
 import { type DataGuard } from '../data/guard';
 import type { DataAccess } from '../data/reader';
 import { onNode } from '../health/network/routes';
-import { serversOf, tryServers } from '../health/network/servers';
+import { serversBehind, tryServers } from '../health/network/servers';
 import type { ImageNeeds } from '../images/provide';
 import type { Investigation } from '../services/diagnose';
 import { located } from '../stacks/failures';
@@ -126,9 +126,7 @@ async function refuseDeadRoutes(
 ): Promise<void> {
   const known = new Set(routesAmong(swarm.services).map(targetOf));
   const routes = routesAmong(specs.map((Spec) => ({ Spec }))).filter((route) => !known.has(targetOf(route)));
-  const servers = swarm.services.flatMap((service) =>
-    routesTo(service.Spec.Name, routes).length > 0 ? serversOf(service, swarm).slice(0, 1) : [],
-  );
+  const servers = serversBehind(routes, swarm);
   const deadline = Date.now() + (timeoutSeconds ?? ROUTE_SECONDS) * 1000;
   await pollUntilDone(
     { step: 'the services of its sites', intervalMs: 1000 },

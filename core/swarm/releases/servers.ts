@@ -13,13 +13,11 @@ import { isAnyJob } from '../services/mode';
 /** A path of a site, and the port of the service behind it. */
 export type SiteRoute = Pick<LabelledRoute, 'name' | 'path' | 'service' | 'port'>;
 
-/** The HTTP status of a GET, or why there is none. `ok`: the server is there, but has sent no status. */
+/** The HTTP status of a GET, or why it has no status. `ok`: the server is there, but has sent no status. */
 export type Answer = number | ConnectionResult;
 
 /** What was seen in one task. */
 export interface ServerReading extends TaskSockets {
-  /** Id of the task. */
-  task: string;
   /** Its address in the routing mesh. Default: none. */
   meshAddress?: string;
   /** By {@link urlOf}. A route is missing if the request couldn't be made. */

@@ -57,7 +57,7 @@ const RESOURCES = [
 ] as const;
 
 /**
- * Only reports what is certain: a task that the release may move or shrink counts with its smallest size.
+ * Only reports what is certain: a new task that may get any of several nodes takes no room from other services.
  * @param leaving names of the services that the release removes
  */
 export function unmetReservations(

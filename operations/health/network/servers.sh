@@ -2,7 +2,7 @@
 # servers.sh <target>...: looks into the networks of containers, with programs of the node.
 #   <pid>: prints `<pid> sockets <line of /proc/net/tcp>` for each listener, and once without a line.
 #   <pid>/<address>,.../<port>/<site>/<path>: asks as a proxy does. Prints `<target> answer`, with the HTTP status,
-#   ok (there is none), hangs or refused.
+#   ok (no status), hangs or refused.
 set -u
 export LC_ALL=C ANSWER_SECONDS
 

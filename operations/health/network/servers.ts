@@ -49,6 +49,13 @@ export function serversOf(service: ApiService, { tasks, nodes }: SwarmSnapshot):
   return [...new Map(servers.map((server) => [server.node.ID, server])).values()].slice(0, MOST_NODES);
 }
 
+/** Lists one task of each service that one of the routes leads to. */
+export function serversBehind(routes: readonly SiteRoute[], snapshot: SwarmSnapshot): Server[] {
+  return snapshot.services.flatMap((service) =>
+    routesTo(service.Spec.Name, routes).length > 0 ? serversOf(service, snapshot).slice(0, 1) : [],
+  );
+}
+
 /** Never fails. @param seconds time for a server to begin its answer */
 export async function tryServers(
   servers: readonly Server[],
@@ -105,7 +112,6 @@ async function tryOn(
       ]),
     );
     const reading = {
-      task: server.task.ID,
       node: machine.name,
       meshAddress: meshAddressOf(server.task),
       listeners: parseListeners(sockets.join('\n')),

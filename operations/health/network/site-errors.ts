@@ -3,11 +3,11 @@ import { inspectCommand } from '../../../core/command-line';
 import { routesAmong } from '../../../core/https/route-labels';
 import type { Cause } from '../../../core/swarm/causes/cause';
 import { currentRelease, type History } from '../../../core/swarm/releases/history';
-import { routesTo, siteError, urlOf } from '../../../core/swarm/releases/servers';
+import { siteError, urlOf } from '../../../core/swarm/releases/servers';
 import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { diagnosisLines, type Investigation, lastLogLines } from '../../services/diagnose';
 import type { Finding } from '../findings';
-import { serversOf, tryServers } from './servers';
+import { serversBehind, tryServers } from './servers';
 
 export interface SiteError extends Cause {
   service: string;
@@ -23,9 +23,7 @@ export async function readSiteErrors(
 ): Promise<SiteError[]> {
   const worked = new Set([...histories.values()].flatMap((history) => currentRelease(history)?.workingUrls ?? []));
   const routes = routesAmong(snapshot.services).filter((route) => worked.has(urlOf(route)));
-  const servers = snapshot.services.flatMap((service) =>
-    routesTo(service.Spec.Name, routes).length > 0 ? serversOf(service, snapshot).slice(0, 1) : [],
-  );
+  const servers = serversBehind(routes, snapshot);
   const errors = (await tryServers(servers, routes, access)).map(async ({ service: { Spec }, task, reading }) => {
     const [error] = reading ? routes.flatMap((route) => siteError(route, reading, worked) ?? []) : [];
     if (!error) return [];

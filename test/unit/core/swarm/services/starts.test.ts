@@ -37,6 +37,6 @@ it.each([
     Ports: [80, 443].map((port) => ({ TargetPort: port, PublishedPort: port, Protocol: 'tcp' })),
   };
   const listeners = parseListeners(`0: ${socket} 00000000:0000 0A 0:0`);
-  const reading = { task: 't', node: 'node1', meshAddress: '10.0.0.5', listeners, answers: new Map() };
+  const reading = { node: 'node1', meshAddress: '10.0.0.5', listeners, answers: new Map() };
   expect(serverFault(service, [], reading, new Set())?.cause.split(', ')[1]).toBe(cause);
 });
