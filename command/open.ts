@@ -118,7 +118,7 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   /** For a node that a manager has listed, so that its swarm is known. @returns undefined if it has no login */
   readonly machineOf = async (node: ApiNode): Promise<ConnectedMachine | undefined> => {
     const machine = this.storedNodes.find((one) => isAt(node, one));
-    return machine && this.access.connect(withOneTry(machine), this.quietly);
+    return machine && { ...(await this.access.connect(withOneTry(machine), this.quietly)), limits: machine.limits };
   };
 
   /** The logins of all stacks, to ask registries why a pull fails. */

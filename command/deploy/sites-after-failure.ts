@@ -13,10 +13,19 @@ export function exclusionsForSites(resources: readonly Planned[]): string[] | un
   const stacks = resources.filter(({ kind }) => kind === 'stack');
   const released = stacks.filter((stack) => !isChanged(stack)).flatMap(stacksOf);
   try {
-    const { excluded } = select(released, resources);
+    const { excluded } = select(onlyFollowRenames(stacks, released) ? [...released, HTTPS_STACK] : released, resources);
     return resources.some((one) => isProxies(one) && excluded.includes(one.urn)) ? undefined : excluded;
   } catch {
     // Whatever `--only` would refuse has to wait for a successful run.
     return undefined;
   }
+}
+
+/** True if the proxies only change for released stacks, and for stacks that have left their sites to those. */
+function onlyFollowRenames(stacks: readonly Planned[], released: readonly string[]): boolean {
+  const proxies = stacks.find(isProxies);
+  if (!proxies || !keepsAllUrls(proxies)) return false;
+  const left = stacks.filter(({ action }) => action === 'delete').flatMap(stacksOf);
+  const others = [...ownersOfSiteChanges(proxies, stacks)].filter((owner) => !released.includes(owner));
+  return others.length > 0 && others.every((owner) => left.includes(owner));
 }

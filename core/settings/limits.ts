@@ -44,7 +44,7 @@ export const limitsType = object(
     ),
     // For a slow board behind a slow line.
     installSeconds: seconds(
-      'Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry, its copy to a node.',
+      'Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry, its copy to a node, the pull of an image before a release.',
       1800,
       3600,
     ),

@@ -38,7 +38,7 @@ export const node = {
   inputs: {
     connection: ownConnection,
     managers,
-    limits: { ...limits, description: 'How long to wait, in seconds. Not used: `turnSeconds` and `installSeconds`.' },
+    limits: { ...limits, description: 'How long to wait, in seconds. Not used: `turnSeconds`.' },
     otherLabels: setting(otherLabels, 'What happens to node labels that were set by hand: `remove` or `keep`.', {
       default: 'remove',
     }),

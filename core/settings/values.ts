@@ -641,7 +641,7 @@ export interface NodeInputs {
   connection: Connection;
   /** All managers of the swarm, in any order. */
   managers: ManagerEndpoint[];
-  /** How long to wait, in seconds. Not used: `turnSeconds` and `installSeconds`. */
+  /** How long to wait, in seconds. Not used: `turnSeconds`. */
   limits?: Limits;
   /** What happens to node labels that were set by hand: `remove` or `keep`. Default: remove. */
   otherLabels?: OtherLabels;
@@ -719,7 +719,7 @@ export interface StackInputs {
   volumes?: Record<string, VolumePolicy>;
   /** All managers of the swarm, in any order. */
   managers: ManagerEndpoint[];
-  /** How long to wait, in seconds. Only `quorumSeconds` is used. */
+  /** How long to wait, in seconds. Only `quorumSeconds` and `installSeconds` are used. */
   limits?: Limits;
 }
 

@@ -35,6 +35,8 @@ export interface ConnectedMachine {
   name: string;
   ssh: SshConnection;
   api: EngineApi;
+  /** The user's time limits, for pulls and copies of images. Default: none are set. */
+  limits?: Partial<Limits>;
 }
 
 /** A manager that answers and has quorum, and the swarm as this manager sees it. */

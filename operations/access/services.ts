@@ -67,17 +67,30 @@ export async function withHostNetworks(
 }
 
 /** Changes the spec of a service, unless it has the change already or somebody has removed it. */
-export async function changeService(
+export function changeService(
+  onManager: RunOnManager,
+  id: string,
+  context: Context,
+  change: (spec: ServiceSpec) => ServiceSpec,
+): Promise<void> {
+  return writeSpec(onManager, id, context, ({ Spec }) => {
+    const spec = change(Spec);
+    return canonical(spec) === canonical(Spec) ? undefined : spec;
+  });
+}
+
+/** Updates a service, also with the spec that it has, unless somebody has removed it. @param specFor undefined: no update */
+export async function writeSpec(
   onManager: RunOnManager,
   id: string,
   { signal }: Context,
-  change: (spec: ServiceSpec) => ServiceSpec,
+  specFor: (service: ApiService) => ServiceSpec | undefined,
 ): Promise<void> {
   await onManager(({ api }) =>
     changeVersioned(async () => {
-      const { Version, Spec } = await api.service(id, { signal });
-      const spec = change(Spec);
-      if (canonical(spec) !== canonical(Spec)) await api.serviceUpdate(id, Version.Index, { spec }, { signal });
+      const service = await api.service(id, { signal });
+      const spec = specFor(service);
+      if (spec) await api.serviceUpdate(id, service.Version.Index, { spec }, { signal });
     }),
   ).catch((error: unknown) => {
     if (!isNotFound(error)) throw error;

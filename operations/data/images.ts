@@ -66,12 +66,12 @@ async function likelyNodes(spec: ServiceSpec, onManager: RunOnManager, context: 
 }
 
 export async function pullImage(
-  { name, api }: ConnectedMachine,
+  { name, api, limits }: ConnectedMachine,
   image: string,
   logins: Logins,
   context: StepContext,
 ): Promise<void> {
   context.status(`pulling ${image.replace(/@.*/, '')} on ${name}`);
-  const options = { signal: context.signal, timeoutSeconds: withDefaultLimits(undefined).installSeconds };
+  const options = { signal: context.signal, timeoutSeconds: withDefaultLimits(limits).installSeconds };
   await api.imagePull(image, authenticationFor(image, logins), options);
 }

@@ -142,7 +142,7 @@ async function rebuildFor(
 async function copyAmong(stocks: readonly NodeStock[], image: string, context: StepContext): Promise<void> {
   const holder = stocks.find(({ hasImage }) => hasImage);
   if (!holder) return;
-  const original = new Original(holder.machine.ssh, image, withDefaultLimits(undefined).installSeconds);
+  const original = new Original(holder.machine.ssh, image, withDefaultLimits(holder.machine.limits).installSeconds);
   const copies = stocks
     .filter(({ hasImage }) => !hasImage)
     .map(async (stock) => {

@@ -30,7 +30,10 @@ export function demandsOf(
   return { ...before, routes, excused, worked: new Set([...baseline.worked, ...recorded]) };
 }
 
-/** Keeps the URLs that have worked at an earlier release, so that `status` goes on reporting their errors. Warns of those. */
+/**
+ * Keeps the URLs that have worked at an earlier release, so that `status` goes on reporting their errors. Warns of those.
+ * A site that stays in maintenance through a release no longer has to work.
+ */
 export function urlsToRecord(
   plan: ReleasePlan,
   { baseline }: Checked,
@@ -38,6 +41,8 @@ export function urlsToRecord(
   context: StepContext,
 ): string[] {
   const recorded = new Set(plan.current?.workingUrls);
+  for (const url of readings.flatMap(urlsInMaintenance))
+    if (recorded.delete(url)) context.warn(`${url} still answers with status 503, which now counts as intended`);
   const routes = (plan.routes ?? baseline.routes).filter((route) => recorded.has(urlOf(route)));
   const [error] = routes.flatMap((route) => readings.flatMap((reading) => siteError(route, reading, recorded) ?? []));
   if (error) warnWithoutVerdict(withFix(error.cause, error.fix), context);

@@ -209,14 +209,8 @@ export class Rollout<Result> {
   }
 
   /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */
-  private async dropSurplusTasks(id: string): Promise<void> {
-    const { signal } = this.context;
-    await this.access.onManager(({ api }) =>
-      changeVersioned(async () => {
-        const { Version, Spec } = await api.service(id, { signal });
-        await api.serviceUpdate(id, Version.Index, { spec: Spec }, { signal });
-      }),
-    );
+  private dropSurplusTasks(id: string): Promise<void> {
+    return writeSpec(this.access.onManager, id, this.context, ({ Spec }) => Spec);
   }
 
   private async recordData(): Promise<Inventory | undefined> {

@@ -99,12 +99,6 @@ export async function resume(onManager: RunOnManager, id: string, context: StepC
  * service. The real previous version can't be stored there: swarm would start it in between. This restarts no task, but
  * swarm stops monitoring a running update.
  */
-export async function forgetHalt(onManager: RunOnManager, id: string, { signal }: StepContext): Promise<void> {
-  await onManager(({ api }) =>
-    changeVersioned(async () => {
-      const { Version, Spec, PreviousSpec } = await api.service(id, { signal });
-      if (isHalted(PreviousSpec) && !isHalted(Spec))
-        await api.serviceUpdate(id, Version.Index, { spec: Spec }, { signal });
-    }),
-  ).catch(ignoreNotFound);
+export function forgetHalt(onManager: RunOnManager, id: string, context: StepContext): Promise<void> {
+  return writeSpec(onManager, id, context, ({ Spec, PreviousSpec }) => isHalted(PreviousSpec) && !isHalted(Spec) ? Spec : undefined);
 }

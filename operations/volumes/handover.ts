@@ -4,7 +4,6 @@
  */
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { markerOf } from '../../core/swarm/data/places';
-import { nodesRunning } from '../../core/swarm/membership/drain';
 import { takesTasks } from '../../core/swarm/membership/nodes';
 import { type Start } from '../../core/swarm/releases/starts';
 import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';

@@ -32,7 +32,10 @@ export function dataAccess(
   return {
     environment: environmentOf(context.urn),
     onManager: (work) => access.onManager(swarm, context, work),
-    machineOf: (node) => connect(access, endpointOf(node), context),
+    machineOf: async (node) => {
+const machine = await connect(access, endpointOf(node), context);
+return machine && { ...machine, limits: swarm.limits };
+},
     withLock: (what, work) => access.lock.during(what, context, work),
   };
 }

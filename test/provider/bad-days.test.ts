@@ -216,3 +216,13 @@ describe('a release that moves a port and fails', () => {
     ).toEqual([]);
   });
 });
+
+it('the site of a renamed stack follows it, although a later stack fails', async () => {
+  stacks.journal = { ...stacks.blog };
+  delete stacks.blog;
+  sites['blog.localhost'] = 'journal_web:82';
+  writeStack('shop', { image: 'broken:1', ports: ['8080:81'] }, { dependsOn: ['journal'] });
+  configure();
+  expect(await environment.makeOrFail('up')).toMatch(/^failed[^]*rolled back to the previous version: shop_web/);
+  expect([service('blog_web'), routeOf('blog.localhost')]).toEqual([undefined, expect.stringContaining('journal_web:82')]);
+});

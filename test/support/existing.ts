@@ -9,6 +9,12 @@ const PREPARED_NODES = [1, 2, 3, 4, 5];
 const PREPARED_MANAGERS = [1, 2, 3];
 const PREPARED_SUBNET = '10.77.0';
 
+/** Adds the user `deploy`, with the key of root, and sudo without a password. */
+export const ADD_SUDO_USER = `apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
+useradd --create-home --shell /bin/bash --password '*' deploy
+cp -r /root/.ssh /home/deploy && chown -R deploy /home/deploy/.ssh
+echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy`;
+
 /** The machines of one lab, by number: node1 at .11, node2 at .12 and so on. */
 export class LabMachines {
   readonly shell = new Shell();

@@ -7,6 +7,7 @@ import { type LabelledRoute, routesIn } from '../../../core/https/route-labels';
 import { FILES, HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { stackEncoding } from '../../../core/state/stack-encoding';
 import type { PropertyMap } from '../../../core/state/values';
+import { urlOf } from '../../../core/swarm/releases/servers';
 import { type Planned, type StepState } from '../../project/pulumi/steps';
 import { stacksOf } from './parts';
 
@@ -31,11 +32,20 @@ export function isProxies({ kind, before, after }: Planned): boolean {
   return kind === 'stack' && proxyComposeOf(after ?? before) !== undefined;
 }
 
+function routesOf(compose?: ProxyCompose): LabelledRoute[] {
+  return routesIn(compose?.services[PROXY_SERVICE]?.labels ?? {});
+}
+
+/** True if the proxies go on serving each of their URLs, from whichever service. */
+export function keepsAllUrls({ before, after }: Planned): boolean {
+  const urlsOf = (state?: StepState): string[] => routesOf(proxyComposeOf(state)).map(urlOf);
+  const kept = new Set(urlsOf(after));
+  return urlsOf(before).every((url) => kept.has(url));
+}
+
 /** Lists the stacks whose sites change in the proxies' stack, and {@link SETTINGS}. */
 export function ownersOfSiteChanges(proxies: Planned, stacks: readonly Planned[]): Set<string> {
   const [before, after] = [proxies.before, proxies.after].map(proxyComposeOf);
-  const routesOf = (compose?: ProxyCompose): LabelledRoute[] =>
-    routesIn(compose?.services[PROXY_SERVICE]?.labels ?? {});
   const routes = [...routesOf(before), ...routesOf(after)];
   // Keys and passwords are hidden, and the names of passwords are only numbers.
   const changesSecret = (name: string): boolean =>

@@ -18,12 +18,6 @@ function servicesOn(snapshot: SwarmSnapshot, nodeIds: readonly string[]): ApiSer
   );
 }
 
-/** A dead node's tasks don't count, although swarm still lists them as running. */
-export function nodesRunning({ ID }: ApiService, { tasks, nodes }: SwarmSnapshot): ApiNode[] {
-  const running = tasks.filter(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
-  return nodes.filter((node) => isReady(node) && running.some(({ NodeID }) => NodeID === node.ID));
-}
-
 /** Lists the services whose tasks swarm would start elsewhere. Services with data on the node wait for it instead. */
 function movedByDrain(snapshot: SwarmSnapshot, nodeId: string): ApiService[] {
   const staying = statefulServices(snapshot).map(({ service }) => service);

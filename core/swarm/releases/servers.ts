@@ -50,6 +50,11 @@ export function workingUrls({ answers }: ServerReading): string[] {
   return [...answers].flatMap(([url, answer]) => (typeof answer === 'number' && answer < 500 ? url : []));
 }
 
+/** Of the server errors, only 503 is also sent on purpose (RFC 9110, 15.6.4). */
+export function urlsInMaintenance({ answers }: ServerReading): string[] {
+  return [...answers].flatMap(([url, answer]) => (answer === 503 ? url : []));
+}
+
 /**
  * Returns undefined if the server works.
  * @param worked the URLs that have worked before. Only they have to work now

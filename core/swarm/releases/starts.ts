@@ -45,10 +45,13 @@ export function startOf(spec: ServiceSpec, swarm: SwarmSnapshot, staysWithData: 
   const nodes = (homes.length >= nodesNeeded(spec) ? homes : fitting).filter(takesTasks);
   if (nodes.length === 0 || spec.Mode.Replicated?.Replicas === 0) return [];
   const stops = running && !isAnyJob(spec) && (stopsFirst(spec) || needsHalt(running.Spec, spec));
-  const old = stops
-    ? swarm.tasks.filter(({ ServiceID, Status }) => ServiceID === running.ID && Status.State === 'running')
-    : [];
-  return [{ spec, nodes, stopsOn: swarm.nodes.filter(({ ID }) => old.some(({ NodeID }) => NodeID === ID)) }];
+  return [{ spec, nodes, stopsOn: stops ? nodesRunning(running, swarm) : [] }];
+}
+
+/** A dead node's tasks don't count, although swarm still lists them as running. */
+export function nodesRunning({ ID }: ApiService, { tasks, nodes }: SwarmSnapshot): ApiNode[] {
+  const running = tasks.filter(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
+  return nodes.filter((node) => isReady(node) && running.some(({ NodeID }) => NodeID === node.ID));
 }
 
 const RESOURCES = [

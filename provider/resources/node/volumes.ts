@@ -47,7 +47,7 @@ export function accessAround(
   const access = dataAccess(run, inputs, context);
   return {
     ...access,
-    machineOf: (node) => (node.ID === nodeId ? run.access.connect(inputs, context) : access.machineOf(node)),
+    machineOf: async (node) => (node.ID === nodeId ? { ...(await run.access.connect(inputs, context)), limits: inputs.limits } : access.machineOf(node)),
   };
 }
 

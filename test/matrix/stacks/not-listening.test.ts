@@ -1,7 +1,7 @@
-/** A program with the packed package on two machines: plain `pulumi up` and the command end a bad release alike. */
+/** A program with the packed package on two machines: plain `pulumi up`, Automation API and the command end a bad release alike. */
 import { stringify } from 'yaml';
 import { labKeyFile } from '../../support/lab';
-import { LabMachines } from '../../support/existing';
+import { ADD_SUDO_USER, LabMachines } from '../../support/existing';
 import { PLAIN_UP, PostgresProject, UP } from '../../support/labs/postgres-project';
 import { labImage } from '../../support/labs/stack-trial';
 
@@ -41,9 +41,11 @@ function answers(): Promise<string[]> {
 
 beforeAll(async () => {
   await project.create();
+  await Promise.all([1, 2].map((number) => machines.run(number, ADD_SUDO_USER)));
   const settings = {
     machines: { kind: 'existing' },
-    ssh: { privateKeyFile: labKeyFile },
+    ssh: { user: 'deploy', sudo: true, privateKeyFile: labKeyFile },
+hosts: { firewall: { publishedPorts: 'closed', allow: [{ port: 8081 }] } },
     engine: { daemon: { 'insecure-registries': ['registry.lab:5000'] } },
     nodes: [machines.node(1, 'manager'), machines.node(2, 'worker')],
     startFirst: true,
@@ -94,6 +96,18 @@ describe.each([
     await project.succeed(otherUp);
     expect(await project.succeed(STATUS)).toContain(': healthy');
   });
+});
+
+it('Automation API gets the same failure as an exception', async () => {
+  project.write(
+    'deploy.js',
+    `const { LocalWorkspace } = require('@pulumi/pulumi/automation');
+     LocalWorkspace.selectStack({ stackName: 'production', workDir: '.' }).then((stack) => stack.up());`,
+  );
+  setWeb('deaf');
+  const text = await project.fail('eval "$(npx pulumi-swarm env)" && node deploy.js');
+  expect(text).toMatch(/nothing answers at port 8081\/tcp.*rolled back to the previous version/);
+  expect(await answers()).toEqual(['good', 'good']);
 });
 
 it.each([

@@ -5,17 +5,12 @@
 import { chmodSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Keys, withValue } from '../../../config/file/edit';
-import { LabMachines } from '../../support/existing';
+import { ADD_SUDO_USER, LabMachines } from '../../support/existing';
 import { Installation } from '../../support/installation';
 import { labKeyFile } from '../../support/lab';
 import { labImage } from '../../support/labs/stack-trial';
 
 const FILE = 'Pulumi.production.yaml';
-
-const ADD_USER = `apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
-useradd --create-home --shell /bin/bash --password '*' deploy
-cp -r /root/.ssh /home/deploy && chown -R deploy /home/deploy/.ssh
-echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy`;
 
 const APPLICATION = {
   'compose.yaml': `name: shop
@@ -95,7 +90,7 @@ const page = async (): Promise<string> => (await fetch(`http://${machines.get(1)
 beforeAll(async () => {
   await machines.start();
   await Promise.all([machines.boot(1, 2), installation.pack().then(({ file }) => installation.install(file))]);
-  await Promise.all([1, 2].map((number) => machines.run(number, ADD_USER)));
+  await Promise.all([1, 2].map((number) => machines.run(number, ADD_SUDO_USER)));
   for (const [file, text] of Object.entries(APPLICATION)) installation.write(file, text);
   chmodSync(path.join(installation.folder, 'hello.sh'), 0o755);
   await command('init', '--managers', machines.get(1).address);

@@ -6,7 +6,7 @@
 import { cpSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Keys, withValue } from '../../../config/file/edit';
-import { LabMachines } from '../../support/existing';
+import { ADD_SUDO_USER, LabMachines } from '../../support/existing';
 import { Installation, type Result } from '../../support/installation';
 import { fetchText, labKeyFile } from '../../support/lab';
 import { pushImage } from '../../support/labs/lab-stacks';
@@ -23,11 +23,6 @@ const PROXY = 2;
  * while a task starts there. With no task to answer, they wait 18 s.
  */
 const PAUSE_MS = 8000;
-
-const ADD_USER = `apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
-useradd --create-home --shell /bin/bash --password '*' deploy
-cp -r /root/.ssh /home/deploy && chown -R deploy /home/deploy/.ssh
-echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy`;
 
 const HEALTHCHECK = `    healthcheck: { test: [CMD, busybox, wget, -qO/dev/null, 'http://127.0.0.1/'], interval: 2s, start_period: 20s }\n`;
 
@@ -105,7 +100,7 @@ const migrations = (): Promise<string[]> => machines.run(1, 'docker service ps -
 beforeAll(async () => {
   await machines.start();
   await Promise.all([machines.boot(...NODES), installation.pack().then(({ file }) => installation.install(file))]);
-  await Promise.all(NODES.map((number) => machines.run(number, ADD_USER)));
+  await Promise.all(NODES.map((number) => machines.run(number, ADD_SUDO_USER)));
   cpSync(path.join(projectRoot, 'test/support/application'), installation.folder, { recursive: true });
   await git('init');
   await command('init', '--managers', machines.get(1).address);

@@ -122,6 +122,14 @@ describe('an image', () => {
     expect(app.scene.warnings).toEqual([expect.stringContaining('not all of its nodes can pull its image')]);
   });
 
+  it('has the user’s time limit for its pull', async () => {
+    const pull = jest.spyOn(ImageApi.prototype, 'imagePull');
+    app.services = { db: database(), web: web('web:2') };
+    await app.up(PINNED, { limits: { installSeconds: 3000 } });
+    expect(pull.mock.calls.map(([, , options]) => options?.timeoutSeconds)).toEqual([3000, 3000]);
+    pull.mockRestore();
+  });
+
   it('is on the nodes of a service before that stops', async () => {
     const { faults, machines } = app.scene.simulation;
     let holders: string[] = [];

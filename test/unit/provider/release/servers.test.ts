@@ -4,7 +4,7 @@ import { pause } from '../../../../core/time-limit';
 import { readSiteErrors } from '../../../../operations/health/network/site-errors';
 import type * as simulatedTime from '../../../support/simulated-time';
 import type { ServerBehaviour } from '../../../support/simulation/docker/task';
-import { VolumeScene } from '../../../support/simulation/volume-scene';
+import { on, VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -96,6 +96,12 @@ it('a first deployment that has failed is no release, no takeover, and nothing t
   expect([await releases(), app.scene.simulation.swarm.objects.configs.size]).toEqual([[1], 1]);
 });
 
+it('a release warns if no task of a server can be tried', async () => {
+  app.scene.run.checked.addNode(app.scene.simulation.machine('n4').address, { name: 'gone', connection: { host: 'gone', privateKey: 'a key' } });
+  await release(1, 200, { ...PUBLISHED, deploy: on('node.hostname == n4') });
+  expect(app.scene.warnings).toEqual([expect.stringContaining('it is unknown whether app_web answers')]);
+});
+
 it('a server gets a minute and a half to start', async () => {
   setTimeout(turn, 90_000, 200);
   app.scene.simulation.swarm.workload.servers.set('web:1', 'deaf');
@@ -151,6 +157,16 @@ describe('a site', () => {
     expect([await siteErrors(), app.scene.warnings]).toEqual([[error], [expect.stringContaining(error)]]);
     await release(3, 200);
     expect(await siteErrors()).toEqual([]);
+  });
+
+  it('that stays in maintenance through a release is reported once', async () => {
+    await addSite();
+    await release(1, 200);
+    turn(503);
+    expect(await siteErrors()).toHaveLength(1);
+    await release(2, 503);
+    await release(3, 503);
+    expect([await siteErrors(), app.scene.warnings]).toEqual([[], [expect.stringContaining('now counts as intended')]]);
   });
 
   it('is not led to a service that doesn’t answer', async () => {
