@@ -1,10 +1,10 @@
 /** Collects from an environment's state what its deployments have declared, for the verdict on its health. */
-import { type DeclaredEnvironment } from '../operations/health/declared';
+import type { DeclaredEnvironment } from '../operations/health/declared';
 import { backupNodesAmong } from './data/backup-nodes';
-import { type RunningEnvironment } from './open';
+import type { RunningEnvironment } from './open';
 import { encryptedResourcesOf } from './project/pulumi/state';
 import { hasSucceededSince } from './project/state/history';
-import { hasPendingRun, isSwitchedOff, runningDeployment } from './project/state/unfinished';
+import { hasPendingRun, runningDeployment, unfinishedKind } from './project/state/unfinished';
 import { exposuresOf, filteringNodesAmong, httpsAmong, pendingAmong, stacksAmong } from './stored';
 
 /** @param isPendingInState true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
@@ -12,6 +12,7 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
   const { environment, resources, nodes } = running;
   const stacks = stacksAmong(resources);
   const backupNodes = backupNodesAmong(resources);
+  const lastRun = unfinishedKind(running);
   let hasOldFilters: boolean | undefined;
   return {
     name: environment,
@@ -23,7 +24,8 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
     filteringNodes: filteringNodesAmong(resources),
     https: httpsAmong(resources),
     pending: pendingAmong(resources),
-    isOff: isSwitchedOff(running),
+    isOff: lastRun === 'off',
+    hasUnrecordedFailure: lastRun === 'unrecorded failure',
     hasPendingRun: isPendingInState || hasPendingRun(running),
     runningHere: runningDeployment(running),
     isReplacingFilters: () =>

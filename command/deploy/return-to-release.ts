@@ -13,6 +13,7 @@ import type { RunningEnvironment } from '../open';
 import { environmentFile } from '../project/environment-file';
 import { builtImagesAmong, type StoredStack } from '../stored';
 import type { NamedEnvironment } from '../target';
+import { print, printError } from '../terminal/print';
 
 /** @throws StepError if a service fails; the stack then runs what it ran before */
 export async function returnToRelease(
@@ -22,7 +23,7 @@ export async function returnToRelease(
 ): Promise<void> {
   const { name: stack, registries = {}, convergeTimeoutSeconds: timeoutSeconds } = stored;
   const context = loggingContext(stack, running.signal, (_, message) => {
-    console.log(`${stack}  ${message}`);
+    print(`${stack}  ${message}`);
   });
   const images = builtImagesAmong(running.resources);
   const hasGot = (node: ApiNode, image: string): boolean =>
@@ -48,7 +49,7 @@ async function refreshingAfter(
     await work();
   } finally {
     if (!signal.aborted && refresh(running, urn) && !neededRefresh) {
-      if (wasUnfinished) project.noteFailedRelease(environment);
+      if (wasUnfinished) project.noteUnfinished(environment, 'failed release');
       else project.noteFinished(environment);
     }
   }
@@ -67,7 +68,7 @@ function refresh({ project, environment }: NamedEnvironment, urn: string): boole
     if (status === 0) return true;
     const reason = /error: (.*)/.exec(stderr + stdout)?.[1] ?? `exit status ${String(status)}`;
     const fix = `on another computer, deploy with ${commandLine('up', environment, '--refresh')}`;
-    console.error(withFix(`warning: the state doesn’t know of the rollback: ${reason}`, fix));
+    printError(withFix(`warning: the state doesn’t know of the rollback: ${reason}`, fix));
     return false;
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -16,6 +16,7 @@ import { UsageError } from '../project/project';
 import { recover } from '../project/state/recover';
 import { exposuresOf, stacksAmong, type StoredStack } from '../stored';
 import { ENVIRONMENT_HELP, type NamedEnvironment, targetOf } from '../target';
+import { print, printError } from '../terminal/print';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
 import { requireServices } from '../verdict';
@@ -41,7 +42,7 @@ export function addRollback(program: Command): void {
       await withEnvironment(target, { signal: interruption() }, async (running) => {
         const stack = stackNamed(running, name);
         if (options.list) {
-          console.log(releasesText(name, await historyOf(running, name)));
+          print(releasesText(name, await historyOf(running, name)));
           return;
         }
         recover(target);
@@ -79,7 +80,7 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
     onManager((manager) => readRunningStack(manager, stack, signal)),
     readStack(stack, onManager, running),
   ]);
-  console.log(`${releasesText(stack, history)}\n`);
+  print(`${releasesText(stack, history)}\n`);
   const to =
     options.to === undefined
       ? releaseBefore(history, now.services, stored.hasFailed)
@@ -89,12 +90,12 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
   const plan = planRollback(to, now, { staying, exposure: exposuresOf([stored])[0] });
   if (plan.changes.length === 0 && to === currentRelease(history)) {
     const reason = stored.hasFailed ? ', as its failed deployment was taken back' : '';
-    console.log(`${stack} runs release ${to.number} already${reason}; name another one with ${optionName('to')}`);
+    print(`${stack} runs release ${to.number} already${reason}; name another one with ${optionName('to')}`);
     return;
   }
   await approve(running, stack, to, { ...plan, downgraded }, options);
   const down = view.nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
-  if (down.length > 0) console.error(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
+  if (down.length > 0) printError(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
   await returnToRelease(running, stored, { history, to, staying }).catch((error: unknown) => {
     if (!signal.aborted) throw withHeading(`the rollback of ${stack} has failed`, error);
     const fix = `run it again, and name release ${to.number} with ${optionName('to')}`;
@@ -102,7 +103,7 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
       cause: error,
     });
   });
-  console.log(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
+  print(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
   await forgetFailure(running, stored.urn);
 }
 
@@ -124,14 +125,12 @@ async function approve(
     const fix = `choose another release, or check out the commit of this one and run ${commandLine('up', environment)}`;
     throw new Error(withFix([`${stack} can’t return to release ${number}; nothing was changed`, ...refusals], fix));
   }
-  console.log(
-    [`Returning to release ${number}:`, ...(changes.length > 0 ? changes : ['no service changes'])].join('\n  '),
-  );
-  for (const warning of warnings) console.error(`warning: ${warning}`);
+  print([`Returning to release ${number}:`, ...(changes.length > 0 ? changes : ['no service changes'])].join('\n  '));
+  for (const warning of warnings) printError(`warning: ${warning}`);
   const ofData = `An earlier image may not read the data that ${downgraded.join(', ')} has written since.`;
   const risk = [...(downgraded.length > 0 ? [ofData] : []), ...exposed.map((line) => `The ${line}.`)].join('\n');
   if (risk === '') return;
-  if (yes) console.error(`warning: ${risk}`);
+  if (yes) printError(`warning: ${risk}`);
   else await confirm(environment, risk, 'this rollback needs your agreement');
 }
 

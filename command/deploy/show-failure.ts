@@ -7,27 +7,29 @@ import { currentRelease } from '../../core/swarm/releases/history';
 import { planRollback } from '../../core/swarm/releases/rollback';
 import { within } from '../../core/time-limit';
 import { readHealth } from '../../operations/health';
-import { type Health } from '../../operations/health/verdict';
+import type { Health } from '../../operations/health/verdict';
 import { readHistory } from '../../operations/stacks/history';
 import { readRunningStack } from '../../operations/release/rollback';
 import { declaredIn } from '../declared';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { type Screen } from '../screen/screen';
+import type { Screen } from '../screen/screen';
 import { listNames } from '../screen/wording';
 import { ofOneSwarm, stacksAmong } from '../stored';
-import { type Target } from '../target';
+import type { Target } from '../target';
 import { endInterruption, interruption } from '../terminal/process';
 import { exportForVerdict } from '../verdict-state';
 import { printChangedTables, siteUrls } from './summary/changed-tables';
 import { type CheckedSites, checkSites } from './summary/https-summary';
-import { type Outcome } from './passes';
-import { recordFailure } from './undone';
+import type { Outcome } from './passes';
+import { hasLeftWork, recordFailure } from './undone';
 import { brokenServices, describeStackNow, type StackNow } from './summary/what-runs';
 
 /** The run may have failed because no manager answers, and its error shouldn't wait long. */
 const ASKING_SECONDS = 15;
 
-/** Also records the failure in the swarm, for `status`. */
+const ASKING = 'finding out what runs now';
+
+/** Also records the failure in the swarm, or else in this checkout, for `status`. */
 export async function showFailure(target: Target, screen: Screen, outcome: Outcome): Promise<void> {
   const { environment } = target;
   const unknown = `${outcome.isInterrupted ? 'not checked' : 'unknown'}; to see what runs: ${subcommandLine('status', environment)}`;
@@ -35,37 +37,34 @@ export async function showFailure(target: Target, screen: Screen, outcome: Outco
   if (outcome.undone.length > 0 || outcome.hasBegun) {
     // Ctrl-C ends the wait, and not the process, which still has to print the errors.
     const interrupted = interruption();
+    let needsRecord = hasLeftWork(outcome);
     try {
       const resources = ofOneSwarm(resourcesIn(exportForVerdict(target)), environment) ?? [];
       await within({ seconds: ASKING_SECONDS, signal: interrupted }, (signal) =>
         withEnvironment(target, { resources, signal }, async (running) => {
           if (running.storedNodes.length === 0) now = screen.hasChanged ? [`${environment} has no nodes yet`] : now;
-          else now = (await askSwarm(running, screen, outcome, target.options)) ?? now;
+          else {
+            if (needsRecord) await screen.during(ASKING, () => recordFailure(running, target.options, outcome));
+            needsRecord = false;
+            if (screen.hasChanged && !outcome.isInterrupted) now = await askSwarm(running, screen, outcome);
+          }
         }),
       );
     } catch {
       // The errors of the run matter more. `status` says why the swarm can't be asked.
     }
     endInterruption();
+    if (needsRecord) target.project.noteUnfinished(environment, 'unrecorded failure');
   }
   screen.printFailure(screen.isVerbose ? [] : now);
 }
 
-/** Returns what runs now; undefined if the screen doesn't show that. */
-async function askSwarm(
-  running: RunningEnvironment,
-  screen: Screen,
-  outcome: Outcome,
-  options: readonly string[],
-): Promise<string[] | undefined> {
-  const found = await screen.during('finding out what runs now', async () => {
-    await recordFailure(running, options, outcome);
-    if (!screen.hasChanged || outcome.isInterrupted) return undefined;
-    const [health, sites] = await Promise.all([readHealth(declaredIn(running), running), checkSites(running)]);
-    return { health, sites, stacks: await readStacks(running, screen, outcome, sites) };
-  });
-  if (!found) return undefined;
-  const { health, sites, stacks } = found;
+/** Returns what runs now. */
+async function askSwarm(running: RunningEnvironment, screen: Screen, outcome: Outcome): Promise<string[]> {
+  const [health, sites] = await screen.during(ASKING, () =>
+    Promise.all([readHealth(declaredIn(running), running), checkSites(running)]),
+  );
+  const stacks = await screen.during(ASKING, () => readStacks(running, screen, outcome, sites));
   screen.endSteps();
   printChangedTables(running, screen, health, sites);
   return [...stacks.map((stack) => describeStackNow(stack, health)), ...describeOthers(stacks, health)];

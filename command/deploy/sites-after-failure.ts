@@ -1,8 +1,9 @@
 /** Decides whether the HTTPS proxies can be updated although a stack has failed. */
+import { HTTPS_STACK } from '../../core/https/sites';
 import { isChanged, type Planned } from '../project/pulumi/steps';
-import { select } from './only/select';
+import { InseparableChanges, select } from './only/select';
 import { stacksOf } from './only/parts';
-import { isProxies } from './only/shared';
+import { isProxies, keepsAllUrls, ownersOfSiteChanges } from './only/shared';
 
 /**
  * Returns the URNs to exclude from a run that only brings the sites of released stacks up to date; undefined if no such site
@@ -15,9 +16,9 @@ export function exclusionsForSites(resources: readonly Planned[]): string[] | un
   try {
     const { excluded } = select(onlyFollowRenames(stacks, released) ? [...released, HTTPS_STACK] : released, resources);
     return resources.some((one) => isProxies(one) && excluded.includes(one.urn)) ? undefined : excluded;
-  } catch {
-    // Whatever `--only` would refuse has to wait for a successful run.
-    return undefined;
+  } catch (error) {
+    if (error instanceof InseparableChanges) return undefined;
+    throw error;
   }
 }
 

@@ -33,8 +33,11 @@ export function recordSuccess(access: SwarmAccess, options: readonly string[]): 
   return changeUnfinishedDeployment(access, (stored) => recordAfter(stored, options));
 }
 
-/** Does nothing if the run was refused before it began a change: its edits were never deployed. */
-export async function recordFailure(access: SwarmAccess, options: readonly string[], outcome: Outcome): Promise<void> {
-  if (outcome.undone.length === 0 && !(outcome.isInterrupted && outcome.hasBegun)) return;
-  await changeUnfinishedDeployment(access, (stored) => recordAfter(stored, options, outcome));
+/** False if the run was refused before it began a change: its edits were never deployed. */
+export function hasLeftWork({ undone, isInterrupted, hasBegun }: Outcome): boolean {
+  return undone.length > 0 || (isInterrupted && hasBegun);
+}
+
+export function recordFailure(access: SwarmAccess, options: readonly string[], outcome: Outcome): Promise<void> {
+  return changeUnfinishedDeployment(access, (stored) => recordAfter(stored, options, outcome));
 }

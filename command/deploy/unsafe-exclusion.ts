@@ -11,14 +11,27 @@ import { type Planned } from '../project/pulumi/steps';
  * @param failed URNs
  */
 export function isUnsafeToExclude(resources: readonly Planned[], failed: ReadonlySet<string>): boolean {
-  const declared = resources.filter(({ after }) => after);
-  const dependencies = new Map(declared.map(({ urn, after }) => [urn, new Set(after?.dependencies)]));
-  return declared.some(({ urn, before }) => {
-    const dropped = before?.dependencies?.filter((one) => dependencies.has(one) && !dependencies.get(urn)?.has(one));
-    if (!dropped?.length) return false;
-    const awaited = new Set([urn]);
+  return droppedDependencies(resources).some(({ awaited }) => [...failed].some((urn) => awaited.has(urn)));
+}
+
+export interface DroppedDependency {
+  resource: Planned;
+  /** Stays in the program. */
+  dependency: Planned;
+  /** URNs of the resource, and of all that it still waits for. */
+  awaited: ReadonlySet<string>;
+}
+
+/** Lists the resources that must not be excluded. @param resources of a whole run, with those that change nothing */
+export function droppedDependencies(resources: readonly Planned[]): DroppedDependency[] {
+  const declared = new Map(resources.filter(({ after }) => after).map((one) => [one.urn, one]));
+  return [...declared.values()].flatMap((resource) => {
+    const kept = new Set(resource.after?.dependencies);
+    const dropped = resource.before?.dependencies?.flatMap((urn) => (kept.has(urn) ? [] : (declared.get(urn) ?? [])));
+    if (!dropped?.length) return [];
+    const awaited = new Set([resource.urn]);
     // The loop also visits the URNs that it adds.
-    for (const one of awaited) for (const next of dependencies.get(one) ?? []) awaited.add(next);
-    return [...failed].some((one) => awaited.has(one)) && dropped.some((one) => !awaited.has(one));
+    for (const urn of awaited) for (const next of declared.get(urn)?.after?.dependencies ?? []) awaited.add(next);
+    return dropped.filter(({ urn }) => !awaited.has(urn)).map((dependency) => ({ resource, dependency, awaited }));
   });
 }

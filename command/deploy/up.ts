@@ -108,7 +108,7 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
       },
       chosen,
     );
-    if (outcome.isContained && !wasInterrupted) project.noteFailedRelease(environment);
+    if (outcome.isContained && !wasInterrupted) project.noteUnfinished(environment, 'failed release');
     return (last = outcome);
   };
   const needsJournal = !settings.checkpoints || isContinued;

@@ -85,7 +85,7 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   const switchedOff = project.isUnfinished(environment) ? (before.switchedOff ?? []) : [];
   const hardwareAddresses = await hardwareAddressesOf(running, before.hardwareAddresses);
   writeRecord(project.folder, environment, { ...before, hardwareAddresses, switchedOff, unfinished: 'off' });
-  project.noteUnfinished(environment);
+  project.noteUnfinished(environment, 'off');
   const swarm = { managers, limits: { quorumSeconds: ELECTION_SECONDS } };
   const context = loggingContext('services', signal, log);
   const nodes = await stopAll((work) => access.onManager(swarm, context, work), running, log);

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { declaredMacAddresses } from '../../config/file/mac-addresses';
 import { commandLine, home } from '../../core/command-line';
 import { withFix } from '../../core/errors';
-import { type SwarmAccess } from '../../operations/access/access';
+import type { SwarmAccess } from '../../operations/access/access';
 import { withDefaultLimits } from '../../operations/access/limits';
 import { NoManager } from '../../operations/access/no-manager';
 import { instancesAmong, startInstances, withAddresses, type Ec2Instance } from '../../operations/power/ec2';
@@ -12,14 +12,19 @@ import { readRecord, writeRecord, type PowerRecord } from '../../operations/powe
 import { wake } from '../../operations/power/wake';
 import { release } from '../../operations/volumes/holds';
 import { showSummary } from '../deploy/summary/show-summary';
-import { up } from '../deploy/up';
+import { prepareState, up } from '../deploy/up';
 import { withEnvironment, type RunningEnvironment } from '../open';
+import { readEnvironment, settingsIn } from '../project/environment-file';
+import { previewRun } from '../project/pulumi/preview';
+import { resourcesOf } from '../project/pulumi/state';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
-import { type StoredNode } from '../stored';
-import { environmentCommand, targetOf } from '../target';
+import { planLines } from '../screen/plan';
+import type { Screen } from '../screen/screen';
+import type { StoredNode } from '../stored';
+import { environmentCommand, type Target, targetOf } from '../target';
 import { print, printError } from '../terminal/print';
 import { endInterruption, interruption } from '../terminal/process';
-import { yesOption } from '../terminal/question';
+import { canAsk, confirm, yesOption } from '../terminal/question';
 import { runOn } from './run-on';
 
 /** Time for machines to boot, and for the user to press their power buttons, in seconds. */
@@ -35,7 +40,12 @@ export function addOn(program: Command): void {
       const { project, environment } = target;
       const screen = await openScreen(target, { verbose }, 'starting the swarm and its services');
       const record = readRecord(project.folder, environment);
-      await withEnvironment(target, { signal: interruption() }, (running) => switchOn(running, record));
+      const resources = resourcesOf(target);
+      if (record.unfinished === 'on' && project.isUnfinished(environment))
+        print('continuing the start that was interrupted');
+      // After the refresh of an interrupted start, each stopped service would look like an edit.
+      else await announceChanges(target, screen, yes);
+      await withEnvironment(target, { signal: interruption(), resources }, (running) => switchOn(running, record));
       endInterruption();
       const run = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] }, screen);
       if (run.status === 0) {
@@ -50,14 +60,25 @@ export function addOn(program: Command): void {
     });
 }
 
+/** Names what the files would change. Asks only on a terminal, as a start after a power cut must need nobody. */
+async function announceChanges(target: Target, screen: Screen, yes?: true): Promise<void> {
+  const { project, environment } = target;
+  await project.setUp();
+  await prepareState(target, readEnvironment(project, environment, settingsIn));
+  // The run reports the errors of the program.
+  const planned = await screen.during('comparing the files with the state', () => previewRun(target, () => undefined));
+  const changes = planLines(planned ?? [], []);
+  if (changes.length === 0) return;
+  const text = ['`on` also deploys what the files say, which ends any rollback:', ...changes].join('\n');
+  if (yes ?? !canAsk()) print(`warning: ${text}`);
+  else await confirm(environment, text);
+}
+
 /** Wakes the machines, and waits for them. */
 async function switchOn(running: RunningEnvironment, record: PowerRecord): Promise<void> {
   const { project, environment, resources, storedNodes: machines, signal } = running;
   const declared = declaredMacAddresses(path.join(project.folder, `Pulumi.${environment}.yaml`));
   const cards = machines.flatMap(({ name }) => declared.get(name) ?? record.hardwareAddresses[name] ?? []);
-  if (record.unfinished === 'on' && project.isUnfinished(environment)) {
-    print('continuing the start that was interrupted');
-  }
   project.noteUnfinished(environment);
   writeRecord(project.folder, environment, { ...record, switchedOff: [], unfinished: 'on' });
   const instances = instancesAmong(resources);

@@ -1,10 +1,16 @@
 /** Chooses nodes, and runs a command on them in parallel. */
+import { Option } from 'commander';
 import { isPackaged } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type SwarmAccess } from '../../operations/access/access';
 import { UsageError } from '../project/project';
 import { type StoredNode } from '../stored';
+
+export function nodesOption(): Option {
+  const option = new Option('--nodes <names>', 'names of nodes, or the roles manager or worker').default('');
+  return option.argParser((names, earlier: string) => `${earlier} ${names}`.trim());
+}
 
 /**
  * Selects nodes. @param words names and roles, separated by spaces or commas; empty for all @throws Error for unknown

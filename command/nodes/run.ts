@@ -6,7 +6,7 @@ import { Project, UsageError } from '../project/project';
 import { ENVIRONMENT_HELP } from '../target';
 import { machineLog } from '../terminal/node-lines';
 import { remoteCommand, SPLIT_WARNING } from '../terminal/remote-command';
-import { selectNodes, textOf, runOnNode } from './run-on';
+import { nodesOption, runOnNode, selectNodes, textOf } from './run-on';
 
 interface RunOptions {
   nodes: string;
@@ -20,7 +20,7 @@ export function addRun(program: Command): void {
     .description('run a command as root on all or some nodes of an environment, in parallel')
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<command...>', "command for the node's shell; after --, no word is taken for an option of run")
-    .option('--nodes <names>', 'names of nodes, or the roles manager or worker', '')
+    .addOption(nodesOption())
     .option('--json', 'print the results as JSON')
     .option('--literal', "pass each word as one argument, without the node's shell splitting or expanding it")
     .action(async (environment: string, words: string[], { nodes, json, literal }: RunOptions) => {

@@ -11,7 +11,7 @@ import { withEnvironment, type RunningEnvironment } from '../open';
 import { environmentCommand, targetOf } from '../target';
 import { machineLog } from '../terminal/node-lines';
 import { interruption } from '../terminal/process';
-import { selectNodes } from './run-on';
+import { nodesOption, selectNodes } from './run-on';
 
 interface UpdateOptions {
   check?: true;
@@ -28,7 +28,7 @@ export function addUpdate(program: Command): void {
     'update the operating systems of all nodes, one drained node at a time, and reboot those that need it',
   )
     .option('--check', 'only show which nodes have updates, and which have to reboot for them')
-    .option('--nodes <names>', 'names of nodes, or the roles manager or worker', '')
+    .addOption(nodesOption())
     .action(async (name: string | undefined, { check, nodes }: UpdateOptions) => {
       const target = targetOf(name);
       const signal = interruption();

@@ -1,15 +1,6 @@
 /** The project folder of a command: its environments, its records in `.state`, and Pulumi with its settings. */
 import { spawn, spawnSync, type SpawnOptions, type SpawnSyncReturns } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readdirSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { environmentsAmong } from '../../config/file/environment-file';
 import { PACKAGE } from '../../core/command-line';
@@ -19,13 +10,11 @@ import { isAgentGone } from './local-ssh';
 import { withoutChecksumWarnings } from './pulumi/messages';
 import { relayErrors } from './pulumi/output';
 import { pulumiHome, pulumiSettings } from './pulumi/settings';
+import { readUnfinishedRun, type UnfinishedRun, writeUnfinishedRun } from './state/unfinished-record';
 import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } from './toolchain';
 
 const WRONG_PASSPHRASE =
   'use the passphrase of the checkout that created the environment, as .state/passphrase or PULUMI_CONFIG_PASSPHRASE';
-
-/** Content of the record of an unfinished run that needs no refresh. */
-const FAILED_RELEASE = 'failed release\n';
 
 /** A mistake on the command line: printed without a stack trace, with exit status 2. */
 export class UsageError extends Error {}
@@ -121,21 +110,21 @@ export class Project {
     return statusUnlessInterrupted(await supervise(() => relayErrors(spawn('pulumi', args, options))));
   }
 
-  /** Makes the next `up` refresh the state first. */
-  noteUnfinished(environment: string): void {
-    mkdirSync(this.statePath('unfinished'), { recursive: true });
-    writeFileSync(this.statePath('unfinished', environment), '');
+  /** An unrecorded failure stays noted while further runs begin, as they may leave its stack out. */
+  noteUnfinished(environment: string, kind: UnfinishedRun['kind'] = 'begun'): void {
+    if (kind === 'begun' && this.unfinishedRun(environment)?.kind === 'unrecorded failure') return;
+    writeUnfinishedRun(this.statePath('unfinished', environment), { kind, since: Date.now() });
   }
 
-  /** Records that `up` has only failed in a release, which leaves a true state. Follows {@link noteUnfinished}. */
-  noteFailedRelease(environment: string): void {
-    writeFileSync(this.statePath('unfinished', environment), FAILED_RELEASE);
+  /** Returns undefined if the last run of this checkout has succeeded. */
+  unfinishedRun(environment: string): UnfinishedRun | undefined {
+    return readUnfinishedRun(this.statePath('unfinished', environment), this.folder, environment);
   }
 
   /** Returns true if the state may lack what an unfinished run has done. */
   needsRefresh(environment: string): boolean {
-    const record = this.statePath('unfinished', environment);
-    return existsSync(record) && readFileSync(record, 'utf8') !== FAILED_RELEASE;
+    const run = this.unfinishedRun(environment);
+    return run !== undefined && run.kind !== 'failed release';
   }
 
   /** Records that `up` has succeeded, or the environment is gone. An interrupted restore is over as well. */

@@ -1,6 +1,7 @@
 /** Prints messages: wrapped and coloured on a terminal, and as plain, whole lines in a log. */
 import { stripVTControlCharacters } from 'node:util';
 import { printable } from '../../core/text/printable';
+import { splitTables } from './tables';
 import { wrap } from './wrap';
 
 /** The words that get a colour, by its ANSI code: red, green and yellow. */
@@ -30,7 +31,7 @@ export function formatFor(output: Output, text: string): string {
   const lines = stripVTControlCharacters(text).replaceAll('\t', '    ').split(/\r?\n/);
   const plain = lines.map(printable).join('\n');
   if (!isTerminal(output)) return plain;
-  const wrapped = wrap(plain, output.columns);
+  const wrapped = wrap(splitTables(plain, output.columns), output.columns);
   if (process.env.NO_COLOR) return wrapped;
   return Object.entries(COLOURED).reduce(
     (all, [code, words]) => all.replaceAll(words, `\x1b[${code}m$&\x1b[39m`),

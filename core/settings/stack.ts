@@ -215,7 +215,10 @@ export const stack = {
     ...unchanged,
     volumes,
     managers,
-    limits: { ...limits, description: 'How long to wait, in seconds. Only `quorumSeconds` and `installSeconds` are used.' },
+    limits: {
+      ...limits,
+      description: 'How long to wait, in seconds. Only `quorumSeconds` and `installSeconds` are used.',
+    },
   },
   outputs: {
     services: setting(any, 'Image, mode, replicas and ports of each service.'),

@@ -1,14 +1,14 @@
 /** Reads and changes the services of a whole swarm, whichever stack they belong to. */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { isNotFound, ApiError, type EngineApi } from '../../core/docker/engine-api';
-import { type ServiceSpec, type ApiNetwork } from '../../core/docker/types';
+import type { ApiNetwork, ApiService, ServiceSpec } from '../../core/docker/types';
 import { isFresh } from '../../core/swarm/services/fresh';
-import { type SwarmContents } from '../../core/swarm/services/refusals';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import type { SwarmContents } from '../../core/swarm/services/refusals';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { canonical } from '../../core/swarm/services/tasks';
-import { type RunningSwarm } from '../../core/swarm/takeover/stacks';
-import { type StepContext } from '../context';
-import { type ConnectedMachine, type RunOnManager } from './access';
+import type { RunningSwarm } from '../../core/swarm/takeover/stacks';
+import type { StepContext } from '../context';
+import type { ConnectedMachine, RunOnManager } from './access';
 
 type Context = Pick<StepContext, 'signal'>;
 

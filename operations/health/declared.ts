@@ -45,6 +45,8 @@ export interface DeclaredEnvironment {
   isOff: boolean;
   /** True if a deployment is running now, or was killed. */
   hasPendingRun: boolean;
+  /** True if a deployment from this checkout has failed, and the swarm couldn't be told. Default: false. */
+  hasUnrecordedFailure?: boolean;
   /** The deployment that runs in this checkout. It has the swarm's lock only from its first change on. */
   runningHere?: RunningChange;
   /** Returns true if old port filters are still to be deleted, as after a failed release. */

@@ -3,10 +3,10 @@ import { commandLine } from '../../core/command-line';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
 import { describeResource } from '../../core/state/subject';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
-import { type UndoneStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import type { UndoneStep, UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { listFirst } from '../../core/text/list-first';
-import { type DeclaredEnvironment, type DeclaredStack } from './declared';
-import { type Finding } from './findings';
+import type { DeclaredEnvironment, DeclaredStack } from './declared';
+import { type Finding, isProblem } from './findings';
 
 export interface ReleaseNotice {
   stack: string;
@@ -42,7 +42,12 @@ export function releaseNotices(
 }
 
 export function deploymentFindings(
-  { name: environment, stacks, hasPendingRun }: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'hasPendingRun'>,
+  {
+    name: environment,
+    stacks,
+    hasPendingRun,
+    hasUnrecordedFailure,
+  }: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'hasPendingRun' | 'hasUnrecordedFailure'>,
   notices: readonly ReleaseNotice[],
   unfinished: UnfinishedDeployment | undefined,
 ): Finding[] {
@@ -64,6 +69,8 @@ export function deploymentFindings(
   if (unfinished?.steps.length === 0) findings.push(problem('the last deployment was interrupted', up));
   if (hasPendingRun)
     findings.push(problem('a deployment is running now, or was killed', `if no deployment is running: ${up}`));
+  if (hasUnrecordedFailure && !findings.some(isProblem))
+    findings.push(problem('the last deployment from this checkout has failed', fix));
   return findings;
 }
 

@@ -51,7 +51,7 @@ export interface Health extends Observations {
 
 /** @param more findings from elsewhere, such as advice @param now milliseconds since 1970 */
 export function verdictOn(
-  declared: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'isOff' | 'hasPendingRun'>,
+  declared: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'isOff' | 'hasPendingRun' | 'hasUnrecordedFailure'>,
   observed: Observations,
   more: readonly Finding[] = [],
   now = Date.now(),

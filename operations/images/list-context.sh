@@ -20,9 +20,14 @@ if [ ! -s "$copy.stamps" ] || [ ! -s "$copy.digests" ]; then
 fi
 touch . "$copy.stamps" "$copy.digests"
 find "$copies" -mindepth 1 -maxdepth 1 -mtime +30 -exec rm -rf {} +
-find . -mindepth 1 -fprintf "$copy.entries" '%y %m %P\0%l\0' -type f -printf '%C@/%i/%s %p\0' | sort -z >"$copy.next"
+: >"$copy.changed"
 printf '%s\0' "$copy"
-if comm -z -13 "$copy.stamps" "$copy.next" | cut -z -d ' ' -f 2- | xargs -0r sha256sum -z >"$copy.changed"; then
+# Without pipes, in which sh would overlook a failure, and so take a changed file for unchanged.
+if find . -mindepth 1 -fprintf "$copy.entries" '%y %m %P\0%l\0' -type f -fprintf "$copy.next" '%C@/%i/%s %p\0' &&
+  sort -z -o "$copy.next" "$copy.next" &&
+  comm -z -13 "$copy.stamps" "$copy.next" >"$copy.new" &&
+  cut -z -d ' ' -f 2- "$copy.new" >"$copy.paths" &&
+  xargs -0r sha256sum -z <"$copy.paths" >"$copy.changed"; then
   # If this is interrupted, the next run reads all files.
   : >"$copy.stamps"
   sort -z -s -u -k 2 -o "$copy.digests" "$copy.changed" "$copy.digests"

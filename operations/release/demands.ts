@@ -1,6 +1,12 @@
 /** Compares the servers of a release with those before it, so that a fault from earlier blocks no repair. */
 import { withFix } from '../../core/errors';
-import { type ServerReading, siteError, urlOf, workingUrls } from '../../core/swarm/releases/servers';
+import {
+  type ServerReading,
+  siteError,
+  urlOf,
+  urlsInMaintenance,
+  workingUrls,
+} from '../../core/swarm/releases/servers';
 import { isSameVersion } from '../../core/swarm/releases/undo';
 import type { StepContext } from '../context';
 import type { ServerDemands } from '../services/server-watch';

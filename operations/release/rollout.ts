@@ -8,7 +8,7 @@ import { crashingServices } from '../../core/swarm/services/rollout/crash-loops'
 import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
 import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { NoManager } from '../access/no-manager';
-import { changeVersioned } from '../access/services';
+import { writeSpec } from '../access/services';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
 import { forgetHalt } from '../services/halt';

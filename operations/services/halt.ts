@@ -1,5 +1,5 @@
 /** Keeps the new tasks of a service from starting until its old ones have ended; see core/swarm/services/slow-stop.ts. */
-import { type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
+import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { halted, isHalted, unhalted } from '../../core/swarm/services/halt';
 import {
   graceSecondsOf,
@@ -8,9 +8,9 @@ import {
   replacesTasks,
   servicesToHaltForDrain,
 } from '../../core/swarm/services/slow-stop';
-import { type RunOnManager } from '../access/access';
-import { changeService, changeVersioned, ignoreNotFound, readSwarm } from '../access/services';
-import { type StepContext } from '../context';
+import type { RunOnManager } from '../access/access';
+import { changeService, readSwarm, writeSpec } from '../access/services';
+import type { StepContext } from '../context';
 import { readUnfinished, waitUntilEnded } from './stop';
 
 /**
@@ -100,5 +100,7 @@ export async function resume(onManager: RunOnManager, id: string, context: StepC
  * swarm stops monitoring a running update.
  */
 export function forgetHalt(onManager: RunOnManager, id: string, context: StepContext): Promise<void> {
-  return writeSpec(onManager, id, context, ({ Spec, PreviousSpec }) => isHalted(PreviousSpec) && !isHalted(Spec) ? Spec : undefined);
+  return writeSpec(onManager, id, context, ({ Spec, PreviousSpec }) =>
+    isHalted(PreviousSpec) && !isHalted(Spec) ? Spec : undefined,
+  );
 }

@@ -2,17 +2,17 @@
  * Stops the services of a volume, and starts them on its new copy. Each step is recorded in the swarm: after an
  * interruption, a service is stopped or runs on a complete copy, and any computer can continue.
  */
-import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
+import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { markerOf } from '../../core/swarm/data/places';
 import { takesTasks } from '../../core/swarm/membership/nodes';
-import { type Start } from '../../core/swarm/releases/starts';
-import { type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import { nodesRunning, type Start } from '../../core/swarm/releases/starts';
+import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { isScheduled, resumed } from '../../core/swarm/schedules/marks';
 import { startsNoTasks } from '../../core/swarm/services/halt';
 import { isGlobal } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { type Handover } from '../../core/swarm/volumes/handover';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
+import type { Handover } from '../../core/swarm/volumes/handover';
 import { nodesWithDataOf } from '../../core/swarm/volumes/location';
 import {
   liveLabel,
@@ -31,7 +31,7 @@ import { Relocation } from '../update/relocation';
 import { runOnFiles } from './files';
 import { hold, pinLabelsOf, release, type Selection, servicesToHold } from './holds';
 import { labelNodes } from './labels';
-import { type VolumeSwarm } from './swarm';
+import type { VolumeSwarm } from './swarm';
 
 /** Brings the images to the nodes on which the services will start. @throws ReleaseRefusal if a running one couldn't */
 export function prepareUsers(swarm: VolumeSwarm, handover: Handover, snapshot: SwarmSnapshot): Promise<Relocation> {

@@ -33,9 +33,9 @@ export function dataAccess(
     environment: environmentOf(context.urn),
     onManager: (work) => access.onManager(swarm, context, work),
     machineOf: async (node) => {
-const machine = await connect(access, endpointOf(node), context);
-return machine && { ...machine, limits: swarm.limits };
-},
+      const machine = await connect(access, endpointOf(node), context);
+      return machine && { ...machine, limits: swarm.limits };
+    },
     withLock: (what, work) => access.lock.during(what, context, work),
   };
 }

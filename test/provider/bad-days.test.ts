@@ -224,5 +224,8 @@ it('the site of a renamed stack follows it, although a later stack fails', async
   writeStack('shop', { image: 'broken:1', ports: ['8080:81'] }, { dependsOn: ['journal'] });
   configure();
   expect(await environment.makeOrFail('up')).toMatch(/^failed[^]*rolled back to the previous version: shop_web/);
-  expect([service('blog_web'), routeOf('blog.localhost')]).toEqual([undefined, expect.stringContaining('journal_web:82')]);
+  expect([service('blog_web'), routeOf('blog.localhost')]).toEqual([
+    undefined,
+    expect.stringContaining('journal_web:82'),
+  ]);
 });

@@ -7,6 +7,7 @@ import { HTTPS_STACK } from '../../../core/https/sites';
 import { typeOf } from '../../../core/state/urn';
 import { UsageError } from '../../project/project';
 import { isChanged, type Planned } from '../../project/pulumi/steps';
+import { droppedDependencies, type DroppedDependency } from '../unsafe-exclusion';
 import { changesPortRules, isProxies, ownersOfPortChanges, ownersOfSiteChanges, SETTINGS } from './shared';
 import { labelOf, needsOf, stacksOf, valuesOf } from './parts';
 
@@ -22,7 +23,7 @@ const WHOLE_RUN = 'run `up` without --only';
 /**
  * @param names of the stacks to deploy or remove
  * @param resources of a whole run, with those that change nothing
- * @throws Error if the changes of these stacks can't be made alone; UsageError for an unknown name
+ * @throws InseparableChanges; UsageError for an unknown name
  */
 export function select(names: readonly string[], resources: readonly Planned[]): Selection {
   const stacks = resources.filter(({ kind }) => kind === 'stack');
@@ -40,14 +41,18 @@ export function select(names: readonly string[], resources: readonly Planned[]):
   const uncreated = postponed.filter(({ before }) => !before);
   for (const resource of own) requireNeeds(resource, uncreated);
   const deleted = [...own].filter(({ action, deletesOld }) => action === 'delete' || deletesOld);
+  const dropped = droppedDependencies(resources);
   const excluded = others.filter(
     (other) =>
       isChanged(other) ||
       // The state must not refer to a resource that it lacks.
       uncreated.some(({ urn }) => needsOf(other.after).includes(urn)) ||
       // An unchanged stack is excluded too, as its files may change after the preview.
-      (other.kind === 'stack' && !deleted.some((resource) => isKeptBy(other, resource))),
+      (other.kind === 'stack' &&
+        !dropped.some(({ resource }) => resource === other) &&
+        !deleted.some((resource) => isKeptBy(other, resource))),
   );
+  for (const one of dropped) if (excluded.includes(one.resource)) refuseExclusion(one);
   const kept = deleted.filter((resource) => excluded.some((other) => isKeptBy(other, resource)));
   for (const stack of kept.filter(({ kind }) => kind === 'stack')) refuseRemoval(stack, excluded);
   const keepsRules = kept.some(({ kind }) => kind === 'port rules');
@@ -154,10 +159,19 @@ function refuseRemoval(stack: Planned, excluded: readonly Planned[]): never {
   throw refusal(cause, names.length > 0 ? including(names) : WHOLE_RUN);
 }
 
+function refuseExclusion({ resource, dependency }: DroppedDependency): never {
+  const names = stacksOf(resource);
+  const cause = `Pulumi can’t leave out ${labelOf(resource)}, which no longer depends on ${labelOf(dependency)}`;
+  throw refusal(cause, names.length > 0 ? including(names) : WHOLE_RUN);
+}
+
 function including(stacks: readonly string[]): string {
   return `add ${stacks.map((name) => `--only ${name}`).join(' ')}, or ${WHOLE_RUN}`;
 }
 
+/** The changes of some stacks can't be made without other changes. */
+export class InseparableChanges extends Error {}
+
 function refusal(cause: string, fix: string): Error {
-  return new Error(withFix(`--only: ${cause}; nothing was changed`, fix));
+  return new InseparableChanges(withFix(`--only: ${cause}; nothing was changed`, fix));
 }

@@ -1,14 +1,14 @@
 /** Tells what this checkout knows of a run that has left an environment off, or its state incomplete. */
-import { mkdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { readText } from '../../../core/read-text';
 import { describeHolder, type Holder } from '../../../core/swarm/lock';
-import { type RunningChange } from '../../../operations/health/declared';
+import type { RunningChange } from '../../../operations/health/declared';
 import { holderFor, mayRunHere } from '../../../operations/lock/holder';
-import { readRecord, recordFile } from '../../../operations/power/record';
 import type { NamedEnvironment } from '../../target';
 import { wasKilled } from '../../terminal/process';
 import { removeRecord } from '../project';
 import { hasSucceededSince } from './history';
+import { changeTime, type UnfinishedRun, writeUnfinishedRun } from './unfinished-record';
 
 /**
  * Returns the start of a warning. Undefined if this checkout has no such run, or if a later `up`, such as one from another
@@ -16,17 +16,18 @@ import { hasSucceededSince } from './history';
  */
 export function describeUnfinished(target: NamedEnvironment): string | undefined {
   const { environment } = target;
-  const { notedAt, isOff } = lastRunOf(target);
-  if (notedAt === undefined || isOvertaken(target, notedAt, isOff)) return undefined;
-  return isOff
+  const kind = unfinishedKind(target);
+  if (kind === undefined) return undefined;
+  return kind === 'off'
     ? `this checkout has run \`off\` for ${environment}`
     : `a run of this checkout for ${environment} has failed or was interrupted`;
 }
 
-/** True if `off` has run in this checkout, and no run has brought the environment back since. */
-export function isSwitchedOff(target: NamedEnvironment): boolean {
-  const { notedAt, isOff } = lastRunOf(target);
-  return notedAt !== undefined && isOff && !isOvertaken(target, notedAt, isOff);
+/** Returns how this checkout's last run has left the environment; undefined if that run or a later one has succeeded. */
+export function unfinishedKind(target: NamedEnvironment): UnfinishedRun['kind'] | undefined {
+  const run = target.project.unfinishedRun(target.environment);
+  // An `up` without changes connects to no machine, so it also succeeds while the machines are off.
+  return run && !hasSucceededSince(target, run.since, { withChanges: run.kind === 'off' }) ? run.kind : undefined;
 }
 
 /** The first line of a deployment's record. Up to 0.3.0, it had none. */
@@ -74,33 +75,12 @@ export function runningDeployment({ project, environment }: NamedEnvironment): R
   return mayRunHere(holder) ? { what: 'a deployment', by: describeHolder(holder), since, services: [] } : undefined;
 }
 
-/** Returns a function that puts the record of an unfinished run back as it is now, with the time that tells of `off`. */
+/** Returns a function that puts the record of an unfinished run back as it is now. */
 export function saveUnfinished({ project, environment }: NamedEnvironment): () => void {
-  const record = project.statePath('unfinished', environment);
-  const [read, time = 0] = [readText(record), changeTime(record)];
+  const file = project.statePath('unfinished', environment);
+  const run = project.unfinishedRun(environment);
   return () => {
-    if ('text' in read) {
-      writeFileSync(record, read.text);
-      utimesSync(record, new Date(time), new Date(time));
-    } else removeRecord(record);
+    if (run) writeUnfinishedRun(file, run);
+    else removeRecord(file);
   };
-}
-
-/** `notedAt` is undefined if the last run of this checkout has succeeded. */
-function lastRunOf({ project, environment }: NamedEnvironment): { notedAt?: number; isOff: boolean } {
-  const notedAt = changeTime(project.statePath('unfinished', environment));
-  const { unfinished, switchedOff = [] } = readRecord(project.folder, environment);
-  // The record of `off` also outlasts an `up`, so it only counts if no run has begun since.
-  const isRecent = (changeTime(recordFile(project.folder, environment)) ?? 0) >= (notedAt ?? Infinity);
-  return { notedAt, isOff: isRecent && (unfinished === 'off' || switchedOff.length > 0) };
-}
-
-function isOvertaken(target: NamedEnvironment, notedAt: number, isOff: boolean): boolean {
-  // An `up` without changes connects to no machine, so it also succeeds while the machines are off.
-  return hasSucceededSince(target, notedAt, { withChanges: isOff });
-}
-
-/** Returns milliseconds since 1970; undefined if the file doesn't exist. */
-function changeTime(file: string): number | undefined {
-  return statSync(file, { throwIfNoEntry: false })?.mtimeMs;
 }

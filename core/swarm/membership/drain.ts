@@ -1,15 +1,15 @@
 /** Foresees what becomes of the tasks of a node that is drained. */
-import { type ApiNode, type ApiService } from '../../docker/types';
+import type { ApiNode, ApiService } from '../../docker/types';
 import { fittingNodes } from '../outage';
-import { type Start } from '../releases/starts';
+import { nodesRunning, type Start } from '../releases/starts';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob } from '../services/mode';
-import { type SwarmSnapshot } from '../services/replicas';
+import type { SwarmSnapshot } from '../services/replicas';
 import { judgeConvergence } from '../services/rollout/convergence';
 import { isWanted } from '../services/tasks';
 import { mayBeRescheduled, statefulServices } from '../volumes/location';
 import { ownConstraints } from '../volumes/marks';
-import { isReady, takesTasks } from './nodes';
+import { takesTasks } from './nodes';
 
 /** Lists the long-running services that have a task on one of these nodes. */
 function servicesOn(snapshot: SwarmSnapshot, nodeIds: readonly string[]): ApiService[] {

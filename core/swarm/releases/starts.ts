@@ -1,12 +1,12 @@
 /** Finds the services of a release whose tasks can't start: no node has room for them, or a path that they mount. */
-import type { ApiMount, ApiNode, ServiceSpec } from '../../docker/types';
+import type { ApiMount, ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { listFirst } from '../../text/list-first';
 import type { Cause } from '../causes/cause';
 import { MISSING_PATH_FIX, RESERVATION_FIX } from '../causes/task';
 import { serviceNamed } from '../data/inventory';
 import { isWithin } from '../data/paths';
 import { placeIn } from '../data/places';
-import { compareNames, nameOf, takesTasks } from '../membership/nodes';
+import { compareNames, isReady, nameOf, takesTasks } from '../membership/nodes';
 import { fittingNodes } from '../outage';
 import { isAnyJob, isGlobal } from '../services/mode';
 import type { SwarmSnapshot } from '../services/replicas';

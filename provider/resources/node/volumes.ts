@@ -47,7 +47,10 @@ export function accessAround(
   const access = dataAccess(run, inputs, context);
   return {
     ...access,
-    machineOf: async (node) => (node.ID === nodeId ? { ...(await run.access.connect(inputs, context)), limits: inputs.limits } : access.machineOf(node)),
+    machineOf: async (node) =>
+      node.ID === nodeId
+        ? { ...(await run.access.connect(inputs, context)), limits: inputs.limits }
+        : access.machineOf(node),
   };
 }
 

@@ -1,11 +1,15 @@
 /** Finds the git commit that a release is made from. */
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { promisify } from 'node:util';
+import { isDeepStrictEqual, promisify } from 'node:util';
+import { parseDocument } from 'yaml';
 
 /** Git answers in milliseconds, unless the repository is huge or on a network drive. */
 const GIT_MS = 5000;
 const LONGEST_SUBJECT = 60;
+
+const CHANGED_ENVIRONMENT = /^[ M]{1,2} ((?:[^"]*\/)?Pulumi\.[^/]+\.yaml)$/;
 
 /**
  * Returns the short hash and the subject, with `+` after the hash if tracked files have changes.
@@ -18,13 +22,31 @@ export async function commitOf(file: string): Promise<string | undefined> {
     return (await promisify(execFile)('git', ['--no-optional-locks', ...args], options)).stdout.trim();
   };
   try {
-    const [last, changes] = await Promise.all([
+    const [last, root, changes] = await Promise.all([
       git('log', '--max-count=1', '--no-show-signature', '--format=%h %s'),
+      git('rev-parse', '--show-toplevel'),
       git('status', '--porcelain', '--untracked-files=no'),
     ]);
+    const edits = changes
+      .split('\n')
+      .filter(Boolean)
+      .map(async (line) => {
+        const name = CHANGED_ENVIRONMENT.exec(line)?.[1];
+        return (
+          name === undefined ||
+          differBeyondSalt(await git('show', `HEAD:${name}`), readFileSync(path.join(root, name), 'utf8').trim())
+        );
+      });
+    const hasEdits = (await Promise.all(edits)).includes(true);
     const [hash, ...words] = last.replaceAll(/\p{Cc}/gu, ' ').split(' ');
-    return `${hash}${changes === '' ? '' : '+'} ${words.join(' ').slice(0, LONGEST_SUBJECT)}`.trim();
+    return `${hash}${hasEdits ? '+' : ''} ${words.join(' ').slice(0, LONGEST_SUBJECT)}`.trim();
   } catch {
     return undefined;
   }
+}
+
+/** Pulumi adds a salt to the file of a new environment, and formats the rest in its own way. */
+function differBeyondSalt(...texts: [string, string]): boolean {
+  const [committed, current] = texts.map((text) => ({ ...(parseDocument(text).toJS() as object), encryptionsalt: '' }));
+  return !isDeepStrictEqual(committed, current);
 }

@@ -45,7 +45,7 @@ beforeAll(async () => {
   const settings = {
     machines: { kind: 'existing' },
     ssh: { user: 'deploy', sudo: true, privateKeyFile: labKeyFile },
-hosts: { firewall: { publishedPorts: 'closed', allow: [{ port: 8081 }] } },
+    hosts: { firewall: { publishedPorts: 'closed', allow: [{ port: 8081 }] } },
     engine: { daemon: { 'insecure-registries': ['registry.lab:5000'] } },
     nodes: [machines.node(1, 'manager'), machines.node(2, 'worker')],
     startFirst: true,

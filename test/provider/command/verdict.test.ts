@@ -134,6 +134,18 @@ it('or until plain pulumi has deployed everything', async () => {
   expect(await status()).toContain(`${NAME}: healthy;`);
 });
 
+it('a failure that the swarm can’t record is a problem too', async () => {
+  writeShop(4);
+  failBuild();
+  simulation.faults.add({ request: 'POST /configs/create', refusal: new Refusal(400, 'no room'), times: Infinity });
+  expect(await up()).toMatch(/^failed/);
+  simulation.faults.clear();
+  expect(await status()).toMatch(/^failed[^]*the last deployment from this checkout has failed/);
+  writeShop(3);
+  succeed(await environment.up());
+  expect(await status()).toContain(`${NAME}: healthy;`);
+});
+
 it('crashes that begin after a release has passed fail up and status, and the release stays, as under plain Pulumi', async () => {
   const imageOfWorker = () => service('shop_worker')?.Spec.TaskTemplate.ContainerSpec?.Image;
   const isLocked = (): boolean => environment.stateFiles().includes('"pid"');
@@ -162,4 +174,11 @@ it('restart and rollback end with the same verdict, and a rollback is reported a
 it('after off, status says that the environment is off on purpose', async () => {
   await environment.make('off');
   expect(await status()).toMatch(/^failed[^]*is off on purpose[^]*fix: to switch it on: make on/);
+});
+
+it('on says first that it ends the rollback', async () => {
+  for (const machine of simulation.machines) machine.setPower('on');
+  expect(await environment.make('on')).toMatch(
+    /^warning: `on` also deploys what the files say, which ends any rollback:\n +~ .*shop/m,
+  );
 });

@@ -27,6 +27,10 @@ export class Faults {
     this.pending.push({ ...fault, left: fault.times ?? 1 });
   }
 
+  clear(): void {
+    this.pending.length = 0;
+  }
+
   before(machine: SimulatedMachine, request: string): Promise<void> {
     return this.strike(machine, request, 'before');
   }

@@ -1,5 +1,6 @@
 /** On which nodes `make run` runs a command, and how it shows what they say. */
-import { selectNodes } from '../../../command/nodes/run-on';
+import { Command } from 'commander';
+import { nodesOption, selectNodes } from '../../../command/nodes/run-on';
 import { nodesAmong, ofOneSwarm } from '../../../command/stored';
 import { prefixLines } from '../../../command/terminal/node-lines';
 import { resourcesIn } from '../../../core/state/exported';
@@ -84,4 +85,11 @@ describe('the nodes of an environment', () => {
   it('have their names before each line', () => {
     expect(prefixLines('node1', 6, 'one\n\ntwo\n')).toBe('node1   one\nnode1\nnode1   two');
   });
+});
+
+it('a repeated --nodes adds to the nodes', () => {
+  const command = new Command()
+    .addOption(nodesOption())
+    .parse(['--nodes', 'node1', '--nodes', 'worker'], { from: 'user' });
+  expect(command.opts()).toEqual({ nodes: 'node1 worker' });
 });

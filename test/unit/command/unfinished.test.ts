@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync, utimesSync } from 'node:fs';
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { Project } from '../../../command/project/project';
-import { type Update } from '../../../command/project/state/history';
+import type { Update } from '../../../command/project/state/history';
 import { describeUnfinished } from '../../../command/project/state/unfinished';
+import { writeUnfinishedRun } from '../../../command/project/state/unfinished-record';
 import { recordFile, writeRecord } from '../../../operations/power/record';
 
 // As with a shared state, whose history Pulumi reads.
@@ -28,12 +29,15 @@ it.each<[string, number | undefined, Update[], string | undefined]>([
   ['`off`', NOTED + 1, [], OFF],
   ['`off` before an `up` without changes', NOTED + 1, later(), OFF],
   ['`off` before a colleague’s `on`', NOTED + 1, later({ resourceChanges: { update: 2 } }), undefined],
-])('the warning after %s says only what is known', (_, offAt, updates, expected) => {
+])('the warning after %s says only what is known, also with the records of 0.3.0', (_, offAt, updates, expected) => {
   const project = new Project(mkdtempSync(path.join(tmpdir(), 'unfinished-')));
   project.pulumi = () => JSON.stringify(updates);
   expect(describeUnfinished({ project, environment })).toBeUndefined();
-  project.noteUnfinished(environment);
-  utimesSync(project.statePath('unfinished', environment), NOTED, NOTED);
+  const file = project.statePath('unfinished', environment);
+  writeUnfinishedRun(file, { kind: (offAt ?? 0) > NOTED ? 'off' : 'begun', since: NOTED * 1000 });
+  expect(describeUnfinished({ project, environment })).toBe(expected);
+  writeFileSync(file, '');
+  utimesSync(file, NOTED, NOTED);
   if (offAt !== undefined) {
     writeRecord(project.folder, environment, { hardwareAddresses: {}, switchedOff: ['node1'] });
     utimesSync(recordFile(project.folder, environment), offAt, offAt);

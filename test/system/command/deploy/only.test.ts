@@ -92,6 +92,18 @@ it('asks for the other stack if it is needed and new, still needs a removed one,
   expect(() => excluded(['shop'], SHOP, BLOG, claim)).toThrow(/passes from stack blog to shop.*\n.*--only blog/);
 });
 
+it('never leaves out a stack that has dropped a dependency, as Pulumi would corrupt its state', () => {
+  const dropping = ({ oldState, ...rest }: Step): Step => ({
+    ...rest,
+    oldState: oldState && { ...oldState, dependencies: [SHOP.urn] },
+  });
+  expect(() => excluded(['shop'], SHOP, dropping(BLOG))).toThrow(
+    /stack blog, which no longer depends on stack shop.*\n.*--only blog/,
+  );
+  expect(excluded(['shop', 'blog'], SHOP, dropping(BLOG))).toEqual([]);
+  expect(excluded(['shop'], SHOP, dropping(step('Stack', 'blog', runs('app:1'), runs('app:1'))))).toEqual([]);
+});
+
 describe('the port filters', () => {
   const filter = (...published: number[]): Inputs => ({
     rules: { policy: 'open', allow: [] },

@@ -110,6 +110,17 @@ it('is hashed by the builder only where it has changed, also by hand', async () 
   expect(fs.readFileSync(path.join(copy, 'page'), 'utf8')).toBe('one');
 });
 
+it.each(['comm', 'cut'])('trusts no old digest if %s fails on the builder', async (program) => {
+  write('page', 'one');
+  await send();
+  write('page', 'two');
+  const { folder: copy } = await send();
+  write('page', 'one');
+  write(`../programs/${program}`, '#!/bin/sh\nexit 1\n');
+  await send();
+  expect(fs.readFileSync(path.join(copy, 'page'), 'utf8')).toBe('one');
+});
+
 it('is removed when no build has used it for 30 days', async () => {
   const other = await sendContext(ssh, { context, dockerfile: 'Dockerfile', repository: 'localhost:0/old' }, limits);
   await send();

@@ -1,5 +1,5 @@
 /** The screen, from Pulumi's events. provider/command/screens has whole screens of real runs. */
-import { type EngineEvent } from '@pulumi/pulumi/automation';
+import type { EngineEvent } from '@pulumi/pulumi/automation';
 import fc from 'fast-check';
 import { eventsIn } from '../../../../command/project/pulumi/events';
 import { withoutChecksumWarnings } from '../../../../command/project/pulumi/messages';
@@ -9,8 +9,10 @@ import { planLines } from '../../../../command/screen/plan';
 import { Screen } from '../../../../command/screen/screen';
 import { listNames } from '../../../../command/screen/wording';
 import { formatFor } from '../../../../command/terminal/print';
+import { splitTables } from '../../../../command/terminal/tables';
 import { wrap } from '../../../../command/terminal/wrap';
 import { decodeProgress, encodeProgress } from '../../../../core/progress';
+import { align } from '../../../../core/text/columns';
 
 const urnOf = (type: string, name: string): string => `urn:pulumi:home::swarm::${type}::${name}`;
 const own = (kind: string, name: string): string => urnOf(`swarm:index:${kind}`, name);
@@ -218,4 +220,17 @@ it('a preview tells a removal from a rename, a retained resource and an import',
     '  -  forget node old (only the state changes)',
     '  -  remove node gone',
   ]);
+});
+
+it('a table that is too wide for the terminal goes on below, and stays whole in a log', () => {
+  const table = align([
+    ['NODE', 'OPEN TO', 'DISK', 'LOAD'],
+    ['node1', 'no other machine', '41 % of 20 GB', '0.2'],
+    ['node2', 'anybody', '', ''],
+  ]);
+  expect(splitTables(table, 30).split('\n')).toEqual([
+    ...['NODE   OPEN TO', 'node1  no other machine', 'node2  anybody', ''],
+    ...['NODE   DISK           LOAD', 'node1  41 % of 20 GB  0.2', 'node2'],
+  ]);
+  expect([splitTables(table, 80), formatFor({ isTTY: false, columns: 30 }, table)]).toEqual([table, table]);
 });

@@ -1,4 +1,5 @@
 /** What can't start stops nothing. Each simulated node has 954M of memory and two CPUs. */
+import { ImageApi } from '../../../../core/docker/image-api';
 import { startOf } from '../../../../core/swarm/releases/starts';
 import { provideImages } from '../../../../operations/images/provide';
 import { refusalOf } from '../../../support/simulation/scene';

@@ -97,7 +97,10 @@ it('a first deployment that has failed is no release, no takeover, and nothing t
 });
 
 it('a release warns if no task of a server can be tried', async () => {
-  app.scene.run.checked.addNode(app.scene.simulation.machine('n4').address, { name: 'gone', connection: { host: 'gone', privateKey: 'a key' } });
+  app.scene.run.checked.addNode(app.scene.simulation.machine('n4').address, {
+    name: 'gone',
+    connection: { host: 'gone', privateKey: 'a key' },
+  });
   await release(1, 200, { ...PUBLISHED, deploy: on('node.hostname == n4') });
   expect(app.scene.warnings).toEqual([expect.stringContaining('it is unknown whether app_web answers')]);
 });
