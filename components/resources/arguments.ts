@@ -268,7 +268,7 @@ export interface Limits {
   managersSeconds?: number;
   /** Seconds to wait for a manager with quorum, such as during the election of a leader. Default: 30. */
   quorumSeconds?: number;
-  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry, its copy to a node. Default: 1800. */
+  /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry, its copy to a node, the pull of an image before a release. Default: 1800. */
   installSeconds?: number;
   /** Seconds to wait for an engine to answer after it was started or restarted. Default: 120. */
   engineSeconds?: number;
@@ -606,7 +606,7 @@ export interface NodeArgs {
   connection: ConnectionArgs;
   /** All managers of the swarm, in any order. */
   managers: readonly ManagerEndpoint[];
-  /** How long to wait, in seconds. Not used: `turnSeconds` and `installSeconds`. */
+  /** How long to wait, in seconds. Not used: `turnSeconds`. */
   limits?: Limits;
   /** What happens to node labels that were set by hand: `remove` or `keep`. Default: remove. */
   otherLabels?: pulumi.Input<OtherLabels>;
@@ -686,7 +686,7 @@ export interface StackArgs {
   volumes?: pulumi.Input<Record<string, pulumi.Input<VolumePolicy>> | undefined>;
   /** All managers of the swarm, in any order. */
   managers: readonly ManagerEndpoint[];
-  /** How long to wait, in seconds. Only `quorumSeconds` is used. */
+  /** How long to wait, in seconds. Only `quorumSeconds` and `installSeconds` are used. */
   limits?: Limits;
 }
 
