@@ -61,9 +61,12 @@ toolchain_bin() {
 
 # Pulumi looks for a language host on PATH, then next to its own executable.
 has_pulumi_on_path() {
-  local pulumi
+  local pulumi version
   pulumi=$(command -v pulumi) || return 1
-  at_least "$(version_of "$pulumi")" "$LOWEST_PULUMI_VERSION" || return 1
+  version=$(version_of "$pulumi")
+  at_least "$version" "$LOWEST_PULUMI_VERSION" || return 1
+  # These versions can't write to some S3 servers (pulumi/pulumi, issues 23764 and 24219).
+  if at_least "$version" 3.245 && ! at_least "$version" 3.258; then return 1; fi
   if command -v pulumi-language-nodejs >/dev/null; then return 0; fi
   while [ -L "$pulumi" ]; do
     pulumi=$(cd "$(dirname "$pulumi")" && cd "$(dirname "$(readlink "$pulumi")")" && pwd)/$(basename "$(readlink "$pulumi")")

@@ -22,12 +22,12 @@ const added = (): string => {
 };
 
 describe('a pulumi on PATH', () => {
-  it.each(['v3.207.0', 'v3.260.0-alpha.x1', 'v4.0.0'])('of version %s is used', (version) => {
+  it.each(['v3.207.0', 'v3.244.1', 'v3.258.0', 'v3.260.0-alpha.x1', 'v4.0.0'])('of version %s is used', (version) => {
     clone.pulumi('', version);
     expect(added()).toBe('');
   });
 
-  it.each(['v3.206.9', 'v2.300.0', ''])('of version “%s” is too old for the program', (version) => {
+  it.each(['v3.206.9', 'v2.300.0', '', 'v3.245.0', 'v3.257.1'])('of version “%s” is passed over', (version) => {
     clone.pulumi('', version);
     expect(added()).toMatch(/release-.*\/bin$/);
   });
