@@ -5,6 +5,10 @@ import { explainPullFailure, registryOf } from '../../core/registries';
 
 export const DISK_FULL = /no space left on device/i;
 
+/** The kernel sends SIGKILL. Go, gcc, npm and cargo report that for a child, and then end with a status of their own. */
+const OUT_OF_MEMORY =
+  /^exit code 137$|signal: killed|\bSIGKILL\b|\bKilled( signal|$)|out of memory|[Cc]annot allocate memory/;
+
 /** Lines of a failed build's output to show. */
 const SHOWN_LINES = 10;
 
@@ -50,6 +54,8 @@ export function explainBuildFailure(
 function fixFor(error: string, details: readonly string[], { machine, file }: FailedBuild): string {
   if ([error, ...details].some((line) => DISK_FULL.test(line)))
     return `make room on ${machine}, lower build.cacheGigabytes, or choose another node under build.platforms`;
+  if ([error, ...details.slice(1)].some((line) => OUT_OF_MEMORY.test(line)))
+    return `the build has probably run out of memory: give ${machine} more memory or a swap file, let the step run fewer processes at once, or choose another node under build.platforms`;
   if (/unknown (instruction|flag)/i.test(error))
     return `correct ${file}; if it is too new for the Docker of ${machine}, begin it with # syntax=docker/dockerfile:1`;
   return `correct ${file} or its files`;

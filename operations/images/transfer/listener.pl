@@ -3,8 +3,9 @@ use strict;
 use warnings;
 use IO::Select;
 use IO::Socket::INET;
+use Socket qw(IPPROTO_TCP TCP_MAXSEG);
 
-my ($first_port, $last_port, $idle_seconds) = @ARGV;
+my ($first_port, $last_port, $idle_seconds, $buffer_bytes, $segment_bytes) = @ARGV;
 $SIG{PIPE} = 'IGNORE';
 $| = 1;
 binmode $_ for *STDIN, *STDOUT;
@@ -20,6 +21,8 @@ sub read_input {
 my $server;
 $server ||= IO::Socket::INET->new(LocalAddr => "127.0.0.1:$_", Listen => 128, ReuseAddr => 1) for $first_port .. $last_port;
 $server or die "can't listen on 127.0.0.1: $!\n";
+setsockopt $server, SOL_SOCKET, SO_RCVBUF, int $buffer_bytes;
+setsockopt $server, IPPROTO_TCP, TCP_MAXSEG, int $segment_bytes;
 send_frame(0, $server->sockport);
 
 my $watched = IO::Select->new($server, \*STDIN);

@@ -7,7 +7,7 @@ import socket
 import struct
 import sys
 
-FIRST_PORT, LAST_PORT, IDLE_SECONDS = map(int, sys.argv[1:])
+FIRST_PORT, LAST_PORT, IDLE_SECONDS, BUFFER_BYTES, SEGMENT_BYTES = map(int, sys.argv[1:])
 INPUT = 0
 
 
@@ -28,6 +28,8 @@ def listen() -> socket.socket:
         with contextlib.suppress(OSError):
             server = socket.socket()
             server.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            server.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, BUFFER_BYTES)
+            server.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, SEGMENT_BYTES)
             server.bind(("127.0.0.1", port))
             server.listen(128)
             send_frame(0, str(port).encode())

@@ -20,6 +20,12 @@ const PORTS = { first: 23770, last: 23789 };
 /** The process ends with its input. This limit is for an SSH connection that has died without sshd's knowledge. */
 const IDLE_SECONDS = 300;
 
+/**
+ * Keeps megabytes from queueing in each socket: since Docker 29.7, a push waits only 30 s after its last write (moby issue
+ * 53700). Linux sizes the sender's buffer by the segments, which have 64 KB on loopback.
+ */
+const SOCKET = { bufferBytes: 64 * 1024, segmentBytes: 4096 };
+
 const HEADER_BYTES = 8;
 
 /** The most that the process puts into a frame. */
@@ -36,7 +42,7 @@ done
 echo 'python3 is not installed' >&2
 exit 1`;
 
-export const LISTENER_COMMAND = `sh -c ${[START, 'listener', perl, python].map(quote).join(' ')} ${PORTS.first} ${PORTS.last} ${IDLE_SECONDS}`;
+export const LISTENER_COMMAND = `sh -c ${[START, 'listener', perl, python].map(quote).join(' ')} ${PORTS.first} ${PORTS.last} ${IDLE_SECONDS} ${SOCKET.bufferBytes} ${SOCKET.segmentBytes}`;
 
 export interface Listener {
   port: number;

@@ -109,6 +109,17 @@ describe('the output of a build', () => {
     });
   });
 
+  it.each([
+    ['compiling', 137, true],
+    ['runtime: /go/pkg/tool/compile: signal: killed', 1, true],
+    ['gcc: fatal error: Killed signal terminated program cc1', 2, true],
+    ['FATAL ERROR: JavaScript heap out of memory', 134, true],
+    ['Killed 3 mutants', 1, false],
+  ])('tells from “%s” and status %i whether the memory has run out', (line, status, expected) => {
+    const output = `Step 2/3 : RUN make\n${line}\nThe command 'make' returned a non-zero code: ${status}`;
+    expect(explainBuildFailure(output, failed).fix.includes('run out of memory')).toBe(expected);
+  });
+
   it('points to .dockerignore if a file is missing', () => {
     const error =
       'ERROR: failed to solve: failed to compute cache key: failed to calculate checksum of ref a::b: "/nope": not found';
