@@ -36,6 +36,8 @@ export interface PacketRise {
   translated?: number;
   /** Packets that passed the filters, and entered the routing mesh or, in host mode, the container. */
   entered?: number;
+  /** True if Docker has its rules in nftables, whose counters aren't read. */
+  hasNftables?: boolean;
 }
 
 /** Stands in a fix for the name of the node, so that all nodes with one cause share a message. */
@@ -105,21 +107,22 @@ export function brokenOnNode(
   { target, mode }: PortTarget,
   result: PortResult | undefined,
   tasks: readonly TaskResult[],
-  { translated, entered = 0 }: PacketRise,
+  { translated, entered = 0, hasNftables = false }: PacketRise,
   environment: string,
 ): PortVerdict {
   const broken = (cause: string): PortVerdict => ({ state: 'broken', cause, fix: restartFix(environment) });
   const rulesAreGone = broken('Docker’s iptables rules for published ports are gone, as after a restart of firewalld');
   if (result === undefined) return { state: 'unknown', cause: 'the node was too busy to try' };
+  const lacksRule = translated === undefined && !hasNftables;
   // Once the queue of dockerd's socket is full, it answers no more.
-  if (result === 'held' || (result === 'silent' && translated === undefined && mode !== 'host')) return rulesAreGone;
+  if (result === 'held' || (result === 'silent' && lacksRule && mode !== 'host')) return rulesAreGone;
   const unreached = unreachedTasks(target, tasks);
   // In host mode, no overlay network lies between the node and its task.
   if (unreached && !(mode === 'host' && unreached.fix === OVERLAY_FIX)) return unreached;
   if (result === 'ok') return { state: 'ok' };
   if (entered > 0 && mode !== 'host') return broken('the routing mesh doesn’t pass connections on to the tasks');
   // The service may have been removed or changed since the snapshot.
-  if (translated === undefined) return { state: 'unknown', cause: 'Docker doesn’t publish the port there just now' };
+  if (lacksRule) return { state: 'unknown', cause: 'Docker doesn’t publish the port there just now' };
   return { state: 'unknown', cause: 'the node can’t connect to itself, as with a firewall for outgoing traffic' };
 }
 

@@ -10,6 +10,8 @@ interface Need {
   encrypted?: boolean;
   /** The module that this option belongs to. If the module is missing, only the module is reported. */
   partOf?: string;
+  /** Default: `error`. */
+  severity?: Finding['severity'];
 }
 
 /** Sources: moby, contrib/check-config.sh, and the firewall rules of its libnetwork for bridges and services. */
@@ -46,6 +48,12 @@ const NEEDS: Need[] = [
   { anyOf: [['esp4']], why: 'encrypted overlay networks', encrypted: true },
   { anyOf: [['xfrm_user']], why: 'encrypted overlay networks', encrypted: true },
   { anyOf: [['xt_bpf'], ['xt_u32']], why: 'encrypted overlay networks', encrypted: true },
+  {
+    anyOf: [['xt_owner']],
+    why: 'encrypted overlay networks from Docker 29.9 on',
+    encrypted: true,
+    severity: 'warning',
+  },
 ];
 
 /** Kernel options by module, unless the option is the module's name in capitals. */
@@ -61,6 +69,7 @@ const OPTIONS: Record<string, string> = {
   xt_conntrack: 'NETFILTER_XT_MATCH_CONNTRACK',
   xt_ipvs: 'NETFILTER_XT_MATCH_IPVS',
   xt_bpf: 'NETFILTER_XT_MATCH_BPF',
+  xt_owner: 'NETFILTER_XT_MATCH_OWNER',
   xt_u32: 'NETFILTER_XT_MATCH_U32',
   xt_nat: 'NETFILTER_XT_NAT',
   xt_mark: 'NETFILTER_XT_MARK',
@@ -97,7 +106,7 @@ function needsOf({ encryptedNetworks }: PreflightSettings): Need[] {
   return NEEDS.filter(({ encrypted }) => encryptedNetworks || !encrypted);
 }
 
-/** Returns an error for each missing kernel feature. Ignores features whose state is unknown. */
+/** Returns a finding for each missing kernel feature. Ignores features whose state is unknown. */
 export function kernelFindings(
   machine: string,
   { kernel, features, programs }: MachineState,
@@ -108,9 +117,9 @@ export function kernelFindings(
   const missing = needsOf(settings).filter(
     ({ anyOf, partOf }) => !anyOf.some((set) => set.every(isThere)) && (partOf === undefined || isThere(partOf)),
   );
-  return missing.map(({ anyOf, why }) => ({
+  return missing.map(({ anyOf, why, severity = 'error' }) => ({
     machine,
-    severity: 'error',
+    severity,
     what: `its kernel ${kernel} lacks ${anyOf.map((set) => set.join(' and ')).join(' or ')}`,
     why: `needed for ${why}`,
     fix: programs.has('dnf') && !anyOf.flat().every(isOption) ? FURTHER_MODULES : OTHER_KERNEL,

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # port-counters.sh <counter>...: prints each with its number of packets, if the node has it. translated/<port>: by Docker's
 # rule. mesh/<port>: into the routing mesh. interface/<pid>: into the container of that process, by the interface of
-# published ports. tcp/<pid>: into that container, by TCP.
+# published ports. tcp/<pid>: into that container, by TCP. nftables: 1 if Docker has its rules there instead of in iptables.
 set -eu
 
 # packets ACTION: reads the output of iptables-save, in which a rule begins with [packets:bytes].
@@ -16,6 +16,7 @@ for counter; do
       [ -v nat ] || nat=$(iptables-save -c -t nat)
       count=$(packets DNAT <<<"$nat")
       ;;
+    nftables) count=$(! nft list table ip docker-bridges >/dev/null 2>&1 || echo 1) ;;
     mesh/*)
       [ -v mesh ] || mesh=$(nsenter --net=/run/docker/netns/ingress_sbox iptables-save -c -t mangle || true)
       count=$(packets MARK <<<"$mesh")

@@ -213,7 +213,7 @@ async function startCounting(
   };
   // In this order, a packet that passes between two readings never counts as translated without having entered.
   const counters = [...new Set([...entered.values()].flat()), ...ports.map(translated)];
-  const before = await read(counters);
+  const before = await read(['nftables', ...counters]);
   return async () => {
     const after = await read([...counters].reverse());
     const rise = (counter: string): number | undefined => {
@@ -222,7 +222,11 @@ async function startCounting(
     };
     return (port) => {
       const rises = entered.get(port)?.flatMap((counter) => rise(counter) ?? []) ?? [];
-      return { translated: rise(translated(port)), entered: rises.length > 0 ? Math.min(...rises) : undefined };
+      return {
+        translated: rise(translated(port)),
+        entered: rises.length > 0 ? Math.min(...rises) : undefined,
+        hasNftables: before.get('nftables') === 1,
+      };
     };
   };
 }

@@ -30,6 +30,7 @@ interface Situation {
   sockets?: string | null;
   taskState?: string;
   isDeclared?: boolean;
+  hasNftables?: boolean;
   /** Answers the scripts instead of `results`. */
   simulated?: (name: string) => SimulatedMachine;
 }
@@ -53,6 +54,7 @@ async function probe(situation: Situation): Promise<{ found: PortReach[]; proble
     if (step.includes('container')) return sockets ?? '';
     const lines = words.map((word) => {
       const gain = rise[word.replace(/\/.*/, '')];
+      if (word === 'nftables') return `${word} ${situation.hasNftables ? 1 : ''}`;
       if (step.includes('counting')) return `${word} ${gain === null ? '' : earlier * (gain ?? 0)}`;
       const [, result = 'ok'] = Object.entries(results).find(([start]) => `${name} ${word}`.startsWith(start)) ?? [];
       return `${word} silent\n${word} ${typeof result === 'string' ? result : result[earlier]}`;
@@ -148,6 +150,11 @@ it.each<[string, Situation, RegExp]>([
     'a node that is cut off',
     { results: { 'node2 task': 'silent' } },
     /on node2: the overlay network .* tasks on node1/,
+  ],
+  [
+    'a node with nftables that is cut off',
+    { results: { 'node2 ': 'silent' }, rise: { translated: null }, hasNftables: true },
+    /on node2: the overlay network/,
   ],
   ['a wrong port', { results: REFUSED, sockets: LISTENS.on3000 }, /on node1, node2: .* port 3000, not on 80/],
   ['a server on loopback', { results: REFUSED, sockets: LISTENS.on80Loopback }, /only on loopback/],

@@ -79,6 +79,9 @@ describe('in preflight, a machine', () => {
   it('needs ESP only where networks are encrypted', () => {
     expect(said({ features: featuresBut('esp4') })).toEqual([]);
     expect(said({ features: featuresBut('esp4') }, encrypted)).toEqual(['error: its kernel 6.1.0-43-amd64 lacks esp4']);
+    expect(said({ features: featuresBut('xt_owner') }, encrypted)).toEqual([
+      'warning: its kernel 6.1.0-43-amd64 lacks xt_owner',
+    ]);
   });
 
   it('whose features are unknown lacks all of them, rather than none', () => {
