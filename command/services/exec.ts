@@ -43,7 +43,25 @@ async function execInTask(
   options: ExecOptions,
 ): Promise<void> {
   const search = { environment, service, nodes, node: options.node, replica: options.replica, offersFresh: true };
-  await execIn(await reachTask(search, onManager, connect), service, words, options, signal);
+  const reached = await reachTask(search, onManager, connect);
+  if (needsShell(words) && (await lacksShell(reached, signal))) throw noShell(service);
+  await execIn(reached, service, words, options, signal);
+}
+
+function needsShell([program = 'sh']: readonly string[]): boolean {
+  return /^(\/bin\/)?(ba)?sh$/.test(program);
+}
+
+async function lacksShell({ machine, container }: ReachedTask, signal: AbortSignal): Promise<boolean> {
+  const command = ['sh', '/bin/sh', 'bash']
+    .map((shell) => `docker exec ${quote(container)} ${shell} -c : 2>&1`)
+    .join(' || ');
+  const { code, stdout } = await machine.ssh.exec(command, { step: 'looking for a shell', signal });
+  return code !== 0 && stdout.includes('executable file not found');
+}
+
+function noShell(service: string): UsageError {
+  return new UsageError(withFix(`the image of ${service} has no shell`, 'name one of its programs as the command'));
 }
 
 function execFresh(
@@ -53,9 +71,7 @@ function execFresh(
   options: ExecOptions,
 ): Promise<void> {
   return inFreshContainer(running, service, options, async ({ entrypoint, hasShell, ...reached }) => {
-    if (words.length === 0 && !hasShell) {
-      throw new UsageError(withFix(`the image of ${service} has no shell`, 'name a command'));
-    }
+    if (needsShell(words) && !hasShell) throw noShell(service);
     const command = words.length > 0 && options.entrypoint ? [...entrypoint, ...words] : words;
     await execIn(reached, service, command, options, running.signal);
   });

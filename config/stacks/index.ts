@@ -1,4 +1,5 @@
 import { isDeferred, knownText, knownTexts } from '../../components/deferred';
+import { socketWarnings } from '../../core/compose/check/socket';
 import { type Hidden, withHidden } from '../../core/compose/hidden-values';
 import { VARIABLES_FROM } from '../../core/compose/load';
 import type { NetworkModel } from '../../core/compose/model';
@@ -166,6 +167,7 @@ export function inspectStacks(
     ...unpinnedWarnings(stack, declared, policies),
     ...startFirstWarnings(stack),
     ...replicaWarnings(stack),
+    ...socketWarnings(stack, nodes.length),
   ]);
   warnings.push(...sharedNameWarnings(read), ...addresses.warnings);
   const known = read.filter(({ name }) => !Object.values(environment.stacks[name]?.variables ?? {}).some(isDeferred));

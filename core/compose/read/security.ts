@@ -15,6 +15,7 @@ export function readSecurity(options: Cursor): SecurityModel | undefined {
     else if (name === 'label' && value === 'disable') model.label = { ...model.label, disable: true };
     else if (name === 'label' && part !== undefined) model.label = { ...model.label, [part]: label };
     else if (name === 'seccomp') option.report('only unconfined is supported; set seccomp-profile under engine.daemon');
+    else if (name === 'apparmor' && value === 'docker-default') delete model.apparmor;
     else if (name === 'apparmor') option.report('swarm cannot choose a profile; remove the entry, or use unconfined');
     else option.report(`${option.quoted} is not one of no-new-privileges, seccomp, apparmor and label`);
   }

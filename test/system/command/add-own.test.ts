@@ -65,6 +65,62 @@ it('writes the lines of a stack that a preview accepts without a warning, and ch
   expect([await add(), read('Pulumi.home.yaml')]).toEqual([0, added]);
 });
 
+it('names the folders of the system that no server has', async () => {
+  web('volumes: [/etc/ntfy:/a, /var/log/web:/b, /etc/localtime:/c:ro, /proc:/d:ro, /:/e:ro]');
+  await add();
+  expect(said.join()).toMatch(/Paths that must exist.*\n.*\n {2}\/etc\/ntfy\n {2}\/var\/log\/web\n\n/);
+});
+
+it('names the ports that another stack or the proxies have', async () => {
+  write(
+    'blog.yaml',
+    'services: { web: { image: "blog:${TAG}", ports: ["${PORT}:80", "53:53/udp"], volumes: [./a:/a] } }',
+  );
+  const blog = '{ compose: blog.yaml, variables: { PORT: 8000, TAG: { secure: x } }, mounts: { ./a: data } }';
+  write('Pulumi.home.yaml', `${FILE}    https: { http: false }\n    stacks:\n      blog: ${blog}\n`);
+  web('ports: ["53:53", "80:80", "443:443", "8000:8000"]');
+  await add();
+  expect(said.join().match(/port .* is taken.*/g)).toEqual([
+    'port 443/tcp of shop_web is taken by the HTTPS proxy',
+    'port 8000/tcp of shop_web is taken by blog_web',
+  ]);
+});
+
+describe('on several nodes, add and the preview say what Docker’s socket shows', () => {
+  const SOCKET = 'volumes: [/var/run/docker.sock:/var/run/docker.sock:ro]';
+  const ON_MANAGER = 'deploy: { placement: { constraints: [node.role == manager] } }';
+  const LABELS = 'labels: [traefik.http.routers.web.rule=x]';
+
+  async function warningsFor(keys: string): Promise<string[]> {
+    web(keys);
+    await add();
+    const { warnings } = readYaml(JSON.stringify(settings()).replaceAll('"shop/', '"HOME/shop/'), folder());
+    return [said.join(), warnings.join()].filter((text) => /its own node|another node/.test(text));
+  }
+
+  it.each([
+    [SOCKET, 'deploy: { mode: global }'],
+    [`${SOCKET}, ${ON_MANAGER}, command: --providers.docker=true`, 'write `providers.swarm`'],
+    [LABELS, 'move them to deploy.labels'],
+  ])('for %s', async (keys, fix) => {
+    expect(await warningsFor(keys)).toEqual(Array(2).fill(expect.stringContaining(fix)));
+  });
+
+  it.each([
+    `${SOCKET}, deploy: { mode: global }`,
+    `${SOCKET}, ${ON_MANAGER}, command: --providers.swarm`,
+    `deploy: { ${LABELS} }`,
+    `${LABELS}, deploy: { placement: { constraints: [node.hostname == alpha] } }`,
+  ])('but not for %s', async (keys) => {
+    expect(await warningsFor(keys)).toEqual([]);
+  });
+
+  it('but not on one node', async () => {
+    write('Pulumi.home.yaml', FILE.replace(/.*worker.*\n/, ''));
+    expect(await warningsFor(`${SOCKET}, ${LABELS}`)).toEqual([]);
+  });
+});
+
 it('names the files that may have passwords, unless git ignores them', async () => {
   execFileSync('git', ['init', '--quiet', folder()]);
   write('.gitignore', 'ignored.env\n');
@@ -267,9 +323,7 @@ it.each([
 it('keeps the data of a volume without a name, unless that only hides a folder of the image from a mount', async () => {
   web('user: "1000", volumes: [/var/lib/mysql, /app/node_modules]');
   expect([await add(), settings().stacks.shop]).toMatchObject([0, { mounts: { 'web:/var/lib/mysql': 'data' } }]);
-  expect(said.join()).toMatch(
-    /belong to root.*\n {2}shop_web:\/var\/lib\/mysql\n\nVolumes.*\n {2}shop_folder-web-var-lib-mysql\n\n/,
-  );
+  expect(said.join()).toMatch(/\nVolumes.*\n {2}shop_folder-web-var-lib-mysql\n\n/);
 });
 
 it('refuses a file that a service seems to write to, until it is called content', async () => {

@@ -7,6 +7,7 @@ import { CONFIG_KEY } from '../../../../config/file/environment-file';
 import { secretSetLine } from '../../../../config/file/secret-names';
 import { stackName } from '../../../../config/schema/stack';
 import { commandLine, page, subcommandLine } from '../../../../core/command-line';
+import { socketWarnings } from '../../../../core/compose/check/socket';
 import { envFileReferences } from '../../../../core/compose/env-files';
 import { besideCompose, type ComposeFiles, loadComposeFiles, parseWithFiles } from '../../../../core/compose/files';
 import type { MountKind } from '../../../../core/compose/mounted';
@@ -30,6 +31,7 @@ import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
 import { dataNotes, pauseNotes, portNotes, section } from './notes';
 import { type DotenvValues, findPasswords, passwordNotes, type Passwords } from './passwords';
+import { takenPortNotes } from './taken-ports';
 import { variablesFor } from './variables';
 
 /** The flags of `add`: a name for the stack, and the paths of each kind. */
@@ -135,6 +137,11 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       enablesBuilds ? [] : needingBuildKey.map(({ service }) => `${stack}_${service}`),
     ),
     ...portNotes(settings, stack, parsed.model),
+    ...takenPortNotes(stack, parsed.model, { settings, folder: project.folder, others }),
+    ...section(
+      'On several nodes, this works differently than under docker compose:',
+      socketWarnings(parsed, [valueAt(settings, ['nodes'])].flat().length).map(formatProblem),
+    ),
     ...dataNotes(settings, stack, parsed.model),
     ...pauseNotes(
       stack,

@@ -2,7 +2,6 @@
 import { valueAt } from '../../../../config/file/edit';
 import { page } from '../../../../core/command-line';
 import type { StackModel } from '../../../../core/compose/model';
-import { dataVolumeKey } from '../../../../core/compose/mounted';
 import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst } from '../../../../core/compose/start-first';
 import { networkName } from '../../../../core/compose/swarm-spec';
 import {
@@ -55,27 +54,23 @@ function rulesIn(list: unknown): PortRule[] {
   });
 }
 
-/** Folders of the system, which every node has. */
-const OF_SYSTEM = /^\/($|(dev|etc|lib|proc|run|sys|tmp|usr|var\/(run|log|lib\/docker))(\/|$))/;
+/** Paths that every node has. Debian 13 has no /etc/timezone any more. */
+const OF_SYSTEM = [
+  /^\/(dev|proc|sys|lib\/modules|var\/lib\/docker|usr\/share\/zoneinfo)(\/|$)/,
+  /^\/(etc|home|lib|run|tmp|usr|var|var\/(run|log))?\/?$/,
+  /^\/etc\/(localtime|hosts|hostname|passwd|group|machine-id|os-release|resolv\.conf|ssl(\/certs)?)\/?$/,
+  /^(\/var)?\/run\/(docker\.sock|containerd|systemd|udev)(\/|$)/,
+];
 
 export function dataNotes(settings: unknown, stack: string, model: StackModel): string[] {
   const services = Object.values(model.services);
   const written = services.flatMap((service) => declaredMounts(stack, model, service)).filter((one) => one.isWritable);
   const unsaved = localNames(written).filter((name) => valueAt(settings, ['backup', 'volumes', name]) === undefined);
   const binds = services.flatMap(({ volumes }) => volumes.filter(({ type }) => type === 'bind'));
-  const onNodes = [...new Set(binds.map(({ source = '' }) => source))].filter((source) => !OF_SYSTEM.test(source));
-  const withUser = Object.entries(model.services).flatMap(([name, { user = 'root', volumes }]) =>
-    /^(root|0)(:|$)/.test(user)
-      ? []
-      : volumes
-          .filter((one) => one.source?.startsWith(dataVolumeKey('.')) && !one.read_only)
-          .map(({ target }) => `${stack}_${name}:${target}`),
+  const onNodes = [...new Set(binds.map(({ source = '' }) => source))].filter(
+    (source) => !OF_SYSTEM.some((pattern) => pattern.test(source)),
   );
   return [
-    ...section(
-      `New volumes belong to root unless the image has the folder, but these services run as another user (${page('compose.md')}):`,
-      withUser,
-    ),
     ...section(`Volumes without a backup; name them under backup.volumes (${page('backups.md')}):`, unsaved),
     ...section(
       'Paths that must exist on the nodes, as swarm doesn’t create them. They have no backup unless backup.folders names them.\n' +

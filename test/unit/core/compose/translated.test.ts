@@ -25,6 +25,7 @@ it.each([
   ['container_name: web', 'x-nothing: 1'],
   ['privileged: false\n    devices: []\n    ipc: private', 'x-nothing: 1'],
   ['security_opt: ["no-new-privileges:false"]', 'x-nothing: 1'],
+  ['security_opt: [apparmor=docker-default]', 'x-nothing: 1'],
 ])('%s means the same as %s', (one, other) => {
   expect(serviceOf(one)).toEqual(serviceOf(other));
 });
