@@ -92,6 +92,7 @@ export interface ApiImage {
   Id: string;
   RootFS?: { Layers?: string[] };
   Config?: {
+    User?: string;
     Entrypoint?: string[] | null;
     Env?: string[] | null;
     Volumes?: Record<string, object> | null;

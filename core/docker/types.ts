@@ -96,7 +96,9 @@ export interface ContainerSpec {
   Mounts?: ApiMount[];
   Secrets?: { SecretID: string; SecretName: string; File?: object }[];
   Configs?: { ConfigID: string; ConfigName: string; File?: object }[];
-  Healthcheck?: { Test?: readonly string[] };
+  User?: string;
+  /** The period is in nanoseconds. */
+  Healthcheck?: { Test?: readonly string[]; StartPeriod?: number };
   Sysctls?: Record<string, string>;
   /** Nanoseconds between the signal to end and the end by force. */
   StopGracePeriod?: number;

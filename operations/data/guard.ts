@@ -2,7 +2,7 @@
  * Keeps a service from starting without its data. Whatever starts, replaces or removes tasks goes through these steps:
  * check, secure, make its change, record.
  */
-import { type ApiNode, type ApiService } from '../../core/docker/types';
+import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../core/errors';
 import { type Cause } from '../../core/swarm/causes/cause';
 import { allowingEmptyVolumes, allowsEmptyVolumes } from '../../core/swarm/data/agreement';
@@ -18,6 +18,7 @@ import { unhalted } from '../../core/swarm/services/halt';
 import { stackOf } from '../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { nodesWithDataOf } from '../../core/swarm/volumes/location';
+import { keptOwners, withKeptOwners } from '../../core/swarm/volumes/owners';
 import { type StackToPin } from '../../core/swarm/volumes/plan';
 import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { type Logins } from '../access/registry-logins';
@@ -28,6 +29,7 @@ import { stopped, stopServices } from '../services/stop';
 import { waitForServices } from '../services/wait';
 import { readNextImage } from './images';
 import { readNextPlaces, takeInventory } from './inventory';
+import { giveVolumesToUser } from './owners';
 import { type DataAccess, NodeReader } from './reader';
 import { readOwnRecords, recordData } from './record';
 import { createSubfolders, secureService } from './secure';
@@ -82,6 +84,8 @@ export interface GuardedChange extends StackChange {
 export class DataGuard {
   private readonly rescues: Rescue[] = [];
   private readonly predecessors: DataGuard[] = [];
+  /** Names of the volumes that were given to the user of their service. */
+  private readonly given: Set<string>;
 
   private constructor(
     readonly change: GuardedChange,
@@ -90,7 +94,9 @@ export class DataGuard {
     readonly plan: DataPlan,
     private readonly access: DataAccess & { reader: NodeReader },
     private readonly context: StepContext,
-  ) {}
+  ) {
+    this.given = new Set([...inventory.services.map(({ Spec }) => Spec), ...plan.specs].flatMap(keptOwners));
+  }
 
   /** Changes nothing, but may pull images. @throws DataRefusal if a service would start without its data */
   static async check(
@@ -166,7 +172,15 @@ export class DataGuard {
   async prepare(service: string, nodes: readonly ApiNode[]): Promise<void> {
     const { touched, logins = {} } = this.change;
     const spec = this.plan.specs.find(({ Name }) => Name === service);
-    if (spec && touched.has(service)) await createSubfolders(spec, nodes, this.access.reader, logins, this.context);
+    if (!spec || !touched.has(service)) return;
+    const { reader } = this.access;
+    await giveVolumesToUser(spec, nodes, { reader, logins, specs: this.plan.specs, given: this.given }, this.context);
+    await createSubfolders(spec, nodes, reader, logins, this.context);
+  }
+
+  /** Returns specs whose volumes keep the owners that {@link prepare} has given them. */
+  withOwners(specs: readonly ServiceSpec[]): ServiceSpec[] {
+    return specs.map((spec) => withKeptOwners(spec, [...this.given]));
   }
 
   /**

@@ -114,18 +114,36 @@ export async function createSubfolders(
     await reader.readDisks(nodes, [place]);
     for (const node of nodes.filter(({ ID }) => needsSubfolder(place, reader.disks.get(ID)))) {
       const machine = await reader.connect(node);
-      const { api, ssh } = machine;
-      if (!(await api.image(image, { signal }).catch(ignoreNotFound))) await pullImage(machine, image, logins, context);
-      const id = await api.containerCreate(image, [above], {}, { signal });
-      try {
-        const { Source } =
-          (await api.container(id, { signal })).Mounts?.find(({ Destination }) => Destination === mount.Target) ?? {};
-        if (Source)
-          await runOnFiles(ssh, 'seed', [Source, await rootOf(place, mount, machine, signal), place.subpath], signal);
-      } finally {
-        await api.containerRemove(id, { withVolumes: true });
-      }
+      await withIdleContainer(machine, { image, mount: above, logins }, mount.Target, context, async (folder) =>
+        runOnFiles(
+          machine.ssh,
+          'seed',
+          [folder, await rootOf(place, mount, machine, signal), place.subpath ?? ''],
+          signal,
+        ),
+      );
     }
+  }
+}
+
+/** Runs `work` with a container that never starts, and with the node's folder for its volume at `path`, if it has one. */
+export async function withIdleContainer(
+  machine: ConnectedMachine,
+  { image, mount, logins }: { image: string; mount: ApiMount; logins: Logins },
+  path: string,
+  context: StepContext,
+  work: (folder: string, container: string) => Promise<string>,
+): Promise<string | undefined> {
+  const { api } = machine;
+  const { signal } = context;
+  if (!(await api.image(image, { signal }).catch(ignoreNotFound))) await pullImage(machine, image, logins, context);
+  const id = await api.containerCreate(image, [mount], {}, { signal });
+  try {
+    const { Source } =
+      (await api.container(id, { signal })).Mounts?.find(({ Destination }) => Destination === path) ?? {};
+    return Source && (await work(Source, id));
+  } finally {
+    await api.containerRemove(id, { withVolumes: true });
   }
 }
 

@@ -5,6 +5,7 @@ import type { Inventory } from '../../core/swarm/data/inventory';
 import type { Release } from '../../core/swarm/releases/history';
 import type { SiteRoute } from '../../core/swarm/releases/servers';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import type { FirstStarts } from '../../core/swarm/services/rollout/first-start';
 import type { Logins } from '../access/registry-logins';
 import type { StackView } from '../access/services';
 import type { DataGuard, Occasion } from '../data/guard';
@@ -57,6 +58,8 @@ export interface Placed extends Pick<WantedServices, 'specs' | 'waiting'> {
   found: StackView;
   /** The logins that the services get. Default: those of the plan. */
   logins?: Logins;
+  /** Default: none. */
+  firstStarts?: FirstStarts;
 }
 
 export interface Passed extends Placed {

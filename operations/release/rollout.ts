@@ -3,6 +3,7 @@ import type { ApiService } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { type Inventory, serviceNamed } from '../../core/swarm/data/inventory';
 import { excludes } from '../../core/swarm/services/change';
+import { withTimeToStart } from '../../core/swarm/services/health-checks';
 import { type Convergence, judgeService, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { crashingServices } from '../../core/swarm/services/rollout/crash-loops';
 import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
@@ -11,6 +12,8 @@ import { NoManager } from '../access/no-manager';
 import { writeSpec } from '../access/services';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
+import type { Investigation } from '../services/diagnose';
+import { FirstStartWatch } from '../services/first-start';
 import { forgetHalt } from '../services/halt';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
 import { explainFailures } from '../stacks/failures';
@@ -56,6 +59,7 @@ interface Applied {
   placed: Placed;
   /** All waves together, with what they have changed. */
   all: Wave;
+  firstStarts?: FirstStartWatch;
 }
 
 export class Rollout<Result> {
@@ -78,7 +82,11 @@ export class Rollout<Result> {
     const { environment, onManager } = this.access;
     const placed = await this.plan.place(this.checked.guard);
     const forced = forcedIn?.(placed.found) ?? new Map<string, number>();
-    this.applied = { placed, all: newWave({ environment, stack, logins, limitSeconds, forced, ...placed }) };
+    const terms = { routes: this.plan.routes ?? this.checked.baseline.routes, limitSeconds };
+    const firstStarts = placed.firstStarts && new FirstStartWatch(placed.firstStarts, terms, this.investigation);
+    const specs = placed.specs.map((spec) => withTimeToStart(spec, firstStarts?.has(spec.Name) ?? false));
+    const all = newWave({ environment, stack, logins, limitSeconds, forced, ...placed, specs });
+    this.applied = { placed, all, firstStarts };
     for (const names of waves) {
       await this.start(this.waveOf(names));
       if (names !== waves.at(-1)) await this.awaitWave(names, (wait) => waitForServices(wait, onManager, this.context));
@@ -134,6 +142,11 @@ export class Rollout<Result> {
     return this.applied;
   }
 
+  private get investigation(): Investigation {
+    const { environment, onManager, machineOf } = this.access;
+    return { environment, onManager, machineOf, logins: this.plan.logins, signal: this.context.signal };
+  }
+
   private get unproven(): string[] {
     const crashing = crashingServices(this.begun.placed.found, Date.now()).map(({ name }) => name);
     const released = this.plan.current?.services.map(({ Name }) => Name) ?? [];
@@ -173,17 +186,17 @@ export class Rollout<Result> {
     names: readonly string[],
     waitFor: (wait: ServicesToWaitFor) => Promise<Convergence>,
   ): Promise<void> {
-    const { plan, context, history, awaited: services } = this;
-    const { environment, onManager, machineOf } = this.access;
+    const { plan, context, history, investigation, awaited: services } = this;
+    const { onManager } = this.access;
+    const { firstStarts } = this.begun;
     const wave = this.waveOf(names);
     const { stack, limitSeconds, previousVersions: touched } = wave;
     const { tasks } = this.begun.placed.found;
-    const investigation = { environment, onManager, machineOf, logins: plan.logins, signal: context.signal };
     const onRead = (state: Convergence, isFinal = false): void => {
       for (const progress of progressOfWave(wave, state, tasks, isFinal)) context.report?.(progress);
     };
     return watchingJobs(wave, onManager, context, async () => {
-      const terms = { before: new Set(tasks.map(({ ID }) => ID)), limitSeconds, lasting: false };
+      const terms = { before: new Set(tasks.map(({ ID }) => ID)), limitSeconds, lasting: false, firstStarts };
       const convergence = await waitFor({ stack, services, touched, history, investigation, onRead, ...terms });
       onRead(convergence, true);
       const failing = convergence.services.filter(({ failed }) => failed);
@@ -202,10 +215,20 @@ export class Rollout<Result> {
       access,
       context,
     );
+    outcome.push(...(await this.removeHalfSetUp()));
     outcome.push(...((await plan.returnPorts?.(wave.created)) ?? []));
     // The error says what has become of each service.
     context.report?.({ state: 'abandoned', label });
     return outcome;
+  }
+
+  /** Removes the new services whose set-up was killed, so that nothing is stored in a half-made database. */
+  private async removeHalfSetUp(): Promise<string[]> {
+    const { firstStarts } = this.begun;
+    const released = this.plan.current?.services.map(({ Name }) => Name) ?? [];
+    const killed = [...(firstStarts?.killed ?? [])].filter(([name]) => !released.includes(name));
+    for (const [name] of killed) await this.prune(({ Spec }) => Spec.Name === name);
+    return killed.flatMap(([name, setUp]) => firstStarts?.adviceAfterRemoval(name, setUp) ?? []);
   }
 
   /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */

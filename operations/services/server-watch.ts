@@ -65,6 +65,12 @@ export class ServerWatch {
     });
   }
 
+  /** Gives the servers their whole time again. */
+  restartClock(): void {
+    this.deadline = undefined;
+    this.isOver = false;
+  }
+
   /** Judges services that have converged. */
   judge(convergence: Convergence): Outcome {
     const { open } = this;

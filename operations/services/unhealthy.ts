@@ -28,7 +28,7 @@ export function markUnhealthy(
 
 async function statusOf(task: ApiTask, investigation: Investigation): Promise<ApiTask['Status']> {
   const container = await containerOf(task, investigation);
-  if (container && failingHealthCheck(container))
+  if (container && failingHealthCheck(container, task))
     return { ...task.Status, State: 'failed', Err: 'stopped as unhealthy' };
   if (container || !hasHealthCheck(task.Spec)) return task.Status;
   return { ...task.Status, Err: 'unknown whether it was stopped as unhealthy: its container can’t be read' };

@@ -18,6 +18,7 @@ import { pollUntilDone, waitUntil, type Observation } from '../access/wait';
 import type { StepContext } from '../context';
 import { readStack } from '../stacks/view';
 import { diagnose, type Investigation } from './diagnose';
+import type { FirstStartWatch } from './first-start';
 import type { ServerWatch } from './server-watch';
 import { markUnhealthy } from './unhealthy';
 
@@ -34,6 +35,8 @@ export interface ServicesToWaitFor extends ProgressOptions {
   investigation?: Investigation;
   /** Default: ports and sites aren't tried. */
   servers?: ServerWatch;
+  /** Default: no service starts for the first time. */
+  firstStarts?: FirstStartWatch;
   /** Gets the state of the services after each read. */
   onRead?: (convergence: Convergence) => void;
 }
@@ -53,6 +56,7 @@ export async function waitForServices(
     history = new TaskHistory(),
     investigation,
     servers,
+    firstStarts,
     onRead,
     ...terms
   }: ServicesToWaitFor,
@@ -62,6 +66,7 @@ export async function waitForServices(
   const progress = new Progress(terms);
   const { before } = terms;
   const statuses = new Map<string, ApiTask['Status']>();
+  const excused = firstStarts?.excused ?? new Set<string>();
   let hasCrashed = false;
   const outcome = await pollUntilDone({ step: 'its services', intervalMs: POLL_INTERVAL_MS }, context, async () => {
     // A crashed service may be waiting for the database of another stack.
@@ -75,26 +80,35 @@ export async function waitForServices(
       hasCrashed = true;
       return { pending: 'a task has crashed' };
     }
-    const tasks = [...own.filter(({ ID }) => before.has(ID)), ...marked];
-    const convergence = judgeConvergence(wanted, tasks, view.nodes, { before, touched });
+    const excusedSoFar = excused.size;
+    const counted = (await firstStarts?.withoutExcusedCrashes(marked, view)) ?? marked;
+    if (excused.size > excusedSoFar) servers?.restartClock();
+    const tasks = [...own.filter(({ ID }) => before.has(ID)), ...counted];
+    const ofSwarm = judgeConvergence(wanted, tasks, view.nodes, { before, touched });
+    const convergence = (await firstStarts?.judge(ofSwarm)) ?? ofSwarm;
     servers?.follow(convergence, { ...view, services: wanted });
     onRead?.(servers?.withFaults(convergence) ?? convergence);
     const ofTasks = progress.judge(convergence, Date.now(), view.tasks);
     return servers && 'done' in ofTasks && !ofTasks.done.failed ? servers.judge(ofTasks.done) : ofTasks;
   });
   if (terms.lasting && !outcome.failed)
-    await Promise.all(outcome.services.map((service) => warnOfCrashes(service, investigation, context)));
+    await Promise.all(outcome.services.map((service) => warnOfCrashes(service, excused, investigation, context)));
   return outcome;
 }
 
 async function warnOfCrashes(
   { name, places }: ServiceConvergence,
+  excused: ReadonlySet<string>,
   investigation: Investigation | undefined,
   context: StepContext,
 ): Promise<void> {
   const crashes = [...places.values()].flat().filter(isCrash);
   const suspect = lastOf(crashes);
   if (!suspect) return;
+  if (crashes.every(({ ID }) => excused.has(ID))) {
+    context.info(`${name} was restarted until the services that it needs were ready`);
+    return;
+  }
   const errors = [reasonOf(suspect) ?? []].flat();
   const diagnosis = investigation && (await diagnose({ name, errors, suspect }, investigation));
   const times = crashes.length === 1 ? 'once' : `${crashes.length} times`;

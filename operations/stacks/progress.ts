@@ -29,7 +29,9 @@ export function progressOfWave(
     if (isFinal) return [{ state: convergence.failed ? 'abandoned' : 'done', label, detail: count }];
     const waiting = Object.entries(service.states).map(([state, number]) => `${number} ${state}`);
     const watching = converged && !isJob(spec.Mode) ? ['watching for crashes'] : [];
-    const detail = [[count, ...waiting, ...watching].join(', '), ...service.errors.slice(0, 1)].join('; ');
+    const detail = [[count, ...waiting, ...watching].join(', '), service.errors[0] ?? service.waitsFor ?? []]
+      .flat()
+      .join('; ');
     return [{ state: 'running', label, detail }];
   });
 }

@@ -134,6 +134,26 @@ take() {
 # seed FROM BASE SUBPATH: as `take`, but does nothing if files are there already.
 seed() { [ -n "$(first_file "$2/$3" 2>/dev/null)" ] || take "$@"; }
 
+# give FOLDER CONTAINER USER: makes USER, as in a compose file, the owner of all files, and prints the ids. Does nothing if
+# USER has the folder already, or the container doesn't know the name.
+give() {
+  local user=${3%%:*} group='' entry=''
+  [[ $3 != *:* ]] || group=${3#*:}
+  [[ $3 =~ ^[0-9]+:[0-9]+$ ]] || entry=$(ids_in "$2" passwd "$user")
+  [[ $user =~ ^[0-9]+$ ]] || user=${entry%:*}
+  [[ $group =~ ^[0-9]*$ ]] || group=$(ids_in "$2" group "$group" | cut -d : -f 1)
+  group=${group:-${entry#*:}}
+  [[ $user:$group =~ ^[0-9]+:[0-9]*$ && $(stat --format=%u -- "$1") != "$user" ]] || return 0
+  chown --recursive --no-dereference -- "+$user:+${group:-0}" "$1"
+  echo "$user:${group:-0}"
+}
+
+# ids_in CONTAINER FILE NAME: prints the third and fourth field for a name or number in a file of the container's /etc.
+ids_in() {
+  { docker cp --follow-link "$1:/etc/$2" - | tar --extract --to-stdout || true; } 2>/dev/null |
+    awk -F : -v name="$3" '($1 == name || $3 == name) && !found++ { print $3 ":" $4 }'
+}
+
 # path_within BASE SUBPATH: prints the path. Refuses a link in SUBPATH, by which a container could lead to any folder.
 path_within() {
   local path

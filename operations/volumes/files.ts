@@ -34,6 +34,7 @@ const STEPS = {
   set_aside: 'keeping the files of an unnamed volume',
   take: 'moving the files of an unnamed volume',
   seed: 'creating a folder for the volume of an image',
+  give: 'giving a new volume to the user of its service',
 };
 
 /** Beside a volume's files; or apart, if those are on another file system. Source: backup/program/restore.sh. */

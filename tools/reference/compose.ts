@@ -75,8 +75,8 @@ stacks:
 
 - \`data\` becomes the volume \`shop_folder-uploads\`. It is [pinned](volumes.md) and can be [backed up](backups.md). It starts
   with what the image has at that place, never with the files on this computer. A folder can't be data inside another that is.
-  A new volume belongs to root unless the image has the folder; for a service with another \`user\`, change that once with
-  \`pulumi-swarm exec --user root\` and \`chown\`.
+  A new volume is given to the \`user\` of its service, or else to the image's \`USER\`. If services with different users share it,
+  mount it with \`:ro\` in those that only read.
 - \`content\` sends each file as a config, and hides what the image has in the folder. A change replaces the tasks. The limits are
   200 entries and 10 MB, and 1000 KB for a file; put more into an [image](images.md). Empty folders, \`.git\` and \`.state\`
   are left out, and links must lead to a file in the folder. For a file without \`:ro\`, the line confirms that it is only read.

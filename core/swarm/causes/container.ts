@@ -2,6 +2,7 @@
 import type { ApiContainer, ApiTask } from '../../docker/types';
 import { printable } from '../../text/printable';
 import { sizeText } from '../../text/sizes';
+import { hasHealthCheck } from '../services/tasks';
 import type { Cause } from './cause';
 
 /** 128 + SIGKILL. */
@@ -16,11 +17,16 @@ const LONGEST_OUTPUT = 300;
 export function causeInContainer(task: ApiTask, node: string, container?: ApiContainer): Cause | undefined {
   const limit = task.Spec.Resources?.Limits?.MemoryBytes;
   if (container?.State.OOMKilled && !container.State.Running) return outOfMemory(node, limit, 'was killed');
-  const unhealthy = container && failingHealthCheck(container);
-  if (unhealthy) return unhealthy;
+  const unhealthy = container && failingHealthCheck(container, task);
+  if (unhealthy) return { cause: unhealthy.cause, fix: unhealthy.fix };
   // Docker misses the kernel's event if the container ends at once: one time in four on Docker 28.
   const isKilled = task.Status.ContainerStatus?.ExitCode === KILLED && !task.Status.Err?.includes('unhealthy');
   return isKilled && limit ? outOfMemory(node, limit, 'was probably killed') : undefined;
+}
+
+/** True if swarm or the kernel has ended a task's process. */
+export function wasKilled({ Status: { State, Err = '', ContainerStatus } }: ApiTask): boolean {
+  return State === 'failed' && (ContainerStatus?.ExitCode === KILLED || Err.includes('unhealthy'));
 }
 
 function outOfMemory(node: string, limit: number | undefined, killed: string): Cause {
@@ -38,8 +44,16 @@ function outOfMemory(node: string, limit: number | undefined, killed: string): C
   };
 }
 
+export interface HealthFault extends Cause {
+  /** True if the image doesn't have the check's program, so that waiting is pointless. */
+  lacksProgram: boolean;
+}
+
 /** Returns the cause if a health check fails. Doesn't go by the health status: Docker calls every container unhealthy once it has ended. */
-export function failingHealthCheck({ State: { Health, Running }, Config }: ApiContainer): Cause | undefined {
+export function failingHealthCheck(
+  { State: { Health, Running }, Config }: ApiContainer,
+  task: ApiTask,
+): HealthFault | undefined {
   const last = Health?.Log?.at(-1);
   if (!Health || !last) return undefined;
   // Docker sends 0 for the default.
@@ -53,10 +67,15 @@ export function failingHealthCheck({ State: { Health, Running }, Config }: ApiCo
   const output = printable(check.Output.trim().replace(/\s+/g, ' ').slice(-LONGEST_OUTPUT));
   const lacksProgram =
     /executable file not found|no such file or directory: unknown/.test(output) || check.ExitCode === 127;
+  const inherited = hasHealthCheck(task.Spec)
+    ? ''
+    : 'the check is the HEALTHCHECK of the image: if it isn’t meant for this service, as for a worker, set `healthcheck: { disable: true }`; otherwise ';
+  const fix = lacksProgram
+    ? 'use a program that the image has in healthcheck.test, or add the missing program to the image'
+    : `correct the service or its healthcheck.test; if it only needs more time to start, raise ${Running && Health.FailingStreak === 0 ? 'convergeTimeoutSeconds of the stack' : 'healthcheck.start_period'}`;
   return {
     cause: `its health check fails${output === '' ? ` with status ${check.ExitCode}, and prints nothing` : `: ${output}`}`,
-    fix: lacksProgram
-      ? 'use a program that the image has in healthcheck.test, or add the missing program to the image'
-      : 'correct the service or its healthcheck.test; if it only needs more time to start, raise healthcheck.start_period',
+    fix: inherited + fix,
+    lacksProgram,
   };
 }

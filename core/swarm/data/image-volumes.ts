@@ -24,11 +24,13 @@ export interface ImageFacts {
   volumes: string[];
   /** As `NAME=value`. */
   variables: string[];
+  /** Its `USER`. */
+  user?: string;
 }
 
 export function factsOf({ Config }: Pick<ApiImage, 'Config'>): ImageFacts {
   const volumes = Object.keys(Config?.Volumes ?? {}).map((path) => normalPath(`/${path}`));
-  return { volumes: volumes.sort(), variables: Config?.Env ?? [] };
+  return { volumes: volumes.sort(), variables: Config?.Env ?? [], user: Config?.User };
 }
 
 /** A service with what is known of its image. */

@@ -3,7 +3,7 @@ import type { ApiService, ServiceSpec, TaskSpec } from '../../docker/types';
 import { withReportOf } from '../schedules/marks';
 import { withoutMarks } from '../volumes/marks';
 import { type Fingerprint, fingerprintService, isSame } from './fingerprint';
-import { runningOnce } from './jobs';
+import { isStoppedJob, runningOnce } from './jobs';
 import { isJob, modeName } from './mode';
 import { forceUpdateOf } from './rebalance';
 
@@ -56,12 +56,12 @@ export function updateFor(
   // If only the placement changes, tasks keep running on nodes that still match it.
   const isSameTask = meansSame({ TaskTemplate: { ...task, Placement: now.TaskTemplate.Placement } });
   const isSamePlacement = meansSame({ TaskTemplate: { ...now.TaskTemplate, Placement } });
+  // A forced restart or the repetition of a failed job starts new tasks anyway, so they get what fingerprints leave out.
+  const isRestart = forced > forceUpdateOf(running) || isStoppedJob(now);
   return {
     ...withReportOf(now, wanted),
     TaskTemplate: {
-      ...(isSameTask ? now.TaskTemplate : wanted.TaskTemplate),
-      // A forced restart replaces the tasks anyway, so the log limit can change with it.
-      ...(forced > forceUpdateOf(running) && { LogDriver: task.LogDriver }),
+      ...(isSameTask && !isRestart ? now.TaskTemplate : wanted.TaskTemplate),
       Placement: isSamePlacement ? now.TaskTemplate.Placement : Placement,
       ForceUpdate: Math.max(forceUpdateOf(running), forced),
     },

@@ -4,7 +4,9 @@ import type { ApiNetwork, ServiceMode, ServiceSpec } from '../../docker/types';
 import { isRecord } from '../../records';
 import { withoutEncryption } from '../encryption';
 import { withoutRuns } from '../schedules/marks';
+import { withKeptOwners } from '../volumes/owners';
 import { describeRest, PARTS, record, set, type Description } from './describe';
+import { withoutTimeToStart } from './health-checks';
 import { withoutKeepalive } from './keepalive';
 import { withoutLogLimit } from './log-limit';
 import { modeName } from './mode';
@@ -12,8 +14,8 @@ import { modeName } from './mode';
 /**
  * The declared settings of a service or a network, by their paths in a compose file. Settings without a key in a
  * compose file are under `other`, by their names in the Engine API. Equivalent services have equal fingerprints:
- * defaults, values that swarm adds, the keepalive, the log limit, forced restarts and the runs of scheduled jobs are
- * left out.
+ * defaults, values that swarm adds, settings that a deployment adds, such as the log limit, forced restarts and the runs
+ * of scheduled jobs are left out.
  */
 export type Fingerprint = Readonly<Record<string, Description>>;
 
@@ -26,7 +28,8 @@ const UNDECLARED = ['Name', 'TaskTemplate.ForceUpdate', 'TaskTemplate.Runtime', 
  * @param networkNames the name of each network by its id; a network without a name here keeps its id
  */
 export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): Fingerprint {
-  const whole = JSON.parse(JSON.stringify(withoutLogLimit(withoutKeepalive(withoutRuns(spec))))) as Tree;
+  const declared = withKeptOwners(withoutTimeToStart(withoutLogLimit(withoutKeepalive(withoutRuns(spec)))), []);
+  const whole = JSON.parse(JSON.stringify(declared)) as Tree;
   const print: Tree = {};
   const { replicas, concurrent } = countsOf(spec.Mode);
   const put = (to: string, description: Description | undefined): void => {

@@ -16,6 +16,7 @@ import { withKeepalive } from '../../../core/swarm/services/keepalive';
 import { isJob } from '../../../core/swarm/services/mode';
 import { forceUpdateOf, servicesToRebalance, servicesWithData } from '../../../core/swarm/services/rebalance';
 import { stackOf, waitingServices } from '../../../core/swarm/services/refusals';
+import { findFirstStarts } from '../../../core/swarm/services/rollout/first-start';
 import { pinOf } from '../../../core/swarm/volumes/marks';
 import type { Placement } from '../../../core/swarm/volumes/plan';
 import type { RunOnManager, SwarmTarget } from '../../../operations/access/access';
@@ -129,7 +130,8 @@ async function planOf(
       const before = (await guard.secure()) ? await readStack(name, onManager, context) : found;
       const placed = await place(deployment, { guard, before }, run, access, context);
       placements = placed.placements;
-      return placed;
+      // The health check of the proxies waits by itself.
+      return { ...placed, firstStarts: name === HTTPS_STACK ? undefined : findFirstStarts(guard, current, Date.now()) };
     },
     takePorts: (specs) => others.take(name, specs),
     returnPorts: (created) => others.giveBack(name, created),
@@ -160,7 +162,7 @@ async function place(
   for (const { Name } of pinned)
     await guard.prepare(Name, placements.find(({ spec }) => spec.Name === Name)?.nodes ?? before.nodes);
   const leaving = await labelLeavingNodes(pinned, before, run, onManager, context);
-  const toPlace = { environment, stack: name, specs: pinned, nodes: before.nodes, leaving };
+  const toPlace = { environment, stack: name, specs: guard.withOwners(pinned), nodes: before.nodes, leaving };
   const { specs, waiting: short } = await placeDuringOutage(toPlace, onManager, context);
   const waiting = new Map([...short, ...waitingServices(model, name, before), ...waitingForVolumes(name, placements)]);
   for (const [service, reason] of waiting) context.warn(`${service}: ${reason}`);

@@ -29,6 +29,9 @@ function job(counter: string): object {
   return service(counter, 'sleep 30; exit 0', { depends_on: ['web'], deploy: { mode: 'replicated-job' } });
 }
 
+/** Is starting until the third start of `web`. */
+const db = service('db', ':', { healthcheck: { test: '[ $$(busybox wc -l </starts/first) -gt 2 ]', interval: '2s' } });
+
 beforeAll(async () => {
   await machines.start();
   await machines.boot(1);
@@ -42,16 +45,16 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it('a service that crashes twice while its database starts is deployed, with a warning', async () => {
-  declare({ web: service('first', '[ $$n -gt 2 ] || exit 3'), db: service('db', ':') });
+it('a service that crashes twice while its database starts is deployed without a warning', async () => {
+  declare({ web: service('first', '[ $$n -gt 2 ] || exit 3'), db });
   const { text } = succeed(await environment.up());
-  expect(text).toMatch(/warning: app_web crashed 2 times, and runs now: task: non-zero exit \(3\)/);
+  expect(text).toContain('app_web was restarted until the services that it needs were ready');
 });
 
 it('a release that keeps being killed at its memory limit goes back, and names the limit', async () => {
   const hungry = 'sleep 15; exec busybox tail /dev/zero';
   const limit = { deploy: { resources: { limits: { memory: '24M' } } } };
-  declare({ web: service('hungry', hungry, limit), db: service('db', ':'), migrate: job('migrate') });
+  declare({ web: service('hungry', hungry, limit), db, migrate: job('migrate') });
   const { text } = await environment.up();
   expect(text).toMatch(/replica 1 failed \d times.*killed at its memory limit of 24M/);
   expect(text).toContain('rolled back to the previous version: app_web');
@@ -61,7 +64,7 @@ it('a release that keeps being killed at its memory limit goes back, and names t
 it('a task that is stopped as unhealthy and exits with 0 has crashed, for up and for tasks', async () => {
   const healthcheck = { test: ['CMD', 'sh', '-c', '[ ! -e /tmp/sick ]'], interval: '2s', retries: 2 };
   const sick = '[ $$n -gt 1 ] || { sleep 15; mkdir -p /tmp; : >/tmp/sick; }';
-  declare({ web: service('sick', sick, { healthcheck }), db: service('db', ':'), migrate: job('again') });
+  declare({ web: service('sick', sick, { healthcheck }), db, migrate: job('again') });
   const { text } = succeed(await environment.up());
   expect(text).toMatch(/warning: app_web crashed once, and runs now: stopped as unhealthy; its health check fails/);
   expect((await machines.run(1, 'docker service ps app_web')).join()).toContain('Complete');

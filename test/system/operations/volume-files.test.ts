@@ -41,6 +41,13 @@ describe('the files of a volume', () => {
     await server.stop();
   });
 
+  it('are given to a user once', async () => {
+    const user = shell('echo "$(id -u):$(id -g)"').trim();
+    const give = (): Promise<string> => runOnFiles(ssh, 'give', [join(folder, 'from'), '', user], signal);
+    await give();
+    expect([shell("find from -printf '%U:%G\\n' | sort -u").trim(), await give()]).toEqual([user, '']);
+  });
+
   it('keep their owners, modes, times, links and holes', async () => {
     await copy('from', 'to');
     const list = (name: string): string =>

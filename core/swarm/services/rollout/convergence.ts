@@ -65,6 +65,8 @@ export interface ServiceConvergence {
   failedPull?: FailedPull;
   /** What to do if it doesn't converge, where its tasks show that. */
   fix?: string;
+  /** Why a task is still starting. */
+  waitsFor?: string;
   converged: boolean;
   /**
    * True if it will not converge by itself: a crash loop, a task that isn't restarted, or an update that was paused or

@@ -38,7 +38,7 @@ export class SimulatedContainer {
     private readonly machine: SimulatedMachine,
     readonly request: ContainerRequest,
   ) {
-    const { Volumes = {}, files = [] } = machine.pulledImages.configOf(request.image);
+    const { Volumes = {}, files = [], owners = {} } = machine.pulledImages.configOf(request.image);
     const given = request.mounts.map((mount) => ({ ...mount, Target: tidy(mount.Target) }));
     const uncovered = Object.keys(Volumes).filter((path) => !given.some(({ Target }) => Target === tidy(path)));
     const all = [...given, ...uncovered.map((path) => ({ Type: 'volume', Target: tidy(path) }))];
@@ -46,6 +46,7 @@ export class SimulatedContainer {
     const empty = this.mounts.filter((one) => one.volume && !one.VolumeOptions?.NoCopy && !one.folder?.hasFiles());
     for (const { folder, Target } of empty)
       for (const file of files) if (file.startsWith(`${Target}/`)) folder?.write(posix.relative(Target, file));
+    for (const { folder, Target } of empty) if (folder) folder.owner = owners[Target] ?? folder.owner;
     if (request.isRunning)
       for (const name of ['hostname', 'hosts', 'resolv.conf']) machine.files.write(`${this.home}/${name}`);
     machine.containersById.set(this.id, this);

@@ -1,4 +1,4 @@
-/** The files of a simulated machine, without owners, modes and links. */
+/** The files of a simulated machine, without modes and links. */
 import { posix } from 'node:path';
 
 export interface File {
@@ -14,6 +14,7 @@ export class Folder {
   readonly entries = new Map<string, Folder | File>();
   /** Set if a file system is mounted here: its type as `stat --file-system` prints it, such as `nfs`. */
   fileSystem: string | undefined;
+  owner = '0';
   /** Returns true if it counts as having files that no test has written. */
   hasAssumedFiles = (): boolean => false;
 

@@ -8,6 +8,8 @@ export interface ImageConfig {
   Env?: string[];
   /** No part of the API: paths of files in the image, which Docker copies to an empty volume. */
   files?: string[];
+  /** No part of the API: the owners of folders in the image, which Docker copies too. */
+  owners?: Record<string, string>;
   [more: string]: unknown;
 }
 

@@ -30,6 +30,12 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
     files.put(path, new Folder());
     return [kept];
   },
+  give: (files, path, _container, user) => {
+    const folder = existing(files, path);
+    if (folder.owner === user) return [];
+    folder.owner = user;
+    return [user];
+  },
   take,
   seed: (files, from, base, subpath) =>
     files.folder(`${base}/${subpath}`)?.hasFiles() ? [] : take(files, from, base, subpath),

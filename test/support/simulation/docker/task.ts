@@ -46,6 +46,8 @@ export class Task {
   /** How its process ends, if the test has planned that. */
   ending: Ending | undefined;
   server: ServerBehaviour = 200;
+  /** Milliseconds until its process listens, and passes a health check. */
+  setUpTime = 0;
   /** The task template from which it was created. */
   readonly spec: TaskSpec;
   private readonly iteration: number | undefined;
@@ -79,6 +81,24 @@ export class Task {
 
   get isRunning(): boolean {
     return this.state === 'running';
+  }
+
+  get isSettingUp(): boolean {
+    return this.isRunning && Date.now() - this.startedAt < this.setUpTime;
+  }
+
+  /** Milliseconds after which swarm stops a task that is still setting up; undefined without a health check. */
+  get patience(): number | undefined {
+    const ofImage = this.member?.machine.pulledImages.configOf(this.image).Healthcheck as object | undefined;
+    const check = {
+      Interval: 30e9,
+      Retries: 3,
+      StartPeriod: 0,
+      Test: ['NONE'],
+      ...ofImage,
+      ...this.spec.ContainerSpec?.Healthcheck,
+    };
+    return check.Test[0] === 'NONE' ? undefined : (check.StartPeriod + check.Retries * check.Interval) / 1e6;
   }
 
   /** True if the service has changed since the task was created, or if it belongs to an earlier run of a job. */
@@ -145,6 +165,8 @@ export class Task {
       this.state = 'shutdown';
     }
     if (!this.isRunning) return;
+    if (this.isSettingUp && now - this.startedAt >= (this.patience ?? Infinity))
+      this.ending = { after: 0, status: 137 };
     const { after = crash, status } = this.ending ?? {};
     if (after !== undefined && now - this.startedAt >= after) this.end(status === 0 ? 'complete' : 'failed');
     else if (isJob(this.service.Spec.Mode) && now - this.startedAt >= job) this.state = 'complete';
@@ -152,7 +174,8 @@ export class Task {
   }
 
   entry(): ApiTask {
-    const { id: ID, createdAt, service, member, place, spec, iteration, state } = this;
+    const { id: ID, createdAt, service, member, place, spec, iteration } = this;
+    const state = this.isSettingUp && this.patience !== undefined ? 'starting' : this.state;
     const wanted = isJob(service.Spec.Mode) ? 'complete' : 'running';
     const changedAt = this.changedAt ?? createdAt;
     const ContainerStatus = { ContainerID: this.container?.id, ExitCode: 0 };

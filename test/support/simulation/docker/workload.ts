@@ -50,6 +50,8 @@ export class Workload {
   readonly crashes = new Map<string, number>();
   /** How the next tasks of an image end, one entry for each. Later tasks keep running. */
   readonly endings = new Map<string, Ending[]>();
+  /** Milliseconds until the process of an image listens, and passes a health check. Default: 0. */
+  readonly setUpTimes = new Map<string, number>();
   /** Milliseconds that the job of an image takes. Default: as the pace says. */
   readonly jobTimes = new Map<string, number>();
   /** Milliseconds that the process of an image takes to stop, if its grace period allows. Default: as the pace says. */
@@ -254,6 +256,7 @@ export class Workload {
     const { refusal = this.refusalOf(task, member), ending, server } = this.programs?.start(task, member) ?? {};
     task.ending = ending ?? this.endings.get(task.image)?.shift();
     task.server = server ?? this.servers.get(task.image) ?? task.server;
+    task.setUpTime = this.setUpTimes.get(task.image) ?? 0;
     task.start(member, refusal);
     if (task.isRunning) this.programs?.started?.(task, member);
     if (old && task.isRunning) this.overlaps.push(`${Name}: ${task.image} beside ${old.image}`);

@@ -1,4 +1,5 @@
 /** Simulates the scripts that try the servers in containers. */
+import { suggestsDatabase } from '../../../../core/swarm/data/paths';
 import { parametersIn } from '../data/scripts';
 import type { Task } from '../docker/task';
 import type { SimulatedMachine } from './machine';
@@ -22,9 +23,11 @@ function tasksInSwarm({ membership }: SimulatedMachine): Task[] {
   return membership?.swarm.members.flatMap(({ machine }) => machine.tasks) ?? [];
 }
 
-/** Returns the lines of /proc/net/tcp. A server listens on all ports that its service publishes. */
+/** Returns the lines of /proc/net/tcp. A server listens on all ports that its service publishes, and a database in any case. */
 function socketsOf(task: Task | undefined): string[] {
-  const ports = task?.server === 'deaf' ? [] : (task?.service.Spec.EndpointSpec?.Ports ?? []);
+  if (!task || task.server === 'deaf' || task.isSettingUp) return [];
+  const { Spec } = task.service;
+  const ports = Spec.EndpointSpec?.Ports ?? (suggestsDatabase(Spec) ? [{ TargetPort: 5432 }] : []);
   return ports.map(
     ({ TargetPort }) => `0: 00000000:${TargetPort.toString(16).toUpperCase().padStart(4, '0')} 00000000:0000 0A 0:0`,
   );

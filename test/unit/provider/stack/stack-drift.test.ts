@@ -1,4 +1,5 @@
 /** What somebody does to a stack by hand, on a simulated swarm: a refresh sees it, and the next deployment puts it right. */
+import { withoutTimeToStart } from '../../../../core/swarm/services/health-checks';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { type ServiceSpec } from '../../../../core/docker/types';
 import { Scene } from '../../../support/simulation/scene';
@@ -103,7 +104,7 @@ describe('drift of a stack', () => {
     });
     const places = Object.keys(changes).map((place) => `observed.web.${place}`);
     expect((await putRight()).sort()).toEqual(places.sort());
-    expect(scene.service('app_web').Spec).toEqual(before);
+    expect(withoutTimeToStart(scene.service('app_web').Spec)).toEqual(withoutTimeToStart(before));
     expect(scene.service('app_db').Version).toEqual(Version);
   });
 

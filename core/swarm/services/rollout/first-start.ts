@@ -1,0 +1,87 @@
+/** Decides which services of a deployment start for the first time, and what the ends of their tasks mean. */
+import type { ApiService, ApiTask, ServiceSpec } from '../../../docker/types';
+import { wasKilled } from '../../causes/container';
+import { type Inventory, mountedData, serviceNamed } from '../../data/inventory';
+import { runsClient, suggestsDatabase } from '../../data/paths';
+import { contentOf, type Place } from '../../data/places';
+import type { DataPlan } from '../../data/plan';
+import type { Release } from '../../releases/history';
+import { isServer, type SiteRoute } from '../../releases/servers';
+import { imageOf } from '../../releases/undo';
+import { isScheduled } from '../../schedules/marks';
+import { isAnyJob, isJob } from '../mode';
+import { hasContainer } from '../tasks';
+import { judgeService, type ServiceConvergence } from './convergence';
+import { crashingServices } from './crash-loops';
+
+export interface FirstStarts {
+  specs: readonly ServiceSpec[];
+  /** The stack and its disks before the deployment. */
+  inventory: Inventory;
+}
+
+/**
+ * Finds the services that have never worked, and those that the user lets start without their data. The new services of
+ * a released stack only count if one of them has data to set up, so that other broken releases fail quickly.
+ * @param now milliseconds since 1970
+ */
+export function findFirstStarts(
+  { plan, inventory }: { plan: DataPlan; inventory: Inventory },
+  current: Release | undefined,
+  now: number,
+): FirstStarts {
+  const crashing = crashingServices(inventory, now).map(({ name }) => name);
+  const hasWorked = ({ Name }: ServiceSpec): boolean => {
+    const service = serviceNamed(Name, inventory);
+    if (!service) return false;
+    if (current?.services.some((released) => released.Name === Name)) return true;
+    return judgeService(service, inventory.tasks, inventory.nodes).converged && !crashing.includes(Name);
+  };
+  const added = plan.specs.filter((spec) => !hasWorked(spec));
+  const isSetUp = !current || added.some((spec) => mountedData({ spec }).length > 0);
+  const isEmptied = ({ Name }: ServiceSpec): boolean =>
+    plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
+  return { specs: plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec)), inventory };
+}
+
+/** The first task on new volumes or folders, which was killed. */
+export interface KilledSetUp {
+  task: ApiTask;
+  places: Place[];
+}
+
+/** A database only sets up an empty folder, so its next task would be healthy with half of its tables. */
+export function killedSetUp(service: ServiceConvergence, { specs, inventory }: FirstStarts): KilledSetUp | undefined {
+  const spec = specs.find(({ Name }) => Name === service.name);
+  if (!spec || isAnyJob(spec)) return undefined;
+  const mounted = mountedData({ spec }, inventory.record.policies);
+  const whole = new Map(mounted.map((place) => [place.source, { ...place, subpath: undefined }]));
+  return [...service.places.values()].flatMap((tasks) => {
+    const [task] = tasks.filter(hasContainer).sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt));
+    if (!task || !wasKilled(task)) return [];
+    const disk = inventory.disks.get(task.NodeID ?? '');
+    const places = [...whole.values()].filter((place) => ['missing', 'empty'].includes(contentOf(place, disk)));
+    return places.length > 0 ? { task, places } : [];
+  })[0];
+}
+
+/**
+ * Returns what has to happen before another service can no longer be the reason for a crash; undefined if it is none.
+ * Without a health check, a database runs long before it opens its port.
+ */
+export function readinessOf(
+  { ID, Spec }: ApiService,
+  crash: ApiTask,
+  { specs }: FirstStarts,
+  routes: readonly SiteRoute[],
+): 'runs' | 'listens' | 'completes' | undefined {
+  if (ID === crash.ServiceID || isScheduled(Spec)) return undefined;
+  const isFirstStart = specs.some(({ Name }) => Name === Spec.Name);
+  if (isJob(Spec.Mode)) return isFirstStart ? 'completes' : undefined;
+  const { Command = [], Args = [] } = Spec.TaskTemplate.ContainerSpec ?? {};
+  // A worker has the variables of the database, but the image of the application.
+  const isOtherProgram = imageOf(Spec) !== crash.Spec.ContainerSpec?.Image;
+  if (isOtherProgram && suggestsDatabase(Spec) && !runsClient([...Command, ...Args])) return 'listens';
+  if (!isFirstStart) return undefined;
+  return isServer(Spec, routes) ? 'listens' : 'runs';
+}

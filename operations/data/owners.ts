@@ -1,0 +1,54 @@
+/** Gives the new volumes that stand for mounted folders to the user of their service (core/swarm/volumes/owners.ts). */
+import type { ApiNode, ServiceSpec } from '../../core/docker/types';
+import { contentOf, placeIn } from '../../core/swarm/data/places';
+import { takesTasks } from '../../core/swarm/membership/nodes';
+import { imageOf } from '../../core/swarm/releases/undo';
+import { matchesConstraints } from '../../core/swarm/services/constraints';
+import { withoutKeptMounts } from '../../core/swarm/volumes/kept-mounts';
+import { ownConstraints } from '../../core/swarm/volumes/marks';
+import { folderMounts, ownerOf, userOf } from '../../core/swarm/volumes/owners';
+import type { Logins } from '../access/registry-logins';
+import type { StepContext } from '../context';
+import { runOnFiles } from '../volumes/files';
+import type { NodeReader } from './reader';
+import { withIdleContainer } from './secure';
+
+interface Surroundings {
+  reader: NodeReader;
+  logins: Logins;
+  /** All services of the stack. */
+  specs: readonly ServiceSpec[];
+  /** Names of the volumes that have got their owner already; is extended. */
+  given: Set<string>;
+}
+
+/** A volume with files stays as it is. */
+export async function giveVolumesToUser(
+  spec: ServiceSpec,
+  candidates: readonly ApiNode[],
+  { reader, logins, specs, given }: Surroundings,
+  context: StepContext,
+): Promise<void> {
+  const image = imageOf(spec);
+  const user = userOf({ spec, image: reader.images.get(image) });
+  const workloads = specs.map((one) => ({ spec: one, image: reader.images.get(imageOf(one)) }));
+  const nodes = candidates.filter((node) => takesTasks(node) && matchesConstraints(node, ownConstraints(spec)));
+  for (const mount of folderMounts(withoutKeptMounts(spec))) {
+    const place = placeIn(mount);
+    if (!place || mount.VolumeOptions?.DriverConfig || ownerOf(place.source, workloads) !== user) continue;
+    await reader.readDisks(nodes, [place]);
+    const contentOn = ({ ID }: ApiNode): string => contentOf(place, reader.disks.get(ID));
+    // Swarm will start the service where its files are.
+    if (!given.has(place.source) && nodes.some((node) => contentOn(node) === 'files')) continue;
+    const due = given.has(place.source) ? ['missing'] : ['missing', 'empty'];
+    for (const node of nodes.filter((one) => due.includes(contentOn(one)))) {
+      const machine = await reader.connect(node);
+      const owner = await withIdleContainer(machine, { image, mount, logins }, mount.Target, context, (folder, id) =>
+        runOnFiles(machine.ssh, 'give', [folder, id, user], context.signal),
+      );
+      if (!owner) break;
+      given.add(place.source);
+      context.info(`the volume ${place.source} on ${machine.name} belongs to ${owner}, the user of ${spec.Name}`);
+    }
+  }
+}

@@ -1,0 +1,214 @@
+/** What docker compose lets new services and jobs do, on a simulated swarm. Real ones: test/matrix/stacks/applications.test.ts. */
+import { EngineApi } from '../../../../core/docker/engine-api';
+import type { ApiContainer } from '../../../../core/docker/types';
+import { withoutTimeToStart } from '../../../../core/swarm/services/health-checks';
+import type * as simulatedTime from '../../../support/simulated-time';
+import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
+import type { Workload } from '../../../support/simulation/docker/workload';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
+);
+
+const CHECK = { test: 'pg_isready', interval: '5s' };
+const JOB = { image: 'web:1', deploy: { mode: 'replicated-job' } };
+
+let data: DataScene;
+let workload: Workload;
+
+beforeEach(async () => {
+  data = await DataScene.start();
+  data.db = { image: 'postgres:17', volumes: [`data:${PGDATA}`] };
+  ({ workload } = data.app.scene.simulation.swarm);
+});
+
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+
+const taskIds = (): string[] => workload.list().map(({ ID }) => ID);
+const checkOf = (service: string): unknown =>
+  data.app.scene.service(service).Spec.TaskTemplate.ContainerSpec?.Healthcheck;
+
+async function secondsToFail(work: Promise<unknown>, message: string | RegExp): Promise<number> {
+  const start = Date.now();
+  await expect(work).rejects.toThrow(message);
+  return (Date.now() - start) / 1000;
+}
+
+/** Lets the tasks of the images `web:…` exit after a second, for so long from now on. */
+function crashFor(seconds: number): void {
+  const end = Date.now() + seconds * 1000;
+  workload.programs = {
+    restartDelay: 5000,
+    start: ({ image }) => (image.startsWith('web:') && Date.now() < end ? { ending: { after: 1000 } } : {}),
+  };
+}
+
+describe('a database that takes a minute to set itself up', () => {
+  beforeEach(() => {
+    workload.setUpTimes.set('postgres:17', 60_000);
+  });
+
+  it.each([CHECK, { ...CHECK, start_period: '10s' }])(
+    'is not killed by the check %j, which shows no drift',
+    async (healthcheck) => {
+      await data.up({ healthcheck });
+      await data.app.run.refresh();
+      expect(await data.up()).toEqual([]);
+      data.others = { web: { image: 'web:1' } };
+      await data.up();
+      expect([taskIds().length, data.app.scene.warnings]).toEqual([2, []]);
+    },
+  );
+
+  it('is not killed by the check of its image', async () => {
+    data.addImage('postgres:17', [PGDATA], { Healthcheck: { Test: ['CMD', 'ready'], Interval: 5e9 } });
+    await data.up();
+    expect(taskIds()).toHaveLength(1);
+  });
+
+  it.each(['release', 'restart'] as const)('has its own check again after a %s', async (change) => {
+    workload.setUpTimes.clear();
+    await data.up({ healthcheck: { ...CHECK, start_period: '90s' } });
+    await data[change]();
+    expect(checkOf('app_db')).toMatchObject({ StartPeriod: 90e9 });
+  });
+
+  it.each([{}, { healthcheck: CHECK }])('is awaited by an application that exits until then: %j', async (settings) => {
+    data.others = { web: { image: 'web:1', ports: ['80:80'] }, worker: { image: 'web:1' } };
+    crashFor(60);
+    await data.up(settings);
+    expect(taskIds().length).toBeGreaterThan(15);
+    expect(data.app.scene.warnings).toEqual([]);
+  });
+
+  it('excuses no crash once it listens', async () => {
+    data.others = { web: { image: 'web:1' } };
+    crashFor(Infinity);
+    expect(await secondsToFail(data.up(), 'replica 1 failed 2 times')).toBeLessThan(85);
+  });
+
+  it('excuses no crash after the time limit', async () => {
+    data.others = { web: { image: 'web:1' } };
+    data.inputs = { convergeTimeoutSeconds: 20 };
+    crashFor(Infinity);
+    expect(await secondsToFail(data.up(), /replica 1 failed \d times/)).toBeLessThan(50);
+  });
+
+  it('excuses no crash in a later release', async () => {
+    data.others = { web: { image: 'web:1' } };
+    await data.up();
+    data.others = { web: { image: 'web:2' } };
+    crashFor(Infinity);
+    expect(await secondsToFail(data.up(), 'rolled back to the previous version')).toBeLessThan(30);
+  });
+});
+
+it('broken services don’t excuse each other', async () => {
+  data.others = { web: { image: 'web:1', ports: ['80:80'] }, api: { image: 'web:2', ports: ['81:80'] } };
+  workload.servers.set('web:1', 'deaf').set('web:2', 'deaf');
+  workload.crashes.set('web:1', 3000).set('web:2', 4000);
+  expect(await secondsToFail(data.up(), /failed \d times/)).toBeLessThan(20);
+});
+
+it('a first start doesn’t wait for a check whose program is missing', async () => {
+  workload.setUpTimes.set('postgres:17', Infinity);
+  const Health = { FailingStreak: 0, Log: [{ ExitCode: 127, Output: 'curl: not found' }] };
+  jest.spyOn(EngineApi.prototype, 'container').mockResolvedValue({ State: { Running: true, Health } } as ApiContainer);
+  expect(await secondsToFail(data.up({ healthcheck: CHECK }), 'check fails: curl: not found')).toBeLessThan(15);
+});
+
+describe('a first task that is killed', () => {
+  const kill = (): unknown => workload.endings.set('postgres:17', [{ after: 3000, status: 137 }]);
+
+  it('fails the run on a new volume, and gets no successor', async () => {
+    kill();
+    await expect(data.up()).rejects.toThrow(
+      /killed during its first start, so the volume app_data may be half set up.*app_db is removed again.*volumes .*app_data/,
+    );
+    expect(workload.services.size).toBe(0);
+  });
+
+  it('is only a crash on a volume that has files', async () => {
+    await data.up();
+    data.write(PGDATA);
+    workload.remove(data.app.scene.service('app_db').ID);
+    kill();
+    await data.release();
+    expect(data.app.scene.warnings.join()).toContain('app_db crashed once');
+  });
+});
+
+describe('a job with the image of a web server', () => {
+  beforeEach(() => {
+    data.addImage('web:1', [], { Healthcheck: { Test: ['CMD', 'curl'], Interval: 5e9 } });
+    workload.setUpTimes.set('web:1', Infinity);
+  });
+
+  it.each([{}, { healthcheck: CHECK }])('runs to its end: %j', async (settings) => {
+    await data.up();
+    workload.jobTimes.set('web:1', 40_000);
+    data.others = { migrate: { ...JOB, ...settings } };
+    await data.up();
+    expect(workload.list().map(({ Status }) => Status.State)).toEqual(['running', 'complete']);
+  });
+
+  it('has no check on a schedule either', async () => {
+    data.others = { report: JOB };
+    data.inputs = { overrides: { report: { schedule: '0 3 * * *' } } };
+    await data.up();
+    expect(checkOf('app_report')).toMatchObject({ Test: ['NONE'] });
+  });
+
+  it('doesn’t run again after an upgrade, and no task is restarted', async () => {
+    const deploy = workload.deploy.bind(workload);
+    const earlierVersion = jest
+      .spyOn(workload, 'deploy')
+      .mockImplementation((spec, version) => deploy(withoutTimeToStart(spec), version));
+    data.others = { migrate: JOB };
+    await data.up({ healthcheck: CHECK });
+    earlierVersion.mockRestore();
+    const before = taskIds();
+    data.others.other = { image: 'other:1' };
+    await data.up();
+    expect([taskIds().slice(0, -1), checkOf('app_migrate')]).toEqual([before, undefined]);
+  });
+});
+
+describe('a folder that becomes a volume', () => {
+  const owner = (): unknown => data.machine().files.folder('/var/lib/docker/volumes/app_folder-files/_data')?.owner;
+
+  beforeEach(() => {
+    data.db = { image: 'store:1', volumes: ['./files:/files'] };
+    data.inputs = { mounts: { './files': 'data' } };
+  });
+
+  it.each([
+    ['1000:1000', { user: '1000:1000' }, {}],
+    ['1000', { user: '1000' }, { User: '472', owners: { '/files': '472' } }],
+    ['node', {}, { User: 'node' }],
+    ['999', {}, { owners: { '/files': '999' } }],
+  ])('belongs to %s with %j and the image %j, also for later tasks', async (expected, settings, image) => {
+    data.addImage('store:1', [], image);
+    await data.up(settings);
+    expect(owner()).toBe(expected);
+    await data.release();
+    await data.restart();
+    await data.app.run.refresh();
+    expect([owner(), await data.up()]).toEqual([expected, []]);
+  });
+
+  it('keeps its owner once it has files', async () => {
+    await data.up();
+    data.write('/files');
+    await data.up({ user: '1000' });
+    expect(owner()).toBe('0');
+  });
+
+  it('is given to neither of two users', async () => {
+    data.others = { web: { ...data.db, user: '33' } };
+    await data.up({ user: '1000' });
+    expect(owner()).toBe('0');
+  });
+});
