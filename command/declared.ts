@@ -1,6 +1,6 @@
 /** Collects from an environment's state what its deployments have declared, for the verdict on its health. */
 import type { DeclaredEnvironment } from '../operations/health/declared';
-import { backupNodesAmong } from './data/backup-nodes';
+import { backupNodesAmong, pausesOf } from './data/backup-nodes';
 import type { RunningEnvironment } from './open';
 import { encryptedResourcesOf } from './project/pulumi/state';
 import { hasSucceededSince } from './project/state/history';
@@ -21,6 +21,7 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
     exposures: exposuresOf(stacks),
     backupNodes,
     backedUpVolumes: backupNodes.flatMap(({ backup }) => Object.keys({ ...backup.volumes, ...backup.folders })),
+    pauses: pausesOf(backupNodes),
     filteringNodes: filteringNodesAmong(resources),
     https: httpsAmong(resources),
     pending: pendingAmong(resources),

@@ -19,6 +19,7 @@ import {
 import { type Logins } from '../operations/access/registry-logins';
 import { type WithLock } from '../operations/lock';
 import { type Investigation } from '../operations/services/diagnose';
+import { explainLoss, NoNodes } from './loss';
 import { type Project } from './project/project';
 import { readProjectFile } from './project/pulumi/settings';
 import { resourcesOf } from './project/pulumi/state';
@@ -45,6 +46,8 @@ export async function withEnvironment<T>(
   const running = new RunningEnvironment(target, resources, signal);
   try {
     return await work(running);
+  } catch (error) {
+    throw await explainLoss(error, running);
   } finally {
     await running.access.close();
   }
@@ -80,7 +83,7 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   /** @throws Error if there are none */
   get nodes(): readonly StoredNode[] {
     if (this.storedNodes.length > 0) return this.storedNodes;
-    throw new Error(withFix(`${this.environment} has no nodes`, commandLine('up', this.environment)));
+    throw new NoNodes(withFix(`${this.environment} has no nodes`, commandLine('up', this.environment)));
   }
 
   get managers(): ManagerEndpoint[] {

@@ -43,11 +43,28 @@ export function ofOneSwarm(resources: StoredResource[], name: string): StoredRes
 }
 
 export function nodesAmong(resources: readonly StoredResource[]): StoredNode[] {
+  return withConnections(resources, 'swarm:index:Node');
+}
+
+/** Returns the nodes. After a refresh has found their swarm gone, returns their machines, each as a possible manager. */
+export function machinesAmong(resources: readonly StoredResource[]): StoredNode[] {
+  const nodes = nodesAmong(resources);
+  if (nodes.length > 0) return nodes;
+  const hosts = withConnections(resources, 'swarm:index:Host');
+  return [...grouped(hosts, ({ name }) => name)].map(([name, [{ connection }]]) => ({
+    name,
+    connection,
+    role: 'manager',
+    address: connection.host,
+  }));
+}
+
+function withConnections(resources: readonly StoredResource[], wanted: string): StoredNode[] {
   // The login that machines share is in their provider's configuration.
   const providers = resources.filter(({ type }) => type === 'pulumi:providers:swarm');
   const logins = new Map(providers.map(({ urn, id, inputs }) => [`${urn}::${id}`, inputs as { login?: Connection }]));
   return resources
-    .filter(({ type }) => type === 'swarm:index:Node')
+    .filter(({ type }) => type === wanted)
     .map(({ inputs, provider = '' }) => {
       const node = withoutConnectionLines({ ...inputs }) as unknown as StoredNode;
       return { ...node, connection: withLoginOf(node.connection, logins.get(provider)?.login ?? {}) };

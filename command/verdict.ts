@@ -6,6 +6,7 @@ import { type Finding, findingText, isProblem } from '../operations/health/findi
 import { awaitHealth, type Patience, type Scope, type Settled } from '../operations/health/settle';
 import { declaredIn } from './declared';
 import { recordSuccess } from './deploy/undone';
+import { explainLoss } from './loss';
 import { type RunningEnvironment } from './open';
 import { print, printError } from './terminal/print';
 
@@ -23,7 +24,8 @@ export async function settle(running: RunningEnvironment, scope: Scope, occasion
     return await awaitHealth(declaredIn(running), running, scope, { nodeSeconds, isComing, status });
   } catch (error) {
     if (error instanceof ForeignSwarm || running.signal.aborted) throw error;
-    throw new Error(`it is unknown whether ${running.environment} is running: ${messageOf(error)}`, { cause: error });
+    const reason = messageOf(await explainLoss(error, running));
+    throw new Error(`it is unknown whether ${running.environment} is running: ${reason}`, { cause: error });
   }
 }
 

@@ -4,6 +4,7 @@ import { isDeferred } from '../components/deferred';
 import { checkBackup } from '../core/hosts/backup-rules';
 import type { Problem } from '../core/problem';
 import { restoreRequest } from '../core/restore-request';
+import { allowsEmptyVolumes } from '../core/swarm/data/agreement';
 import type { EnvironmentFile } from './schema';
 
 /** @param environment name of the environment */
@@ -11,7 +12,7 @@ export function backupProblems({ backup, nodes }: EnvironmentFile, environment: 
   if (!backup) {
     const message =
       'missing, but this run restores backups; add this section with the repository and password of the backups';
-    return restoreRequest(environment) ? [{ path: 'backup', message }] : [];
+    return restoreRequest(environment) && !allowsEmptyVolumes(environment) ? [{ path: 'backup', message }] : [];
   }
   const names = new Set(nodes.map(({ name }) => name));
   const unknown = Object.entries(backup.folders).flatMap(([path, { nodes: wanted = [] }]) => {

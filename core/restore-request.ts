@@ -1,8 +1,8 @@
 /** Tells the program and the provider that a run restores backups. */
 
 /**
- * Set by `restore`: name of the environment, when the restore began, and the time until which backups count (may be left
- * out), separated by spaces.
+ * Set by `restore`: name of the environment, when the restore began, the time until which backups count (may be empty), and
+ * the digests as JSON, separated by spaces.
  */
 const VARIABLE = 'SWARM_RESTORE';
 
@@ -11,16 +11,25 @@ export interface RestoreRequest {
   id: string;
   /** Backups made after this time don't count. Default: all count. */
   before?: Date;
+  /** The digests that the lost swarm ran, by `digestKey`, for backups that name no image. Default: none. */
+  digests?: Record<string, string>;
 }
 
 /** Returns what this run has to restore in an environment; undefined in other runs. */
 export function restoreRequest(environment: string): RestoreRequest | undefined {
-  const [name, id, before] = (process.env[VARIABLE] ?? '').split(' ');
+  const [name, id, before, digests] = (process.env[VARIABLE] ?? '').split(' ');
   if (name !== environment || id === undefined) return undefined;
-  return { id, ...(before && { before: new Date(before) }) };
+  return {
+    id,
+    ...(before && { before: new Date(before) }),
+    ...(digests && { digests: JSON.parse(digests) as Record<string, string> }),
+  };
 }
 
 /** Returns the environment variables for such a run. */
-export function restoreVariables(environment: string, { id, before }: RestoreRequest): Record<string, string> {
-  return { [VARIABLE]: [environment, id, before?.toISOString()].filter(Boolean).join(' ') };
+export function restoreVariables(
+  environment: string,
+  { id, before, digests = {} }: RestoreRequest,
+): Record<string, string> {
+  return { [VARIABLE]: [environment, id, before?.toISOString(), JSON.stringify(digests)].join(' ') };
 }

@@ -6,7 +6,7 @@ import { type ReadSource } from '../core/state/import-source';
 import { type PropertyMap } from '../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../core/swarm/endpoints';
 import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
-import { isSwarmLocked, isSwarmUnreachable } from '../operations/access/no-manager';
+import { isSwarmLocked, isSwarmUnreachable, NoManager } from '../operations/access/no-manager';
 import { WaitAbandoned } from '../operations/failures';
 import { holderFor } from '../operations/lock/holder';
 import { withStoredManagers } from './old-formats/missing-managers';
@@ -142,6 +142,11 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
         // this.
         return { ...old, outputs: resource.outputsWhenUnreachable?.(old) ?? old.outputs };
       }
+      if (isKnown && (await power.haveAllOtherKeys([...managers, ...own], context))) {
+        // Only the update knows whether the user has set the new keys already, so it names the fix.
+        if (run.notices.isFirstTime(OTHER_KEYS)) context.warn(OTHER_KEYS);
+        return { ...old, outputs: resource.outputsWhenUnreachable?.(old) ?? old.outputs };
+      }
       return resource
         .read(old, { ...context, isRefresh: true, waitsForElectionsOnly: true })
         .catch((error: unknown) => {
@@ -159,6 +164,8 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
         return;
       }
       await resource.delete(old, context).catch((error: unknown) => {
+        // Its stored managers may have an address or a host key of the past.
+        if (run.firstContact.isSwarmGone && error instanceof NoManager) return;
         if (!areMachinesDeleted(context.urn) || context.signal.aborted) {
           run.failures.isRunEnding = true;
           throw error;
@@ -174,6 +181,7 @@ function managersOf({ inputs }: { inputs: PropertyMap }): ManagerEndpoint[] {
 }
 
 const MANAGERS_OFF = 'the managers are off, so stacks and nodes are deleted with their machines';
+const OTHER_KEYS = 'no manager has the host key of the last run; showing the last known state';
 const SKIPPED = 'skipped: its machines are being deleted too';
 const LAST_KNOWN_STATE = 'showing the last known state';
 

@@ -1,16 +1,17 @@
 /** The nodes that make backups, as recorded in an environment's state. */
 import { commandLine, page } from '../../core/command-line';
 import { isConnectionFailure, withFix } from '../../core/errors';
+import { backup as definition } from '../../core/settings/backup';
 import { type BackupInputs } from '../../core/settings/values';
 import { type StoredResource } from '../../core/state/exported';
 import { type SwarmAccess } from '../../operations/access/access';
 import { listSnapshots } from '../../operations/backup/program';
 import { type Snapshot } from '../../operations/backup/snapshots';
 import { type RunningEnvironment } from '../open';
-import { nodesAmong, type StoredNode } from '../stored';
+import { machinesAmong, type StoredNode } from '../stored';
 
 export interface BackupNode extends StoredNode {
-  backup: Pick<BackupInputs, 'repository' | 'volumes' | 'folders'>;
+  backup: Pick<BackupInputs, 'repository' | 'volumes' | 'folders' | 'pauseSeconds'>;
 }
 
 /** Returns the nodes with their settings; none if the environment has no backups. */
@@ -18,10 +19,18 @@ export function backupNodesAmong(resources: readonly StoredResource[]): BackupNo
   const backups = resources
     .filter(({ type }) => type === 'swarm:index:Backup')
     .map(({ inputs }) => inputs as BackupInputs);
-  return nodesAmong(resources).flatMap((node) => {
+  return machinesAmong(resources).flatMap((node) => {
     const backup = backups.find(({ name }) => name === node.name);
     return backup ? [{ ...node, backup }] : [];
   });
+}
+
+/** Returns the longest pause in seconds for each volume that is saved with one. */
+export function pausesOf(nodes: readonly BackupNode[]): Record<string, number> {
+  const pauses = nodes.flatMap(({ backup: { volumes = {}, pauseSeconds = definition.inputs.pauseSeconds.default } }) =>
+    Object.entries(volumes).flatMap(([name, { pause = true }]) => (pause ? [[name, pauseSeconds] as const] : [])),
+  );
+  return Object.fromEntries(pauses);
 }
 
 /** @throws Error with the settings to add, if the environment has no backups */

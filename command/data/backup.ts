@@ -37,7 +37,8 @@ export function addBackup(program: Command): void {
       // Ctrl-C ends the process: the nodes finish their backups on their own.
       await withEnvironment(targetOf(name), {}, async (running) => {
         const fleet = { nodes: nodesWithBackups(running), running };
-        await running.requireOwnSwarm();
+        // The list is needed most when the swarm is gone.
+        if (!list || running.storedNodes.length > 0) await running.requireOwnSwarm();
         await (list ? listBackups(fleet) : backUp(fleet, verify ?? false));
       });
     });
@@ -139,7 +140,7 @@ function archiveOf(project: Project, environment: string, state: string): Buffer
   }
 }
 
-/** Restores the newest backups of each node on the next one. @returns how many could not be restored */
+/** Restores the newest backups of each node on the next one, if that has the same repository. @returns how many could not be restored */
 async function verifyBackups(fleet: Fleet): Promise<number> {
   const { nodes } = fleet;
   const { logIn, signal } = fleet.running;
@@ -148,13 +149,20 @@ async function verifyBackups(fleet: Fleet): Promise<number> {
   let failed = 0;
   await Promise.all(
     nodes.map(async (node, index) => {
-      const other = nodes[(index + 1) % nodes.length] ?? node;
+      const next = nodes[(index + 1) % nodes.length] ?? node;
+      const mayDiffer = next !== node && node.backup.repository.startsWith('/');
+      const shared = mayDiffer ? await readSnapshots([next], fleet.running).catch(() => []) : snapshots;
       for (const backup of restorationsOf(node.name, snapshots)) {
         const item = `${backup.kind} ${backup.name}`;
         if (!declaredOn(node).includes(item)) continue;
+        const other = shared.some(({ id }) => id === backup.snapshot) ? next : node;
         try {
           const size = await restoreStep(await logIn(other), 'verify', 'verify', backup, signal);
-          log(node.name, `${item}, on ${other.name}: ${size} restored and compared (${formatTime(backup.time)})`);
+          const isUseless = size === 'no files' && backup.usage === 'in use';
+          const result = isUseless
+            ? 'warning: it is in use, but its backup has no files'
+            : `${size} restored and compared`;
+          log(node.name, `${item}, on ${other.name}: ${result} (${formatTime(backup.time)})`);
         } catch (error) {
           failed++;
           log(node.name, messageOf(error));

@@ -50,6 +50,14 @@ export interface ApiVolume {
   Labels: Record<string, string> | null;
 }
 
+/** Times are in nanoseconds. */
+export interface Healthcheck {
+  Test?: readonly string[];
+  Interval?: number;
+  Timeout?: number;
+  Retries?: number;
+}
+
 /** A container on one machine. */
 export interface ApiContainer {
   /** Id of its image. */
@@ -60,9 +68,9 @@ export interface ApiContainer {
     Pid: number;
     OOMKilled?: boolean;
     /** The log has the last five checks. */
-    Health?: { FailingStreak: number; Log?: { ExitCode: number; Output: string }[] | null };
+    Health?: { FailingStreak: number; Log?: { Start?: string; ExitCode: number; Output: string }[] | null };
   };
-  Config?: { Healthcheck?: { Retries?: number } };
+  Config?: { Healthcheck?: Healthcheck };
   /** Path of its resolv.conf on the machine. */
   ResolvConfPath?: string;
   /** The source is a path on the machine. */

@@ -127,6 +127,11 @@ export const backup = {
   outputs: {},
   optional: {
     hasChanged: setting(boolean, 'True if a refresh has found that the schedule or its settings were changed by hand.'),
+    program: setting(text, 'Hash of the installed program and its units.'),
     restored: setting(text, 'The last restore of the machine.'),
+    restoredData: setting(
+      text,
+      'Secret. The backups that this restore has used, with the images that wrote them, as JSON.',
+    ),
   },
 } satisfies ResourceDefinition;

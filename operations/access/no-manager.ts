@@ -4,6 +4,7 @@ import { ApiError, type EngineApi, isLocked } from '../../core/docker/engine-api
 import { isConnectionFailure, messageOf, StepError, type FailureParts } from '../../core/errors';
 import { invalidCertificate } from '../../core/swarm/causes/node';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { TimeLimitError } from '../../core/time-limit';
 
 /** No manager answers and has quorum. */
 export class NoManager extends StepError {
@@ -11,6 +12,10 @@ export class NoManager extends StepError {
   readonly mayComeBack: boolean;
   /** True if at least one manager answers, so that the cause may just be an election. */
   readonly mayBeElection: boolean;
+  /** True if no machine of a manager answers at all. */
+  readonly areAllOff: boolean;
+  /** True if a login was refused. Another try could lock the user out. */
+  readonly isLoginRefused: boolean;
 
   constructor(managers: readonly MachineEndpoint[], errors: unknown[]) {
     const causes = errors.map((error, index) => {
@@ -24,6 +29,8 @@ export class NoManager extends StepError {
       cause: causes.join('; '),
     });
     this.mayBeElection = errors.some(isServerError);
+    this.areAllOff = errors.every(isUnreachable);
+    this.isLoginRefused = errors.some((error) => isRefusal(error) && error.kind !== 'host-key');
     const others = errors.filter((error) => !isLocked(error));
     this.mayComeBack =
       !errors.every(isRefusal) && others.some(others.length < errors.length ? isServerError : isManagerLost);
@@ -53,6 +60,12 @@ function isManagerLost(error: unknown): boolean {
   return isConnectionFailure(error) || isServerError(error);
 }
 
+/** Returns true if the login to a machine got no answer. */
+export function isUnreachable(error: unknown): boolean {
+  if (!(error instanceof StepError)) return error instanceof TimeLimitError;
+  return error.kind === 'unreachable' && error.parts.step === 'connecting over SSH';
+}
+
 /** Returns true if a machine answers, and its key or the login is refused. Trying again could lock the user out. */
 function isRefusal(error: unknown): error is StepError {
   return error instanceof StepError && ['host-key', 'login', 'credentials'].includes(error.kind);
@@ -75,7 +88,7 @@ function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
   if (errors.some(isLocked)) return { kind: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
   const start = isAboutQuorum(errors)
     ? `start the managers that are down, or Docker on them; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`
-    : `start the machine, or Docker on it; if the machine is lost for good or locks you out, see ${page('recovery.md')}`;
+    : `start the machine, or Docker on it; for a machine that locks you out, or is lost and needs \`restore\`, see ${page('recovery.md')}`;
   // If the swarm has a leader, one working login is enough, so the fix for a refused login comes first.
   const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
   const invalid = errors.find((error) => error instanceof InvalidCertificate);

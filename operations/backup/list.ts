@@ -1,5 +1,12 @@
-/** Formats the list of backups. */
+/** Formats the list of backups, and of those that a restore has used. */
+import { subcommandLine } from '../../core/command-line';
+import { type ServiceSpec } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
+import { type RestoredData } from '../../core/swarm/restore/restored';
+import { isFolder } from '../../core/swarm/volumes/local';
+import { dataVolumes } from '../../core/swarm/volumes/location';
 import { align } from '../../core/text/columns';
+import { sizeText } from '../../core/text/sizes';
 import { formatAge } from '../health/backups';
 import { liveBackupsOf } from './live-copies';
 import { formatTime, oldestFirst, restorationOf, type Snapshot, tagValues } from './snapshots';
@@ -14,16 +21,23 @@ export function backupList(snapshots: readonly Snapshot[], declared: readonly st
     [...volumes].flatMap((name) => liveBackupsOf(snapshots, name)).map(({ snapshot }) => snapshot),
   );
   const rows = oldestFirst(snapshots).map((snapshot) => {
-    const { id, hostname, tags } = snapshot;
+    const { id, hostname, tags, bytes } = snapshot;
     const time = new Date(snapshot.time);
     const item = restorationOf(snapshot);
-    const other = tags.at(-1) === 'swarm' ? 'state of the swarm' : (tags.at(-1) ?? '');
-    const notes = [item?.usage === 'not in use' && item.usage, chosen.has(id) && 'restore uses this'];
+    const kind = tags.findLast((tag) => !tag.includes(':')) ?? '';
+    const other = kind === 'swarm' ? 'state of the swarm' : kind;
+    const notes = [
+      item?.usage === 'not in use' && item.usage,
+      tagValues(snapshot, 'follows').length > 0 && 'volume was created again',
+      tags.includes('kept') && 'last of the earlier volume',
+      chosen.has(id) && 'restore uses this',
+    ];
     return [
       item ? `${item.kind} ${item.name}` : other,
       other === 'project' ? '' : hostname,
       formatTime(time),
       formatAge((now.getTime() - time.getTime()) / 1000),
+      bytes === undefined ? 'unknown' : sizeText(bytes),
       id.slice(0, 8),
       notes.filter(Boolean).join('; '),
     ];
@@ -32,5 +46,32 @@ export function backupList(snapshots: readonly Snapshot[], declared: readonly st
     .filter((name) => !rows.some(([saved]) => saved === name))
     .map((name) => [name, '', 'no backup']);
   const byName = [...rows, ...missing].sort(([one = ''], [other = '']) => one.localeCompare(other));
-  return align([['BACKUP OF', 'NODE', 'TIME', 'AGE', 'SNAPSHOT', 'NOTE'], ...byName]);
+  return align([['BACKUP OF', 'NODE', 'TIME', 'AGE', 'SIZE', 'SNAPSHOT', 'NOTE'], ...byName]);
+}
+
+/**
+ * Returns a line for each restored backup, and a warning for each volume that has started empty.
+ * @param surviving names of the volumes that the machines still had
+ */
+export function restoreResult(
+  environment: string,
+  machines: readonly RestoredData[],
+  specs: readonly ServiceSpec[],
+  surviving: readonly string[],
+  now: Date,
+): string[] {
+  const backups = machines.flatMap((machine) => machine.backups);
+  const restored = backups.map(
+    ({ kind, name, machine, time }) =>
+      `${kind} ${name} on ${machine} has the data of ${time} (${formatAge((now.getTime() - Date.parse(time)) / 1000)})`,
+  );
+  const empty = [...new Set(specs.flatMap((spec) => dataVolumes(spec, specs)))]
+    .filter((name) => !isFolder(name) && !surviving.includes(name) && !backups.some((backup) => backup.name === name))
+    .map((name) => {
+      const warning = `warning: volume ${name} has started empty`;
+      if (!machines.some(({ unlisted }) => unlisted.includes(name))) return `${warning}, as it has no backup`;
+      const fix = `to restore an earlier backup of it: ${subcommandLine('restore', environment, '--volume', name)}`;
+      return withFix(`${warning}, as it is not in backup.volumes`, fix);
+    });
+  return [...restored.sort(), ...empty.sort()];
 }

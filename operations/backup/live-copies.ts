@@ -16,7 +16,16 @@
  * If node1's last snapshot had `live:shop_db.2` instead, two replicas would each have their own data, and both copies
  * would be live.
  */
-import { oldestFirst, type Restoration, restorationOf, type Snapshot, snapshotsUntil, tagValues } from './snapshots';
+import { isPackaged, optionName } from '../../core/command-line';
+import {
+  oldestFirst,
+  type Restoration,
+  restorationOf,
+  type Snapshot,
+  snapshotsUntil,
+  tagValues,
+  formatTime,
+} from './snapshots';
 
 /** Snapshots this close count as one backup run: machines start together, but may take hours to reach a volume. */
 const SAME_BACKUP_MILLISECONDS = 12 * 3_600_000;
@@ -41,11 +50,14 @@ interface Copy {
  *
  * Returns several backups, oldest first, if several copies were live at once, or if the backups are from an earlier
  * pulumi-swarm, which didn't record usage (see `Restoration.usage`).
- * @param before later backups don't count
+ * @param before later backups don't count. Without it, those of a volume that has lost its data don't (`recreated` in
+ * program/tags.sh)
  */
 export function liveBackupsOf(snapshots: readonly Snapshot[], volume: string, before?: Date): Restoration[] {
   const history = oldestFirst(
-    snapshotsUntil(snapshots, before).filter(({ tags }) => tags.includes(`volume:${volume}`)),
+    snapshotsUntil(snapshots, before).filter(
+      ({ tags }) => tags.includes(`volume:${volume}`) && (before !== undefined || !tags.includes('recreated')),
+    ),
   );
   const newest = history.at(-1);
   const live = newest?.tags.includes('shared')
@@ -61,6 +73,26 @@ export function liveBackupsOf(snapshots: readonly Snapshot[], volume: string, be
  */
 export function backupFor(node: string | undefined, backups: readonly Restoration[]): Restoration | undefined {
   return backups.find(({ machine, usage }) => backups.length === 1 || (machine === node && usage !== 'unknown'));
+}
+
+/** Returns what the user has to know about a chosen backup if its volume was removed and created again. */
+export function recreationWarning(
+  { name, machine, snapshot }: Restoration,
+  snapshots: readonly Snapshot[],
+): string | undefined {
+  const history = oldestFirst(
+    snapshots.filter(({ hostname, tags }) => hostname === machine && tags.includes(`volume:${name}`)),
+  );
+  const index = history.findIndex(({ id }) => id === snapshot);
+  const isLeftOut = ({ tags }: Snapshot): boolean => tags.includes('recreated');
+  const option = ({ time }: Snapshot): string =>
+    `${optionName('before')}${isPackaged() ? ' ' : ''}${formatTime(new Date(time))}`;
+  const [chosen, newest] = [history[index], history.at(-1)];
+  const earlier = history.slice(0, index).findLast((one) => !isLeftOut(one));
+  if (chosen && earlier && tagValues(chosen, 'follows').length > 0)
+    return `this backup was made after the volume was removed and created again; for the earlier data, add ${option(earlier)}`;
+  if (!newest || newest === chosen || !history.slice(index + 1).every(isLeftOut)) return undefined;
+  return `later backups are left out, as the volume was removed and created again; for the newest, add ${option(newest)}`;
 }
 
 /** Prefers the backup of a machine that ran a container: only that machine paused the container and ran the hooks. */

@@ -2,6 +2,7 @@
 import { StepError } from '../../core/errors';
 import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
+import { type Cause } from '../../core/swarm/causes/cause';
 import common from './program/common.sh';
 import definition from './program/definition.sh';
 import hooks from './program/hooks.sh';
@@ -10,13 +11,15 @@ import repository from './program/repository.sh';
 import restore from './program/restore.sh';
 import run from './program/run.sh';
 import save from './program/save.sh';
+import tags from './program/tags.sh';
 import volumes from './program/volumes.sh';
+import { warningsIn } from './result';
 import { parseSnapshots, type Restoration, type Snapshot } from './snapshots';
 
 /** Path of the installed program. On Red Hat's systems, this folder isn't in sudo's PATH. */
 export const BACKUP_PROGRAM = '/usr/local/sbin/swarm-backup';
 
-export const PROGRAM_TEXT = [common, repository, definition, volumes, hooks, save, run, restore, main]
+export const PROGRAM_TEXT = [common, repository, definition, volumes, tags, hooks, save, run, restore, main]
   .join('\n')
   .trimEnd();
 
@@ -42,6 +45,11 @@ const STEPS = {
  */
 export async function listSnapshots(ssh: BackupMachine, signal: AbortSignal): Promise<Snapshot[]> {
   return parseSnapshots(await runProgram(ssh, 'listing the backups', ['snapshots'], LIST_SECONDS, signal));
+}
+
+/** Returns a warning if the repository is on the disk that it should protect. */
+export async function checkDisk(ssh: BackupMachine, signal: AbortSignal): Promise<Cause[]> {
+  return warningsIn(await runProgram(ssh, 'checking the disk of its backups', ['check_disk'], LIST_SECONDS, signal));
 }
 
 /** Runs a command of program/restore.sh. @returns its output @throws StepError if it fails */

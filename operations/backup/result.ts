@@ -1,4 +1,5 @@
 /** Result of a machine's last backup, as operations/backup/program/run.sh stores it. */
+import { type Cause } from '../../core/swarm/causes/cause';
 
 export interface BackupResult {
   finished: Date;
@@ -19,4 +20,15 @@ export function parseResult(text: string): BackupResult | undefined {
 export function unmentionedVolumes(volumes: readonly string[], results: readonly BackupResult[]): string[] {
   const lines = results.flatMap((result) => result.lines);
   return volumes.filter((name) => !lines.some((line) => line.startsWith(`volume ${name}: `)));
+}
+
+const WARNING = /^((?:(?!: failed: ).)*?): warning: (.*); fix: (.*)\n?/gm;
+
+/** Finds the lines of the form `volume shop_data: warning: <cause>; fix: <fix>`. */
+export function warningsIn(text: string): Cause[] {
+  return [...text.matchAll(WARNING)].map(([, subject, cause, fix = '']) => ({ cause: `${subject}: ${cause}`, fix }));
+}
+
+export function withoutWarnings(text: string): string {
+  return text.replaceAll(WARNING, '');
 }

@@ -10,6 +10,8 @@ export interface Snapshot {
   hostname: string;
   tags: readonly string[];
   paths: readonly string[];
+  /** Size of its files. Unknown if a release up to 0.3.0 has made it with a restic before 0.17. */
+  bytes?: number;
 }
 
 /** A volume or folder of a machine, and the snapshot that it is restored from. */
@@ -40,10 +42,17 @@ export function parseSnapshots(json: string): Snapshot[] {
     hostname: String(entry.hostname),
     tags: Array.isArray(entry.tags) ? entry.tags.map(String) : [],
     paths: Array.isArray(entry.paths) ? entry.paths.map(String) : [],
+    bytes: bytesOf(entry),
   }));
   // See `reject_incomplete` in program/save.sh. Older versions of restic give only the start of an id.
   const rejected = all.flatMap((snapshot) => tagValues(snapshot, 'rejects'));
   return all.filter(({ id, tags }) => !tags.includes('unfinished') && !rejected.some((start) => id.startsWith(start)));
+}
+
+function bytesOf({ tags, summary }: Record<string, unknown>): number | undefined {
+  const [, tagged] = /,size:(\d+)/.exec(String(tags)) ?? [];
+  const bytes = Number(tagged ?? (isRecord(summary) ? summary.total_bytes_processed : undefined));
+  return Number.isNaN(bytes) ? undefined : bytes;
 }
 
 /** Returns the values of a snapshot's tags of the form `<key>:<value>`. */
@@ -94,4 +103,15 @@ export function restorationsOf(machine: string, snapshots: readonly Snapshot[]):
   const found = own.flatMap((snapshot) => restorationOf(snapshot) ?? []);
   // Later entries replace earlier ones with the same key.
   return [...new Map(found.map((one) => [`${one.kind}:${one.name}`, one])).values()];
+}
+
+/** Returns the image of each service that had last written the files of a backup, which may have been made while none ran. */
+export function writersOf(
+  { kind, name, time, machine }: Restoration,
+  snapshots: readonly Snapshot[],
+): Record<string, string> {
+  const last = oldestFirst(snapshotsUntil(snapshots, time)).findLast(
+    (one) => one.hostname === machine && one.tags.includes(`${kind}:${name}`) && tagValues(one, 'written').length === 0,
+  );
+  return Object.fromEntries((last ? tagValues(last, 'image') : []).map((tag) => tag.split('=', 2) as [string, string]));
 }

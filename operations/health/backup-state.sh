@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Prints a line each: the time, when the next backup is due, the state of the timer, what the backup does, and whether
-# its program is outdated. Then the result of the last backup.
+# its program is outdated. Then the result of the last backup, and any warning about the repository.
 cd /var/lib/pulumi-swarm/backup || exit
 activity=idle
 if [ -e running ]; then
@@ -11,3 +11,5 @@ program=outdated
 ! grep -qs '^HOOK_SECONDS=' /etc/pulumi-swarm/backup/settings || program=current
 printf '%s\n' "$(date +%s)" "$(cat due 2>/dev/null)" "$(systemctl is-active swarm-backup.timer)" "$activity" "$program"
 [ ! -e result ] || cat result
+# Programs up to 0.3.0 lack this command.
+bash /usr/local/sbin/swarm-backup check_disk 2>/dev/null </dev/null || true

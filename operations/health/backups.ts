@@ -1,7 +1,8 @@
 /** Judges the last backup of each machine, for `status`. */
+import { type Cause } from '../../core/swarm/causes/cause';
 import { align } from '../../core/text/columns';
 import { commandLine } from '../../core/command-line';
-import { type BackupResult, parseResult } from '../backup/result';
+import { type BackupResult, parseResult, warningsIn, withoutWarnings } from '../backup/result';
 import { formatTime } from '../backup/snapshots';
 import { type Finding } from './findings';
 
@@ -18,6 +19,8 @@ export interface BackupHealth {
   isRunning?: boolean;
   /** Empty if the backups are healthy. */
   problems: string[];
+  /** Why a complete backup may be of no use. Absent if there is no such reason. */
+  warnings?: Cause[];
 }
 
 /** Time for the timer to start a backup, also after a boot. */
@@ -32,7 +35,8 @@ export function unknownBackup(node: string, reason: string): BackupHealth {
 /** Compares only times of the machine's own clock. @param output of backup-state.sh */
 export function backupHealthOf(node: string, output: string): BackupHealth {
   const [, now, due, timer, activity, program, stored = ''] =
-    /^(\d{1,11})\n(\d{0,11})\n(.*)\n(.*)\n(.*)\n([^]*)$/.exec(output) ?? [];
+    /^(\d{1,11})\n(\d{0,11})\n(.*)\n(.*)\n(.*)\n([^]*)$/.exec(withoutWarnings(output)) ?? [];
+  const warnings = warningsIn(output);
   const result = parseResult(stored);
   if (now === undefined || (stored !== '' && !result)) return unknownBackup(node, "its result can't be read");
   const isRunning = activity === 'running';
@@ -45,6 +49,7 @@ export function backupHealthOf(node: string, output: string): BackupHealth {
     }),
     isRunning,
     problems,
+    ...(warnings.length > 0 && { warnings }),
   });
   if (activity === 'interrupted') return health('failed', 'it was interrupted');
   if (result && !result.succeeded) return health('failed', ...failuresOf(result));
@@ -68,30 +73,38 @@ function failuresOf({ lines }: BackupResult): string[] {
 }
 
 export function backupsTable(backups: readonly BackupHealth[]): string {
-  const rows = backups.map(({ node, state, ageSeconds, isRunning }) => {
+  const rows = backups.map(({ node, state, ageSeconds, isRunning, warnings }) => {
     const withoutAge = state === 'unknown' ? 'unknown' : 'none yet';
     return [
       node,
       ageSeconds === undefined ? withoutAge : formatAge(ageSeconds),
-      isRunning ? `${state}, running now` : state,
+      [state, warnings && 'with warnings', isRunning && 'running now'].filter(Boolean).join(', '),
     ];
   });
   return align([['NODE', 'LAST BACKUP', 'RESULT'], ...rows]);
 }
 
 export function backupFindings(environment: string, backups: readonly BackupHealth[]): Finding[] {
-  return backups
+  const fixes: Partial<Record<BackupHealth['state'], string>> = {
+    stopped: commandLine('up', environment, '--refresh'),
+    outdated: commandLine('up', environment),
+  };
+  const failures = backups
     .filter(({ problems }) => problems.length > 0)
-    .map(({ node, state, problems }) => ({
+    .map(({ node, state, problems }): Finding => ({
       severity: 'problem',
       kind: 'backup',
       message: `${node}: backup ${state}`,
       details: problems,
-      fix:
-        state === 'stopped' || state === 'outdated'
-          ? commandLine('up', environment, '--refresh')
-          : `correct that, then run: ${commandLine('backup', environment)}`,
+      fix: fixes[state] ?? `correct that, then run: ${commandLine('backup', environment)}`,
     }));
+  const doubts = backups.flatMap(({ node, warnings = [] }) =>
+    warnings.map(({ cause, fix }): Finding => {
+      const subject = cause.startsWith('volume ') ? `the last backup on ${node}` : node;
+      return { severity: 'warning', kind: 'backup', message: `${subject}: ${cause}`, fix };
+    }),
+  );
+  return [...failures, ...doubts];
 }
 
 export function formatAge(seconds: number): string {

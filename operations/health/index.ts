@@ -11,6 +11,7 @@ import { type DeclaredEnvironment, type DeclaredService, declaredServices, type 
 import { type ReleaseNotice, releaseNotices } from './deployments';
 import { readSiteErrors } from './network/site-errors';
 import { declaredDuring, readRunningChange } from './running-change';
+import { readPauseFindings } from './workloads/backup-pauses';
 import { readDataFindings } from './workloads/data';
 import { readMissingImages } from './workloads/images';
 import { withMachines } from './machines';
@@ -110,6 +111,7 @@ export async function examine(
     routes,
     siteErrors,
     data,
+    pauses,
   ] = await Promise.all([
     withMachines(swarm.nodes, declared.nodes, access),
     withDiagnoses(swarm.services, snapshot, access),
@@ -127,6 +129,7 @@ export async function examine(
       snapshot,
       access,
     ),
+    readPauseFindings(declared, snapshot, access),
   ]);
   const parts = {
     releases,
@@ -148,6 +151,7 @@ export async function examine(
   const advice = adviceOn(declared, specs, logDefaults);
   const health = verdictOn(declared, { ...swarm, nodes, services, unfinished, running, ...present }, [
     ...data,
+    ...pauses,
     ...advice,
   ]);
   return withSplit(health, await readSplitFindings(snapshot, access));

@@ -60,6 +60,8 @@ place() {
     printf '%s\n' "$kept"
   fi
   mv -T -- "$1" "$2"
+  # Otherwise a backup would take the volume for one that has lost its data: see ../backup/program/tags.sh.
+  [[ $2 != */volumes/*/_data ]] || : >"${2%/*}/pulumi-swarm.saved"
   sync --file-system -- "$2"
 }
 

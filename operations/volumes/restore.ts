@@ -1,6 +1,7 @@
 /** Restores one volume on a running swarm. */
 import { isPackaged, optionName } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
+import { imageOf } from '../../core/swarm/releases/undo';
 import { nearest } from '../../core/text/suggest';
 import { isReady } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
@@ -8,9 +9,10 @@ import { policyLine, removeCommand } from '../../core/swarm/volumes/advice';
 import { type Handover, planHandover, refusal, usersOf } from '../../core/swarm/volumes/handover';
 import { isLocal, volumeMounts } from '../../core/swarm/volumes/local';
 import { liveNodes, nodesText } from '../../core/swarm/volumes/location';
-import { backupFor } from '../backup/live-copies';
-import { tagValues } from '../backup/snapshots';
+import { backupFor, recreationWarning } from '../backup/live-copies';
+import { tagValues, writersOf } from '../backup/snapshots';
 import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
+import { formatAge } from '../health/backups';
 import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
 import { type VolumeSwarm } from './swarm';
 
@@ -41,6 +43,7 @@ export async function restoreVolume(
   const id = new Date().toISOString();
   for (const backup of backups) {
     context.info(`downloading the backup of ${backup.name} that ${backup.machine} made at ${formatTime(backup.time)}`);
+    for (const warning of warningsOn(backup, snapshots, planned)) context.warn(`warning: ${warning}`);
     await fetchVolume(ssh, id, backup, signal);
   }
   await secureUsers(swarm, planned);
@@ -59,7 +62,8 @@ export async function restoreVolume(
       context.warn('its services stay stopped, as its files may be incomplete: run this command again');
       throw error;
     });
-    context.info(`${backup.name} on ${node} has the data of ${formatTime(backup.time)}`);
+    const age = formatAge((Date.now() - backup.time.getTime()) / 1000);
+    context.info(`${backup.name} on ${node} has the data of ${formatTime(backup.time)} (${age})`);
     if (!kept) continue;
     context.info(`the previous content is kept in ${kept}`);
     context.info(
@@ -68,6 +72,17 @@ export async function restoreVolume(
   }
   await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover, relocation);
+}
+
+/** The services keep their images, which only a release changes. */
+function warningsOn(backup: Restoration, snapshots: readonly Snapshot[], { stopping }: Handover): string[] {
+  const writers = writersOf(backup, snapshots);
+  const images = stopping.flatMap(({ Spec }) => {
+    const former = writers[Spec.Name];
+    if (!former?.includes('@') || former === imageOf(Spec)) return [];
+    return `${Spec.Name} runs another image than the one that wrote this backup; if it can't read the data, release it with \`image: ${former}\``;
+  });
+  return [recreationWarning(backup, snapshots) ?? [], images].flat();
 }
 
 async function plan(

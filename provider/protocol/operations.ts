@@ -59,6 +59,15 @@ export class Operations {
     this.warned.add(line);
   }
 
+  async verify(request: rpc.DiffRequest): Promise<void> {
+    const resource = this.resource(request.getUrn());
+    if (!resource.verify) return;
+    const news = readProperties(resource, request.getNews());
+    const old = existing(resource, request.getId(), request.getOldInputs(), request.getOlds());
+    const unlimited = { getUrn: () => request.getUrn(), getTimeout: () => 0 };
+    await this.operate(unlimited, resource, news, async (context) => resource.verify?.(old, news.value, context));
+  }
+
   diff(request: rpc.DiffRequest): rpc.DiffResponse {
     const urn = request.getUrn();
     const resource = this.resource(urn);

@@ -93,6 +93,8 @@ export interface Resource<Inputs, Outputs> {
   readonly token: string;
   /** Returns the rules that the inputs break, so that a preview shows them. */
   check(inputs: PreviewInputs<Inputs>, context: CheckContext): CheckResult;
+  /** Runs before `diff`, so also in a run without changes, and may refuse the run. Must not connect in a preview. */
+  verify?(old: Existing<Inputs, Outputs>, news: PreviewInputs<Inputs>, context: OperationContext): Promise<void>;
   /** @throws StepError if the change is impossible, so that a preview shows it */
   diff(old: Existing<Inputs, Outputs>, news: PreviewInputs<Inputs>, context: DiffContext): Diff;
   /** Returns the outputs as far as they are known before the deployment. @param old set for an update */

@@ -40,7 +40,7 @@ export function providerService(
       return new rpc.ConfigureResponse().setAcceptsecrets(true).setSupportspreview(true);
     }),
     check: unary((request: rpc.CheckRequest) => operations.check(request)),
-    diff: unary((request: rpc.DiffRequest) => operations.diff(request)),
+    diff: unary((request: rpc.DiffRequest) => operations.verify(request).then(() => operations.diff(request))),
     create: unary((request: rpc.CreateRequest) => operations.create(request)),
     read: unary((request: rpc.ReadRequest) => operations.read(request)),
     update: unary((request: rpc.UpdateRequest) => operations.update(request)),

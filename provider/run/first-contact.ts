@@ -24,6 +24,8 @@ export class FirstContact {
   isStored = false;
   /** True if the swarm is replaced without the user having asked for it. */
   isRepairingSwarm = false;
+  /** True if Preflight has found that the swarm of the state no longer exists. */
+  isSwarmGone = false;
   private wasUnmarked = false;
 
   /** The routes of all sites that the program declares. The running proxies get them only after the stacks behind them. */

@@ -2,6 +2,7 @@
  * What the resources of one run share, as Pulumi gives each resource only its own properties. Only `provider.ts` has the
  * whole run. Resources and functions name the parts that they need with {@link RunParts}.
  */
+import { type RestoredBackup } from '../../core/swarm/restore/restored';
 import { Access } from '../../operations/access/access';
 import { DownNodes } from '../../operations/access/down-nodes';
 import { Failures } from '../../operations/failures';
@@ -25,6 +26,8 @@ export class Run {
   readonly firstContact = new FirstContact();
   readonly notices = new Notices();
   readonly engineLogs = new EngineLogs();
+  /** In a restore, the backups that each machine has got. Complete before the swarm is formed. */
+  readonly restored = new Map<string, readonly RestoredBackup[]>();
   readonly downNodes: DownNodes;
   readonly images: ImageSupply;
 

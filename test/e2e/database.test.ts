@@ -74,7 +74,7 @@ describe('a database with a local volume', () => {
     await database.deleteRow();
     const text = await environment.make('restore', 'VOLUME=shop_data');
     expect(text).toMatch(
-      /shop_data on node1 has the data of 20\S+\n.*the previous content is kept in \/var\/lib\/docker\//,
+      /shop_data on node1 has the data of 20\S+ \(\d+ min ago\)\n.*the previous content is kept in \/var\/lib\/docker\//,
     );
   });
 });

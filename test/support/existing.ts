@@ -122,10 +122,15 @@ export class LabMachines {
    * Replaces a machine by one with the same name and address, but a new disk and host key. It is outside of any swarm.
    */
   async recreate(number: number): Promise<void> {
+    await this.delete(number);
+    await this.boot(number);
+  }
+
+  /** Deletes a machine with its disk. */
+  async delete(number: number): Promise<void> {
     await lab(['machine', 'down'], this.settingsOf(number));
     this.machines.delete(number);
     this.outsiders.add(number);
-    await this.boot(number);
   }
 
   get(number: number): LabMachine {

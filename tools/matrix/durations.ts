@@ -46,6 +46,7 @@ export const DURATIONS: Durations = {
   'https-dev': 300,
   'image-transfer': 700,
   'kept-data': 1500,
+  'only-server': 900,
   killed: 180,
   lab: 120,
   'lab-kernel': 40,

@@ -61,7 +61,10 @@ export function runsClient(command: readonly string[]): boolean {
 }
 
 /** True if a service may be a database, by its name, its image or its variables. Only its image can tell for sure. */
-export function suggestsDatabase({ Name, TaskTemplate: { ContainerSpec } }: ServiceSpec): boolean {
+export function suggestsDatabase({
+  Name,
+  TaskTemplate: { ContainerSpec },
+}: Pick<ServiceSpec, 'Name' | 'TaskTemplate'>): boolean {
   const names =
     /db\b|database|sql|postg|pgvector|percona|mongo|redis|valkey|dragonfly|neo4j|minio|rabbit|clickhouse|cassandra|scylla|search|prometheus/;
   const isOfServer = (variable: string): boolean => /^(POSTGRES_PASSWORD|\w+_ROOT_PASSWORD)/.test(variable);

@@ -46,6 +46,9 @@ stop() {
 # progress TEXT: says what a backup waits for. The command `backup` follows the file.
 progress() { printf '%s\n' "$1" >>"$state/progress"; }
 
+# warn CAUSE FIX: adds a warning to the result of the volume or folder that is being saved.
+warn() { printf '%s\n' "$1; fix: $2" >>"$scratch/warnings"; }
+
 # last_lines: joins the last lines of standard input, without the passwords of URLs.
 last_lines() {
   sed -E 's/^\s+//; /^$/d; s|://[^/ ]*@|://|g' | tail -n 4 | cut -c -400 | sed -z 's/\n$//; s/\n/; /g'

@@ -115,6 +115,28 @@ changed_bytes() {
   find "$1" -type f -newerct "${last:-@0}" -printf '%s\n' | awk '{ sum += $1 } END { printf "%.0f\n", sum }'
 }
 
+# disk_of PATH: prints the disk below a path's partition or logical volume, or else the number of its file system.
+disk_of() {
+  lsblk --noheadings --raw --inverse --output NAME "$(findmnt --noheadings --nofsroot --output SOURCE --target "$1")" |
+    tail -n 1 | grep . || stat --dereference --format=%d "$1"
+} 2>/dev/null
+
+# check_disk: prints a warning if the repository is on the same disk as something that it should protect.
+check_disk() {
+  local disk index path paths=()
+  [[ $RESTIC_REPOSITORY == /* ]] && disk=$(disk_of "$RESTIC_REPOSITORY") && ! is_shared "$RESTIC_REPOSITORY" || return 0
+  for ((index = 0; index < ${#VOLUMES[@]}; index += 4)); do
+    paths+=("$(volume_folder "${VOLUMES[index]}" 2>/dev/null || docker info --format '{{.DockerRootDir}}')")
+  done
+  for ((index = 0; index < ${#FOLDERS[@]}; index += 3)); do paths+=("${FOLDERS[index]}"); done
+  for path in "${paths[@]}"; do
+    [ "$(disk_of "$path")" = "$disk" ] || continue
+    echo 'backup.repository: warning: it is on the same disk as the data, so both would be lost together;' \
+      'fix: mount other storage at its path, or set a bucket or an SFTP server'
+    return
+  done
+}
+
 # tidy: deletes old backups of all machines.
 tidy() {
   local list ids names name
@@ -127,6 +149,9 @@ tidy() {
   fi
   mapfile -t ids < <(grep '"tags":[^]]*,"unfinished"' <<<"$list" | field short_id)
   if [ ${#ids[@]} -gt 0 ]; then repository forget "${ids[@]}" || return; fi
+  # See lineage_tags. A snapshot gets another id with its new tag, so this happens once.
+  mapfile -t ids < <(field short_id <<<"$list" | grep -xFf <(grep -oP '"follows:\K[0-9a-f]+' <<<"$list"))
+  if [ ${#ids[@]} -gt 0 ]; then repository tag --add kept "${ids[@]}" || return; fi
   repository forget --tag "inventory:$ENVIRONMENT" --keep-last 1 || return
   # Name by name, as the other tags and the paths of a volume change over time.
   mapfile -t names < <(grep -oP '"tags":[^]]*?,"\K(volume|folder):[^"]+' <<<"$list" | sort --unique)
@@ -138,4 +163,4 @@ tidy() {
 } >/dev/null
 
 # forget_old OPTION...: applies `keep` to the snapshots that the options select.
-forget_old() { [ ${#KEEP[@]} = 0 ] || repository forget "$@" "${KEEP[@]}"; }
+forget_old() { [ ${#KEEP[@]} = 0 ] || repository forget "$@" --keep-tag kept "${KEEP[@]}"; }

@@ -26,13 +26,18 @@ require_room() {
 
 # download SNAPSHOT SOURCE STAGE: reads a snapshot into a new folder, and compares the files with the repository.
 download() {
-  local size
+  local size taken holes=()
   open_repository
   rm -rf "$3" && mkdir -p "$3" || exit
   size=$(reconnecting restic stats --no-lock --json --mode restore-size "$1" | field total_size) ||
     stop 'the backup could not be read'
+  # restic has --sparse since 0.15. Other backups don't get it, as a database may have written zeros to reserve room.
+  if [[ $(restic restore --help) == *--sparse* ]] &&
+    taken=$(reconnecting restic snapshots --no-lock --json "$1" | grep -oP '"sparse:\K\d+'); then
+    size=$taken holes=(--sparse)
+  fi
   require_room "$size" "$3"
-  reconnecting restic restore "$1" --no-lock --quiet --verify --target "$3" >/dev/null ||
+  reconnecting restic restore "$1" --no-lock --quiet --verify "${holes[@]}" --target "$3" >/dev/null ||
     stop 'the backup could not be read'
   if [ -L "$3$2" ] || [ ! -d "$3$2" ]; then
     stop "the backup has no files of $2, at most a link to them" 'to restore the rest, take it out of the section backup'
@@ -154,7 +159,8 @@ place_volume() {
       mount) mount_volume "$name" "$mounted" && target=$mounted ;;
       *) target=$(volume_folder "$name") && make_parents "$target" "$stage" && mkdir -p "$target" ;;
     esac || exit
-    (swap_volume "$stage$3" "$target" "${stage%/*}/$name.before-restore-$key" && note_step "$record" "$target")
+    (swap_volume "$stage$3" "$target" "${stage%/*}/$name.before-restore-$key" && note_lineage "$target" &&
+      note_step "$record" "$target")
     [ "$target" != "$mounted" ] || { umount "$mounted" && rmdir "$mounted"; }
     [ -e "$record" ] || stop 'its files could not be moved into place'
   fi
@@ -177,5 +183,6 @@ swap_volume() {
 verify() {
   trap 'rm -rf "$state/verify" "$scratch"' EXIT
   download "$2" "$3" "$state/verify"
-  if has_files "$state/verify$3"; then du --summarize --human-readable "$state/verify$3" | cut -f 1; else echo 'no files'; fi
+  [ -n "$(find "$state/verify$3" -type f -print -quit)" ] || { echo 'no files' && return; }
+  du --summarize --human-readable "$state/verify$3" | cut -f 1
 }

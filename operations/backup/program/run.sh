@@ -30,9 +30,12 @@ step() {
 
 # attempt NAME COMMAND...: a step that saves something.
 attempt() {
-  local seconds=$SECONDS
+  local seconds=$SECONDS warning
   progress "saving the $1"
-  step "$@" && add_result "$1: saved in $((SECONDS - seconds)) s ($(<"$scratch/output"))"
+  : >"$scratch/warnings"
+  step "$@" || return
+  add_result "$1: saved in $((SECONDS - seconds)) s ($(<"$scratch/output"))"
+  while read -r warning; do add_result "$1: warning: $warning"; done <"$scratch/warnings"
 }
 
 # report URL: sends the results. The URL may contain a key, so it is no argument.

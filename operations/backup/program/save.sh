@@ -72,14 +72,19 @@ save_volume() {
 read_volume() {
   local definition=$state/definitions/$1 own_files=1 tags size take=(snapshot 0)
   mkdir -p "${definition%/*}" && volume_definition "$1" >"$definition" || return
-  tags=volume:$1$(usage_tags "$1" "$2")
+  tags=volume:$1$(usage_tags "$1" "$2")$(size_tags "$2")$(image_tags "$1")
+  tags+=$(lineage_tags "$1" "$2") || return
   [ "$3" = no ] || [ -z "$(containers_of "$1")" ] || take=(paused_snapshot "$1")
   size=$(save "${take[@]}" "$tags" "$2" "$definition") || return
   if ! volume_folder "$1" >/dev/null; then
     field snapshot_id <"$scratch/summary" >>"$state/incomplete" && reject_incomplete
     stop 'it was unmounted during the backup'
   fi
-  if [[ $tags == *,live:* ]]; then echo "$size"; else echo "$size, not in use"; fi
+  [[ $tags == *,recreated* ]] || note_lineage "$2" || return
+  [[ $tags == *,live:* ]] || size+=', not in use'
+  [ "$size" != 'no files' ] || warn 'it is in use, but has no files' \
+    'check that it is mounted where its service keeps its data'
+  echo "$size"
 }
 
 # save_folder PATH BEFORE AFTER
@@ -94,7 +99,7 @@ read_folder() {
   ! findmnt --fstab --mountpoint "$folder" >/dev/null 2>&1 || mountpoint --quiet "$folder" ||
     stop 'it is in /etc/fstab, but not mounted'
   require_storage "$folder"
-  save snapshot 0 "folder:$1" "$folder"
+  save snapshot 0 "folder:$1$(size_tags "$folder")$(image_tags "$1")" "$folder"
 }
 
 # save_swarm: stores the state of the swarm, with its keys. The engine stands still for the moment in which its files are
@@ -110,7 +115,7 @@ save_swarm() {
   (sleep 10 && kill -CONT "$engine") >/dev/null 2>&1 &
   kill -STOP "$engine" && cp -a "$root/swarm" "$copy/" || status=1
   kill -CONT "$engine"
-  [ "$status" = 0 ] && save snapshot 0 swarm "$copy" || status=1
+  [ "$status" = 0 ] && save snapshot 0 "swarm$(size_tags "$copy")" "$copy" || status=1
   rm -rf "$copy"
   return "$status"
 }
@@ -121,7 +126,7 @@ store() {
   cat >"$archive"
   # Standard input also ends when the sender is interrupted. Half an archive must not become the newest backup.
   (gzip --test <"$archive" && open_repository && require_storage "$archive" &&
-    MACHINE=$ENVIRONMENT save snapshot 0 project "$archive") || status=$?
+    MACHINE=$ENVIRONMENT save snapshot 0 "project$(size_tags "$archive")" "$archive") || status=$?
   rm "$archive"
   return "$status"
 }

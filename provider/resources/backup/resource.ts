@@ -1,12 +1,15 @@
 /** `swarm:index:Backup`: backups of one machine on a schedule. */
+import { withFix } from '../../../core/errors';
 import { checkBackup } from '../../../core/hosts/backup-rules';
 import { hostCall } from '../../../core/hosts/script';
 import { restoreRequest } from '../../../core/restore-request';
 import { type BackupInputs } from '../../../core/settings/values';
 import { environmentOf } from '../../../core/state/urn';
 import { type PropertyPath } from '../../../core/state/values';
+import { parseRestored } from '../../../core/swarm/restore/restored';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { Mutex } from '../../../operations/access/mutex';
+import { checkDisk } from '../../../operations/backup/program';
 import {
   type CheckResult,
   type Diff,
@@ -35,7 +38,7 @@ import { connectIfReachable, isUnreachable } from '../../run/outages/unreachable
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
 import { restoreMachine } from './restore';
-import { backupPackages, backupPart, noBackup, trySettings } from './settings';
+import { backupPackages, backupPart, noBackup, trySettings, programHash } from './settings';
 
 export interface BackupOutputs extends Checked {
   name: string;
@@ -43,6 +46,10 @@ export interface BackupOutputs extends Checked {
   hasChanged?: boolean;
   /** The last restore of the machine. */
   restored?: string;
+  /** Secret, as the name of an image may be. What that restore has put on the machine, as JSON. */
+  restoredData?: string;
+  /** Absent in states up to 0.3.0. */
+  program?: string;
 }
 
 /** Inputs whose values are compared as a whole. */
@@ -74,7 +81,9 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   /** The machines that have backups in this run's program; none in a destroy. */
   private readonly declared = new Set<string>();
 
-  constructor(private readonly run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'notices'>) {}
+  constructor(
+    private readonly run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'notices' | 'restored'>,
+  ) {}
 
   check({ connection, limits, ...inputs }: PreviewInputs<BackupInputs>): CheckResult {
     this.declared.add(machineOf(getResolved(connection)));
@@ -95,6 +104,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     { urn }: Pick<DiffContext, 'urn'>,
   ): Diff {
     const request = restoreRequest(environmentOf(urn));
+    if (request && request.id === outputs.restored) this.share(outputs);
     const old: Record<string, unknown> = { ...inputs };
     const wanted: Record<string, unknown> = { ...news };
     const changes = [
@@ -103,6 +113,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
       ...VALUES.map((key) => valueDiff(key, old[key], wanted[key])),
       ...GROUPS.map((key) => deepDiff(key, old[key], wanted[key])),
       valueDiff('hasChanged', outputs.hasChanged, undefined, { input: false }),
+      valueDiff('program', outputs.program, programHash(), { input: false }),
       uncheckedDiff(outputs),
       request && valueDiff('restored', outputs.restored, request.id, { input: false }),
     ];
@@ -110,7 +121,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   }
 
   preview({ name }: PreviewInputs<BackupInputs>): WithUnknowns<BackupOutputs> {
-    return { name };
+    return { name, program: programHash() };
   }
 
   async create(inputs: BackupInputs, context: OperationContext): Promise<{ id: string; outputs: BackupOutputs }> {
@@ -125,7 +136,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const canWait = isOnlyUnchecked(this.diff(old, inputs, context));
     if (canWait && !(await connectIfReachable(this.run, inputs, 'its backups were not checked', context)))
       return old.outputs;
-    return this.converge(inputs, context, old.outputs.restored);
+    return this.converge(inputs, context, old.outputs);
   }
 
   async read(
@@ -138,11 +149,11 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const ssh = await connectForRefresh(this.run, inputs, context);
     if (!ssh) return { ...old, outputs: { ...(old.outputs as BackupOutputs), isUnchecked: true } };
     const { found, wanted } = await readSettings(ssh, [backupPart(inputs)], context.signal);
-    const { restored } = old.outputs;
+    const { restored, restoredData, program } = old.outputs;
     const hasChanged = found.backup !== wanted.backup;
     return {
       ...old,
-      outputs: { name, ...(restored !== undefined && { restored }), ...(hasChanged && { hasChanged }) },
+      outputs: { name, restored, restoredData, program, ...(hasChanged && { hasChanged }) },
     };
   }
 
@@ -171,7 +182,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   }
 
   secretOutputs(): ReadonlySet<PropertyPath> {
-    return new Set();
+    return new Set(['restoredData']);
   }
 
   /** A storage that can't be reached keeps no other resource from its work. */
@@ -179,14 +190,19 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     return false;
   }
 
-  /** @param restored the last restore of the machine */
-  private async converge(inputs: BackupInputs, context: OperationContext, restored?: string): Promise<BackupOutputs> {
+  /** Tells the stacks of this run, which may continue a restore that has finished this machine. */
+  private share({ name, restoredData }: BackupOutputs): void {
+    this.run.restored.set(name, parseRestored(restoredData).backups);
+  }
+
+  private async converge(inputs: BackupInputs, context: OperationContext, old?: BackupOutputs): Promise<BackupOutputs> {
     const { name, limits } = inputs;
+    const outputs = { name, program: programHash(), restored: old?.restored, restoredData: old?.restoredData };
     const request = restoreRequest(environmentOf(context.urn));
     const consequence = `the backup settings were not applied to ${name}: run \`up\` when it is back`;
     // Services must not start before a restore has brought their data.
     if (!request && (await isUnreachable(this.run, inputs, consequence, context)))
-      return { name, isPending: true, ...(restored !== undefined && { restored }) };
+      return { ...outputs, isPending: true };
     const ssh = await this.run.access.ssh(inputs, context);
     const { installSeconds } = withDefaultLimits(limits);
     await runScripts(ssh, [backupPackages(inputs)], installSeconds, context);
@@ -194,12 +210,15 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     // First, so that a wrong password or key doesn't replace one that works.
     await this.preparing.run(context.signal, () => runScripts(ssh, [trySettings(inputs)], REPOSITORY_SECONDS, context));
     await setUp(ssh, [backupPart(inputs)], installSeconds, context);
-    if (request && request.id !== restored) {
-      const { members } = this.run.environment;
-      const machines = Array.isArray(members) ? new Set(members.map((member) => member.name)) : undefined;
-      await restoreMachine(ssh, inputs, request, machines, context);
-    }
-    const last = request?.id ?? restored;
-    return { name, ...(last !== undefined && { restored: last }) };
+    // The command's screen ends with this warning.
+    if (!context.report && inputs.repository.startsWith('/'))
+      for (const { cause, fix } of await checkDisk(ssh, context.signal)) context.warn(withFix(cause, fix));
+    if (!request || request.id === outputs.restored) return outputs;
+    const { members } = this.run.environment;
+    const machines = Array.isArray(members) ? new Set(members.map((member) => member.name)) : undefined;
+    const data = await restoreMachine(ssh, inputs, request, machines, context);
+    const restored = { ...outputs, restored: request.id, restoredData: JSON.stringify(data) };
+    this.share(restored);
+    return restored;
   }
 }

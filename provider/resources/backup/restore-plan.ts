@@ -1,5 +1,5 @@
 /** Decides what the restore of a whole environment puts on which machine. */
-import { liveBackupsOf } from '../../../operations/backup/live-copies';
+import { liveBackupsOf, recreationWarning } from '../../../operations/backup/live-copies';
 import { formatTime, type Restoration, restorationsOf, type Snapshot } from '../../../operations/backup/snapshots';
 
 /** The volumes and folders that a machine backs up, by kind and name. */
@@ -59,6 +59,7 @@ export function planRestore(
   snapshots: readonly Snapshot[],
   machines: ReadonlySet<string> | undefined,
   declared: Declared,
+  before?: Date,
 ): RestorePlan {
   const own = restorationsOf(machine, snapshots);
   const isFirst = !machines || [...machines].sort()[0] === machine;
@@ -71,11 +72,13 @@ export function planRestore(
   }
   for (const name of Object.keys(declared.volume)) {
     const warn = (text: string): number => warnings.push(`volume ${name}: ${text}`);
-    const live = liveBackupsOf(snapshots, name);
+    const live = liveBackupsOf(snapshots, name, before);
     const owners = live.map((one) => one.machine).join(', ');
     const backup = live.find((one) => one.machine === machine);
     const unused = backup ? undefined : own.find((one) => one.kind === 'volume' && one.name === name);
     if (backup) restorations.push(backup);
+    const recreation = backup && recreationWarning(backup, snapshots);
+    if (recreation) warn(recreation);
     if (unused) warn(`left out ${describeCopy(unused)}, as the live copy was on ${owners}`);
     if (backup?.usage === 'unknown') {
       const copies = live.length > 1 ? `, nor which of the copies on ${owners} was live` : '';

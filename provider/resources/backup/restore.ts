@@ -2,8 +2,11 @@
 import { StepError } from '../../../core/errors';
 import { type RestoreRequest } from '../../../core/restore-request';
 import { type BackupInputs } from '../../../core/settings/values';
+import { allowsEmptyVolumes } from '../../../core/swarm/data/agreement';
+import { emptyStartCommand } from '../../../core/swarm/restore/loss';
+import { type RestoredData } from '../../../core/swarm/restore/restored';
 import { type BackupMachine, listSnapshots, restoreStep } from '../../../operations/backup/program';
-import { formatTime, snapshotsUntil } from '../../../operations/backup/snapshots';
+import { formatTime, snapshotsUntil, restorationsOf, writersOf } from '../../../operations/backup/snapshots';
 import { type OperationContext } from '../../protocol/resource';
 import { mismatchOf, planRestore } from './restore-plan';
 
@@ -19,23 +22,24 @@ export async function restoreMachine(
   { id, before }: RestoreRequest,
   machines: ReadonlySet<string> | undefined,
   { signal, status, info, warn }: Pick<OperationContext, 'signal' | 'status' | 'info' | 'warn'>,
-): Promise<void> {
+): Promise<RestoredData> {
   const step = 'looking for its backups';
   status(step);
   const snapshots = snapshotsUntil(await listSnapshots(ssh, signal), before);
   if (snapshots.length === 0) {
+    if (allowsEmptyVolumes(environment)) return { backups: [], unlisted: [] };
     const cause = `the repository has no backups of ${environment}${before ? ` until ${before.toISOString()}` : ''}`;
     throw new StepError({
       machine: ssh.machine,
       step,
       cause,
-      fix: 'correct backup.repository, or choose a later time',
+      fix: `correct backup.repository${before ? ', or choose a later time' : ''}; to start empty: ${emptyStartCommand(environment)}`,
     });
   }
   const declared = { volume: volumes, folder: folders };
   const mismatch = machines && mismatchOf(snapshots, machines, declared);
   if (mismatch) throw new StepError({ machine: ssh.machine, step, ...mismatch });
-  const { restorations, warnings } = planRestore(ssh.machine, snapshots, machines, declared);
+  const { restorations, warnings } = planRestore(ssh.machine, snapshots, machines, declared, before);
   for (const warning of warnings) warn(warning);
   for (const restoration of restorations) {
     const { kind, name, time } = restoration;
@@ -46,4 +50,13 @@ export async function restoreMachine(
       `${kind} ${name}: restored from the backup of ${formatTime(time)}${kept && `; the replaced files are in ${kept}`}`,
     );
   }
+  return {
+    backups: restorations.map((one) => {
+      const { kind, name, machine, time } = one;
+      return { kind, name, machine, time: formatTime(time), writers: writersOf(one, snapshots) };
+    }),
+    unlisted: restorationsOf(ssh.machine, snapshots).flatMap(({ kind, name }) =>
+      kind === 'volume' && !Object.hasOwn(volumes, name) ? name : [],
+    ),
+  };
 }

@@ -1,4 +1,5 @@
 /** The files that make a machine back itself up. */
+import { createHash } from 'node:crypto';
 import { type HostScript } from '../../../core/hosts/script';
 import { backup, keep as retention } from '../../../core/settings/backup';
 import { defaultsOf } from '../../../core/settings/definition';
@@ -59,6 +60,15 @@ export function backupPart(inputs: BackupInputs): Part {
     inspectScript: paths + inspectScript,
     setupScripts: [{ script: paths + writeSettings + installScript, variables: filesOf(inputs) }],
   };
+}
+
+/** Returns a hash that changes if a release would install other files for the same settings. */
+export function programHash(): string {
+  const blank = { name: '', environment: '', repository: '', password: '', connection: { host: '' } };
+  return createHash('sha256')
+    .update(JSON.stringify(filesOf(blank)))
+    .digest('hex')
+    .slice(0, 12);
 }
 
 function filesOf(inputs: BackupInputs): Record<string, string> {

@@ -151,7 +151,7 @@ function pinnedOf(hostKey: string | undefined): HostKey | undefined {
 function otherKey({ name, fingerprint: recorded }: HostKeyOutputs, shown: Buffer, urn: string): string {
   return withFix(
     `${name}: its host key ${fingerprint(shown)} differs from the recorded one, ${recorded}; no connection is made`,
-    'if the machine was reinstalled, set its new key with hostKey in the environment file or in known_hosts, ' +
+    'if the machine was reinstalled, `up` takes its new key from hostKey in the environment file or from known_hosts, ' +
       `or record it again: pulumi up --replace '${urn}'; otherwise someone may be intercepting the connection`,
   );
 }

@@ -1,4 +1,5 @@
 /** Decisions of the Node resource, without any access to machines. */
+import { commandLine, page } from '../../../core/command-line';
 import { type ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { hostOf } from '../../../core/ip-addresses';
@@ -129,8 +130,17 @@ export function refuseOtherSwarm({ name, clusterId }: NodeInputs, found: string 
 /**
  * Returns the error for a new advertise address of a running manager: the others would keep using the old one (moby
  * issue 41043).
+ * @param environment its name, if no manager keeps its address
  */
-export function addressChangeError(name: string, from: string, to: string): StepError {
+export function addressChangeError(name: string, from: string, to: string, environment?: string): StepError {
+  if (environment !== undefined) {
+    return new StepError({
+      machine: name,
+      step: 'changing its advertise address',
+      cause: `it was a running manager at ${from}, and a swarm can't follow its managers to ${to}; if the old machine is lost, the swarm and its volumes are gone`,
+      fix: `if it still runs, see ${page('operations.md#moved-addresses')}; to set up the new machine, with the backups if there are any: ${commandLine('restore', environment)}`,
+    });
+  }
   return new StepError({
     machine: name,
     step: 'changing its advertise address',

@@ -1,5 +1,6 @@
 /** `swarm:index:Node`: a machine as a member of the swarm, with its role, labels and availability. */
 import { canonicalAddress } from '../../../core/ip-addresses';
+import { environmentOf } from '../../../core/state/urn';
 import { UNKNOWN } from '../../../core/state/values';
 import { checkLabels } from '../../../core/swarm/membership/labels';
 import { checkAddress, checkNodeName } from '../../../core/swarm/rules';
@@ -14,6 +15,7 @@ import {
   type PreviewInputs,
   type Resource,
   type WithUnknowns,
+  type DiffContext,
 } from '../../protocol/resource';
 import { type Importer } from '../../run/importer';
 import {
@@ -27,6 +29,7 @@ import {
   valueDiff,
   withLogins,
   limitFailures,
+  getResolved,
 } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
 import { changeMember } from './change';
@@ -83,7 +86,11 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   }
 
   /** @throws StepError for a new address of a running manager */
-  diff({ inputs, outputs }: Existing<NodeInputs, NodeOutputs>, news: PreviewInputs<NodeInputs>): Diff {
+  diff(
+    { inputs, outputs }: Existing<NodeInputs, NodeOutputs>,
+    news: PreviewInputs<NodeInputs>,
+    context?: DiffContext,
+  ): Diff {
     this.run.checked.markAsUpdate();
     const wanted = withDefaults(news);
     const identity = {
@@ -94,7 +101,14 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     // A machine that this environment creates is replaced for a new address; an interrupted run may already have done
     // so.
     if ('address' in identity && living && isResolved(news.address) && news.isMade !== true) {
-      throw addressChangeError(outputs.name, outputs.address, news.address);
+      const former = formerManagers({ inputs, outputs }).map(({ address }) => address);
+      const haveAllMoved = getResolved(news.managers)?.every(({ address }) => !former.includes(address));
+      throw addressChangeError(
+        outputs.name,
+        outputs.address,
+        news.address,
+        haveAllMoved ? context && environmentOf(context.urn) : undefined,
+      );
     }
     this.run.access.knownManagers.addFormer(outputs.clusterId, formerManagers({ inputs, outputs }));
     if (isLost(outputs)) this.run.notices.markBusy(outputs.name);

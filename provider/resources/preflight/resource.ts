@@ -28,6 +28,7 @@ import { checkConnections, type Candidate } from './connection-check';
 import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
 import { examine, withPreviousAddress } from './examine';
+import { LossCheck } from './loss-check';
 import { readState } from './machine-state';
 import {
   knownSettings,
@@ -45,6 +46,7 @@ import { assertCarefulTakeover, meetMachines } from './takeover';
 export class PreflightResource implements Resource<PreflightInputs, PreflightOutputs> {
   readonly token = 'swarm:index:Preflight';
   readonly stateEncoding = machineEncoding;
+  private isRefreshed = false;
 
   constructor(
     private readonly run: Pick<
@@ -52,6 +54,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'images'
     >,
     private readonly power = new PowerCheck(run.access),
+    private readonly loss = new LossCheck(run),
   ) {}
 
   check({ machines, volumes, encryptedNetworks }: PreviewInputs<PreflightInputs>): CheckResult {
@@ -67,6 +70,20 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     this.run.downNodes.managers = managersAmong(known);
     this.run.images.declare(known);
     return { failures: [...machineFailures(machines, 'machines'), ...addressFailures(machines)] };
+  }
+
+  async verify(
+    old: Existing<PreflightInputs, PreflightOutputs>,
+    news: PreviewInputs<PreflightInputs>,
+    context: OperationContext,
+  ): Promise<void> {
+    const machines = getResolved(news.machines);
+    if (!machines || old.outputs.areOff) return;
+    const warning = await this.loss.check(old.inputs.machines, machines, context);
+    // A refresh, a check of the machines and the command's verdict each have their own words.
+    const isTold =
+      this.isRefreshed || context.report !== undefined || Object.keys(preflightChanges(old, news)).length > 0;
+    if (warning && !isTold) context.warn(warning);
   }
 
   diff(old: Existing<PreflightInputs, PreflightOutputs>, news: PreviewInputs<PreflightInputs>): Diff {
@@ -97,9 +114,19 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     inputs: PreflightInputs,
     context: OperationContext,
   ): Promise<PreflightOutputs> {
-    if (old.outputs.areOff)
-      await this.power.assertSomeOn(managersAmong(inputs.machines), context, inputs.unreachableHint);
+    const checkLoss = (): Promise<unknown> => this.loss.check(old.inputs.machines, inputs.machines, context);
+    if (old.outputs.areOff) {
+      const hints = [inputs.unreachableHint, this.run.firstContact.intent && (await this.loss.hint(context))];
+      await this.power.assertSomeOn(
+        managersAmong(inputs.machines),
+        context,
+        hints.filter(Boolean).join('; ') || undefined,
+      );
+      await checkLoss();
+    }
     const outputs = await this.checkMachines(inputs, old, context);
+    // New machines have booted by now.
+    await checkLoss();
     await checkDepartures(this.run.access, old, { inputs, outputs }, context);
     return outputs;
   }
@@ -111,6 +138,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   ): Promise<{ id: string; inputs: Partial<PreflightInputs>; outputs: PreflightOutputs }> {
     const { inputs } = old;
     assertNotImported(this.token, inputs);
+    this.isRefreshed = true;
     const { found, settings } = old.outputs as PreflightOutputs;
     // After a run that refused to change the managers, the inputs name only the new ones.
     const managers = inputs.machines.filter(({ name, role }) => [role, found[name]?.role].includes('manager'));

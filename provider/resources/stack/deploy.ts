@@ -47,7 +47,7 @@ import { assertNoneLost, pinServices, releaseServices, waitingForVolumes } from 
 import { removeAbandonedNetworks } from './remove';
 
 type DeployingRun = RunParts<
-  'access' | 'checked' | 'engineLogs' | 'environment' | 'firstContact' | 'handOver' | 'images' | 'stacks'
+  'access' | 'checked' | 'engineLogs' | 'environment' | 'firstContact' | 'handOver' | 'images' | 'restored' | 'stacks'
 >;
 
 /**
@@ -87,7 +87,7 @@ async function planOf(
   const { environment, onManager } = access;
   const objects = swarmObjects(model, name, contents, nameKey);
   const [{ logins, images }, found, ids, limitLogs, history] = await Promise.all([
-    imagesFor(deployment, onManager, context),
+    imagesFor(deployment, run, onManager, context),
     readStack(name, onManager, context),
     onManager((manager) => provideObjects(manager, deployment, objects, context)),
     logLimiter(model, run, onManager, context),
@@ -227,11 +227,16 @@ function isUnwantedIn({ name, model }: Deployment): (service: ApiService) => boo
 /** Returns the images of the stack with their digests, and the logins to pull them. */
 async function imagesFor(
   deployment: Deployment,
+  run: DeployingRun,
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<{ logins: Logins; images: ReadonlyMap<string, ServiceImage> }> {
   const logins = await onManager((manager) => loginsFor(manager, deployment.registries, context));
-  return { logins, images: await onManager((manager) => findImages(manager, { ...deployment, logins }, context)) };
+  const restored = [...run.restored.values()].flat();
+  return {
+    logins,
+    images: await onManager((manager) => findImages(manager, { ...deployment, logins, restored }, context)),
+  };
 }
 
 /**

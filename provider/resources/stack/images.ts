@@ -1,16 +1,18 @@
 /** Finds the digests of images, so that all nodes run the same version. */
-import { normalImage, platformsOf, type ResolvedImage, withDigest } from '../../../core/compose/image';
+import { normalImage, platformsOf, type ResolvedImage, withDigest, hasName } from '../../../core/compose/image';
 import { type EngineApi } from '../../../core/docker/engine-api';
 import { type ServiceSpec, type TaskSpec } from '../../../core/docker/types';
 import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
 import { DOCKER_HUB, explainPullFailure, isBuiltOnNodes, registryOf } from '../../../core/registries';
 import { type DataImage, lastImageOn } from '../../../core/swarm/releases/data-images';
+import { type RestoredBackup } from '../../../core/swarm/restore/restored';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { askRegistry, type Logins } from '../../../operations/access/registry-logins';
 import { stackFilter } from '../../../operations/access/services';
 import { readDataImages } from '../../../operations/stacks/data-images';
 import { nameInStack } from '../../../operations/stacks/view';
 import { type OperationContext } from '../../protocol/resource';
+import { restoredImages } from './data/restored-images';
 import { type Deployment } from './deployment';
 import { deployedImage, keptImages, storageIn } from './tags';
 
@@ -19,6 +21,8 @@ export type ServiceImage = { image: string } & Pick<ResolvedImage, 'platforms'>;
 
 interface ImagesToFind extends Pick<Deployment, 'name' | 'model' | 'deployed' | 'tagsToLookUp' | 'isPull'> {
   logins: Logins;
+  /** Empty unless the run is a restore. */
+  restored: readonly RestoredBackup[];
 }
 
 /** The answer of a registry; neither field for an image that is built on the nodes. */
@@ -35,7 +39,7 @@ interface LookUp {
  */
 export async function findImages(
   { api }: ConnectedMachine,
-  { name, model, deployed, tagsToLookUp = [], isPull, logins }: ImagesToFind,
+  { name, model, deployed, tagsToLookUp: due = [], isPull, logins, restored }: ImagesToFind,
   context: OperationContext,
 ): Promise<Map<string, ServiceImage>> {
   const services = await api.services(stackFilter(name), { signal: context.signal });
@@ -52,7 +56,6 @@ export async function findImages(
     context.info(
       `${name}_${service} gets the image that has last written its data; to get a newer one, change \`pull\``,
     );
-  const kept = keptImages(model, (service) => ownImage(service) ?? inherited.get(service));
   const asked = new Map<string, Promise<LookUp>>();
   const failedTags = new Map<string, string>();
   const handMadeTags = new Map<string, string>();
@@ -61,6 +64,20 @@ export async function findImages(
     asked.set(image, answer);
     return answer;
   };
+  const whyMissing = async (image: string): Promise<string | undefined> => {
+    const { failure } = await ask(image);
+    return (
+      failure &&
+      api.image(image, { signal: context.signal }).then(
+        () => undefined,
+        () => failure,
+      )
+    );
+  };
+  const added = Object.keys(model.services).filter((service) => ownImage(service) === undefined);
+  const former = await restoredImages({ name, model }, added, restored, whyMissing, context);
+  const tagsToLookUp = due.filter((tag) => ![...former.values()].some((image) => hasName(image, tag)));
+  const kept = keptImages(model, (service) => ownImage(service) ?? former.get(service) ?? inherited.get(service));
   const found = Object.entries(model.services).map(async ([service, { image }]): Promise<[string, ServiceImage]> => {
     const tag = normalImage(image);
     const before = kept.get(service);

@@ -85,6 +85,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       | 'handOver'
       | 'images'
       | 'notices'
+      | 'restored'
       | 'stacks'
     >,
     private readonly importer: Importer,

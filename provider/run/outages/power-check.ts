@@ -1,5 +1,5 @@
 /** Finds out whether managers are switched off: once in a run, and with one error for all of them. */
-import { StepError } from '../../../core/errors';
+import { StepError, type FailureKind } from '../../../core/errors';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { type Access } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
@@ -10,8 +10,8 @@ type Context = Pick<OperationContext, 'signal'>;
 
 /** Checks whether the managers can be reached, and remembers the result for the rest of the run. */
 export class PowerCheck {
-  /** Whether a manager is off, by its name and SSH address. */
-  private readonly answers = new Map<string, Promise<boolean>>();
+  /** Why the login to a manager has failed, by its name and SSH address. */
+  private readonly answers = new Map<string, Promise<FailureKind | undefined>>();
 
   constructor(private readonly access: Pick<Access, 'ssh'>) {}
 
@@ -23,6 +23,14 @@ export class PowerCheck {
   /** Returns true if so many managers are off that the others have no quorum. */
   areMostOff(managers: readonly MachineEndpoint[], context: Context): Promise<boolean> {
     return this.areFewerOn(Math.floor(managers.length / 2) + 1, managers, context);
+  }
+
+  /** Returns true if each manager shows another host key. The first one that doesn't decides. */
+  async haveAllOtherKeys(managers: readonly MachineEndpoint[], context: Context): Promise<boolean> {
+    const others = managers.map(async (manager) => {
+      if ((await this.failureOf(manager, context)) === 'host-key') throw new Error('it has another key');
+    });
+    return Promise.any(others).then(() => false, () => true);
   }
 
   /** @param hint what else to check @throws StepError if all of them are off */
@@ -49,15 +57,20 @@ export class PowerCheck {
   }
 
   /** A manager that refuses the login, or shows another host key, isn't off. */
-  private isOff(manager: MachineEndpoint, { signal }: Context): Promise<boolean> {
+  private async isOff(manager: MachineEndpoint, context: Context): Promise<boolean> {
+    const kind = await this.failureOf(manager, context);
+    return kind !== undefined && UNREACHABLE_KINDS.includes(kind);
+  }
+
+  private failureOf(manager: MachineEndpoint, { signal }: Context): Promise<FailureKind | undefined> {
     const { name, connection } = manager;
     const answer =
       this.answers.get(idOf(manager)) ??
       this.access
         .ssh({ name, connection: { ...connection, ...SHORT_TIMEOUTS } }, { signal, status: () => undefined })
         .then(
-          () => false,
-          (error: unknown) => error instanceof StepError && UNREACHABLE_KINDS.includes(error.kind),
+          () => undefined,
+          (error: unknown) => (error instanceof StepError ? error.kind : undefined),
         );
     this.answers.set(idOf(manager), answer);
     return answer;

@@ -266,7 +266,9 @@ describe('the password of the database, with the commands of the manual', () => 
   });
 
   it('is the old one after a restore, until the last step is repeated', async () => {
-    expect(await command('restore', '--volume', 'shop_dbdata')).toContain(
+    const { status, text } = await installation.command(['restore', 'production', '--volume', 'shop_dbdata']);
+    expect([status, text]).toEqual([1, expect.stringMatching(/error: [^]*shop_(web|worker)/)]);
+    expect(text).toContain(
       'to delete the previous content: npx pulumi-swarm volumes remove production shop_dbdata --node node2 --kept',
     );
     succeeded(await oldLogin());

@@ -49,7 +49,9 @@ describe.each<[Version, Version]>([
   ['new', 'old'],
 ])('the %s restic', (version, other) => {
   it('passes the tests of the backup program', () => {
-    const files = ['install', 'program', 'restore'].map((name) => `test/system/provider/backup/${name}.test.ts`);
+    const files = ['install', 'program', 'restore', 'worth'].map(
+      (name) => `test/system/provider/backup/${name}.test.ts`,
+    );
     const env = { ...process.env, PATH: `${binOf(version)}:${process.env.PATH ?? ''}` };
     const { status, stderr } = spawnSync('npx', ['jest', '-i', '--runTestsByPath', ...files], {
       cwd: projectRoot,

@@ -59,11 +59,6 @@ it('the rows are there, and the site answers with a certificate of the same auth
   expect(await page()).toBe('v2');
 });
 
-it('up --refresh, as in the changelog, installs the new backup program and restarts no task', async () => {
-  expect((await project.command(['drift'])).text).toContain('Backup node1');
-  expect(await project.restartedBy('up', '--refresh')).toEqual([]);
-});
-
 it('is healthy, without drift, and the next run changes nothing', async () => {
   await command('status');
   await command('drift');

@@ -73,9 +73,11 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     if (conversion.length > 0) {
       expect(first.text).toMatch(/warning: n3: connecting over SSH failed: .*\n.*\n? *the next run checks its host/);
     }
-    const unchecked = [...conversion, ...filters].filter((change) =>
-      /^create swarm:index:(Host|PortFilter) n3/.test(change),
-    );
+    const unchecked = [
+      ...firstChanges.filter((change) => change.includes(':Backup ')),
+      ...conversion,
+      ...filters,
+    ].filter((change) => /^(create swarm:index:(Host|PortFilter) |update swarm:index:Backup (\S+-)?)n3/.test(change));
     if (unchecked.length > 0) {
       expect((await project.run('up')).changes).toEqual(unchecked.map((change) => change.replace('create', 'update')));
     }

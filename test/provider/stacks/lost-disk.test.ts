@@ -6,6 +6,7 @@ import { type Environment, succeed } from '../../support/environment';
 import { DATABASE_STACKS } from '../../support/probes/database';
 import { simulatedEnvironment } from '../../support/simulation/environment';
 import { machinesForPulumi } from '../../support/simulation/for-pulumi';
+import { volumeNamed } from '../../support/simulation/machines/machine';
 
 describe('a database on the only server', () => {
   const { simulation, lan, key, createEnvironment } = machinesForPulumi();
@@ -36,13 +37,13 @@ describe('a database on the only server', () => {
     expect(services()).toBe(1);
   });
 
-  it('is refused in each run once its volume is gone too', async () => {
+  it('forms no swarm in any run once its volume is gone too', async () => {
     loseSwarm();
     simulation.machine('n1').volumes.clear();
     for (const refresh of [true, true, false]) {
       const { succeeded, text } = await environment.up({ refresh });
-      expect(text).toMatch(/the volume shop_data on n1 is gone\n.*restore .*VOLUME=shop_data NODE=n1/);
-      expect([succeeded, services()]).toEqual([false, 0]);
+      expect(text).toMatch(/is gone, with the volume shop_data: .*\n.*has no backups; to start empty/);
+      expect([succeeded, simulation.swarms.length]).toEqual([false, 0]);
     }
   });
 
@@ -55,8 +56,13 @@ describe('a database on the only server', () => {
   });
 
   it('is refused under another name too, and is no obstacle to a destroy', async () => {
+    // While another volume is left, the swarm is formed again.
+    const backup = { repository: 'rest:http://127.0.0.1/backups', password: 'open sesame', volumes: { other: {} } };
+    environment.configure({ ...machines, volumes: { default: 'pinned' }, stacks: DATABASE_STACKS, backup });
+    simulation.machine('n1').volumes.set('other', volumeNamed('other'));
+    succeed(await environment.up());
     loseSwarm();
-    simulation.machine('n1').volumes.clear();
+    simulation.machine('n1').volumes.delete('shop_data');
     const stacks = { store: { compose: 'test/support/compose/renamed-database.yaml' } };
     environment.configure({ ...machines, volumes: { default: 'pinned' }, stacks });
     const { text } = await environment.up({ refresh: true });

@@ -15,6 +15,8 @@ case "$*" in
     esac
     ;;
   info*Swarm.Nodes*) echo :0 ;;
+  ps*label=*) [ ! -e /var/lib/docker/mounts ] || echo task ;;
+  'container inspect'*) cat /var/lib/docker/mounts ;;
   ps*) cat "$volumes/$(echo "$*" | sed 's/.*volume=\([^ ]*\).*/\1/')/user" 2>/dev/null || true ;;
   # As in a container, the command outlives its client.
   exec*) variable=$4 && shift 5 && setsid --fork --wait env "$variable" "$@" ;;

@@ -5,6 +5,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'nod
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as path from 'node:path';
 import { labCache } from '../lab';
+import { providedBy } from '../tools';
 
 export class LabServices {
   private readonly processes: ChildProcess[] = [];
@@ -30,6 +31,21 @@ export class LabServices {
       '--directory',
       folder,
       String(port),
+    ]);
+    return `http://${this.address}:${port}`;
+  }
+
+  /** Serves the folders in a folder as S3 buckets, for the key `dummy` with the secret `dummy-secret`. @returns its URL */
+  async serveBuckets(folder: string, port = 9000): Promise<string> {
+    const rclone = path.join(providedBy('backup-programs'), 'new/bin/rclone');
+    await this.start(port, rclone, [
+      'serve',
+      's3',
+      '--addr',
+      `${this.address}:${port}`,
+      '--auth-key',
+      'dummy,dummy-secret',
+      folder,
     ]);
     return `http://${this.address}:${port}`;
   }

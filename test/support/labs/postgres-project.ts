@@ -25,7 +25,11 @@ export function postgres(more: object = {}, release = 1): object {
 }
 
 export class PostgresProject extends Installation {
-  constructor(private readonly machines: LabMachines) {
+  /** @param numbers of the machines to boot */
+  constructor(
+    private readonly machines: LabMachines,
+    private readonly numbers = [1, 2],
+  ) {
     super();
   }
 
@@ -35,7 +39,7 @@ export class PostgresProject extends Installation {
     await lab(['prepare', 'postgres'], {});
     await machines.start();
     const tree = commit === undefined ? undefined : checkOut(commit, path.dirname(this.folder));
-    await Promise.all([machines.boot(1, 2), this.pack(tree).then(({ file }) => this.install(file))]);
+    await Promise.all([machines.boot(...this.numbers), this.pack(tree).then(({ file }) => this.install(file))]);
     await this.succeed(`npx pulumi-swarm init --managers ${machines.get(1).address}`);
     this.set(['ssh'], { privateKeyFile: labKeyFile });
     this.set(['engine'], { daemon: { 'insecure-registries': ['registry.lab:5000'] } });

@@ -123,16 +123,16 @@ export function hostConversion({ deployment }: ExportedState): string[] {
  * hosts are converted too, and its swarm gets the owner's mark.
  */
 export function upgradeChanges(release: string, state: ExportedState): string[] {
-  const stacks = state.deployment.resources
-    .filter(({ type }) => type === 'swarm:index:Stack')
-    .map(({ urn }) => `update swarm:index:Stack ${urn.replace(/.*::/, '')}`)
+  const updates = state.deployment.resources
+    .filter(({ type }) => type === 'swarm:index:Stack' || type === 'swarm:index:Backup')
+    .map(({ type, urn }) => `update ${type} ${urn.replace(/.*::/, '')}`)
     .sort();
-  if (!BEFORE_0_2.includes(release)) return stacks;
+  if (!BEFORE_0_2.includes(release)) return updates;
   const swarms = state.deployment.resources.filter(({ type }) => type === 'swarm:index:Cluster');
   return [
     ...hostConversion(state),
     ...swarms.map(({ urn }) => `update swarm:index:Cluster ${urn.replace(/.*::/, '')}`),
-    ...stacks,
+    ...updates,
   ];
 }
 

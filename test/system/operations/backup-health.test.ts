@@ -56,7 +56,7 @@ describe('the backups of a node', () => {
     expect(text).toContain('node1: backup failed\n  volume b: failed: no node has it\n  fix: ');
   });
 
-  it('are outdated if release 1764206 has set them up, until up --refresh does it again', () => {
+  it('are outdated if release 1764206 has set them up, until up does it again', () => {
     const root = new BackupRoot();
     try {
       root.setUp();
@@ -67,10 +67,31 @@ describe('the backups of a node', () => {
       };
       expect(health('').state).toBe('scheduled');
       const old = health("sed -i '/_SECONDS=/d' /etc/pulumi-swarm/backup/settings");
-      expect(backupHealthText('home', [old])).toMatch(/backup outdated\n.*\n {2}fix: make up ENV=home ARGS=--refresh$/);
+      expect(backupHealthText('home', [old])).toMatch(/backup outdated\n.*\n {2}fix: make up ENV=home$/);
     } finally {
       root.remove();
     }
+  });
+
+  it('get a warning for a repository on the disk of the volumes, also before the first backup', () => {
+    const root = new BackupRoot();
+    try {
+      root.setUp();
+      root.install('systemctl', 'echo active');
+      const text = (before: string): string =>
+        backupHealthText('home', [backupHealthOf('node1', root.run(`${before}\n${stateScript}`).stdout)]);
+      expect(text('')).toMatch(/scheduled, with warnings\nwarning: node1: backup.repository: it is on the same disk/);
+      expect(text('mount -t tmpfs none /var/lib/repository')).toMatch(/scheduled$/);
+    } finally {
+      root.remove();
+    }
+  });
+
+  it('repeat the warnings of the last one', () => {
+    const health = backupHealthOf('node1', output(15, `${GOOD}volume a: warning: it has no files; fix: look\n`));
+    expect(backupHealthText('home', [health])).toMatch(
+      /complete, with warnings\nwarning: .* volume a: it has no files\n {2}fix: look$/,
+    );
   });
 
   it('lack the volumes that no result mentions', () => {

@@ -14,6 +14,12 @@ export const RESTORE_SCRIPTS = [
     matches: (command: string) => command.includes('.Swarm.LocalNodeState'),
     run: (machine: SimulatedMachine) => `${machine.info().Swarm.LocalNodeState}\n`,
   },
+  {
+    name: 'find Docker',
+    matches: (command: string) => command.includes('command -v dockerd; true'),
+    run: ({ installed }: SimulatedMachine) => (installed === undefined ? '' : '/usr/sbin/dockerd\n'),
+  },
+  step('check_disk'),
   step('snapshots', ({ snapshots }) => JSON.stringify(snapshots)),
   step('require_no_swarm'),
   step('place_volume'),

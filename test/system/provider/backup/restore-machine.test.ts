@@ -9,7 +9,7 @@ const DECLARED = { volumes: { shop_database: { pause: false } }, folders: { [FOL
 
 let root: BackupRoot;
 
-const restore = (id: string): Promise<void> =>
+const restore = (id: string): Promise<unknown> =>
   restoreMachine(root.ssh, root.settings(DECLARED), { id }, new Set(['node1']), operation('swarm:index:Backup'));
 const write = (text: string): string => root.shell(`echo ${text} | tee ${VOLUME}/_data/table ${FOLDER}/cat`);
 const contents = (): string[] => root.shell(`cat ${VOLUME}/_data/table ${FOLDER}/cat`).split('\n');

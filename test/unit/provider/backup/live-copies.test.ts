@@ -69,12 +69,18 @@ describe('the live copy of a volume', () => {
   });
 
   it('is marked in the list, which also names what has no backup', () => {
-    expect(backupList(MOVED, ['volume db', 'folder /srv'], day(3)).split('\n')).toEqual([
-      'BACKUP OF    NODE  TIME                  AGE         SNAPSHOT  NOTE',
+    expect(
+      backupList(
+        [live('a1'), { ...live('b2'), bytes: 48e6 }, idle('a3', 1)],
+        ['volume db', 'folder /srv'],
+        day(3),
+      ).split('\n'),
+    ).toEqual([
+      'BACKUP OF    NODE  TIME                  AGE         SIZE     SNAPSHOT  NOTE',
       'folder /srv        no backup',
-      'volume db    a     2026-01-01T00:00:00Z  2 days ago  a1',
-      'volume db    b     2026-01-02T00:00:00Z  24 h ago    b2        restore uses this',
-      'volume db    a     2026-01-03T00:00:00Z  0 min ago   a3        not in use',
+      'volume db    a     2026-01-01T00:00:00Z  2 days ago  unknown  a1',
+      'volume db    b     2026-01-02T00:00:00Z  24 h ago    48 MB    b2        restore uses this',
+      'volume db    a     2026-01-03T00:00:00Z  0 min ago   unknown  a3        not in use',
     ]);
   });
 });

@@ -1,0 +1,179 @@
+/** Sets up a lost environment again, with its backups. */
+import { writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { commandLine, isPackaged } from '../../core/command-line';
+import { withFix } from '../../core/errors';
+import { restoreVariables } from '../../core/restore-request';
+import { type StoredResource } from '../../core/state/exported';
+import { withoutMachines } from '../../core/state/forget';
+import { stackEncoding } from '../../core/state/stack-encoding';
+import { allowsEmptyVolumes } from '../../core/swarm/data/agreement';
+import { digestKey } from '../../core/swarm/restore/images';
+import { emptyStartCommand, holdingsIn, otherKeysText } from '../../core/swarm/restore/loss';
+import { parseRestored, type RestoredData } from '../../core/swarm/restore/restored';
+import { restoreCommand } from '../../core/swarm/volumes/advice';
+import { lookAt } from '../../operations/access/loss';
+import { readSwarm } from '../../operations/access/services';
+import { requireSites } from '../../operations/backup/application';
+import { restoreResult } from '../../operations/backup/list';
+import { showSummary } from '../deploy/summary/show-summary';
+import { up } from '../deploy/up';
+import { declaredSettings, presentMachines } from '../loss';
+import { runOn } from '../nodes/run-on';
+import { type RunningEnvironment, withEnvironment } from '../open';
+import { exportState, importState, resourcesOf } from '../project/pulumi/state';
+import { requireState, stackExists } from '../project/state/presence';
+import { recover } from '../project/state/recover';
+import { type Screen } from '../screen/screen';
+import { type Target } from '../target';
+import { print, printError } from '../terminal/print';
+import { readRestoreRecord, type RestoreRecord, writeRestoreRecord } from './restore-record';
+
+/** Prints "active" on a machine that is in a swarm, or "locked" while it waits for the unlock key. */
+const SWARM_STATE = "docker info --format '{{.Swarm.LocalNodeState}}'";
+
+export async function restoreEnvironment(target: Target, screen: Screen, before: Date | undefined): Promise<void> {
+  const { project, environment } = target;
+  const record = await begin(target, before);
+  Object.assign(process.env, restoreVariables(environment, record));
+  const run = await up({ ...target, options: ['--refresh'] }, screen);
+  if (run.status !== 0) {
+    const again = allowsEmptyVolumes(environment)
+      ? emptyStartCommand(environment)
+      : commandLine('restore', environment);
+    printError(`Not everything is restored. After the fix, continue with: ${again}`);
+    process.exitCode = run.status;
+    return;
+  }
+  project.noteFinished(environment);
+  const judge = async (running: RunningEnvironment): Promise<void> => {
+    const specs = (await readSwarm(running.onManager, running)).services.map(({ Spec }) => Spec);
+    const context = { signal: running.signal, status: screen.showWait, info: screen.say, warn: screen.say };
+    try {
+      await screen.during('checking the sites', () =>
+        requireSites(
+          specs.map(({ Name }) => Name),
+          running,
+          context,
+        ),
+      );
+    } finally {
+      screen.endSteps();
+      for (const line of restoreResult(environment, restoredIn(target), specs, record.surviving ?? [], new Date()))
+        print(line);
+    }
+  };
+  await showSummary(target, screen, run, { repair: judge });
+}
+
+/** Records the restore, and removes the lost machines from the state. A refusal leaves both as they were. */
+async function begin(target: Target, before: Date | undefined): Promise<RestoreRecord> {
+  requireState(target);
+  const earlier = readRestoreRecord(target);
+  if (earlier) {
+    print('continuing the restore that was interrupted');
+    recover(target);
+  }
+  const lost = stackExists(target)
+    ? await withEnvironment(target, {}, (running) => inspect(running, earlier !== undefined))
+    : undefined;
+  // Another time begins again, as after the error that there are no backups until the first one.
+  const isNew = !earlier || (before && before.getTime() !== earlier.before?.getTime());
+  const record = isNew ? { ...lost, ...earlier, id: new Date().toISOString(), before } : earlier;
+  writeRestoreRecord(target, record);
+  if (lost) forgetMachines(target);
+  return record;
+}
+
+/**
+ * @param isContinued true if machines may be in a swarm: those that the interrupted restore has set up
+ * @returns what is known of the lost swarm; undefined if the new one exists
+ * @throws Error if the restore can't begin
+ */
+async function inspect(
+  running: RunningEnvironment,
+  isContinued: boolean,
+): Promise<Pick<RestoreRecord, 'digests' | 'surviving'> | undefined> {
+  const { environment, resources, storedNodes } = running;
+  const machines = presentMachines(running, resources).filter(({ isDeclared }) => isDeclared);
+  const holdings = holdingsIn(environment, resources);
+  const [results, sightings] = await Promise.all([
+    // A machine may only have got another address or host key.
+    runOn(running, [...storedNodes, ...machines], SWARM_STATE),
+    Promise.all(machines.map((machine) => lookAt(running.access, machine, holdings, running.quietly))),
+    storedNodes.length > 0 ? running.requireOwnSwarm() : undefined,
+  ]);
+  const members = results.filter(({ stdout }) => ['active', 'locked'].includes(stdout.trim())).map(({ name }) => name);
+  if (members.length > 0) {
+    if (isContinued) return undefined;
+    throw stillExists(environment, [...new Set(members)]);
+  }
+  const { nodes, backup } = declaredSettings(running);
+  if (nodes && !backup && !allowsEmptyVolumes(environment)) {
+    const fixes = [
+      'if there are backups, add that section with their repository and password',
+      `to start empty: ${emptyStartCommand(environment)}`,
+    ] as const;
+    throw new Error(withFix(`${environment} has no backups: its file has no section backup`, ...fixes));
+  }
+  // With the machines, the state forgets their host keys. Only a new address is a first contact.
+  const pinned = sightings.filter(({ name }) =>
+    machines.some((one) => one.name === name && (one.hasDeclaredKey || !one.hasMoved)),
+  );
+  if (pinned.some(({ kind }) => kind === 'other key')) throw new Error(otherKeysText(pinned, holdings));
+  const off = pinned.filter(({ kind }) => kind === 'unreachable').map(({ name }) => name);
+  if (off.length > 0) {
+    const fix = `start each machine, or write the address of its successor into Pulumi.${environment}.yaml; then run: ${commandLine('restore', environment)}`;
+    throw new Error(withFix(`${off.join(', ')}: no answer over SSH; nothing was changed`, fix));
+  }
+  return {
+    digests: digestsIn(resources),
+    surviving: sightings.flatMap((one) => (one.kind === 'no manager' ? one.data : [])),
+  };
+}
+
+function stillExists(environment: string, members: readonly string[]): Error {
+  const leave = isPackaged()
+    ? `${commandLine('run', environment)} docker swarm leave --force`
+    : `${commandLine('run', environment)} CMD='docker swarm leave --force'`;
+  return new Error(
+    withFix(
+      `the swarm of ${environment} still exists: ${members.join(', ')} ${members.length === 1 ? 'is' : 'are'} in it`,
+      `to repair it, run: ${commandLine('up', environment, '--refresh')}`,
+      `to restore one volume, run: ${restoreCommand(environment, '<volume>')}`,
+      `to give it up with everything that runs there, first run: ${leave}`,
+    ),
+  );
+}
+
+/** Removes what was done on lost machines from the state. A copy of the whole state stays in the project's folder. */
+function forgetMachines(target: Target): void {
+  const { project, environment } = target;
+  const copy = project.statePath(`before-restore-${environment}.json`);
+  const state = exportState(target);
+  writeFileSync(copy, JSON.stringify(state, undefined, 4), { mode: 0o600 });
+  const resources = withoutMachines(state.deployment?.resources ?? []);
+  importState(target, { ...state, deployment: { ...state.deployment, resources } });
+  print(`The lost machines were removed from the state. ${path.relative(project.folder, copy)} is a copy of it.`);
+}
+
+function digestsIn(resources: readonly StoredResource[]): Record<string, string> {
+  const stacks = resources.filter(({ type }) => type === 'swarm:index:Stack');
+  const digests = stacks.flatMap(({ outputs }) => {
+    const { name = '', deployed = {} } = stackEncoding.decode({ ...outputs }) as {
+      name?: string;
+      deployed?: Record<string, { image?: string }>;
+    };
+    return Object.entries(deployed).flatMap(([service, { image = '' }]): [string, string][] => {
+      const [, digest] = image.split('@');
+      return digest ? [[digestKey(`${name}_${service}`, image), digest]] : [];
+    });
+  });
+  return Object.fromEntries(digests);
+}
+
+function restoredIn(target: Target): RestoredData[] {
+  return resourcesOf(target)
+    .filter(({ type }) => type === 'swarm:index:Backup')
+    .map(({ outputs }) => parseRestored((outputs as { restoredData?: string }).restoredData));
+}

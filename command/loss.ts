@@ -1,0 +1,75 @@
+/** Explains a swarm that can't be asked, if it may be lost (core/swarm/restore/loss.ts). */
+import { type EnvironmentFile } from '../config/schema';
+import { HostKeys } from '../config/ssh/host-keys';
+import { type StoredResource } from '../core/state/exported';
+import { holdingsIn, ifLostForGood } from '../core/swarm/restore/loss';
+import { type Access, type AccessContext } from '../operations/access/access';
+import { findLoss } from '../operations/access/loss';
+import { NoManager } from '../operations/access/no-manager';
+import { mergedSettingsIn, readEnvironment } from './project/environment-file';
+import { machinesAmong, type StoredNode } from './stored';
+import { type NamedEnvironment } from './target';
+
+/** The state has no nodes: nothing is deployed yet, or a refresh has found the swarm gone. */
+export class NoNodes extends Error {}
+
+/** A machine of the state, with the address and the host key that the user has declared since. */
+export interface PresentMachine extends StoredNode {
+  /** False if the file doesn't say where it is, as for a machine that the program creates. */
+  isDeclared: boolean;
+  hasMoved: boolean;
+  /** True if the file or known_hosts has a key for it. */
+  hasDeclaredKey: boolean;
+}
+
+/** Returns the settings of the environment file, not validated; none if it can't be read. */
+export function declaredSettings({ project, environment }: NamedEnvironment): Partial<EnvironmentFile> {
+  try {
+    return readEnvironment(project, environment, mergedSettingsIn).value ?? {};
+  } catch {
+    return {};
+  }
+}
+
+export function presentMachines(target: NamedEnvironment, resources: readonly StoredResource[]): PresentMachine[] {
+  const { nodes, ssh, machines } = declaredSettings(target);
+  const entries = machines?.kind === 'existing' && Array.isArray(nodes) ? nodes : [];
+  const hostKeys = new HostKeys({ ...ssh });
+  return machinesAmong(resources).map((stored) => {
+    const { name, connection: old } = stored;
+    const entry = entries.find((node) => node.name === name);
+    const [host, given] = [entry?.host ?? entry?.address, entry?.hostKey];
+    if (typeof host !== 'string' || typeof given === 'object')
+      return { ...stored, isDeclared: false, hasMoved: false, hasDeclaredKey: false };
+    const port = entry?.port ?? ssh?.port ?? old.port;
+    const keys = given
+      ? [given]
+      : hostKeys.pinned({ host, port, client: old.client }, undefined, name, '').knownHostKeys;
+    const hostKey = keys.find((key) => key === old.hostKey) ?? keys[0] ?? old.hostKey;
+    return {
+      ...stored,
+      connection: { ...old, host, port, hostKey },
+      // Its jump host may have changed too.
+      isDeclared: old.proxy?.host === (entry?.jumpHost ?? ssh?.jumpHost)?.host,
+      hasMoved: host !== old.host || port !== old.port,
+      hasDeclaredKey: keys.length > 0,
+    };
+  });
+}
+
+/** Returns the error with what the machines show; the same error if that is no loss. */
+export async function explainLoss(
+  error: unknown,
+  running: NamedEnvironment & { access: Access; quietly: AccessContext; resources: readonly StoredResource[] },
+): Promise<unknown> {
+  const { environment, access, quietly, resources } = running;
+  if (!(error instanceof NoNodes || (error instanceof NoManager && !error.isLoginRefused))) return error;
+  const holdings = holdingsIn(environment, resources);
+  if (error instanceof NoNodes && holdings.data.length === 0) return error;
+  const machines = presentMachines(running, resources);
+  const isOff = error instanceof NoManager && error.areAllOff && !machines.some(({ hasMoved }) => hasMoved);
+  const loss = isOff ? undefined : await findLoss(access, machines, holdings, quietly);
+  if (isOff || loss?.kind === 'unreachable')
+    return new Error(`${error.message}\n       ${ifLostForGood(holdings)}`, { cause: error });
+  return loss ? new Error(loss.message, { cause: error }) : error;
+}

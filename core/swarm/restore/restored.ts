@@ -1,0 +1,22 @@
+/** What the restore of a whole environment has put on a machine. */
+
+export interface RestoredBackup {
+  kind: 'volume' | 'folder';
+  /** Name of the volume, or path of the folder. */
+  name: string;
+  machine: string;
+  /** When the backup was made, in RFC 3339. */
+  time: string;
+  /** The image of each service that wrote the files. Empty for backups up to 0.3.0. */
+  writers: Record<string, string>;
+}
+
+export interface RestoredData {
+  backups: RestoredBackup[];
+  /** Names of the volumes that have a backup from the machine, but are no longer listed. */
+  unlisted: string[];
+}
+
+export function parseRestored(json: string | undefined): RestoredData {
+  return json === undefined ? { backups: [], unlisted: [] } : (JSON.parse(json) as RestoredData);
+}

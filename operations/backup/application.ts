@@ -1,0 +1,102 @@
+/** Judges the application on restored data. Its tasks may keep running although they can no longer log in to their database. */
+import { page, subcommandLine } from '../../core/command-line';
+import { type ApiTask } from '../../core/docker/types';
+import { StepError } from '../../core/errors';
+import { routesAmong } from '../../core/https/route-labels';
+import { failingHealthCheck } from '../../core/swarm/causes/container';
+import { timesOf } from '../../core/swarm/restore/dependents';
+import { isAnyJob } from '../../core/swarm/services/mode';
+import { readSwarm } from '../access/services';
+import { type Observation, pollUntilDone } from '../access/wait';
+import { type StepContext } from '../context';
+import { serversBehind, tryServers } from '../health/network/servers';
+import { containerOf, diagnosisLines, type Investigation, lastLogLines } from '../services/diagnose';
+import { DEFAULT_ANSWER_SECONDS } from '../services/server-watch';
+
+/** Time for a site to connect to its database again. Its tasks are running by then. */
+const RECONNECT_SECONDS = 60;
+
+/**
+ * Waits for the next health check of each running task, as its state is still that from before the restore. Skips a check
+ * that is too rare to wait for. The verdict judges the successor of a task that has ended.
+ * @throws StepError if a check keeps failing
+ */
+export async function requireHealthChecks(
+  names: readonly string[],
+  access: Investigation,
+  context: StepContext,
+): Promise<void> {
+  const { services, tasks } = await readSwarm(access.onManager, context);
+  const started = services.filter(({ Spec }) => names.includes(Spec.Name) && !isAnyJob(Spec));
+  const waits = started.flatMap(({ ID, Spec }) =>
+    tasks
+      .filter(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running')
+      .map((task) => awaitCheck(Spec.Name, task, access, context)),
+  );
+  const [failure] = (await Promise.all(waits)).flatMap((error) => error ?? []);
+  if (failure) throw failure;
+}
+
+async function awaitCheck(
+  service: string,
+  task: ApiTask,
+  access: Investigation,
+  context: StepContext,
+): Promise<StepError | undefined> {
+  const first = await containerOf(task, access);
+  if (!first?.State.Health || timesOf(first.Config?.Healthcheck).interval > DEFAULT_ANSWER_SECONDS) return undefined;
+  const [seen, deadline] = [first.State.Health.Log?.at(-1)?.Start, Date.now() + DEFAULT_ANSWER_SECONDS * 1000];
+  return pollUntilDone(
+    { step: service, intervalMs: 1000 },
+    context,
+    async (): Promise<Observation<StepError | undefined>> => {
+      const container = await containerOf(task, access);
+      const last = container?.State.Health?.Log?.at(-1);
+      if (!container?.State.Running) {
+        const { tasks } = await readSwarm(access.onManager, context);
+        const isCounted = tasks.some(({ ID, Status }) => ID === task.ID && Status.State === 'running');
+        return isCounted && Date.now() < deadline ? { pending: 'its next task' } : { done: undefined };
+      }
+      const isNew = last !== undefined && last.Start !== seen;
+      if (isNew && last.ExitCode === 0) return { done: undefined };
+      if (Date.now() < deadline) return { pending: isNew ? 'its health check fails' : 'its next health check' };
+      const cause = failingHealthCheck(container)?.cause ?? 'its health check fails';
+      return { done: isNew ? await failureOf(service, task, cause, access) : undefined };
+    },
+  );
+}
+
+/**
+ * Unlike a release, doesn't ask whether a site has worked before: a restore is for an application that is broken or gone.
+ * @throws StepError if a site of these services keeps answering with a server error
+ */
+export async function requireSites(
+  names: readonly string[],
+  access: Investigation,
+  context: StepContext,
+): Promise<void> {
+  const deadline = Date.now() + RECONNECT_SECONDS * 1000;
+  await pollUntilDone({ step: 'the sites', intervalMs: 1000 }, context, async (): Promise<Observation<true>> => {
+    const snapshot = await readSwarm(access.onManager, context);
+    const routes = routesAmong(snapshot.services).filter(({ service }) => names.includes(service));
+    for (const { service, task, reading } of await tryServers(serversBehind(routes, snapshot), routes, access)) {
+      const [url, status] =
+        [...(reading?.answers ?? [])].find(([, answer]) => typeof answer === 'number' && answer >= 500) ?? [];
+      if (url === undefined) continue;
+      const cause = `${url} answers with status ${String(status)}`;
+      if (Date.now() < deadline) return { pending: cause };
+      throw await failureOf(service.Spec.Name, task, cause, access);
+    }
+    return { done: true };
+  });
+}
+
+async function failureOf(service: string, task: ApiTask, cause: string, access: Investigation): Promise<StepError> {
+  return new StepError({
+    machine: service,
+    step: 'working with the restored data',
+    cause,
+    details: diagnosisLines({ log: await lastLogLines(task.ID, access) }),
+    fix: `the data has the passwords and tables of its backup (${page('backups.md#after-a-restore')}); if the service only has to connect again: ${subcommandLine('restart', access.environment, service)}`,
+  });
+}

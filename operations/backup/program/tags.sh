@@ -1,0 +1,50 @@
+# shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
+# Describes a snapshot by its tags, which ../snapshots.ts reads. Each function prints its tags after a comma.
+
+# size_tags PATH: prints the bytes of the files, which restic lists only since 0.17. If they have holes of more than a
+# megabyte, also prints the bytes that they take on the disk.
+size_tags() {
+  find "$1" -type f -printf '%s %b\n' 2>/dev/null | awk '
+    { size += $1; taken += $2 * 512; if ($1 > $2 * 512 + 1000000) has_holes = 1 }
+    END { printf ",size:%.0f", size; if (has_holes) printf ",sparse:%.0f", taken }'
+}
+
+# image_tags VOLUME|FOLDER: prints the service and the image of each task that can write there.
+image_tags() {
+  # shellcheck disable=SC2016 # a template of Docker
+  local format='{{$c := .Config}}{{range .Mounts}}{{if .RW}}{{index $c.Labels "com.docker.swarm.service.name"}}={{$c.Image}}
+    {{- " "}}{{if eq .Type "volume"}}{{.Name}}{{else}}{{.Source}}{{end}}{{println}}{{end}}{{end}}' writer source
+  docker ps --quiet --filter label=com.docker.swarm.service.name |
+    xargs --no-run-if-empty docker container inspect --format "$format" 2>/dev/null | while read -r writer source; do
+    if [[ -n $source && ($source/ == "${1%/}"/* || $1 == "$source"/*) ]]; then echo ",image:$writer"; fi
+  done | sort --unique | tr -d '\n'
+}
+
+# note_lineage FOLDER: records that a volume has the data that its backups continue. The file is beside the volume's files,
+# so it is deleted with the volume. Restores and moves (../../volumes/files.sh) write it too.
+note_lineage() { [[ $1 != */volumes/*/_data ]] || : >"${1%/*}/pulumi-swarm.saved"; }
+
+# lineage_tags NAME FOLDER: finds out whether a volume was removed and created again since its last backup.
+#   marked        it has the marker of a deployment (core/swarm/data/places.ts)
+#   follows:<id>  it was created again; `tidy` keeps that snapshot, the last one of the earlier volume
+#   recreated     and nobody has agreed to the loss, which would bring the marker back; restores leave the snapshot out
+lineage_tags() {
+  local list last time marker=${2%/*}/pulumi-swarm.live
+  [[ $2 == */volumes/*/_data ]] && ! is_shared "$2" || return 0
+  [ ! -e "$marker" ] || printf ,marked
+  [ ! -e "${2%/*}/pulumi-swarm.saved" ] || return 0
+  list=$(reconnecting restic snapshots --no-lock --json --host "$MACHINE" --tag "$ENVIRONMENT,volume:$1") || return
+  last=$(grep -v '"recreated"' <<<"${list//'{"time"'/$'\n{"time"'}" | tail -n 1)
+  # Releases up to 0.3.0 wrote neither this tag nor the file.
+  [[ $last == *'"size:'* ]] || return 0
+  printf ',follows:%s' "$(field short_id <<<"$last")"
+  time=$(date --utc --date="@$(($(date --date="$(field time <<<"$last")" +%s) + 1))" +%FT%TZ)
+  if [[ $last == *'"marked"'* && ! -e $marker ]]; then
+    printf ,recreated
+    warn "it was removed and created again, so a restore still takes the backup of $time" \
+      "run restore with --volume $1, or agree to the empty start as status says"
+  else
+    warn 'it was removed and created again, and a restore now takes the new data' \
+      "for the earlier data, whose last backup is kept, run restore with --volume $1 --before $time"
+  fi
+}

@@ -1,0 +1,56 @@
+/** Gives the services of a restore the images that wrote their backups (core/swarm/restore/images.ts). */
+import { normalImage } from '../../../../core/compose/image';
+import { StepError } from '../../../../core/errors';
+import { HTTPS_STACK } from '../../../../core/https/sites';
+import { restoreRequest } from '../../../../core/restore-request';
+import { environmentOf } from '../../../../core/state/urn';
+import { type Cause } from '../../../../core/swarm/causes/cause';
+import { isDatabaseFolder, suggestsDatabase } from '../../../../core/swarm/data/paths';
+import { backupsOf, chooseImage, formerImage } from '../../../../core/swarm/restore/images';
+import { type RestoredBackup } from '../../../../core/swarm/restore/restored';
+import { type OperationContext } from '../../../protocol/resource';
+import { type Deployment } from '../deployment';
+import { storageIn } from '../tags';
+
+/**
+ * @param services names in the compose file of those that have no image yet
+ * @param whyMissing returns why an image can't be had; undefined if it can
+ * @throws StepError if a service can't get its image
+ */
+export async function restoredImages(
+  { name: stack, model }: Pick<Deployment, 'name' | 'model'>,
+  services: readonly string[],
+  restored: readonly RestoredBackup[],
+  whyMissing: (image: string) => Promise<string | undefined>,
+  context: OperationContext,
+): Promise<Map<string, string>> {
+  const images = new Map<string, string>();
+  // Any version of the proxy can read its certificates.
+  if (restored.length === 0 || stack === HTTPS_STACK) return images;
+  const { digests } = restoreRequest(environmentOf(context.urn)) ?? {};
+  const refusals: Cause[] = [];
+  for (const [key, service] of Object.entries(model.services).filter(([name]) => services.includes(name))) {
+    const [name, image] = [`${stack}_${key}`, normalImage(service.image)];
+    const isDatabase =
+      service.volumes.some(({ target }) => isDatabaseFolder(target, image)) ||
+      suggestsDatabase({ Name: key, TaskTemplate: { ContainerSpec: { Image: image } } });
+    const declared = { name, image, isDatabase, storage: storageIn(stack, model, service) };
+    const backups = backupsOf(declared, restored);
+    if (backups.length === 0) continue;
+    const former = formerImage(declared, backups, digests);
+    const choice = chooseImage(declared, former, former?.includes('@') ? await whyMissing(former) : undefined);
+    if (choice.image) images.set(key, choice.image);
+    if (choice.warning) context.warn(choice.warning);
+    if (choice.refusal) refusals.push(choice.refusal);
+  }
+  if (refusals.length > 0) {
+    throw new StepError({
+      machine: `stack ${stack}`,
+      step: 'finding the images for its restored data (no service was started)',
+      cause: refusals.map(({ cause }) => cause).join('; '),
+      fix: [...new Set(refusals.map(({ fix }) => fix))].join('; '),
+    });
+  }
+  for (const key of images.keys()) context.info(`${stack}_${key} gets the image that wrote its backup`);
+  return images;
+}

@@ -1,0 +1,26 @@
+/** When a swarm counts as lost. test/provider/command/lost-server.test.ts has the commands. */
+import { judgeLoss, type Sighting } from '../../../../core/swarm/restore/loss';
+
+const HOLDINGS = { environment: 'home', data: ['a', 'b'], hasBackups: true, hasDockerDisk: false };
+const outside = (...data: string[]): Sighting => ({ name: 'n', kind: 'no manager', data });
+const OFF: Sighting = { name: 'n', kind: 'unreachable' };
+
+it.each<[string, string | undefined, Sighting[], Sighting[]]>([
+  ['no machine has a volume', 'everything', [outside('other')], [outside()]],
+  ['a worker has a volume', 'swarm', [outside()], [outside('b')]],
+  ['a worker is off', 'swarm', [outside()], [OFF]],
+  ['one manager is off', undefined, [outside(), OFF], []],
+  ['Docker is only stopped', undefined, [{ name: 'n', kind: 'unknown' }], []],
+])('if %s, the loss is: %s', (_, kind, managers, workers) => {
+  expect(judgeLoss(managers, workers, HOLDINGS)?.kind).toBe(kind);
+});
+
+it('a swarm without data is simply formed again', () => {
+  expect(judgeLoss([outside()], [], { ...HOLDINGS, data: [] })?.message).toMatch(/form it again: .*--refresh$/);
+});
+
+it('without backups, the answer says so, and how to start empty', () => {
+  expect(judgeLoss([outside()], [], { ...HOLDINGS, hasBackups: false })?.message).toContain(
+    'home has no backups; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=home make restore ENV=home',
+  );
+});

@@ -1,0 +1,134 @@
+/** The services on restored data, and around a backup's pause, on a simulated swarm. */
+import { EngineApi } from '../../../../core/docker/engine-api';
+import { imageOf } from '../../../../core/swarm/releases/undo';
+import { servicesAround } from '../../../../core/swarm/restore/dependents';
+import { type RestoredBackup } from '../../../../core/swarm/restore/restored';
+import { readSwarm } from '../../../../operations/access/services';
+import { requireHealthChecks } from '../../../../operations/backup/application';
+import { restoreResult } from '../../../../operations/backup/list';
+import { findingText } from '../../../../operations/health/findings';
+import { readPauseFindings } from '../../../../operations/health/workloads/backup-pauses';
+import { type Investigation } from '../../../../operations/services/diagnose';
+import type * as simulatedTime from '../../../support/simulated-time';
+import { refusalOf, Scene } from '../../../support/simulation/scene';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
+);
+
+const [OLD, NEW] = ['a', 'b'].map((digit) => `sha256:${digit.repeat(64)}`) as [string, string];
+const backup = (writers: Record<string, string>): RestoredBackup => ({
+  kind: 'volume',
+  name: 'app_data',
+  machine: 'n1',
+  time: '2026-01-01T03:00:00Z',
+  writers,
+});
+let scene: Scene;
+
+const deploy = (services: object): Promise<object> =>
+  scene.deploy(JSON.stringify({ services, volumes: { data: {}, logs: {}, old: {} } }));
+const database = (image = 'db:latest'): object => ({ image, volumes: ['data:/data'] });
+const access = (): Investigation => ({ ...scene.access, logins: {}, signal: scene.context.signal });
+
+beforeEach(async () => {
+  scene = await Scene.start();
+  scene.simulation.digests.set('db:latest', NEW).set(`db:latest@${OLD}`, OLD).set('db:18', NEW);
+});
+
+describe('a database on a restored volume', () => {
+  beforeEach(() => {
+    scene.run.restored.set('n1', [backup({ app_db: `db:latest@${OLD}` })]);
+  });
+
+  it.each(['db', 'renamed'])('gets the image that wrote the backup, as the service %s', async (name) => {
+    await deploy({ [name]: database() });
+    expect(imageOf(scene.service(`app_${name}`).Spec)).toBe(`db:latest@${OLD}`);
+  });
+
+  it('is refused before any service starts if that image is gone, until the file names another', async () => {
+    scene.simulation.digests.delete(`db:latest@${OLD}`);
+    expect(await refusalOf(deploy({ db: database(), web: { image: 'web:1' } }))).toMatch(
+      /written by db:latest@sha256:a+, which can't be pulled/,
+    );
+    expect(scene.services).toEqual([]);
+    await deploy({ db: database('db:18') });
+    expect(scene.warnings.join()).toContain('but its compose file names db:18');
+  });
+
+  it('is not upgraded by a file that names another tag', async () => {
+    expect(await refusalOf(deploy({ db: database('db:18') }))).toContain('set `image: db:latest` for the restore');
+  });
+
+  it('starts with a warning if the backup is of an earlier release, and the state is lost', async () => {
+    scene.run.restored.set('n1', [backup({})]);
+    await deploy({ db: database() });
+    expect(scene.warnings.join()).toContain("its backup doesn't say which image wrote it");
+  });
+});
+
+it('the result of a restore has the age of each backup, and the volumes that start empty', async () => {
+  await deploy({ db: { image: 'db:18', volumes: ['data:/data', 'logs:/logs', 'old:/old'] } });
+  const result = (surviving: string[]): string[] =>
+    restoreResult(
+      'home',
+      [{ backups: [backup({})], unlisted: ['app_old'] }],
+      scene.services.map(({ Spec }) => Spec),
+      surviving,
+      new Date('2026-01-01T12:00Z'),
+    );
+  expect(result([])).toEqual([
+    'volume app_data on n1 has the data of 2026-01-01T03:00:00Z (9 h ago)',
+    'warning: volume app_logs has started empty, as it has no backup',
+    expect.stringMatching(/app_old has started empty.*\n.*restore home --volume app_old$/),
+  ]);
+  expect(result(['app_logs', 'app_old'])).toHaveLength(1);
+});
+
+it('the restore of a volume answers for the services beside its own, but not for other stacks', async () => {
+  await deploy({ db: database(), web: { image: 'web:1' }, idle: { image: 'web:1', deploy: { replicas: 0 } } });
+  await scene.deploy('services: { web: { image: "web:1", environment: { HOST: db } } }', { name: 'other' });
+  expect(servicesAround('app_data', await readSwarm(scene.access.onManager), [])).toEqual(['app_db', 'app_web']);
+});
+
+it.each([
+  [0, /^passed$/],
+  [1, /^StepError: app_web: working with the restored data failed: .*login refused/],
+])('after a restore, the next health check decides: exit status %d', async (ExitCode, outcome) => {
+  await deploy({ web: { image: 'web:1' } });
+  const next = Date.now() + 30_000;
+  const container = jest.spyOn(EngineApi.prototype, 'container').mockImplementation(() => {
+    const last = Date.now() < next ? { Start: 'before', ExitCode: 1 - ExitCode } : { Start: 'after', ExitCode };
+    const Health = { FailingStreak: last.ExitCode, Log: [{ ...last, Output: 'login refused' }] };
+    return Promise.resolve({
+      Image: '',
+      State: { Running: true, Pid: 1, Health },
+      NetworkSettings: { Networks: null },
+    });
+  });
+  const result = await requireHealthChecks(['app_web'], access(), scene.context).then(() => 'passed', String);
+  container.mockRestore();
+  expect(result).toMatch(outcome);
+});
+
+it('a health check that fails within the pause of its database gets the line that prevents a restart', async () => {
+  const healthcheck = { test: 'check', interval: '5s', timeout: '3s' };
+  const client = { image: 'web:1', environment: { URL: 'postgres://shop@db:5432/shop' }, healthcheck };
+  await deploy({
+    db: { ...database(), healthcheck },
+    web: client,
+    front: { ...client, environment: { API: 'http://web' } },
+    patient: { ...client, healthcheck: { ...healthcheck, retries: 8 } },
+    unrelated: { image: 'web:1', healthcheck },
+  });
+  const findings = await readPauseFindings(
+    { stacks: [], pauses: { app_data: 30 } },
+    await readSwarm(scene.access.onManager),
+    access(),
+  );
+  expect(findings.map(findingText).sort()).toEqual(
+    ['front', 'web'].map((name): unknown =>
+      expect.stringMatching(`^warning: app_${name}: .* after 19 s\\n.*retries: 8`),
+    ),
+  );
+});
