@@ -44,6 +44,7 @@ async function awaitCheck(
   context: StepContext,
 ): Promise<StepError | undefined> {
   const first = await containerOf(task, access);
+  if (!first) context.warn(`it is unknown whether ${service} passes its health check: its container can't be read`);
   if (!first?.State.Health || timesOf(first.Config?.Healthcheck).interval > DEFAULT_ANSWER_SECONDS) return undefined;
   const [seen, deadline] = [first.State.Health.Log?.at(-1)?.Start, Date.now() + DEFAULT_ANSWER_SECONDS * 1000];
   return pollUntilDone(

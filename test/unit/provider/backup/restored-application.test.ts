@@ -10,7 +10,8 @@ import { findingText } from '../../../../operations/health/findings';
 import { readPauseFindings } from '../../../../operations/health/workloads/backup-pauses';
 import { type Investigation } from '../../../../operations/services/diagnose';
 import type * as simulatedTime from '../../../support/simulated-time';
-import { refusalOf, Scene } from '../../../support/simulation/scene';
+import { refusalOf, type Scene } from '../../../support/simulation/scene';
+import { VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -32,7 +33,7 @@ const database = (image = 'db:latest'): object => ({ image, volumes: ['data:/dat
 const access = (): Investigation => ({ ...scene.access, logins: {}, signal: scene.context.signal });
 
 beforeEach(async () => {
-  scene = await Scene.start();
+  ({ scene } = await VolumeScene.start());
   scene.simulation.digests.set('db:latest', NEW).set(`db:latest@${OLD}`, OLD).set('db:18', NEW);
 });
 
