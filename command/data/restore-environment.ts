@@ -46,24 +46,23 @@ export async function restoreEnvironment(target: Target, screen: Screen, before:
     return;
   }
   project.noteFinished(environment);
-  const judge = async (running: RunningEnvironment): Promise<void> => {
+  const conclude = async (running: RunningEnvironment): Promise<string[]> => {
     const specs = (await readSwarm(running.onManager, running)).services.map(({ Spec }) => Spec);
-    const context = { signal: running.signal, status: screen.showWait, info: screen.say, warn: screen.say };
+    const names = specs.map(({ Name }) => Name);
+    const lines = restoreResult(environment, restoredIn(target), specs, record.surviving ?? [], new Date());
     try {
       await screen.during('checking the sites', () =>
-        requireSites(
-          specs.map(({ Name }) => Name),
-          running,
-          context,
-        ),
+        requireSites(names, running, { signal: running.signal, status: screen.showWait }),
       );
-    } finally {
+    } catch (error) {
+      // An old backup or an empty volume may be the cause.
       screen.endSteps();
-      for (const line of restoreResult(environment, restoredIn(target), specs, record.surviving ?? [], new Date()))
-        print(line);
+      for (const line of lines) print(line);
+      throw error;
     }
+    return lines;
   };
-  await showSummary(target, screen, run, { repair: judge });
+  await showSummary(target, screen, run, { conclude });
 }
 
 /** Records the restore, and removes the lost machines from the state. A refusal leaves both as they were. */

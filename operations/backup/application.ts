@@ -74,7 +74,7 @@ async function awaitCheck(
 export async function requireSites(
   names: readonly string[],
   access: Investigation,
-  context: StepContext,
+  context: Pick<StepContext, 'signal' | 'status'>,
 ): Promise<void> {
   const deadline = Date.now() + RECONNECT_SECONDS * 1000;
   await pollUntilDone({ step: 'the sites', intervalMs: 1000 }, context, async (): Promise<Observation<true>> => {

@@ -39,6 +39,8 @@ interface SummaryOptions {
   only?: readonly string[];
   /** Work before the verdict, which shares its connections. Default: none. */
   repair?: (running: RunningEnvironment) => Promise<void>;
+  /** A further check before the verdict, which returns the first lines of the result. Default: none. */
+  conclude?: (running: RunningEnvironment) => Promise<string[]>;
 }
 
 /** Prints the summary that is shown after a successful run of Pulumi, and fails unless the services work. */
@@ -81,6 +83,7 @@ async function summarize(
     return;
   }
   await options.repair?.(running);
+  const conclusion = (await options.conclude?.(running)) ?? [];
   const scope: Scope = {
     hasService: (_, stack) => only?.includes(stack) ?? true,
     ...(!only && { nodes: allNodes ? 'ready' : 'members' }),
@@ -97,7 +100,7 @@ async function summarize(
   else printChangedTables(running, screen, settled.health, sites);
   const ending = {
     advice: takeNewAdvice(running, settled.health.findings),
-    results: await releaseLines(running, screen, outputs, settled, sites),
+    results: [...conclusion, ...(await releaseLines(running, screen, outputs, settled, sites))],
     remark: screen.isVerbose ? '' : `${screen.changed.size > 0 ? '' : '; nothing to change'} (${screen.elapsed})`,
   };
   reportVerdict(environment, settled, ending);

@@ -30,7 +30,10 @@ export class PowerCheck {
     const others = managers.map(async (manager) => {
       if ((await this.failureOf(manager, context)) === 'host-key') throw new Error('it has another key');
     });
-    return Promise.any(others).then(() => false, () => true);
+    return Promise.any(others).then(
+      () => false,
+      () => true,
+    );
   }
 
   /** @param hint what else to check @throws StepError if all of them are off */
