@@ -142,7 +142,8 @@ it('a long pause restarts a web service whose health check asks the database, bu
   await machines.run(1, `echo '${slow}' | install /dev/stdin /usr/local/bin/restic`);
   const restartsInBackup = async (): Promise<boolean> => {
     const before = await project.tasks('shop_web');
-    await machines.run(1, 'systemctl start --wait swarm-backup || true');
+    // On a busy computer, the pause reaches its limit, and the backup fails.
+    await project.type(BACKUP);
     return String(await project.tasks('shop_web')) !== String(before);
   };
   const check = { test: 'psql -c "SELECT 1"', interval: '3s', timeout: '3s', start_period: '60s' };
