@@ -61,7 +61,7 @@ async function awaitCheck(
       const isNew = last !== undefined && last.Start !== seen;
       if (isNew && last.ExitCode === 0) return { done: undefined };
       if (Date.now() < deadline) return { pending: isNew ? 'its health check fails' : 'its next health check' };
-      const cause = failingHealthCheck(container)?.cause ?? 'its health check fails';
+      const cause = failingHealthCheck(container, task)?.cause ?? 'its health check fails';
       return { done: isNew ? await failureOf(service, task, cause, access) : undefined };
     },
   );
