@@ -46,7 +46,7 @@ export function loadEnvironment(): Environment {
  * @throws EnvironmentError with every problem found, one a line, before any resource is registered
  */
 export function environmentOf(name: string, value: unknown): Environment {
-  return readHere({ name, file: `environment ${name}`, value });
+  return readHere({ name, file: `environment ${name}`, value, isArguments: true });
 }
 
 /** Reads an environment, checks that this computer can run it, and logs its warnings. */

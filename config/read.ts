@@ -1,4 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
+import { namesFiles } from '../components/deferred';
 import type { RegistryLoginArgs } from '../components/resources';
 import type { StackDeclaration } from '../components/stacks';
 import { formatProblem, type Path } from '../core/compose/yaml/source';
@@ -24,7 +25,7 @@ import { declarePorts } from './ports';
 import { EnvironmentError, schemaProblems } from './problems';
 import { ruleProblems } from './rules';
 import { environmentSchema, type EnvironmentFile } from './schema';
-import type { StackEntry } from './schema/stack';
+import { NO_PATH, type StackEntry } from './schema/stack';
 import { Connections } from './ssh';
 import { LoginSecrets } from './ssh/secrets';
 import { inspectStacks } from './stacks';
@@ -52,15 +53,20 @@ export interface EnvironmentSource {
   /** Text of the file on disk, with encrypted values; undefined if the environment isn't in a file. */
   fileText?: string;
   value: unknown;
+  /** True for the arguments of a program, which marks its secrets itself. Default: false. */
+  isArguments?: boolean;
 }
 
 /** Finds further problems of a valid environment. */
 export type Check = (environment: Environment) => { problems: Problem[]; warnings: Problem[] };
 
 /** Validates an environment, with the settings of its shared files, and fills in its defaults. @throws EnvironmentError */
-export function readEnvironment({ name, file, fileText, value }: EnvironmentSource, check?: Check): Environment {
+export function readEnvironment(
+  { name, file, fileText, value, isArguments }: EnvironmentSource,
+  check?: Check,
+): Environment {
   const onDisk = fileText === undefined ? undefined : environmentOnDisk(file, fileText);
-  const encrypted = fileText === undefined ? undefined : encryptedPaths(onDisk);
+  const encrypted = fileText === undefined && !isArguments ? undefined : encryptedPaths(onDisk);
   const settings = withSharedFiles(file, withDatesAsWritten(value, onDisk));
   const given = settings.value;
   const invalid = [...schemaProblems(environmentSchema, given), ...encryptedProblems(encrypted ?? [])];
@@ -73,6 +79,9 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
   if (invalid.length > 0) throw new EnvironmentError(invalid.map(lineOf));
 
   const written = withHomeFolder(environmentSchema.parse(given));
+  const objects = Object.entries(written.stacks).filter(([, { compose }]) => !isArguments && !namesFiles(compose));
+  if (objects.length > 0)
+    throw new EnvironmentError(objects.map(([stack]) => lineOf({ path: `stacks.${stack}.compose`, message: NO_PATH })));
   const loadFiles = composeLoader();
   const builds = declareBuilds(written, encrypted, loadFiles);
   const { load, https, ...proxies } = declareHttps(builds.environment, loadFiles);
@@ -183,7 +192,7 @@ export function readEnvironment({ name, file, fileText, value }: EnvironmentSour
         ...found.unused,
         ...proxies.warnings,
         ...ports.warnings,
-        ...unusedRegistries(entries, found.images),
+        ...(found.hasUnknownImages ? [] : unusedRegistries(entries, found.images)),
         ...addressWarnings(entries),
         ...(fileText === undefined ? [] : checkpointWarnings(entries)),
         ...connections.warnings,
@@ -225,7 +234,7 @@ interface StackContext {
   encrypted?: readonly Path[];
 }
 
-/** If the encrypted variables can't be determined (the environment isn't in a file), all variables are kept secret. */
+/** If the encrypted variables can't be determined (`--config-file` names another file), all variables are kept secret. */
 function stackSettings(
   name: string,
   entry: StackEntry,
@@ -240,12 +249,12 @@ function stackSettings(
     (known?.has(variable) ?? true) ? pulumi.secret(text) : text,
   ]);
   const serviceImages = imagesByService(entry, images);
-  const compose = load(entry.compose);
+  const compose = namesFiles(entry.compose) ? load(entry.compose) : undefined;
   const secrets = Object.entries(entry.secrets).map(([key, content]) => [key, pulumi.secret(content)]);
   return {
     name,
     compose: entry.compose,
-    files: 'files' in compose ? compose.files : undefined,
+    files: compose && 'files' in compose ? compose.files : undefined,
     variables: Object.fromEntries(variables) as StackDeclaration['variables'],
     variablesFrom: entry.variablesFrom,
     secrets: Object.fromEntries(secrets) as StackDeclaration['secrets'],

@@ -10,42 +10,42 @@ import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../compon
 import { environmentOf, loadEnvironment } from '../config';
 import { isBuiltOnNodes } from '../core/registries';
 import { restoreRequest } from '../core/restore-request';
+import type { EnvironmentAccess } from './access';
 import type { EnvironmentArgs } from './args';
 import { FORMER_PROVIDERS, withFormerNames } from './former-names';
 import { serveHttps } from './https';
 import { declareIntent } from './intent';
 
-/** Outputs of an environment. */
+/** The outputs of an environment in one object; see the properties of {@link Environment}. */
 export interface EnvironmentOutputs {
-  /** All nodes, with name, role, address, node id and labels. */
   nodes: readonly NodeSummary[];
-  /** Advertise addresses of the managers. */
   managers: readonly pulumi.Input<string>[];
-  /** URLs of published ports, by stack and service. */
   endpoints: pulumi.Output<Record<string, Record<string, string[]>>>;
-  /** The first manager that isn't stopped, as a value for DOCKER_HOST. */
   dockerHost?: pulumi.Output<string>;
-  /** All managers, as values for DOCKER_HOST, in case the first one is unreachable. */
   dockerHosts: readonly pulumi.Output<string>[];
-  /**
-   * How to access created machines: their SSH key, host keys, load balancer and shared files. With `cluster.autolock`,
-   * also `unlockKey`, which managers need after a restart. With sites, `https`: the `addresses` of the proxies,
-   * and the `rootCertificate` of the internal authority.
-   */
-  access: Readonly<Record<string, unknown>>;
+  access: EnvironmentAccess;
 }
 
 /** Arguments of a {@link ComposeStack} that say where it runs. */
-type Target = Pick<
-  ComposeStackArgs,
-  'clusterId' | 'managers' | 'endpoints' | 'registries' | 'limits' | 'volumes' | 'portRules' | 'startFirst' | 'provider'
->;
+type Target = Swarm['target'] & Pick<ComposeStackArgs, 'registries' | 'volumes' | 'portRules' | 'startFirst'>;
 
 /**
  * A complete environment, from machines to running stacks. A preflight checks all machines before any of them is
  * changed; then follow hosts, swarm, images and stacks.
  */
 export class Environment extends pulumi.ComponentResource {
+  /** All nodes, with name, role, address, node id and labels. */
+  readonly nodes: readonly NodeSummary[];
+  /** Advertise addresses of the managers. */
+  readonly managers: pulumi.Output<string[]>;
+  /** URLs of published ports, and then of sites, by stack and service. */
+  readonly endpoints: pulumi.Output<Record<string, Record<string, string[]>>>;
+  /** The first manager that isn't stopped, as a value for DOCKER_HOST. */
+  readonly dockerHost: pulumi.Output<string>;
+  /** All managers, as values for DOCKER_HOST, in case the first one is unreachable. */
+  readonly dockerHosts: pulumi.Output<string[]>;
+  readonly access: EnvironmentAccess;
+  /** The outputs above in one object, for a program that exports them all. */
   readonly outputs: EnvironmentOutputs;
   readonly swarm: Swarm;
   /** Arguments for {@link ComposeStack}s that the program deploys itself. */
@@ -55,8 +55,8 @@ export class Environment extends pulumi.ComponentResource {
   constructor(options?: ComponentOptions);
   /**
    * Creates the environment described by `args`.
-   * @param args the same settings as under `swarm:environment` in a file. Addresses, hosts, keys, passwords, and the
-   * variables and secrets of stacks can be outputs of other resources.
+   * @param args the same settings as under `swarm:environment` in a file. A stack's `compose` can also be an object.
+   * Values of the type `Input` can be outputs of other resources.
    * @param options `namePrefix` defaults to `<name>-`
    * @throws EnvironmentError with every problem found, one a line, before any resource is registered
    */
@@ -89,13 +89,9 @@ export class Environment extends pulumi.ComponentResource {
     const joining = members.map((member) => ({ ...member, after: builds.get(member.host) }));
     const cluster = { ...environment.cluster, pathMtu: preflight.pathMtu };
     this.swarm = new Swarm(name, { members: joining, managers, cluster, after, limits }, child);
-    const endpoints = machines.map(({ machine: { endpoint, openPorts } }) => ({ address: endpoint, openPorts }));
     this.target = {
-      clusterId: this.swarm.clusterId,
-      managers,
-      endpoints,
+      ...this.swarm.target,
       registries,
-      limits,
       volumes,
       portRules,
       startFirst: environment.startFirst,
@@ -123,14 +119,21 @@ export class Environment extends pulumi.ComponentResource {
 
     const dockerHosts = managers.map(dockerHost);
     const { nodes, unlockKey } = this.swarm;
+    const addresses = managers.map(({ address }) => address);
+    this.nodes = nodes;
+    this.managers = pulumi.all(addresses);
+    this.endpoints = applications.endpoints;
+    this.dockerHosts = pulumi.all(dockerHosts);
+    this.dockerHost = this.dockerHosts.apply((all) => all.find(Boolean) ?? '');
+    this.access = { ...factory.access, ...(unlockKey && { unlockKey }), ...(https && { https }) };
     this.outputs = {
       nodes,
-      managers: managers.map(({ address }) => address),
-      endpoints: applications.endpoints,
-      dockerHost: pulumi.all(dockerHosts).apply((all) => all.find(Boolean) ?? ''),
+      managers: addresses,
+      endpoints: this.endpoints,
+      dockerHost: this.dockerHost,
       dockerHosts,
-      access: { ...factory.access, ...(unlockKey && { unlockKey }), ...(https && { https }) },
+      access: this.access,
     };
-    this.registerOutputs({ endpoints: this.outputs.endpoints });
+    this.registerOutputs({ ...this.outputs });
   }
 }

@@ -5,14 +5,15 @@ import { resourceName, type ComponentOptions } from '../components/options';
 import { KeyPair } from '../components/resources';
 import type { StackDeclaration } from '../components/stacks';
 import type { Environment } from '../config';
-import { FILES, HTTPS_STACK, type HttpsAccess } from '../core/https/sites';
+import { FILES, HTTPS_STACK } from '../core/https/sites';
+import type { EnvironmentAccess } from './access';
 
 /** @returns the environment's stacks, with the authority among the proxies' secrets; and the output `access.https` */
 export function serveHttps(
   { name, https, stacks }: Pick<Environment, 'name' | 'https' | 'stacks'>,
   machines: readonly Machine[],
   options: ComponentOptions,
-): { stacks: StackDeclaration[]; access?: { [Key in keyof HttpsAccess]: pulumi.Input<HttpsAccess[Key]> } } {
+): { stacks: StackDeclaration[]; access?: EnvironmentAccess['https'] } {
   if (!https) return { stacks };
   const { nodes, hasAuthority, usesLetsEncrypt } = https;
   const endpoints = machines.filter((machine) => nodes.includes(machine.name)).map(({ endpoint }) => endpoint);

@@ -1,5 +1,6 @@
 /** Exports of the npm package: the complete environment, and the components it consists of. */
 export { Environment, type EnvironmentOutputs } from './environment';
+export type { EnvironmentAccess } from './access';
 export type { EnvironmentArgs } from './args';
 export {
   Host,

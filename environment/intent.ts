@@ -36,9 +36,9 @@ export async function declareIntent(
   return [];
 }
 
-function configDigests({ configs }: StackModel, compose: ComposeFiles | undefined): ConfigDigests {
+function configDigests({ configs }: StackModel, compose: Pick<ComposeFiles, 'file'> = { file: '' }): ConfigDigests {
   const digests = Object.entries(configs).flatMap(([key, { file }]): [string, string][] => {
-    const read = compose && file !== undefined ? readBytes(besideCompose(compose, file)) : undefined;
+    const read = file === undefined ? undefined : readBytes(besideCompose(compose, file));
     return read && 'bytes' in read ? [[key, digestOf(read.bytes)]] : [];
   });
   return Object.fromEntries(digests);

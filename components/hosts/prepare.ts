@@ -12,8 +12,8 @@ interface Unprepared extends OwnSettings {
 }
 
 export interface PrepareArgs extends Pick<HostArgs, 'preflight' | 'engine' | 'managers' | 'limits'> {
-  /** Settings for all hosts. */
-  settings: HostSettings;
+  /** Settings for all hosts. Default: only what a swarm needs. */
+  settings?: HostSettings;
   /** File system to mount from if no host exports folders and no other server is set. Default: none. */
   files?: NfsService;
 }
@@ -26,7 +26,7 @@ export interface PrepareArgs extends Pick<HostArgs, 'preflight' | 'engine' | 'ma
 export function prepareHosts<M extends Unprepared>(
   environment: string,
   machines: readonly M[],
-  { settings, files, ...shared }: PrepareArgs,
+  { settings = {}, files, ...shared }: PrepareArgs,
   options?: ComponentOptions,
 ): (M & { host: Host })[] {
   const all = machines.map(({ machine }) => machine);

@@ -11,13 +11,13 @@ interface Candidate {
 /**
  * Runs the preflight: connects to all machines of an environment and checks them, before any of them is changed.
  * @param environment name of the environment
- * @param demands requirements for the machines
+ * @param demands requirements for the machines. Default: those of every swarm
  * @returns the preflight, and the machines in the same order, whose connections wait until it has passed
  */
 export function runPreflight<C extends Candidate>(
   environment: string,
   candidates: readonly C[],
-  demands: Omit<PreflightArgs, 'machines'>,
+  demands: Omit<PreflightArgs, 'machines'> = {},
   options?: ComponentOptions,
 ): { preflight: Preflight; machines: (C & { machine: Machine })[] } {
   const preflight = new Preflight(environment, { machines: candidates.map(preflightMachine), ...demands }, options);

@@ -666,6 +666,8 @@ export interface StackArgs {
   claims?: pulumi.Input<pulumi.Input<string>[]>;
   /** All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: volumes are only compared within a stack. */
   outlines?: unknown;
+  /** Set by `ComposeStack`: `outlines` lacks the stacks of later rounds, which the program declares after an `await` or in an `apply`. Default: `outlines` has the stacks with the same type of parent. */
+  round?: number;
   /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
   portRules?: PortRules;
   /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out are services with a local volume, and those whose `update_config` has an `order`. `init` sets it. Default: false. */

@@ -94,7 +94,7 @@ export class Applications {
     });
   }
 
-  /** URLs of published ports, by stack and service. */
+  /** URLs of published ports and of sites, by stack and service. */
   get endpoints(): pulumi.Output<Record<string, Record<string, string[]>>> {
     return pulumi.all(Object.fromEntries([...this.stacks].map(([name, { endpoints }]) => [name, endpoints])));
   }

@@ -1,7 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
-import type { ComposeFile } from '../../core/compose/parse';
 import type { ComposeSpecification } from '../../core/compose/specification';
-import type { Path } from '../../core/compose/yaml/source';
 import { isRecord, mapValues } from '../../core/records';
 import { isDeferred } from '../deferred';
 
@@ -24,23 +22,6 @@ export function literal<Type>(value: Type): Type {
 export function specificationText(specification: ComposeSpecificationArgs): pulumi.Output<string> {
   const whole: pulumi.Output<unknown> = pulumi.output(literal(specification));
   return whole.apply((value) => JSON.stringify(value));
-}
-
-/** Returns the text without values from resources, and the places of these values, which also serve as their names. */
-export function ownText(
-  specification: ComposeSpecificationArgs,
-): Required<Pick<ComposeFile, 'text' | 'given' | 'unknown'>> {
-  const given: { name: string; path: Path }[] = [];
-  const own = (value: unknown, path: Path): unknown => {
-    if (isDeferred(value)) {
-      given.push({ name: JSON.stringify(path), path });
-      return '';
-    }
-    if (Array.isArray(value)) return value.map((item, index) => own(item, [...path, index]));
-    if (!isRecord(value)) return value;
-    return mapValues(value, (item, key) => own(item, [...path, key]));
-  };
-  return { text: JSON.stringify(own(specification, [])), given, unknown: given.map(({ name }) => name) };
 }
 
 /** Doubles the dollar signs in outputs. */

@@ -1,16 +1,17 @@
 import * as pulumi from '@pulumi/pulumi';
 import { type ComposeFiles, fromCompose } from '../../core/compose/files';
-import { overrideName, type ServiceOverride } from '../../core/compose/merge/overrides';
+import type { StackModel } from '../../core/compose/model';
 import type { ComposeFile } from '../../core/compose/parse';
 import { unreadVariables } from '../../core/compose/unread-variables';
 import { sourcesOf as sourcesOfPort } from '../../core/hosts/published-ports';
 import { readSource } from '../../core/read-text';
-import { mapValues } from '../../core/records';
+import { isRecord, mapValues, ownValue } from '../../core/records';
 import { registriesOf } from '../../core/registries';
 import { pickUnchanged, type UnchangedKey } from '../../core/settings/stack';
 import type { EnvFileFormat, MountKind } from '../../core/settings/values';
+import { guestStackRefusal } from '../../core/swarm/owner';
 import { outlineOf, type StackOutline, type StackOutlines } from '../../core/swarm/volumes/outline';
-import { knownTexts } from '../deferred';
+import { knownOverrides, knownTexts, namesFiles, ownText } from '../deferred';
 import { resourceName, type ComponentOptions } from '../options';
 import {
   Claim,
@@ -27,6 +28,8 @@ import {
   Scheduler,
 } from '../resources';
 import { bracketed } from '../swarm';
+import { programAsOwner } from '../swarm/owner';
+import { StackList } from '../swarm/stack-list';
 import {
   type ComposeSources,
   ifAny,
@@ -37,7 +40,7 @@ import {
   readContents,
   referencedTexts,
 } from './compose-file';
-import { type ComposeSpecificationArgs, literal, ownText, specificationText } from './specification';
+import { type ComposeSpecificationArgs, literal, specificationText } from './specification';
 
 type Texts = Record<string, pulumi.Input<string>>;
 
@@ -52,7 +55,12 @@ export interface ComposeStackArgs extends Pick<
   StackArgs,
   UnchangedKey | 'volumes' | 'portRules' | 'startFirst' | 'sites'
 > {
+  /** Name of the stack on the swarm, with which its services and volumes begin. Default: the name of the resource. */
+  name?: string;
+  /** The `clusterId` of a `Swarm`, as in its `target`. By this very output, the stacks of a swarm find each other. */
   clusterId: pulumi.Input<string>;
+  /** Project and Pulumi stack of the swarm, as in its `target`. With it, a preview refuses any other. Default: only `up` does. */
+  owner?: string;
   /** The provider of the swarm's environment, as in its `target`. Default: as the options say. */
   provider?: pulumi.ProviderResource;
   /**
@@ -96,31 +104,41 @@ export interface ComposeStackArgs extends Pick<
   rebalance?: Record<string, pulumi.Input<string>>;
   /**
    * Exclusive resources, such as `port 8080/tcp`. If a deleted stack has one of them, it is removed before this stack
-   * is deployed. Default: none; Pulumi then removes deleted stacks last.
+   * is deployed. Default: the stack takes over only its ports in the routing mesh, and its volumes.
    */
   claims?: readonly string[];
   /**
    * Names of all declared stacks, with those that each depends on. With them, a renamed stack doesn't start on empty
-   * volumes. Default: only this one.
+   * volumes. Default: the stacks with the same `clusterId`.
    */
   stacks?: ClaimArgs['stacks'];
-  /** The `outline` of each declared stack, by which services are recognised in another one. Default: only this one's. */
+  /** The `outline` of each declared stack, by which services are recognised in another one. Default: as for `stacks`. */
   outlines?: Promise<StackOutlines>;
 }
 
 /** A compose application on a swarm. */
 export class ComposeStack extends pulumi.ComponentResource {
-  /** URLs of published ports, by service. */
+  /** URLs of published ports, and then of sites, by service. */
   readonly endpoints: pulumi.Output<Record<string, string[]>>;
   /** Images and volumes of the services, as far as they are known before any resource; null if they aren't. */
   readonly outline: StackOutline | null;
 
-  constructor(name: string, args: ComposeStackArgs, options?: ComponentOptions) {
+  constructor(resource: string, args: ComposeStackArgs, options?: ComponentOptions) {
     // Passes the dependencies on to the resources inside. If the component itself had them, Pulumi could delete them
     // before the stack; and if one failed, it would report that the component was never registered.
-    const { dependsOn, ...rest } = options ?? {};
-    super('swarm:stacks:ComposeStack', resourceName(name, options), {}, { provider: args.provider, ...rest });
-    const { clusterId, variables = {}, overrides = {}, secrets = {}, registries = {}, managers } = args;
+    const { dependsOn: given, ...rest } = options ?? {};
+    super('swarm:stacks:ComposeStack', resourceName(resource, options), {}, { provider: args.provider, ...rest });
+    const {
+      name = resource,
+      clusterId,
+      variables = {},
+      overrides = {},
+      secrets = {},
+      registries = {},
+      managers,
+    } = args;
+    if (args.owner !== undefined && args.owner !== programAsOwner())
+      throw new pulumi.RunError(guestStackRefusal(name, args.owner));
     const texts = textsOf(args, name);
     const variablesFrom = fromCompose(texts.file, args.variablesFrom);
     const { profiles, envFileFormat, mounts } = args;
@@ -136,13 +154,22 @@ export class ComposeStack extends pulumi.ComponentResource {
     const { model, isUnknown, dependents, compose } = sources.now;
     this.outline = isUnknown ? null : outlineOf(name, model, dependents(compose.unknown ?? []));
     const own = { [name]: this.outline };
-    const outlines = args.outlines ?? (args.stacks && { ...mapValues(args.stacks, () => null), ...own });
+    const list = StackList.of(clusterId);
+    const round = list?.add(name, this.outline);
+    const named = args.outlines ?? (args.stacks && { ...mapValues(args.stacks, () => null), ...own });
+    const outlines = round?.outlines.then(async (listed) => ({ ...(await named), ...listed })) ?? named;
+    // Applications gives its stacks their dependencies and claims.
+    const isSeparate = list !== undefined && args.outlines === undefined;
+    const { dependsOn } = pulumi.mergeOptions(
+      { dependsOn: given },
+      isSeparate ? { dependsOn: [...list.prerequisites] } : {},
+    );
     const claims = (args.claims ?? []).map((claimed) => {
       const claim = { name: claimed, stack: name, stacks: args.stacks ?? { [name]: [] }, outlines: outlines ?? own };
       return new Claim(resourceName(claimed, options), claim, { parent: this, dependsOn }).name;
     });
     const stack = new Stack(
-      resourceName(name, options),
+      resourceName(resource, options),
       {
         clusterId,
         name,
@@ -164,6 +191,7 @@ export class ComposeStack extends pulumi.ComponentResource {
         limits: args.limits,
         rebalance: args.rebalance,
         volumes: args.volumes,
+        ...(isSeparate && { round: round?.number, claims: ifAny(meshPortsOf(model)) }),
         ...(claims.length > 0 && { claims }),
         outlines,
         portRules: args.portRules,
@@ -171,17 +199,36 @@ export class ComposeStack extends pulumi.ComponentResource {
         sites: args.sites,
         ...pickUnchanged(args),
       },
-      { parent: this, dependsOn },
+      { parent: this, dependsOn, ...formerNames(options) },
     );
     addSchedulers(name, args, { parent: this, dependsOn, namePrefix: options?.namePrefix });
     this.endpoints = pulumi
       .all([stack.services, pulumi.output(args.endpoints)])
       // Mocks that only return a resource's inputs have no services.
       .apply(([services, endpoints]) =>
-        urlsOf((services as typeof services | undefined) ?? {}, endpoints, args.portRules),
+        withSites(urlsOf((services as typeof services | undefined) ?? {}, endpoints, args.portRules), args.sites),
       );
     this.registerOutputs({ endpoints: this.endpoints });
   }
+}
+
+/** Gives the stack the former names of its component. It inherits none once a refused run has stored the component's new name. */
+function formerNames({ aliases = [] }: ComponentOptions = {}): Pick<pulumi.ResourceOptions, 'aliases'> {
+  const renames = aliases.filter((alias) => isRecord(alias) && Object.keys(alias).join() === 'name');
+  return renames.length > 0 ? { aliases: renames } : {};
+}
+
+/** Lists the ports that no two stacks can share, by the names of claims. A release takes those without a Claim in the state. */
+function meshPortsOf(model: StackModel | undefined): string[] {
+  return Object.values(model?.services ?? {})
+    .flatMap(({ ports }) => ports)
+    .flatMap(({ published, protocol, mode }) =>
+      published !== undefined && mode === 'ingress' ? `port ${published}/${protocol}` : [],
+    );
+}
+
+function withSites(urls: Record<string, string[]>, sites: ComposeStackArgs['sites'] = {}): Record<string, string[]> {
+  return { ...urls, ...mapValues(sites, (own, service) => [...(ownValue(urls, service) ?? []), ...own]) };
 }
 
 /** The compose files, or the specification that replaces them. */
@@ -194,12 +241,9 @@ interface StackTexts extends Pick<ComposeFiles, 'file' | 'layers'> {
 }
 
 function textsOf({ compose, files: known }: ComposeStackArgs, stack: string): StackTexts {
-  if (typeof compose !== 'string' && !Array.isArray(compose)) {
-    const specification = compose as ComposeSpecificationArgs;
-    const text = specificationText(specification);
-    return { compose: literal(specification), now: ownText(specification), text, file: '', layers: [] };
-  }
-  const { text, ...files } = known ?? readComposeFiles(compose as string | readonly string[], stack);
+  if (!namesFiles(compose))
+    return { compose: literal(compose), now: ownText(compose), text: specificationText(compose), file: '', layers: [] };
+  const { text, ...files } = known ?? readComposeFiles(compose, stack);
   return { compose: text, now: { text }, text, ...files };
 }
 
@@ -211,14 +255,11 @@ function sourcesOf(
   settings: Pick<ComposeFile, 'variablesFrom' | 'profiles' | 'envFileFormat' | 'mounts'>,
 ): ComposeSources {
   const later = Object.keys(variables).filter((name) => typeof variables[name] !== 'string');
-  const built = Object.entries(overrides).filter(([, { image }]) => image !== undefined && typeof image !== 'string');
-  const over = Object.entries(overrides).map(([service, { image }]): [string, ServiceOverride] => {
-    return [service, image === undefined ? {} : { image: typeof image === 'string' ? image : 'later' }];
-  });
-  const unknown = [...(now.unknown ?? []), ...later, ...built.map(([service]) => overrideName(service, 'image'))];
+  const images = knownOverrides(mapValues(overrides, ({ image }) => ({ image })));
+  const unknown = [...(now.unknown ?? []), ...later, ...images.unknown];
   const shared = { file, layers, stack, ...settings };
   return parseSources(
-    { ...now, ...shared, unknown, variables: knownTexts(variables), overrides: Object.fromEntries(over) },
+    { ...now, ...shared, unknown, variables: knownTexts(variables), overrides: images.overrides },
     pulumi.output({ text, variables, overrides }).apply((values): ComposeFile => ({ ...values, ...shared })),
   );
 }

@@ -14,6 +14,9 @@ import {
   type NodeRole,
   type OtherLabels,
 } from '../resources';
+import type { ComposeStackArgs } from '../stacks/stack';
+import { programAsOwner } from './owner';
+import { StackList } from './stack-list';
 
 /** A host and its settings in the swarm. */
 export interface Member {
@@ -57,6 +60,9 @@ export class Swarm extends pulumi.ComponentResource {
   readonly nodes: readonly NodeSummary[];
   /** Ids of the active nodes, by name. */
   readonly activeNodeIds: Readonly<Record<string, pulumi.Output<string>>>;
+  /** Arguments for the `ComposeStack`s that run on this swarm. */
+  readonly target: Pick<ComposeStackArgs, 'clusterId' | 'managers' | 'endpoints' | 'limits' | 'owner' | 'provider'>;
+  private readonly joins: Node[] = [];
 
   constructor(name: string, { members, managers, cluster, after = [], limits }: SwarmArgs, options?: ComponentOptions) {
     super('swarm:swarm:Swarm', name, {}, options);
@@ -87,7 +93,21 @@ export class Swarm extends pulumi.ComponentResource {
       this.nodes.filter((node) => active.has(node.name)).map((node) => [node.name, node.nodeId]),
     );
     if (cluster?.encryptNetworks === undefined) this.warnOfPlainText();
-    this.registerOutputs({});
+    // Swarm doesn't rebalance running tasks: a stack that is deployed earlier would run on the first nodes.
+    StackList.attachTo(clusterId, [...this.joins, ...members.flatMap(({ host }) => host.portFilter ?? [])]);
+    const endpoints = members.map(({ host: { machine } }) => ({
+      address: machine.endpoint,
+      openPorts: machine.openPorts,
+    }));
+    this.target = {
+      clusterId,
+      managers,
+      endpoints,
+      limits,
+      owner: programAsOwner(),
+      provider: this.getProvider('swarm:index:Stack'),
+    };
+    this.registerOutputs({ clusterId });
   }
 
   /** @deprecated Use {@link activeNodeIds}. */
@@ -127,6 +147,7 @@ export class Swarm extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: [...preparationOf(host), ...(member.after ?? [])], ...replacedWith(host.machine) },
     );
+    this.joins.push(node);
     host.machine.afterJoin?.(node);
     return { name, role, address, nodeId: node.nodeId, labels };
   }

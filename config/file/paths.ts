@@ -1,4 +1,5 @@
 import * as path from 'node:path';
+import { namesFiles } from '../../components/deferred';
 import { expandHome, homeFolder } from '../../core/home-folder';
 import { mapValues } from '../../core/records';
 import type { EnvironmentFile } from '../schema';
@@ -12,15 +13,15 @@ export function withHomeFolder(environment: EnvironmentFile): EnvironmentFile {
     ...environment,
     stacks: mapValues(stacks, ({ compose, variablesFrom, ...stack }) => ({
       ...stack,
-      compose: expandEach(compose),
+      compose: namesFiles(compose) ? expandEach(compose) : compose,
       ...(variablesFrom !== undefined && { variablesFrom: expandEach(variablesFrom) }),
     })),
     images: mapValues(images, (image) => ({ ...image, context: expandHome(image.context) })),
   };
 }
 
-function expandEach(files: string | string[]): string | string[] {
-  return Array.isArray(files) ? files.map(expandHome) : expandHome(files);
+function expandEach(files: string | readonly string[]): string | string[] {
+  return typeof files === 'string' ? expandHome(files) : files.map(expandHome);
 }
 
 /** Returns the folder for all files outside the project's folder. Same rule in lab/lib/common.sh and setup/lib.sh. */

@@ -8,7 +8,7 @@ import type { EnvironmentFile } from '../schema';
 import { type HttpsEntry, LETS_ENCRYPT } from '../schema/https';
 import { stack } from '../schema/stack';
 import { availabilityOf } from '../stacks/availability';
-import { composeOf, type LoadCompose } from '../stacks/files';
+import { composeOf, type LoadCompose, type StackCompose } from '../stacks/files';
 import { certificatesIn } from './own-certificate';
 import { type Model, type Models, servedUrls } from './routes';
 import {
@@ -116,9 +116,15 @@ function modelsOf({ stacks, images, build }: EnvironmentFile, load: LoadCompose)
     Object.entries(stacks).map(([name, entry]): [string, Model] => {
       const read = composeOf(name, entry, { load, images, builds: build !== undefined });
       if ('failure' in read || !read.parsed.model) return [name, 'invalid'];
-      return [name, read.parsed.isUnknown ? 'unknown' : read.parsed.model];
+      return [name, read.parsed.isUnknown || hasUnknownNetworks(read) ? 'unknown' : read.parsed.model];
     }),
   );
+}
+
+/** True if outputs in a compose object decide which networks the proxies would have to join. */
+function hasUnknownNetworks({ compose: { given = [] }, parsed }: StackCompose): boolean {
+  const places = parsed.dependents(given.map(({ name }) => name));
+  return places.some(([section = 'networks', , key = 'name']) => section === 'networks' && key === 'name');
 }
 
 /** DNS points at these nodes, so the default depends on neither roles nor a node's own, passing availability. */

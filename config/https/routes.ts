@@ -30,14 +30,15 @@ export function resolveRoute(path: string, target: string, models: Models): Reso
     if (unread?.[1] === 'invalid') return {};
     if (unread)
       return {
-        problem: `the services of stack ${unread[0]} depend on outputs of other resources, but the service of a site must be known in the preview`,
+        problem: `the services of stack ${unread[0]} or their networks depend on outputs of other resources, but the service of a site must be known in the preview`,
       };
     const names = services.map(({ stack, key }) => `${stack}_${key}`);
     // The usual mistake is to leave out the stack's prefix.
     const meant = names.find((name) => name.endsWith(`_${service}`));
-    return {
-      problem: `there is no service ${service} (${meant ? `did you mean "${meant}"?` : hintAt(service, names)})`,
-    };
+    const isOfOtherStack = !meant && ![...models.keys()].some((stack) => service.startsWith(`${stack}_`));
+    const hint = meant ? `did you mean "${meant}"?` : hintAt(service, names);
+    const fix = isOfOtherStack ? '; a stack with a site has to be under `stacks` of the environment' : '';
+    return { problem: `there is no service ${service} (${hint})${fix}` };
   }
   const { stack, model, key } = found;
   const problem = serviceProblem(model, key, port);

@@ -16,12 +16,18 @@ export function vpcOf({ cidr = DEFAULT_CIDR, id, subnets }: AwsMachines['vpc']):
   return id === undefined ? { cidr } : { id, subnets: subnets ?? {} };
 }
 
-export function vpcProblems({ cluster }: EnvironmentFile, { vpc, publicAddresses }: AwsMachines): Problem[] {
+export function vpcProblems(
+  { cluster }: EnvironmentFile,
+  { vpc, publicAddresses, securityGroups = {} }: AwsMachines,
+): Problem[] {
   const problem = (key: string, message: string): Problem => ({ path: `machines.${key}`, message });
   if (vpc.id === undefined) {
     return [
       ...(vpc.subnets
         ? [problem('vpc.subnets', 'only works with an existing VPC; set vpc.id too, or remove subnets')]
+        : []),
+      ...(Object.keys(securityGroups).length > 0
+        ? [problem('securityGroups', 'only works with an existing VPC; set vpc.id to that of the groups')]
         : []),
       ...cidrProblems(vpc.cidr ?? DEFAULT_CIDR, firstOverlayNetworks(cluster)),
       ...(publicAddresses

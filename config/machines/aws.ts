@@ -32,6 +32,8 @@ export function declareAws(
     zone: zoneOf(node, machines) ?? '',
     instanceType: node.instanceType ?? machines.instanceTypes[role],
     image: machines.imageParameter ?? IMAGES[machines.image],
+    imageId: machines.imageId,
+    securityGroups: machines.securityGroups,
     disk: { size: machines.disk, type: machines.diskType },
     network: {
       environment,
@@ -59,6 +61,9 @@ export function awsProblems(file: EnvironmentFile, machines: AwsMachines): Probl
   const { nodes, ssh } = file;
   return [
     ...vpcProblems(file, machines),
+    ...(machines.imageId !== undefined && machines.imageParameter !== undefined
+      ? [{ path: 'machines.imageId', message: 'remove it, or imageParameter' }]
+      : []),
     ...sshProblems(machines),
     ...publishProblems(machines, Object.keys(file.https?.sites ?? {}).length > 0),
     ...Object.keys(ssh).map((key) => unused(`ssh.${key}`)),

@@ -1,15 +1,15 @@
 import * as z from 'zod';
 import { IMAGES, type ImageName } from '../../components/machines/aws/images';
 import { isNetwork } from '../networks';
-import { port, text } from './values';
+import { input, port, text } from './values';
 
 const zone = z.string().regex(/^[a-h]$/, { error: 'must be the letter of an availability zone, a to h' });
 
 const network = z.string().refine(isNetwork, { error: 'must be a network in CIDR form, such as 203.0.113.0/24' });
 
-const instanceType = z
-  .string()
-  .regex(/^[a-z0-9-]+\.[a-z0-9-]+$/, { error: 'must be an instance type, such as t4g.small' });
+const instanceType = input(
+  z.string().regex(/^[a-z0-9-]+\.[a-z0-9-]+$/, { error: 'must be an instance type, such as t4g.small' }),
+);
 
 /** Settings of a node for its machine. */
 export const awsNode = {
@@ -39,13 +39,11 @@ const ownOrGivenVpc = z.strictObject({
   cidr: text.optional().meta({
     description: 'IPv4 network of a new VPC, /16 to /25. It cannot change once the VPC exists. Default: 10.200.0.0/16.',
   }),
-  id: z
-    .string()
-    .regex(/^vpc-[0-9a-z]+$/, { error: 'must be the id of a VPC, such as vpc-0a1b2c3d4e5f67890' })
+  id: input(z.string().regex(/^vpc-[0-9a-z]+$/, { error: 'must be the id of a VPC, such as vpc-0a1b2c3d4e5f67890' }))
     .optional()
     .meta({ description: 'Id of an existing VPC to use instead of a new one. Requires `subnets`.' }),
   subnets: z
-    .record(zone, z.string().regex(/^subnet-[0-9a-z]+$/, { error: 'must be the id of a subnet' }))
+    .record(zone, input(z.string().regex(/^subnet-[0-9a-z]+$/, { error: 'must be the id of a subnet' })))
     .optional()
     .meta({
       description:
@@ -74,6 +72,15 @@ export const awsMachines = z
           'remove its machines first, or in the same change. With an existing VPC, the zones of its subnets are used.',
       }),
     vpc: ownOrGivenVpc.default({}).meta({ description: 'VPC of the machines. Default: a new one.' }),
+    securityGroups: z
+      .record(text, input(z.string().regex(/^sg-[0-9a-z]+$/, { error: 'must be the id of a security group' })))
+      .optional()
+      .meta({
+        description:
+          'Ids of further security groups that all machines join, each under a name of your choice. Requires an existing ' +
+          'VPC. Default: none.',
+        examples: [{ database: 'sg-0a1b2c3d4e5f67890' }],
+      }),
     publicAddresses: z
       .boolean()
       .default(true)
@@ -117,14 +124,21 @@ export const awsMachines = z
       .meta({
         description: 'Operating system. A change affects only new machines.',
       }),
-    imageParameter: z
-      .string()
-      .regex(/^\/\S+$/, { error: 'must be the name of a parameter of Systems Manager, which begins with /' })
+    imageParameter: input(
+      z.string().regex(/^\/\S+$/, { error: 'must be the name of a parameter of Systems Manager, which begins with /' }),
+    )
       .optional()
       .meta({
         description:
           'Another image, given by the Systems Manager parameter with its id. Write {architecture} in place of amd64 or arm64. The ' +
           'image needs apt and cloud-init.',
+      }),
+    imageId: input(z.string().regex(/^ami-[0-9a-z]+$/, { error: 'must be the id of an image, which begins with ami-' }))
+      .optional()
+      .meta({
+        description:
+          'Another image, given by its id. It needs apt, cloud-init, and the architecture of the instance types.',
+        examples: ['ami-0a1b2c3d4e5f67890'],
       }),
     disk: z
       .int()

@@ -1,12 +1,15 @@
 import * as z from 'zod';
+import { isDeferred } from '../../components/deferred';
+import type { ComposeSpecificationArgs } from '../../components/stacks/specification';
+import { isRecord } from '../../core/records';
 import { serviceOverride, stack as definition } from '../../core/settings/stack';
-import { about, file, inputs, text } from './values';
+import { about, file, input, inputs, text } from './values';
 
 const { replicas, constraints, schedule, timeZone } = serviceOverride.properties;
 const { variables, profiles, envFileFormat, mounts, pull, convergeTimeoutSeconds } = definition.inputs;
 
 const service = z.strictObject({
-  image: text.optional().meta({
+  image: input(text).optional().meta({
     description: 'Image of the service: a reference, or the name of one of `images`. Default: as in the compose file.',
   }),
   replicas: z.int().min(0).optional().meta(about(replicas)),
@@ -15,16 +18,24 @@ const service = z.strictObject({
   timeZone: text.optional().meta(about(timeZone)),
 });
 
+export const NO_PATH = 'must be the path of a compose file, or a list of them';
+
+/** The parser of compose files checks what is in it. */
+const composeObject = z
+  .custom<ComposeSpecificationArgs>((value) => isRecord(value) && !isDeferred(value))
+  .meta({ programType: 'ComposeSpecificationArgs' });
+
+function composeError({ input: given }: { input?: unknown }): string {
+  if (isDeferred(given)) return 'can’t be an output as a whole; pass a plain object, with the outputs as values in it';
+  return given === undefined ? 'missing' : NO_PATH;
+}
+
 export const stack = z.strictObject({
-  compose: z
-    .union([file, z.array(file).min(1)], {
-      error: ({ input }) => (input === undefined ? 'missing' : 'must be the path of a compose file, or a list of them'),
-    })
-    .meta({
-      description:
-        'Path of the compose file, or of a folder with a compose.yaml, relative to the project’s folder. With a list, each ' +
-        'file is merged over the files before it, as with `docker stack deploy -c one -c other`.',
-    }),
+  compose: z.union([file, z.array(file).min(1), composeObject], { error: composeError }).meta({
+    description:
+      'Path of the compose file, or of a folder with a compose.yaml, relative to the project’s folder. With a list, each ' +
+      'file is merged over the files before it, as with `docker stack deploy -c one -c other`. A program can also pass a compose object.',
+  }),
   variables: inputs.default({}).meta(about(variables)),
   variablesFrom: z
     .union([file, z.array(file)], { error: 'must be the path of a .env file, or a list of them' })

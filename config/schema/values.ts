@@ -29,7 +29,7 @@ export const texts = z.record(z.string(), z.string());
 
 /** Accepts outputs and promises. Its message marks it among the choices of a setting. */
 export const NOT_DEFERRED = 'is no output or promise';
-const deferred = z.custom<Deferred<string>>(isDeferred, NOT_DEFERRED).meta({ isDeferred: true });
+const deferred = z.custom<Deferred<string>>(isDeferred, NOT_DEFERRED).meta({ programType: 'Input<string>' });
 
 /** Lets a program give an output or a promise in place of a text. The provider checks such a value once it is known. */
 export function input<Text extends z.ZodType<string>>(schema: Text): z.ZodUnion<[Text, typeof deferred]> {

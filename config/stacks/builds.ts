@@ -146,6 +146,7 @@ function stackBuilds(
   const fromFiles = new Set(root.source.uses.filter(isArgumentFromFile).map(({ path: [, service] }) => service));
   const refusalOf = (build: ServiceBuild): string | undefined => {
     if (fromFiles.has(build.service)) return FROM_FILE;
+    if (usesOutput(build, read.compose)) return SHOWN;
     return withOthers.has(textOf(build)) ? registryRefusal(build, file.build) : SHOWN;
   };
   const isPushed = file.build?.registry !== undefined;
@@ -174,6 +175,14 @@ function stackBuilds(
       alike: isPushed || build.image === '' ? [] : servicesWith(build.image),
     };
   });
+}
+
+/** True if a compose object has an output among the values that decide what is built. */
+function usesOutput({ service }: ServiceBuild, { given = [] }: StackCompose['compose']): boolean {
+  return given.some(
+    ({ path: [section, name, key] }) =>
+      section === 'services' && name === service && ['build', 'image', 'platform'].includes(String(key)),
+  );
 }
 
 const NO_PULL = 'has no effect on an image that is pushed to a registry';

@@ -23,7 +23,7 @@ export function contentProblems(
 ): { problems: Problem[]; composeProblems: ComposeProblem[] } {
   const inFiles = (['config', 'secret'] as const).flatMap((kind) =>
     Object.entries(model[`${kind}s`]).flatMap(([key, { file }]) => {
-      if (file === undefined) return [];
+      if (file === undefined || root.source.dependsOnUnknown([`${kind}s`, key, 'file'])) return [];
       const read = readBytes(besideCompose(compose, file));
       const problem = 'bytes' in read ? sizeProblem(kind, read.bytes.length) : read.failure;
       if (problem === undefined) return [];

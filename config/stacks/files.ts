@@ -1,6 +1,8 @@
 /** Reads the compose files of a stack, with the settings that the environment file has for it. */
-import { fromCompose, loadComposeFiles, parseWithFiles } from '../../core/compose/files';
+import { namesFiles, ownText } from '../../components/deferred';
+import { type ComposeFiles, fromCompose, loadComposeFiles, parseWithFiles } from '../../core/compose/files';
 import type { ComposeFile, ParsedCompose } from '../../core/compose/parse';
+import { objectAt } from '../../core/compose/yaml/source';
 import { type Read, readSource } from '../../core/read-text';
 import type { EnvironmentFile } from '../schema';
 import { knownBeforeBuild } from './stack-images';
@@ -28,17 +30,24 @@ export interface StackCompose {
   passedOver: string[];
 }
 
+type Loaded =
+  { files: ComposeFiles & Pick<ComposeFile, 'given' | 'unknown'>; passedOver?: string[] } | { failure: string };
+
 /** Parses the compose files of a stack with its settings. Images that are still to be built have a repository but no tag. */
 export function composeOf(
   stack: string,
   entry: EnvironmentFile['stacks'][string],
   { load, images, builds }: { load: LoadCompose; images: EnvironmentFile['images']; builds: boolean },
 ): StackCompose | { failure: string } {
-  const loaded = load(entry.compose);
+  const loaded: Loaded = namesFiles(entry.compose)
+    ? load(entry.compose)
+    : { files: { ...ownText(entry.compose), file: objectAt(`stacks.${stack}.compose`), layers: [] } };
   if ('failure' in loaded) return loaded;
+  const known = knownBeforeBuild(entry, images);
   const compose = {
     ...loaded.files,
-    ...knownBeforeBuild(entry, images),
+    ...known,
+    unknown: [...known.unknown, ...(loaded.files.unknown ?? [])],
     variablesFrom: fromCompose(loaded.files.file, entry.variablesFrom),
     profiles: entry.profiles,
     envFileFormat: entry.envFileFormat,

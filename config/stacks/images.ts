@@ -43,7 +43,8 @@ export function imageProblems(
 /** Reports a plain word that is almost the name of an entry of `images`: a typo rather than an image of Docker Hub. */
 function mistypedNames(stacks: EnvironmentFile['stacks'], names: readonly string[]): Problem[] {
   return Object.entries(stacks).flatMap(([stack, { services }]) =>
-    Object.entries(services).flatMap(([service, { image = '' }]) => {
+    Object.entries(services).flatMap(([service, { image }]) => {
+      if (typeof image !== 'string') return [];
       const nearest = /^[a-z0-9_-]+$/.test(image) && !names.includes(image) ? suggest(image, names) : undefined;
       if (nearest === undefined) return [];
       const message = `there is no image ${image} (did you mean "${nearest}"? If not, add a tag, as in ${image}:latest)`;

@@ -1,4 +1,4 @@
-import { isDeferred, knownText, knownTexts } from '../../components/deferred';
+import { knownText, knownTexts } from '../../components/deferred';
 import { socketWarnings } from '../../core/compose/check/socket';
 import { type Hidden, withHidden } from '../../core/compose/hidden-values';
 import { VARIABLES_FROM } from '../../core/compose/load';
@@ -42,7 +42,7 @@ import {
 
 /** Findings in the compose files that affect the rest of the environment. */
 export interface ComposeFindings {
-  /** By name, the stacks whose variables are no outputs of other resources. */
+  /** By name, the stacks that use no outputs of other resources. */
   models: Record<string, ParsedStack['model']>;
   /** Published TCP ports, ascending. */
   ports: number[];
@@ -54,6 +54,8 @@ export interface ComposeFindings {
   encryptedNetworks: boolean;
   /** Images of all services. */
   images: string[];
+  /** True if `images` lacks some, which depend on outputs. */
+  hasUnknownImages: boolean;
   /** Images that come from a registry which is itself a stack of the environment. */
   registryDependencies: RegistryDependency[];
   /** External networks that another stack of the environment creates. */
@@ -93,6 +95,7 @@ export function inspectStacks(
   const composeProblems: string[] = [];
   const unused: Problem[] = [];
   const hidden: Hidden[] = [];
+  const withOutputs = new Set<string>();
   const report = (found: readonly ComposeProblem[], complete = (problem: ComposeProblem) => problem): void => {
     for (const problem of found.length === 0 ? [] : withHidden(found, hidden).map(complete)) {
       if (problem.file === '') problems.push({ path: problem.path, message: problem.message });
@@ -116,6 +119,7 @@ export function inspectStacks(
     unused.push(...beside.map((message) => ({ path: `stacks.${name}.compose`, message })));
     const { model, root } = parsed;
     hidden.push(parsed);
+    if (compose.unknown.length > 0) withOutputs.add(name);
     const inEntry = (problem: ComposeProblem): ComposeProblem =>
       problem.file === '' && problem.path === VARIABLES_FROM
         ? { ...problem, path: `stacks.${name}.${VARIABLES_FROM}` }
@@ -170,7 +174,7 @@ export function inspectStacks(
     ...socketWarnings(stack, nodes.length),
   ]);
   warnings.push(...sharedNameWarnings(read), ...addresses.warnings);
-  const known = read.filter(({ name }) => !Object.values(environment.stacks[name]?.variables ?? {}).some(isDeferred));
+  const known = read.filter(({ name }) => !withOutputs.has(name));
   return {
     models: Object.fromEntries(known.map(({ name, model }) => [name, model])),
     ports: [...new Set(published)].sort((one, other) => one - other),
@@ -178,6 +182,7 @@ export function inspectStacks(
     published: declaredPorts(read, declared),
     encryptedNetworks: read.some(({ model: { networks } }) => Object.values(networks).some(isEncrypted)),
     images: read.flatMap(knownImages),
+    hasUnknownImages: read.some((stack) => knownImages(stack).length < Object.keys(stack.model.services).length),
     registryDependencies: findRegistryDependencies(environment, read),
     networkDependencies: findNetworkDependencies(read),
     claims: exclusiveResources(read),

@@ -1,9 +1,10 @@
 /** Images that are built for the stacks of an environment. */
-import { isDeferred, knownTexts } from '../../components/deferred';
+import { isDeferred, knownOverrides, knownTexts } from '../../components/deferred';
 import type { ServiceOverride } from '../../core/compose/merge/overrides';
 import { dockerfilePath } from '../../core/docker/build/build-context';
 import { basesOf } from '../../core/docker/build/dockerfile-images';
 import { readText } from '../../core/read-text';
+import { mapValues } from '../../core/records';
 import { NO_REGISTRY } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
@@ -27,7 +28,7 @@ export function basesOfImage(
 /** Returns the names of built images, by the service that runs them. */
 export function imagesByService({ services }: StackEntry, images: Images): Record<string, string> {
   const built = Object.entries(services).flatMap(([service, { image }]): [string, string][] =>
-    image !== undefined && Object.hasOwn(images, image) ? [[service, image]] : [],
+    typeof image === 'string' && Object.hasOwn(images, image) ? [[service, image]] : [],
   );
   return Object.fromEntries(built);
 }
@@ -37,7 +38,7 @@ export function imagesOfStack(entry: StackEntry, images: Images): string[] {
   return [...Object.values(entry.images), ...Object.values(imagesByService(entry, images))];
 }
 
-/** Returns the variables and overrides of a stack before its images are built: references have no tag yet. `unknown`: names of the variables that are outputs. */
+/** Returns the variables and overrides of a stack before its images are built: references have no tag yet. `unknown`: names of the values that are outputs. */
 export function knownBeforeBuild(
   entry: StackEntry,
   images: Images,
@@ -45,12 +46,15 @@ export function knownBeforeBuild(
   const built = Object.entries(entry.images).map(
     ([variable, image]) => [variable, repositoryOf(image, images)] as const,
   );
-  const overrides = Object.entries(entry.services).map(([service, { image, ...override }]) => {
-    return [service, { ...override, ...(image !== undefined && { image: repositoryOf(image, images) }) }] as const;
-  });
+  const { overrides, unknown } = knownOverrides(
+    mapValues(entry.services, ({ image, ...override }) => ({
+      ...override,
+      image: typeof image === 'string' ? repositoryOf(image, images) : image,
+    })),
+  );
   return {
     variables: { ...knownTexts(entry.variables), ...Object.fromEntries(built) },
-    overrides: Object.fromEntries(overrides),
-    unknown: Object.keys(entry.variables).filter((name) => isDeferred(entry.variables[name])),
+    overrides,
+    unknown: [...Object.keys(entry.variables).filter((name) => isDeferred(entry.variables[name])), ...unknown],
   };
 }

@@ -1,219 +1,99 @@
-/**
- * Types of a compose file for swarm, for programs. They include the short and long syntax, but no keys that are
- * refused.
- */
-import type { DependencyCondition } from './model';
+/** Types of a compose file for programs, derived from the tables by which files are checked. Refused keys are left out. */
+import type { INCLUDE_KEYS, TOP_KEYS } from './support';
+import type { BUILD_KEYS, BUILD_SECRET_KEYS } from './support/build';
+import type {
+  DEPLOY_KEYS,
+  DISCRETE_RESOURCE_KEYS,
+  GENERIC_RESOURCE_KEYS,
+  LIMITS_KEYS,
+  PLACEMENT_KEYS,
+  PREFERENCE_KEYS,
+  RESERVATIONS_KEYS,
+  RESOURCES_KEYS,
+  RESTART_KEYS,
+  UPDATE_KEYS,
+} from './support/deploy';
+import type {
+  CONFIG_KEYS,
+  EXTERNAL_KEYS,
+  IPAM_KEYS,
+  IPAM_POOL_KEYS,
+  NETWORK_KEYS,
+  SECRET_KEYS,
+  VOLUME_KEYS,
+} from './support/objects';
+import type {
+  BIND_KEYS,
+  DEPENDS_ON_KEYS,
+  ENV_FILE_KEYS,
+  EXTENDS_KEYS,
+  FILE_REFERENCE_KEYS,
+  HEALTHCHECK_KEYS,
+  LOGGING_KEYS,
+  MOUNT_KEYS,
+  PORT_KEYS,
+  SERVICE_NETWORK_KEYS,
+  TMPFS_KEYS,
+  ULIMIT_KEYS,
+  VOLUME_OPTION_KEYS,
+} from './support/parts';
+import type { SERVICE_KEYS } from './support/service';
 
-type Text = string | number | boolean;
+export type Text = string | number | boolean;
 /** `{A: '1'}` or `['A=1']`. */
-type Pairs = Record<string, Text | null> | string[];
-type Texts = string | string[];
+export type Pairs = Record<string, Text | null> | string[];
+export type Texts = string | string[];
 /** Text such as `10s` or `1m30s`. */
-type Duration = string;
+export type Duration = string;
 /** Bytes, or text such as `512m`. */
-type Bytes = number | string;
-/** Extension keys, for example for YAML anchors. */
+export type Bytes = number | string;
+/** Extension keys, which every mapping may have. */
 type Free = Partial<Record<`x-${string}`, unknown>>;
 
-export interface ComposeSpecification extends Free {
-  version?: string;
-  /** Paths relative to the program's folder. */
-  include?: (string | IncludeSpecification)[];
-  services: Record<string, ServiceSpecification>;
-  networks?: Record<string, NetworkSpecification | null>;
-  volumes?: Record<string, VolumeSpecification | null>;
-  configs?: Record<string, ConfigSpecification | null>;
-  secrets?: Record<string, SecretSpecification | null>;
-}
+type Values<Table> = {
+  [Key in keyof Table as 'value' extends keyof Table[Key] ? Key : never]: Exclude<
+    Table[Key]['value' & keyof Table[Key]],
+    undefined
+  >;
+};
 
-export interface IncludeSpecification {
-  path: Texts;
-  project_directory?: string;
-  env_file?: Texts;
-}
+/** The mapping that a table describes. */
+type Keys<Table, Needed extends keyof Values<Table> = never> = Partial<Omit<Values<Table>, Needed>> &
+  Pick<Values<Table>, Needed>;
 
-export interface ServiceSpecification extends Free {
-  extends?: string | { service: string; file?: string };
-  profiles?: string[];
-  image?: string;
-  command?: Texts;
-  entrypoint?: Texts;
-  environment?: Pairs;
-  /** Paths relative to the program's folder. */
-  env_file?: string | (string | EnvFileSpecification)[];
-  labels?: Pairs;
-  depends_on?: string[] | Record<string, { condition?: DependencyCondition; required?: boolean }>;
-  deploy?: DeploySpecification;
-  ports?: (Text | PortSpecification)[];
-  networks?: string[] | Record<string, { aliases?: string[]; driver_opts?: Record<string, Text> } | null>;
-  volumes?: (string | MountSpecification)[];
-  configs?: (string | FileReferenceSpecification)[];
-  secrets?: (string | FileReferenceSpecification)[];
-  healthcheck?: HealthcheckSpecification;
-  logging?: { driver?: string; options?: Record<string, Text> };
-  hostname?: string;
-  user?: Text;
-  working_dir?: string;
-  stop_grace_period?: Duration;
-  stop_signal?: string;
-  init?: boolean;
-  read_only?: boolean;
-  tty?: boolean;
-  stdin_open?: boolean;
-  /** Docker 27.0 and later. */
-  oom_score_adj?: number;
-  dns?: Texts;
-  dns_search?: Texts;
-  extra_hosts?: string[] | Record<string, string>;
-  cap_add?: string[];
-  cap_drop?: string[];
-  sysctls?: Pairs;
-  ulimits?: Record<string, number | { soft: number; hard: number }>;
-  /** Only used in compose files. A program builds the image itself and sets `image`. */
-  build?: string | BuildSpecification;
-  restart?: string;
-  scale?: number;
-  tmpfs?: Texts;
-  shm_size?: Bytes;
-  container_name?: string;
-  cpus?: Text;
-  cpu_quota?: number;
-  cpu_period?: number;
-  mem_limit?: Bytes;
-  mem_reservation?: Bytes;
-  /** Docker 29.0 and later. */
-  memswap_limit?: Bytes;
-  pids_limit?: number;
-  platform?: string;
-  network_mode?: 'host';
-  security_opt?: string[];
-  group_add?: Text[];
-  dns_opt?: Texts;
-  expose?: Text[];
-  links?: string[];
-}
-
-export interface BuildSpecification {
-  context?: string;
-  dockerfile?: string;
-  args?: Pairs;
-  target?: string;
-  network?: string;
-  extra_hosts?: string[] | Record<string, string>;
-}
-
-export interface EnvFileSpecification {
-  path: string;
-  /** Default: true. */
-  required?: boolean;
-  format?: 'raw';
-}
-
-export interface DeploySpecification extends Free {
-  mode?: 'replicated' | 'global' | 'replicated-job' | 'global-job';
-  replicas?: number;
-  endpoint_mode?: 'vip' | 'dnsrr';
-  labels?: Pairs;
-  placement?: { constraints?: string[]; preferences?: { spread: string }[]; max_replicas_per_node?: number };
-  resources?: {
-    limits?: { cpus?: Text; memory?: Bytes; pids?: number };
-    reservations?: {
-      cpus?: Text;
-      memory?: Bytes;
-      generic_resources?: { discrete_resource_spec: { kind: string; value: number } }[];
-    };
-  };
-  update_config?: UpdateSpecification;
-  rollback_config?: UpdateSpecification;
-  restart_policy?: {
-    condition?: 'none' | 'on-failure' | 'any';
-    delay?: Duration;
-    max_attempts?: number;
-    window?: Duration;
-  };
-}
-
-export interface UpdateSpecification {
-  parallelism?: number;
-  delay?: Duration;
-  failure_action?: 'continue' | 'pause' | 'rollback';
-  monitor?: Duration;
-  max_failure_ratio?: number;
-  order?: 'start-first' | 'stop-first';
-}
-
-export interface PortSpecification {
-  target: number;
-  published?: Text;
-  protocol?: 'tcp' | 'udp' | 'sctp';
-  mode?: 'ingress' | 'host';
-  name?: string;
-  app_protocol?: string;
-}
-
-export interface MountSpecification {
-  type: 'bind' | 'volume' | 'tmpfs';
-  source?: string;
-  target: string;
-  read_only?: boolean;
-  bind?: { propagation?: string };
-  volume?: { nocopy?: boolean; subpath?: string };
-  tmpfs?: { size?: Bytes; mode?: number };
-  consistency?: string;
-}
-
-export interface FileReferenceSpecification {
-  source: string;
-  target?: string;
-  uid?: string;
-  gid?: string;
-  /** Such as 0o440. */
-  mode?: number;
-}
-
-export interface HealthcheckSpecification {
-  test?: Texts;
-  interval?: Duration;
-  timeout?: Duration;
-  retries?: number;
-  start_period?: Duration;
-  start_interval?: Duration;
-  disable?: boolean;
-}
-
-export interface NetworkSpecification extends Free {
-  name?: string;
-  external?: boolean;
-  driver?: string;
-  driver_opts?: Record<string, Text>;
-  attachable?: boolean;
-  internal?: boolean;
-  labels?: Pairs;
-  ipam?: { driver?: string; config?: { subnet?: string }[] };
-}
-
-export interface VolumeSpecification extends Free {
-  name?: string;
-  external?: boolean;
-  driver?: string;
-  driver_opts?: Record<string, Text>;
-  labels?: Pairs;
-}
-
-export interface ConfigSpecification extends Free {
-  name?: string;
-  external?: boolean;
-  file?: string;
-  content?: string;
-  template_driver?: 'golang';
-  labels?: Pairs;
-}
-
-/** Without `file`, the content is passed separately. */
-export interface SecretSpecification extends Free {
-  name?: string;
-  external?: boolean;
-  file?: string;
-  template_driver?: 'golang';
-  labels?: Pairs;
-}
+// Interfaces, so that the compiler's messages show these names.
+export interface ComposeSpecification extends Keys<typeof TOP_KEYS, 'services'>, Free {}
+export interface Include extends Keys<typeof INCLUDE_KEYS, 'path'>, Free {}
+export interface Service extends Keys<typeof SERVICE_KEYS>, Free {}
+export interface Build extends Keys<typeof BUILD_KEYS>, Free {}
+export interface BuildSecret extends Keys<typeof BUILD_SECRET_KEYS, 'source'>, Free {}
+export interface Deploy extends Keys<typeof DEPLOY_KEYS>, Free {}
+export interface Placement extends Keys<typeof PLACEMENT_KEYS>, Free {}
+export interface Preference extends Keys<typeof PREFERENCE_KEYS, 'spread'>, Free {}
+export interface Resources extends Keys<typeof RESOURCES_KEYS>, Free {}
+export interface Limits extends Keys<typeof LIMITS_KEYS>, Free {}
+export interface Reservations extends Keys<typeof RESERVATIONS_KEYS>, Free {}
+export interface GenericResource extends Keys<typeof GENERIC_RESOURCE_KEYS, 'discrete_resource_spec'>, Free {}
+export interface DiscreteResource extends Keys<typeof DISCRETE_RESOURCE_KEYS, 'kind' | 'value'>, Free {}
+export interface Update extends Keys<typeof UPDATE_KEYS>, Free {}
+export interface Restart extends Keys<typeof RESTART_KEYS>, Free {}
+export interface Healthcheck extends Keys<typeof HEALTHCHECK_KEYS>, Free {}
+export interface Logging extends Keys<typeof LOGGING_KEYS>, Free {}
+export interface Ulimit extends Keys<typeof ULIMIT_KEYS, 'soft' | 'hard'>, Free {}
+export interface Port extends Keys<typeof PORT_KEYS, 'target'>, Free {}
+export interface Mount extends Keys<typeof MOUNT_KEYS, 'type' | 'target'>, Free {}
+export interface Bind extends Keys<typeof BIND_KEYS>, Free {}
+export interface VolumeOption extends Keys<typeof VOLUME_OPTION_KEYS>, Free {}
+export interface Tmpfs extends Keys<typeof TMPFS_KEYS>, Free {}
+export interface ServiceNetwork extends Keys<typeof SERVICE_NETWORK_KEYS>, Free {}
+export interface Extends extends Keys<typeof EXTENDS_KEYS, 'service'>, Free {}
+export interface EnvFile extends Keys<typeof ENV_FILE_KEYS, 'path'>, Free {}
+export interface FileReference extends Keys<typeof FILE_REFERENCE_KEYS, 'source'>, Free {}
+export interface Dependency extends Keys<typeof DEPENDS_ON_KEYS>, Free {}
+export interface External extends Keys<typeof EXTERNAL_KEYS>, Free {}
+export interface Network extends Keys<typeof NETWORK_KEYS>, Free {}
+export interface Ipam extends Keys<typeof IPAM_KEYS>, Free {}
+export interface IpamPool extends Keys<typeof IPAM_POOL_KEYS>, Free {}
+export interface Volume extends Keys<typeof VOLUME_KEYS>, Free {}
+export interface Config extends Keys<typeof CONFIG_KEYS>, Free {}
+export interface Secret extends Keys<typeof SECRET_KEYS>, Free {}

@@ -200,6 +200,12 @@ export const stack = {
     ),
     claims: setting(list(text), 'Names of the claims of this stack, as their outputs give them.'),
     outlines,
+    round: setting(
+      integer,
+      'Set by `ComposeStack`: `outlines` lacks the stacks of later rounds, which the program declares after an `await` or ' +
+        'in an `apply`. Default: `outlines` has the stacks with the same type of parent.',
+      { plain: true },
+    ),
     portRules: setting(
       portRules,
       'The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a ' +

@@ -1,3 +1,7 @@
+import { asRead, type ComposeFile } from '../compose/parse';
+import { mapValues } from '../records';
+import { type StackInputs } from '../settings/values';
+
 /** The inputs of a Stack resource that hold its compose files, and everything else that is needed to parse those files. */
 export const COMPOSE_INPUTS = [
   'compose',
@@ -11,3 +15,40 @@ export const COMPOSE_INPUTS = [
   'mounts',
   'mountedFiles',
 ] as const;
+
+/** The inputs that determine the model. */
+export type DeclaredCompose = Pick<
+  StackInputs,
+  (typeof COMPOSE_INPUTS)[number] | 'file' | 'overrides' | 'overridesPlace' | 'startFirst' | 'sites'
+> & {
+  name?: string;
+};
+
+/** Returns the inputs of a Stack resource in the form that the parser takes. */
+export function composeOf({
+  name,
+  compose,
+  layers = [],
+  files,
+  envFiles,
+  mountedFiles = {},
+  ...rest
+}: DeclaredCompose): ComposeFile {
+  const { file, overrides, overridesPlace, variables, variablesFrom, profiles, envFileFormat, mounts } = rest;
+  return {
+    text: typeof compose === 'string' ? compose : JSON.stringify(compose),
+    file,
+    layers: layers.map((layer) => ({ text: layer.compose, file: layer.file })),
+    overrides,
+    overridesPlace,
+    variables,
+    variablesFrom,
+    profiles,
+    envFileFormat,
+    mounts,
+    mounted: mapValues(mountedFiles, (listed) => ({ files: listed })),
+    files: asRead(files),
+    envFiles: asRead(envFiles),
+    stack: name,
+  };
+}

@@ -25,3 +25,13 @@ export function typeOf(urn: string): string {
 export function nameOf(urn: string): string {
   return urn.split('::').slice(3).join('::');
 }
+
+/** True for the resources of a stack under `stacks` of an environment. */
+export function isOfEnvironment(urn: string): boolean {
+  return /swarm:index:(Named)?Environment\$swarm:stacks:ComposeStack\$/.test(urn);
+}
+
+/** True for the resources of a ComposeStack that a program declares itself. */
+export function isOfSeparateStack(urn: string): boolean {
+  return urn.includes('swarm:stacks:ComposeStack$') && !isOfEnvironment(urn);
+}

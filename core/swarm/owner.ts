@@ -1,5 +1,6 @@
 /** Records which environment owns a swarm. The mark is a label of the swarm itself, so that it outlasts every node. */
 import type { SwarmSpec } from '../docker/types';
+import { withFix } from '../errors';
 
 const OWNER_LABEL = 'pulumi-swarm.owner';
 
@@ -23,4 +24,12 @@ export function markOf({ Labels }: SwarmSpec): string | undefined {
 export function withMark(spec: SwarmSpec, owner: Owner | undefined): SwarmSpec {
   const { [OWNER_LABEL]: _former, ...others } = spec.Labels ?? {};
   return { ...spec, Labels: owner ? { ...others, [OWNER_LABEL]: ownerName(owner) } : others };
+}
+
+/** Returns the message for a stack on another program's swarm. Taking the swarm over is no fix: it would lock the owner out. */
+export function guestStackRefusal(stack: string, owner: string): string {
+  return withFix(
+    `stack ${stack}: its swarm belongs to ${owner}, and no other Pulumi project or stack can deploy to it`,
+    `declare the stack in the program of ${owner}: under \`stacks\` of its environment, or as a ComposeStack`,
+  );
 }

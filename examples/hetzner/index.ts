@@ -17,4 +17,4 @@ export const { endpoints, dockerHost } = new Environment('shop', {
   cluster: { encryptNetworks: true },
   nodes,
   stacks: { web: { compose: 'compose.yaml', variables: { SERVER_NAME: nodes[0].host } } },
-}).outputs;
+});

@@ -35,7 +35,7 @@ export class Operations {
   check(request: rpc.CheckRequest): rpc.CheckResponse {
     const resource = this.resource(request.getUrn());
     const news = withSecretsMarked(readProperties(resource, request.getNews()));
-    const context = { urn: request.getUrn(), secretPaths: news.secretPaths };
+    const context = { urn: request.getUrn(), secretPaths: news.secretPaths, stored: () => decode(request.getOlds()) };
     const { failures, warnings = [], ...result } = resource.check(news.value, context);
     const { derived = {}, derivedSecretPaths = [] } = result;
     const secretPaths = new Set([...news.secretPaths, ...derivedSecretPaths]);
@@ -84,6 +84,7 @@ export class Operations {
     this.definition.progress?.compared(
       urn,
       isReplaced ? 'replace' : response.getDiffsList().length > 0 ? 'update' : 'same',
+      old.id,
     );
     return response;
   }
@@ -145,7 +146,7 @@ export class Operations {
     const outputs = readProperties(resource, request.getProperties()).value;
     const old = { id: request.getId(), inputs: inputs.value, outputs };
     return this.operate(request, resource, inputs, async (context) => {
-      this.definition.progress?.beforeDeletion(context.urn);
+      this.definition.progress?.beforeDeletion(context.urn, old.id);
       await resource.delete(old, context);
       return new Empty();
     });

@@ -29,11 +29,11 @@ export class Progress {
   }
 
   /** @throws StepError for a replacement after a failure. Unlike a failed deletion, this ends every run. */
-  compared(urn: string, result: 'same' | 'update' | 'replace'): void {
+  compared(urn: string, result: 'same' | 'update' | 'replace', id = urn): void {
     if (result === 'same') this.unfinished.delete(urn);
     if (result !== 'replace') return;
     if (this.failed !== undefined) throw refusal(urn, 'replacing it', `${labelOf(this.failed)} has failed`);
-    this.replaced.add(urn);
+    this.replaced.add(identityOf(urn, id));
   }
 
   /** Runs the creation or update of a resource. */
@@ -56,13 +56,18 @@ export class Progress {
   }
 
   /** @throws StepError if the resource has left the program while another one isn't done */
-  beforeDeletion(urn: string): void {
+  beforeDeletion(urn: string, id = urn): void {
     const [other] = this.unfinished;
-    if (other !== undefined && !this.declared.has(urn) && !this.replaced.has(urn)) {
+    if (other !== undefined && !this.declared.has(urn) && !this.replaced.has(identityOf(urn, id))) {
       throw refusal(urn, 'deleting it', `${labelOf(this.failed ?? other)} has failed or was skipped`);
     }
     this.deleted.add(urn);
   }
+}
+
+/** After a rename with an alias, Pulumi compares a resource under its new URN, but deletes it under the old one. */
+function identityOf(urn: string, id: string): string {
+  return `${typeOf(urn)} ${id}`;
 }
 
 function refusal(urn: string, step: string, reason: string): StepError {

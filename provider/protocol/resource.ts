@@ -2,6 +2,7 @@
 import { type Readable } from '../../core/compose/hidden-values';
 import { type PropertyMap, type PropertyPath, type Unknown, type StateEncoding } from '../../core/state/values';
 import { type StepContext } from '../../operations/context';
+import { type Decoded } from './values';
 
 /** A type in which every part may be unknown, as in a preview. */
 export type WithUnknowns<T> =
@@ -28,6 +29,8 @@ export interface CheckContext {
   /** Identifies the resource within a run. */
   urn: string;
   secretPaths: ReadonlySet<PropertyPath>;
+  /** Returns the inputs as the state has them; empty for a new resource. */
+  stored?: () => Decoded;
 }
 
 export interface CheckResult {
@@ -36,7 +39,7 @@ export interface CheckResult {
   warnings?: string[];
   /** Inputs that are computed from the others to get a more precise diff; stored in the state like inputs. */
   derived?: PropertyMap;
-  /** Paths of the secrets in the derived inputs; everything below a path is secret too. Default none. */
+  /** Paths of further secrets, such as those in the derived inputs; everything below a path is secret too. Default none. */
   derivedSecretPaths?: Iterable<PropertyPath>;
 }
 

@@ -1,5 +1,6 @@
 import { type SwarmTarget } from '../../operations/access/access';
 import { type Logins } from '../../operations/access/registry-logins';
+import { type ServicePort } from '../../core/hosts/published-ports';
 import { type StackOutline } from '../../core/swarm/volumes/outline';
 
 /** Outlines by stack name; null if only the name of a stack is known. */
@@ -8,16 +9,24 @@ type Outlines = Readonly<Record<string, StackOutline | null>>;
 /** What it takes to change a stack's services from another resource. */
 type StackAccess = SwarmTarget & { registries?: Logins; convergeTimeoutSeconds?: number };
 
+interface StackPorts {
+  stack: string;
+  /** Id of the swarm; undefined while it is unknown. */
+  swarm?: string;
+  ports: readonly ServicePort[];
+}
+
 /**
  * The stacks that the program declares. Claims and stacks fill this part in `check`.
  *
- * A program may give them a list of all its stacks, as the component Applications does. Without that list, a stack that is
+ * A program may give them a list of all its stacks, as the component ComposeStack does. Without that list, a stack that is
  * missing here may still be declared later in the run: see {@link isCompleteFor}.
  */
 export class DeclaredStacks {
   private readonly outlines = new Map<string, StackOutline | null>();
   private readonly dependencies = new Map<string, readonly string[]>();
   private readonly settings = new Map<string, StackAccess>();
+  private readonly ports = new Map<string, StackPorts>();
   private readonly claims = new Set<string>();
   private readonly urnsWithList = new Set<string>();
 
@@ -60,6 +69,14 @@ export class DeclaredStacks {
     // The loop also visits the names that it adds.
     for (const one of needed) for (const next of this.dependencies.get(one) ?? []) needed.add(next);
     return needed.has(other);
+  }
+
+  /** Adds the published ports of a stack. @returns those of the swarm's other stacks that Pulumi has checked so far */
+  addPorts(urn: string, own: StackPorts): ServicePort[] {
+    this.ports.set(urn, own);
+    return [...this.ports.values()].flatMap(({ stack, swarm, ports }) =>
+      stack !== own.stack && swarm === own.swarm ? ports : [],
+    );
   }
 
   addSettings(stack: string, settings: StackAccess): void {

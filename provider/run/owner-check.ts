@@ -1,7 +1,9 @@
 /** Checks who owns the swarm before the first change of a run, whichever resource makes that change. */
-import { ownerOf } from '../../core/state/urn';
+import { isOfEnvironment, ownerOf, typeOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
+import { guestStackRefusal } from '../../core/swarm/owner';
+import { ForeignSwarm } from '../../operations/access/ownership';
 import { type AnyResource, type OperationContext } from '../protocol/resource';
 import { aroundChanges } from './changes/wrap';
 import { withLogins } from './inputs';
@@ -11,10 +13,18 @@ import { type RunParts } from './run';
  * Wraps a resource, so that it leaves the machines of another environment's swarm alone. Preflight checks the owner itself, as
  * its machines may still be booting.
  */
-export function withOwnerCheck(resource: AnyResource, run: RunParts<'access' | 'firstContact'>): AnyResource {
+export function withOwnerCheck(
+  resource: AnyResource,
+  run: RunParts<'access' | 'checked' | 'firstContact'>,
+): AnyResource {
   const guarded = aroundChanges(resource, async ({ inputs, context, changesMachines }, work) => {
     run.access.owner = ownerOf(context.urn);
-    if (changesMachines) await checkOnce(run, inputs, context);
+    if (changesMachines) {
+      await checkOnce(run, inputs, context).catch((error: unknown) => {
+        if (!(error instanceof ForeignSwarm) || !isGuest(run, inputs, context)) throw error;
+        throw new Error(guestStackRefusal((inputs.stack ?? inputs.name) as string, error.mark));
+      });
+    }
     return work(context);
   });
   return Object.assign(guarded, {
@@ -23,6 +33,11 @@ export function withOwnerCheck(resource: AnyResource, run: RunParts<'access' | '
       return resource.read(old, context);
     },
   } satisfies Partial<AnyResource>);
+}
+
+/** True for a stack, or one of its timers, in a program that doesn't declare the swarm. */
+function isGuest({ checked }: RunParts<'checked'>, { round }: PropertyMap, { urn }: OperationContext): boolean {
+  return /:(Stack|Scheduler)$/.test(typeOf(urn)) && !isOfEnvironment(urn) && round === undefined && !checked.isUpdate;
 }
 
 /** @throws ForeignSwarm */

@@ -12,4 +12,5 @@ module.exports = {
   './components/resources': require('../../components/resources/index.ts'),
   './components/stacks': require('../../components/stacks/index.ts'),
   './components/swarm': require('../../components/swarm/index.ts'),
+  './components/testing': require('../../components/testing/index.ts'),
 };

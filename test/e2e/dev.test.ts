@@ -121,12 +121,13 @@ describe('the running swarm', () => {
     await swarm.docker(`service create --detach ${stranger} registry.lab:5000/swarm/httpd:1 sleep 600`);
     await swarm.docker('service rm home_visualizer');
     const seen = succeed(await swarm.environment.preview({ refresh: true }));
-    const httpd = ['deploy.placement.constraints', 'deploy.replicas', 'environment.BY_HAND', 'networks.by-hand'];
+    const httpd = ['deploy.placement.constraints', 'environment.BY_HAND', 'networks.by-hand'];
     expect([...seen.differences].sort()).toEqual([
       'Node node5: availability',
       ...httpd.map((place) => `Stack home: observed.httpd.${place}`),
       'Stack home: observed.stranger',
       'Stack home: observed.visualizer',
+      'Stack home: replicas.httpd',
     ]);
     expect(seen.text).toContain('services.httpd.deploy.replicas: 5 => 3 (was changed by hand)');
     succeed(await swarm.environment.up({ refresh: true }));

@@ -56,13 +56,6 @@ afterAll(() => {
   installation.remove();
 });
 
-it('the example with mocks passes under jest', async () => {
-  copyExample('mocks');
-  const config = JSON.stringify({ rootDir: installation.folder, transform: {} });
-  const jest = await installation.run(path.join(projectRoot, 'node_modules/.bin/jest'), ['--config', config]);
-  expect(succeed(jest)).toMatch(/Tests: +1 passed/);
-});
-
 describe('the inline example', () => {
   const [first, second] = [network(1), network(2)];
 
@@ -127,6 +120,34 @@ describe('the example with servers of another provider', () => {
     expect(succeed(await pulumi('stack export'))).toContain('Server::worker2');
     succeed(await pulumi(UP, servers(...all, 'worker3')));
     expect(members()).toEqual(['manager1', 'worker1', 'worker3']);
+  });
+});
+
+describe('the example with single components', () => {
+  const { lan, members } = network(2);
+
+  it('makes a swarm that runs its stack', async () => {
+    copyExample('parts');
+    const program = lan.machines.reduce(
+      (text, { host, port }, index) => text.replace(`'192.168.1.${11 + index}'`, `'${host}', port: ${port}`),
+      installation.read('index.ts'),
+    );
+    // Older templates of Pulumi have this resolution, which knows no `exports`.
+    const compilerOptions = {
+      strict: true,
+      target: 'es2020',
+      module: 'commonjs',
+      moduleResolution: 'node',
+      skipLibCheck: true,
+    };
+    const subpaths =
+      "import { SwarmMocks } from 'pulumi-swarm/testing';\nimport { Stack } from 'pulumi-swarm/components/resources';\n";
+    installation.write('index.ts', subpaths + program);
+    installation.write('tsconfig.json', JSON.stringify({ compilerOptions, files: ['index.ts'] }));
+    installation.write('Pulumi.parts.yaml', JSON.stringify({ config: { privateKey: lan.clientKey.private } }));
+    succeed(await pulumi(`stack init parts --secrets-provider ${SECRETS_PROVIDER}`));
+    expect(succeed(await pulumi(UP))).toContain(`"http://${lan.machines[1]?.host}/"`);
+    expect(members()).toEqual(['node1', 'node2']);
   });
 });
 

@@ -25,6 +25,7 @@ const PROGRAM = `
 import * as pulumi from '@pulumi/pulumi';
 import { ComposeStack, Environment, Swarm } from 'pulumi-swarm';
 import { type NodeRole } from 'pulumi-swarm/components/resources';
+import { SwarmMocks } from 'pulumi-swarm/testing';
 
 const role: NodeRole = 'manager';
 const home = new Environment('home', {
@@ -36,6 +37,13 @@ const swarm: Swarm = home.swarm;
 const compose = { services: { api: { image: pulumi.output('api:1') } } };
 const api = new ComposeStack('api', { ...home.target, compose }, { dependsOn: swarm });
 export const endpoints: pulumi.Output<Record<string, string[]>> = api.endpoints;
+export const root: pulumi.Output<string> | undefined = home.access.https?.rootCertificate;
+export const image: string = new SwarmMocks().services('api').api.image;
+new Environment('typed', { machines: { kind: 'existing' }, nodes: [], stacks: {
+  right: { compose, services: { api: { image: home.dockerHost } } },
+  // @ts-expect-error -- the key is replicas
+  wrong: { compose: { services: { web: { image: 'web', deploy: { mode: 'replicated', replica: 2 } } } } },
+} });
 // @ts-expect-error -- there is no such role
 new Environment('other', { machines: { kind: 'existing' }, nodes: [{ name: 'n1', role: 'boss' }] });
 `;

@@ -1,6 +1,7 @@
-/** Runs a program with Pulumi's mocks, and records the resources that it registers, with their options. */
+/** Runs a program with the package's mocks, and records the resources that it registers, with their options. */
 import * as pulumi from '@pulumi/pulumi';
 import type { RegisterResourceRequest } from '@pulumi/pulumi/proto/resource_pb';
+import { SwarmMocks } from '../../components/testing';
 
 const UNKNOWN_SENTINEL = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
 const SIGNATURE_KEY = '4dabf18193072939515e22adb298388d';
@@ -39,9 +40,9 @@ export interface Registration {
 export interface RecordOptions {
   /** Whether outputs are unknown that only a deployment can determine. Default: false. */
   preview?: boolean;
-  /** Outputs of resources in addition to their inputs. Not used in a preview. */
+  /** Outputs of resources in place of those of the mocks. Not used in a preview. */
   outputs?: (resource: { type: string; name: string; inputs: Record<string, unknown> }) => Record<string, unknown>;
-  /** Results of functions, by their token. Default: none. */
+  /** Results of functions, by their token. Default: those of the mocks. */
   lookups?: (token: string, inputs: Record<string, unknown>) => Record<string, unknown>;
   /** Configuration by full key, such as `swarm:environment`. */
   config?: Record<string, string>;
@@ -74,32 +75,23 @@ export class Recording<Result> {
 
 /** Runs a program until it ends. @returns its registered resources, in order */
 export async function record<Result>(program: () => Result, options: RecordOptions = {}): Promise<Recording<Result>> {
-  const { preview = false, outputs = () => ({}), lookups = () => ({ ids: [] }) } = options;
-  const { config = {}, environment = 'test' } = options;
-  const mocks: pulumi.runtime.Mocks = {
-    newResource: ({ type, name, inputs, custom }) => ({
-      id: custom === false || preview ? undefined : `${name}-id`,
-      state: {
-        ...inputs,
-        ...(preview ? {} : outputs({ type, name, inputs: inputs as Record<string, unknown> })),
-      } as object,
-    }),
-    call: ({ token, inputs }) => lookups(token, inputs as Record<string, unknown>),
-  };
-  await pulumi.runtime.setMocks(mocks, 'swarm', environment, preview);
-  pulumi.runtime.setAllConfig(config);
-  const registrations: Registration[] = [];
-  const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
-  const register = monitor.registerResource.bind(monitor);
-  monitor.registerResource = async (request, callback) => {
-    registrations.push(readRequest(request));
-    await register(request, callback);
-  };
-  return withoutStacks(async () => {
-    const result = program();
-    await pulumi.runtime.disconnect();
-    return new Recording(result, registrations);
+  const { preview, outputs, lookups, config, environment } = options;
+  const mocks = new SwarmMocks({
+    outputs,
+    call: ({ token, inputs }) => lookups?.(token, inputs as Record<string, unknown>),
   });
+  const recorded = (): Recording<Result> => {
+    // Mocks get neither parents nor options.
+    const registrations: Registration[] = [];
+    const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
+    const register = monitor.registerResource.bind(monitor);
+    monitor.registerResource = async (request, callback) => {
+      registrations.push(readRequest(request));
+      await register(request, callback);
+    };
+    return new Recording(program(), registrations);
+  };
+  return withoutStacks(() => mocks.run(recorded, { project: 'swarm', stack: environment, preview, config }));
 }
 
 /**

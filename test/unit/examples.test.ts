@@ -1,14 +1,20 @@
-/** The programs that docs/library.md shows are those of examples/, which test/matrix/package/languages.test.ts runs. */
+/** The programs that docs/library.md shows are those of examples/, which other tests run. */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 
 const read = (file: string): string => readFileSync(path.join(__dirname, '../..', file), 'utf8');
 
-const FILES = ['yaml/Pulumi.yaml', 'python/Pulumi.yaml', 'python/requirements.txt', 'python/__main__.py'];
-
-it('docs/library.md shows examples/hetzner/index.ts as it is', () => {
-  expect(read('docs/library.md')).toContain(read('examples/hetzner/index.ts'));
-});
+const FILES = [
+  'aws-typescript/index.ts',
+  'aws-typescript/visit-counter.ts',
+  'aws-typescript/index.test.ts',
+  'hetzner/index.ts',
+  'parts/index.ts',
+  'yaml/Pulumi.yaml',
+  'python/Pulumi.yaml',
+  'python/requirements.txt',
+  'python/__main__.py',
+];
 
 it.each(FILES)('docs/library.md shows examples/%s as it is', (file) => {
   const blocks = read('docs/library.md').split(/^```\w*\n/m);

@@ -40,7 +40,7 @@ export function writeDeclarations(root: string, target: string, folders: readonl
 
 function environmentArgs(): string {
   const type = typeText(argumentsJsonSchema());
-  return `import type { Input } from '@pulumi/pulumi';\n/** The settings under \`swarm:environment\` in an environment file. */\nexport interface EnvironmentArgs ${type}\n`;
+  return `import type { Input } from '@pulumi/pulumi';\nimport type { ComposeSpecificationArgs } from '../components/stacks/specification';\n/** The settings under \`swarm:environment\` in an environment file. */\nexport interface EnvironmentArgs ${type}\n`;
 }
 
 /** Matches `import type { A, type B } from './c';` and the same with export. */

@@ -4,7 +4,7 @@ import type { JsonSchema } from '../reference/schema';
 export function typeText(schema: JsonSchema, indent = ''): string {
   if (schema.const !== undefined) return JSON.stringify(schema.const);
   if (schema.enum) return schema.enum.map((word) => JSON.stringify(word)).join(' | ');
-  if (schema.anyOf?.[1]?.isDeferred) return 'Input<string>';
+  if (schema.programType) return schema.programType;
   const choices = schema.oneOf ?? schema.anyOf;
   if (choices) return choices.map((choice) => typeText(choice, indent)).join(' | ');
   switch (schema.type) {

@@ -24,16 +24,16 @@ export interface JsonSchema {
   oneOf?: JsonSchema[];
   anyOf?: JsonSchema[];
   $ref?: string;
-  /** Marks the choice of an output or a promise, which only programs have. */
-  isDeferred?: true;
+  /** Marks a choice that only programs have, such as an output, with its type in TypeScript. */
+  programType?: string;
 }
 
 /** Returns the schema of the value of `swarm:environment`. */
 export function environmentJsonSchema(): JsonSchema {
   return JSON.parse(JSON.stringify(argumentsJsonSchema()), (_, value: JsonSchema | null) => {
-    if (!value?.anyOf?.[1]?.isDeferred) return value;
+    if (!value?.anyOf?.at(-1)?.programType) return value;
     const { anyOf, ...rest } = value;
-    return { ...rest, ...anyOf[0] };
+    return anyOf.length === 2 ? { ...rest, ...anyOf[0] } : { ...value, anyOf: anyOf.slice(0, -1) };
   }) as JsonSchema;
 }
 

@@ -17,6 +17,18 @@ export interface Outputs {
   dockerHosts?: string[];
 }
 
+/** Leaves only the URLs of published ports. The summary has its own check of sites, which trusts their authority. */
+export function withoutSites(outputs: Outputs): Outputs {
+  const endpoints = mapValues(outputs.endpoints, (services) => {
+    // A program may export the endpoints of a single stack under this name.
+    const ofPorts = mapValues(services, (urls) =>
+      Array.isArray(urls) ? urls.filter((url) => !url.startsWith('https:')) : [],
+    );
+    return Object.fromEntries(Object.entries(ofPorts).filter(([, urls]) => urls.length > 0));
+  });
+  return { ...outputs, endpoints };
+}
+
 /** Results of requests by URL: `ok`, or a short reason for the failure. */
 export type Answers = ReadonlyMap<string, string>;
 

@@ -15,7 +15,7 @@ import { print } from '../../terminal/print';
 import { reportVerdict, settle } from '../../verdict';
 import { exportForVerdict } from '../../verdict-state';
 import { changedStacks, printChangedTables, siteUrls } from './changed-tables';
-import { withoutAliases, askEndpoints, askManagers, type Outputs, urlsToOpen } from './endpoints';
+import { withoutAliases, withoutSites, askEndpoints, askManagers, type Outputs, urlsToOpen } from './endpoints';
 import { checkSites, type CheckedSites, summarizeHttps } from './https-summary';
 import { takeNewAdvice } from './new-advice';
 import { renderSummary, type ServiceRow } from './summary';
@@ -54,7 +54,7 @@ export async function showSummary(
     const exported = exportForVerdict(target);
     const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
     await withEnvironment(target, { resources }, (running) =>
-      summarize(running, screen, { nodes: [], endpoints: {}, ...outputsIn(exported) }, run, options),
+      summarize(running, screen, withoutSites({ nodes: [], endpoints: {}, ...outputsIn(exported) }), run, options),
     );
   } finally {
     // An exception must not swallow the warnings of the run.

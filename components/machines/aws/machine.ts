@@ -13,12 +13,16 @@ export interface AwsMachineArgs {
   /** Letter of the availability zone. Changes only affect new machines. */
   zone: string;
   /** Also determines the architecture. Changes only affect new machines. */
-  instanceType: string;
+  instanceType: pulumi.Input<string>;
   /**
    * Systems Manager parameter that holds the id of the image; `{architecture}` in it stands for amd64 or arm64. Changes
    * and newer images only affect new machines.
    */
-  image: string;
+  image: pulumi.Input<string>;
+  /** Id of the image, in place of `image`. Default: none. */
+  imageId?: pulumi.Input<string>;
+  /** Ids of further security groups, by names that the resources get. Default: none. */
+  securityGroups?: Readonly<Record<string, pulumi.Input<string>>>;
   /** The disk is encrypted and can grow while the machine runs. */
   disk: {
     /** GiB. */
@@ -41,7 +45,7 @@ const IGNORED_CHANGES: (keyof ec2.InstanceArgs)[] = [
   'userData',
 ];
 
-/** Managers get a second security group from a separate resource, which the instance would otherwise remove. */
+/** Further security groups come from separate resources, and the instance would otherwise remove them. */
 const MANAGED_ELSEWHERE: (keyof ec2.InstanceArgs)[] = ['vpcSecurityGroupIds'];
 
 /**
@@ -78,9 +82,14 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
     };
 
     const joined = args.role === 'manager' ? this.joinManagers(network, instance) : instance.id;
+    const further = Object.entries(args.securityGroups ?? {}).map(([group, id]) =>
+      this.attach(`${this.resourceName}/${group}`, id, network, instance),
+    );
     const address = network.args.publicAddresses ? instance.publicIp : instance.privateIp;
-    // Makes connections to a manager wait until other nodes can join at it.
-    const host = pulumi.all([address, joined]).apply(([known]) => (known as string | undefined) ?? '');
+    // Makes connections to a manager wait until other nodes can join at it. A further group may be the one that lets SSH in.
+    const host = pulumi
+      .all([address, joined, pulumi.all(further)])
+      .apply(([known]) => (known as string | undefined) ?? '');
     this.address = instance.privateIp;
     this.endpoint = network.loadBalancer?.dnsName ?? host;
     this.openPorts = network.args.publish.filter(({ protocol }) => protocol === 'tcp').map(({ port }) => port);
@@ -100,11 +109,14 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
     this.registerOutputs({ address: this.address });
   }
 
-  private launch({ network, zone, instanceType, image, disk }: AwsMachineArgs, hostKey: KeyPair): ec2.Instance {
+  private launch(
+    { network, zone, instanceType, image, imageId, disk }: AwsMachineArgs,
+    hostKey: KeyPair,
+  ): ec2.Instance {
     const instance = new ec2.Instance(
       this.resourceName,
       {
-        ami: network.image(imageParameter(image, instanceType)),
+        ami: imageId ?? pulumi.all([image, instanceType]).apply((known) => network.image(imageParameter(...known))),
         instanceType,
         subnetId: network.subnetIn(zone),
         associatePublicIpAddress: network.args.publicAddresses,
@@ -135,24 +147,38 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
    * once could cost the quorum otherwise.
    */
   private joinManagers(network: AwsNetwork, instance: ec2.Instance): pulumi.Output<string> {
+    return this.attach(this.resourceName, network.securityGroups.manager.id, network, instance);
+  }
+
+  private attach(
+    name: string,
+    securityGroupId: pulumi.Input<string>,
+    network: AwsNetwork,
+    instance: ec2.Instance,
+  ): pulumi.Output<string> {
     const attachment = new ec2.NetworkInterfaceSecurityGroupAttachment(
-      this.resourceName,
-      { securityGroupId: network.securityGroups.manager.id, networkInterfaceId: instance.primaryNetworkInterfaceId },
+      name,
+      { securityGroupId, networkInterfaceId: instance.primaryNetworkInterfaceId },
       { parent: this, provider: network.provider },
     );
     return attachment.networkInterfaceId;
   }
 
   /** Warns if a machine differs from its declaration, as changes only affect new machines. */
-  private warnOfDifferences(instance: ec2.Instance, wanted: Record<'zone' | 'instance type', string>): void {
-    pulumi.all([instance.availabilityZone, instance.instanceType]).apply(([zone, type]) => {
-      const found: Record<keyof typeof wanted, string | undefined> = { zone, 'instance type': type };
-      for (const key of ['zone', 'instance type'] as const) {
-        if (found[key] === undefined || found[key] === wanted[key]) continue;
-        const fix = 'to change it, replace the node by one with another name';
-        void pulumi.log.warn(`${this.name} has ${key} ${found[key]}, not ${wanted[key]}; ${fix}`, instance);
-      }
-    });
+  private warnOfDifferences(
+    instance: ec2.Instance,
+    declared: Record<'zone' | 'instance type', pulumi.Input<string>>,
+  ): void {
+    pulumi
+      .all([instance.availabilityZone, instance.instanceType, pulumi.output(declared)])
+      .apply(([zone, type, wanted]) => {
+        const found: Record<keyof typeof wanted, string | undefined> = { zone, 'instance type': type };
+        for (const key of ['zone', 'instance type'] as const) {
+          if (found[key] === undefined || found[key] === wanted[key]) continue;
+          const fix = 'to change it, replace the node by one with another name';
+          void pulumi.log.warn(`${this.name} has ${key} ${found[key]}, not ${wanted[key]}; ${fix}`, instance);
+        }
+      });
   }
 }
 

@@ -19,7 +19,7 @@ export interface AwsNetworkArgs {
   /** Names of all machines. */
   machines: readonly string[];
   /** CIDR of a new VPC, or id of an existing one with its subnets by zone letter. */
-  vpc: { cidr: string } | { id: string; subnets: Readonly<Record<string, string>> };
+  vpc: { cidr: string } | Pick<Vpc, 'id' | 'subnets'>;
   /** True if machines have public addresses, which SSH then uses. */
   publicAddresses: boolean;
   /** Networks in CIDR notation that may connect over SSH. */

@@ -18,6 +18,8 @@ export function checkUnbuilt(services: Cursor, built: Built = false): void {
         'has no effect: the service uses the existing image; to build it, add build: {} to the environment file',
       );
     } else if (built === false)
-      build.report('only the stacks of an environment are built; set an image for the service');
+      build.report(
+        'only the stacks of an environment are built; declare this one under its `stacks`, or set an image for the service',
+      );
   }
 }

@@ -15,7 +15,7 @@ import type { Reading } from './reading';
 import { withVariableFiles } from './variables';
 
 /** Value of variables that are still unknown. */
-const STAND_IN = '?';
+export const STAND_IN = '?';
 
 /** Path of problems with `variablesFrom`, which belong to no file. */
 export const VARIABLES_FROM = 'variablesFrom';

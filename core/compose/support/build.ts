@@ -1,3 +1,4 @@
+import type * as Compose from '../specification';
 import { honoured, refused, warned, type SupportTable } from '.';
 
 const unlessChanged = warned(
@@ -6,15 +7,15 @@ const unlessChanged = warned(
 const unsupported = refused('not supported; remove the key');
 
 /** The keys of `build` of a service. */
-export const BUILD_KEYS: SupportTable = {
-  context: honoured(
+export const BUILD_KEYS = {
+  context: honoured<string>(
     'a folder on the deploying computer, relative to the folder of the first compose file, or of the included or extended one',
   ),
-  dockerfile: honoured('relative to the context; it may lie outside'),
-  args: honoured('an argument without a value gets that of the variable with the same name'),
-  target: 'honoured',
-  network: honoured('for RUN instructions'),
-  extra_hosts: honoured('for RUN instructions'),
+  dockerfile: honoured<string>('relative to the context; it may lie outside'),
+  args: honoured<Compose.Pairs>('an argument without a value gets that of the variable with the same name'),
+  target: honoured<string>(),
+  network: honoured<string>('for RUN instructions'),
+  extra_hosts: honoured<string[] | Record<string, string>>('for RUN instructions'),
   additional_contexts: refused(
     'only one folder is sent to the builder; put everything into the context, and name the image of another service in FROM',
   ),
@@ -31,24 +32,24 @@ export const BUILD_KEYS: SupportTable = {
   ),
   privileged: unsupported,
   provenance: warned('images are built without attestations'),
-  pull: honoured('whenever the image is built, unless it is pushed to a registry'),
+  pull: honoured<boolean>('whenever the image is built, unless it is pushed to a registry'),
   sbom: warned('images are built without attestations'),
-  secrets: honoured(
+  secrets: honoured<(string | Compose.BuildSecret)[]>(
     'secrets of the stack, by name or with source and target; not for images that are pushed to a registry',
   ),
   shm_size: unsupported,
   ssh: refused('SSH keys are not supported during a build; put the files into the context'),
   tags: warned('the image is tagged with a hash of its content, and in a registry also with the tag under image'),
   ulimits: unsupported,
-};
+} satisfies SupportTable;
 
 const inDockerfile = warned('set it in the Dockerfile, at RUN --mount=type=secret');
 
 /** The keys of an entry of `build.secrets`. */
-export const BUILD_SECRET_KEYS: SupportTable = {
-  source: 'honoured',
-  target: honoured('the id in the Dockerfile; default: the name of the secret'),
+export const BUILD_SECRET_KEYS = {
+  source: honoured<string>(),
+  target: honoured<string>('the id in the Dockerfile; default: the name of the secret'),
   uid: inDockerfile,
   gid: inDockerfile,
   mode: inDockerfile,
-};
+} satisfies SupportTable;

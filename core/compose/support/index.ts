@@ -1,3 +1,5 @@
+import type * as Compose from '../specification';
+
 /**
  * How swarm handles a key of a compose file, with a note for the user. `honoured`: as in the Compose specification.
  * `translated`: rewritten to another key or value that swarm supports. `warned`: ignored, without a relevant
@@ -16,27 +18,32 @@ export type Support =
 
 export type SupportTable = Readonly<Record<string, Support>>;
 
-export const honoured = (note: string): Support => ({ honoured: note });
-export const translated = (into: string): Support => ({ translated: into });
-export const warned = (why: string): Support => ({ warned: why });
+/** A key that programs can write, with the type of its value. `value` exists only for the compiler. */
+export type Typed<Value> = Support & { readonly value?: Value };
+
+export const honoured = <Value>(note?: string): Typed<Value> => (note === undefined ? 'honoured' : { honoured: note });
+export const translated = <Value>(into: string): Typed<Value> => ({ translated: into });
+export const warned = <Value>(why: string): Typed<Value> => ({ warned: why });
 /** @param why the cause and the fix; @param unless the value that says what swarm does anyway, which is accepted */
 export const refused = (why: string, unless?: string): Support => ({ refused: why, unless });
 
-export const TOP_KEYS: SupportTable = {
-  services: 'honoured',
-  networks: 'honoured',
-  volumes: 'honoured',
-  configs: 'honoured',
-  secrets: 'honoured',
-  version: honoured('has no meaning any more'),
-  name: honoured('`add` takes it as the key in the environment file, which is the name of the stack'),
-  include: honoured('files on this computer'),
+export const TOP_KEYS = {
+  services: honoured<Record<string, Compose.Service>>(),
+  networks: honoured<Record<string, Compose.Network | null>>(),
+  volumes: honoured<Record<string, Compose.Volume | null>>(),
+  configs: honoured<Record<string, Compose.Config | null>>(),
+  secrets: honoured<Record<string, Compose.Secret | null>>(),
+  version: honoured<string>('has no meaning any more'),
+  name: honoured<string>('`add` takes it as the key in the environment file, which is the name of the stack'),
+  include: honoured<(string | Compose.Include)[]>('files on this computer'),
   models: refused('swarm does not support models; run the model as a service'),
-};
+} satisfies SupportTable;
 
 /** The keys of an entry of `include`. */
-export const INCLUDE_KEYS: SupportTable = {
-  path: honoured('a file, or a list of files, each merged over those before it'),
-  project_directory: honoured('where relative paths start; default: the folder of the first file of `path`'),
-  env_file: honoured('default: `.env` in that folder, if it exists; variables of the including file take precedence'),
-};
+export const INCLUDE_KEYS = {
+  path: honoured<Compose.Texts>('a file, or a list of files, each merged over those before it'),
+  project_directory: honoured<string>('where relative paths start; default: the folder of the first file of `path`'),
+  env_file: honoured<Compose.Texts>(
+    'default: `.env` in that folder, if it exists; variables of the including file take precedence',
+  ),
+} satisfies SupportTable;

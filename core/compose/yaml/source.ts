@@ -30,7 +30,13 @@ export interface Use {
  * and the line if the stack was passed as an object.
  */
 export function formatProblem({ file, line, path, message }: ComposeProblem): string {
-  return [...(file === '' ? [] : [`${file}:${line}`]), ...(path === '' ? [] : [path]), message].join(': ');
+  const [, place = `${file}:${line}`] = /^<(.*)>$/.exec(file) ?? [];
+  return [...(file === '' ? [] : [place]), ...(path === '' ? [] : [path]), message].join(': ');
+}
+
+/** Returns what stands for the file of a compose object, so that its problems name its place among a program's arguments. */
+export function objectAt(place: string): string {
+  return `<${place}>`;
 }
 
 /** A value, and its text in the file. */

@@ -1,5 +1,6 @@
 /** `swarm:index:Claim`: an exclusive resource, such as a published port, which only one stack at a time can use. */
 import { StepError } from '../../../core/errors';
+import { isOfEnvironment } from '../../../core/state/urn';
 import { stackOf } from '../../../core/swarm/services/refusals';
 import { type StackOutlines } from '../../../core/swarm/volumes/outline';
 import { pollUntilDone, type Observation } from '../../../operations/access/wait';
@@ -153,8 +154,4 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
  */
 function isTakenByRelease(claim: string, urn: string): boolean {
   return /^(port|volume) /.test(claim) && isOfEnvironment(urn);
-}
-
-function isOfEnvironment(urn: string): boolean {
-  return /swarm:index:(Named)?Environment\$swarm:stacks:ComposeStack\$/.test(urn);
 }

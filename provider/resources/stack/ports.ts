@@ -4,6 +4,7 @@ import { type ApiNode } from '../../../core/docker/types';
 import { proxiesMeshPorts } from '../../../core/engine/known-faults';
 import { StepError } from '../../../core/errors';
 import {
+  describePort,
   describePorts,
   describeSources,
   type Exposure,
@@ -62,6 +63,17 @@ export function exposureLines(old: Inputs | undefined, news: Inputs, secretPaths
     ...describePorts(unopened).map((ports) => `stays closed: ${ports}`),
     ...(example ? [`to open a port, add a rule such as ${ruleFor(example)} to hosts.firewall.allow`] : []),
   ];
+}
+
+/** Describes each port that another stack has too. Only ports in host mode can share a number, on different nodes. */
+export function portClashes(ports: readonly ServicePort[], others: readonly ServicePort[]): string[] {
+  const byName = grouped(others, portName);
+  return ports.flatMap((port) => {
+    const other = byName.get(portName(port))?.find(({ mode }) => [mode, port.mode].includes('ingress'));
+    if (!other || port.published === undefined) return [];
+    const own = describePort(other.isSecret ? { ...port, isSecret: true } : port);
+    return `${own} is also published by ${other.service}; choose another port for one of them`;
+  });
 }
 
 /** Lists the ports that the stack newly binds to loopback. */

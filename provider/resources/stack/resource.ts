@@ -52,10 +52,12 @@ import { idleServicesToAccept, recordChanges, storedEntries, storedRecord } from
 import { surveyData } from './data/survey';
 import { deploy } from './deploy';
 import { warnOfCrashLoops } from './state/crash-loops';
+import { FormerSecrets } from './state/former-secrets';
+import { declaredReplicas, observedReplicas, withReplicaDrift } from './state/replicas';
 import { asFound, importStack } from './state/import';
 import { observeStack, withoutNewPins } from './state/observe';
 import { parseDeclared, parseResolved } from './state/parse';
-import { assertFilterDeclared, exposureLines, newLoopbackPorts } from './ports';
+import { assertFilterDeclared, exposureLines, exposureOf, newLoopbackPorts, portClashes } from './ports';
 import type { StackInputs, StackOutputs } from './state/properties';
 import { appliedTriggers, rebalanceChanges } from './rebalance';
 import { removeStack } from './remove';
@@ -68,11 +70,12 @@ import { takeOverStack } from './takeover';
 /** A stack. The id of the resource is the name of the stack. */
 export class StackResource implements Resource<StackInputs, StackOutputs> {
   readonly token = 'swarm:index:Stack';
-  readonly derived = ['model', 'hiddenValues'];
+  readonly derived = ['model', 'hiddenValues', 'replicas'];
   readonly stateEncoding = stackEncoding;
   readonly mayTakeOver = true;
   /** The stacks that this run has deleted. In a replacement, Pulumi shows the new stack nothing of the old one. */
   private readonly deleted: Existing<StackInputs, StackOutputs>[] = [];
+  private readonly formerSecrets = new FormerSecrets();
 
   constructor(
     private readonly run: RunParts<
@@ -96,7 +99,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     return readableOf(secretPaths.has('name') ? undefined : getResolved(name), model, secretPlaces(secretPaths));
   }
 
-  check(inputs: PreviewInputs<StackInputs>, { secretPaths, urn }: CheckContext): CheckResult {
+  check(inputs: PreviewInputs<StackInputs>, context: CheckContext): CheckResult {
+    const { urn } = context;
+    const stillSecret = this.formerSecrets.among(inputs.variables, context);
+    const secretPaths = new Set([...context.secretPaths, ...stillSecret]);
     if (isResolved(inputs.name)) this.run.checked.addResource(idOf(inputs.name), urn);
     const { configs = {}, secrets = {}, managers } = inputs;
     const failures = [
@@ -110,7 +116,12 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     if (isResolved(inputs)) this.run.stacks.addSettings(inputs.name, inputs);
     for (const problem of read.problems) failures.push({ property: '', reason: formatProblem(problem) });
     const warnings = read.warnings.map(formatProblem);
-    if (model === undefined) return { failures, warnings };
+    if (model === undefined) return { failures, warnings, derivedSecretPaths: stillSecret };
+    if (isResolved(inputs.name)) {
+      const { ports } = exposureOf({ ...inputs, model }, new Set(read.secretPaths));
+      const others = this.run.stacks.addPorts(urn, { stack: inputs.name, swarm: getResolved(inputs.clusterId), ports });
+      failures.push(...portClashes(ports, others).map((reason) => ({ property: '', reason })));
+    }
     if (complete && configs !== UNKNOWN && secrets !== UNKNOWN) {
       const missing = missingContents(complete.model, { configs, secrets } as Contents);
       const certain = missing.filter(({ kind, key }) => !complete.isUnknown(`${kind}s`, key));
@@ -122,11 +133,12 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     }
     const derived = {
       model: model as unknown as PropertyMap,
+      replicas: declaredReplicas(model, read.secretPaths),
       outlines: undefined,
       ...(hiddenValues.length > 0 && { hiddenValues }),
     };
     const hiddenPaths = hiddenValues.map((_, index) => childPath('hiddenValues', index));
-    return { failures, warnings, derived, derivedSecretPaths: [...read.secretPaths, ...hiddenPaths] };
+    return { failures, warnings, derived, derivedSecretPaths: [...stillSecret, ...read.secretPaths, ...hiddenPaths] };
   }
 
   diff(
@@ -228,9 +240,11 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       : (outputs as StackOutputs);
     const observed = withoutNewPins(running, before.deployed);
     const isAsDeployed = isDeepStrictEqual(observed, before.deployed);
+    const { replicas } = found.inputs;
     return {
       id,
       ...found,
+      inputs: { ...found.inputs, ...(replicas && { replicas: observedReplicas(replicas, observed) }) },
       outputs: { ...before, observed: isAsDeployed ? undefined : observed, rolledBackTo, isUnchecked: undefined },
     };
   }
@@ -371,7 +385,7 @@ function ownChanges(
     ...valueDiff('name', old.outputs.name, news.name, { replace: true }),
     // If a port or volume moves to another stack, Pulumi has to check whether this stack is replaced.
     ...(news.claims === UNKNOWN && valueDiff('claims', old.inputs.claims, UNKNOWN, { replace: true })),
-    ...stackChanges(old, news, secretPaths),
+    ...withReplicaDrift(stackChanges(old, news, secretPaths), old.inputs.replicas, getResolved(news.replicas)),
     ...rebalanceChanges(old, news),
     ...pullChanges(old, news),
     ...volumeChanges(old, news),

@@ -35,7 +35,7 @@ export interface Surveyed {
 
 interface Target {
   run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'notices' | 'stacks'>;
-  swarm: SwarmTarget & Pick<Successor, 'claims'>;
+  swarm: SwarmTarget & Pick<Successor, 'claims' | 'round'>;
 }
 
 /**

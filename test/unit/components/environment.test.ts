@@ -52,7 +52,7 @@ it('a further stack on `target` gets the swarm’s id and managers, and waits fo
   const recording = await record(
     () => {
       const home = new Environment('home', args);
-      return new ComposeStack('api', { ...home.target, compose }, { dependsOn: home });
+      return new ComposeStack('api', { ...home.target, compose });
     },
     { outputs: deployed },
   );
@@ -141,13 +141,13 @@ describe('outputs of other resources', () => {
     expect((await record(program, { preview: true })).get('providers:swarm home-swarm').inputs).toEqual({});
   });
 
-  it('are secret where they are keys, passwords, variables or secrets', async () => {
+  it('are secret where they are keys, passwords or secrets', async () => {
     const recording = await record(program, { outputs: (resource) => ({ ...deployed(resource), value: '8080' }) });
     const connection = { host: '8080', privateKey: secret('8080'), sudoPassword: secret('8080') };
     expect(recording.get('Engine home-n1').inputs).toMatchObject({ connection });
     expect(recording.get('Backup home-n1').inputs).toMatchObject({ password: secret('8080') });
     expect(recording.get('Stack home-shop').inputs).toMatchObject({
-      variables: { ZONE: secret('8080') },
+      variables: { ZONE: '8080' },
       secrets: secret({ token: '8080' }),
     });
   });

@@ -49,7 +49,10 @@ describe('the environment dev', () => {
     });
     expect(await valueOf(managers)).toEqual(['10.77.0.11', '10.77.0.12', '10.77.0.13']);
     const urls = [11, 12, 13, 14, 15].map((last) => `http://127.77.0.${last}/`);
-    expect(await valueOf(endpoints)).toEqual({ home: { httpd: urls }, https: expect.any(Object) as object });
+    expect(await valueOf(endpoints)).toEqual({
+      home: { httpd: [...urls, 'https://127.77.0.11/'] },
+      https: expect.any(Object) as object,
+    });
     expect(await valueOf(dockerHost)).toBe('ssh://root@127.77.0.11');
     expect(await valueOf(access)).toEqual({ https });
   });

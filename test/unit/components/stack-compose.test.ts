@@ -92,7 +92,10 @@ describe('a compose stack with include', () => {
 
   it('parses each file once', async () => {
     const lex = jest.spyOn(Lexer.prototype, 'lex');
-    await inputsOf(() => ({ compose: compose(), registries: { 'a.lan': { username: 'a', password: 'b' } } }));
+    // In a preview, the mocks parse nothing themselves.
+    await inputsOf(() => ({ compose: compose(), registries: { 'a.lan': { username: 'a', password: 'b' } } }), {
+      preview: true,
+    });
     expect(lex).toHaveBeenCalledTimes(2);
   });
 });

@@ -12,7 +12,7 @@ import { STACK_LABEL } from '../../../../core/compose/objects';
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../../../core/errors';
 import { ownValue } from '../../../../core/records';
-import { environmentOf } from '../../../../core/state/urn';
+import { environmentOf, isOfSeparateStack } from '../../../../core/state/urn';
 import { allowingEmptyVolumes, allowsEmptyVolumes, upCommand } from '../../../../core/swarm/data/agreement';
 import { mountedData, serviceNamed } from '../../../../core/swarm/data/inventory';
 import { isWithin } from '../../../../core/swarm/data/paths';
@@ -80,10 +80,12 @@ export class RenameGuard {
     const own: StackOutlines = old ? { [name]: outlineOf(name, old.model) } : {};
     const known = volumesIn(own[name]);
     if (volumesIn(this.declared[name]).every((volume) => known.includes(volume))) return;
-    const others = await this.storedBeside(clusterId, context).catch((error: unknown) => {
-      context.warn(`could not check whether new volumes replace the volumes of another stack: ${messageOf(error)}`);
-      return {};
-    });
+    const others = await this.storedBeside({ clusterId, round: getResolved(news.round) }, context).catch(
+      (error: unknown) => {
+        context.warn(`could not check whether new volumes replace the volumes of another stack: ${messageOf(error)}`);
+        return {};
+      },
+    );
     const switches = switchesToNewVolumes({ ...others, ...own }, this.declared, getResolved(news.volumes));
     for (const one of switches.filter(({ to }) => to.stack === name)) {
       revealNames([one], context);
@@ -93,7 +95,7 @@ export class RenameGuard {
       context.warn(
         withFix(
           `${describeSwitch(one)}; ${result}`,
-          `${keepingFix([one])}; to start empty: ${overrideCommand(context)}`,
+          `${keepingFix([one], context)}; to start empty: ${overrideCommand(context)}`,
         ),
       );
     }
@@ -108,7 +110,7 @@ export class RenameGuard {
     old: StackInputs | undefined,
     context: OperationContext,
   ): Promise<string[]> {
-    const { name, clusterId } = inputs;
+    const { name } = inputs;
     const wanted = sourcesIn(outlineOf(name, inputs.model));
     const records = await this.recordsOf(inputs, context);
     if (wanted.length + volumesIn(outlineOf(name, old?.model)).length + records.length === 0) return [];
@@ -130,7 +132,7 @@ export class RenameGuard {
       ...writers.flatMap(({ Spec }) => stackOf(Spec) ?? []),
     ];
     const needsState = suspects.some((stack) => !Object.hasOwn(this.declared, stack));
-    const stored = needsState ? await this.storedBeside(clusterId, context).catch(unlessAllowed(name, context)) : {};
+    const stored = needsState ? await this.storedBeside(inputs, context).catch(unlessAllowed(name, context)) : {};
     const isOwn = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
     const switches = this.switchesOf(inputs, only(running, isOwn), records);
     const change = { inputs, records, step: 'deploying it (nothing was changed)' };
@@ -209,8 +211,11 @@ export class RenameGuard {
    * Returns the stacks in the state. Returns none without a list of all declared stacks, as a stack that Pulumi hasn't
    * checked yet would look removed.
    */
-  private async storedBeside(clusterId: string, { urn }: OperationContext): Promise<StackOutlines> {
-    return this.run.stacks.isCompleteFor(urn) ? this.stored.beside(urn, clusterId) : {};
+  private async storedBeside(
+    { clusterId, round }: Pick<StackInputs, 'clusterId' | 'round'>,
+    { urn }: OperationContext,
+  ): Promise<StackOutlines> {
+    return this.run.stacks.isCompleteFor(urn) ? this.stored.beside(urn, clusterId, round) : {};
   }
 
   /** Returns the records of the services that are no longer declared. */
@@ -295,7 +300,7 @@ export class RenameGuard {
     if (losses.length > 0) {
       revealNames(losses, context);
       const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} could not be checked`] : [];
-      const loss = { cause: [...losses.map(describeSwitch), ...doubt].join('; '), fix: keepingFix(losses) };
+      const loss = { cause: [...losses.map(describeSwitch), ...doubt].join('; '), fix: keepingFix(losses, context) };
       refuseLosses([loss], occasionOf(inputs.name, step, environment), environment, context);
     }
     return new Map(switches.map(({ to }) => [to.volume, filledOn(to)] as const).filter(([, { length }]) => length > 0));
@@ -352,8 +357,10 @@ function overrideCommand({ urn }: OperationContext): string {
   return allowingEmptyVolumes(environment, upCommand(environment));
 }
 
-function keepingFix(switches: readonly VolumeSwitch[]): string {
-  return `to keep the data, ${switches.map(keepingLine).join(', and ')}`;
+function keepingFix(switches: readonly VolumeSwitch[], { urn }: OperationContext): string {
+  const renamed = isOfSeparateStack(urn) ? switches.find(({ from, to }) => from.stack !== to.stack) : undefined;
+  const byName = renamed ? `; or, if you have renamed the ComposeStack, give it \`name: '${renamed.from.stack}'\`` : '';
+  return `to keep the data, ${switches.map(keepingLine).join(', and ')}${byName}`;
 }
 
 /**

@@ -12,7 +12,7 @@ import { type RunParts } from '../../../run/run';
 import { type StackInputs } from '../state/properties';
 import { StoredStacks } from '../state/stored-stacks';
 
-export type Successor = Pick<StackInputs, 'name'> & Partial<Pick<StackInputs, 'clusterId' | 'claims'>>;
+export type Successor = Pick<StackInputs, 'name'> & Partial<Pick<StackInputs, 'clusterId' | 'claims' | 'round'>>;
 
 export class Predecessors {
   private readonly stored = new StoredStacks();
@@ -34,13 +34,13 @@ export class Predecessors {
   private async hasLeft(spec: ServiceSpec): Promise<boolean> {
     const stack = stackOf(spec);
     const { stacks, handOver } = this.run;
-    const { name, clusterId = '' } = this.successor;
+    const { name, clusterId = '', round } = this.successor;
     const { urn } = this.context;
     if (isInterimService(spec) && stack !== name) return true;
     if (stack === undefined || stacks.has(stack) || !stacks.isCompleteFor(urn)) return false;
     if (handOver.replacedBy(name).includes(stack)) return true;
     // After a failed run the claims have already moved. Only the state then tells the stack from one deployed by hand.
-    const stored = await this.stored.beside(urn, clusterId).catch((error: unknown) => {
+    const stored = await this.stored.beside(urn, clusterId, round).catch((error: unknown) => {
       throw new StepError({
         machine: `stack ${name}`,
         step: `finding out whether it replaces the stack ${stack} (nothing was changed)`,

@@ -4,23 +4,17 @@ import { isPublic } from '../../../../core/compose/hidden-values';
 import { ANY_FILE, envFileName, isEnvFileName } from '../../../../core/compose/load/reading';
 import { overrideName, type ServiceOverride } from '../../../../core/compose/merge/overrides';
 import { type StackModel } from '../../../../core/compose/model';
-import { asRead, type ComposeFile, parseCompose, type ParsedCompose } from '../../../../core/compose/parse';
+import { parseCompose, type ParsedCompose } from '../../../../core/compose/parse';
 import { withStartFirst } from '../../../../core/compose/start-first';
 import { type ComposeProblem } from '../../../../core/compose/yaml/source';
-import { isRecordOrList, mapValues } from '../../../../core/records';
-import { type COMPOSE_INPUTS } from '../../../../core/state/compose-inputs';
+import { isRecordOrList } from '../../../../core/records';
+import { composeOf, type DeclaredCompose } from '../../../../core/state/compose-inputs';
 import { childPath, pathSegments, UNKNOWN, type PropertyPath, type Value } from '../../../../core/state/values';
 import { type PreviewInputs, type WithUnknowns } from '../../../protocol/resource';
 import { getResolved, isResolved } from '../../../run/inputs';
 import { type StackInputs } from './properties';
 
-/** The inputs that determine the model. */
-export type Declared = Pick<
-  StackInputs,
-  (typeof COMPOSE_INPUTS)[number] | 'file' | 'overrides' | 'overridesPlace' | 'startFirst' | 'sites'
-> & {
-  name?: string;
-};
+export type Declared = Omit<DeclaredCompose, 'compose'> & Pick<StackInputs, 'compose'>;
 
 export interface ParsedStack {
   /** Undefined if there are problems. */
@@ -124,26 +118,6 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
 /** Parses inputs without unknown values. */
 export function parseResolved(declared: Declared): ParsedCompose {
   return parseCompose(composeOf(declared));
-}
-
-function composeOf({ name, compose, layers = [], files, envFiles, mountedFiles = {}, ...rest }: Declared): ComposeFile {
-  const { file, overrides, overridesPlace, variables, variablesFrom, profiles, envFileFormat, mounts } = rest;
-  return {
-    text: typeof compose === 'string' ? compose : JSON.stringify(compose),
-    file,
-    layers: layers.map((layer) => ({ text: layer.compose, file: layer.file })),
-    overrides,
-    overridesPlace,
-    variables,
-    variablesFrom,
-    profiles,
-    envFileFormat,
-    mounts,
-    mounted: mapValues(mountedFiles, (listed) => ({ files: listed })),
-    files: asRead(files),
-    envFiles: asRead(envFiles),
-    stack: name,
-  };
 }
 
 /** Returns the places of the model that depend on secrets. */

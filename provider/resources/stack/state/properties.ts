@@ -7,6 +7,7 @@ import { type Triggers } from '../../../../core/swarm/services/rebalance';
 import { type StackOutlines } from '../../../../core/swarm/volumes/outline';
 import { type Checked } from '../../../run/outages/unchecked';
 import { type ServiceSummary } from '../summary';
+import { type Replicas } from './replicas';
 
 export interface StackInputs extends StackSettings {
   compose: string | PropertyMap;
@@ -16,6 +17,8 @@ export interface StackInputs extends StackSettings {
   model?: StackModel;
   /** Computed by `check`: secret values of `.env` files, each by itself, so that they are masked in messages and logs. */
   hiddenValues?: string[];
+  /** Computed by `check`, and changed by a refresh. Only for Pulumi's diffs: `model` has the declared counts. */
+  replicas?: Replicas;
 }
 
 export interface StackOutputs extends Checked {

@@ -4,7 +4,7 @@
  * deployed by hand.
  */
 import { stackEncoding } from '../../../../core/state/stack-encoding';
-import { environmentOf } from '../../../../core/state/urn';
+import { environmentOf, isOfEnvironment, typeOf } from '../../../../core/state/urn';
 import { outlineOf, type StackOutlines } from '../../../../core/swarm/volumes/outline';
 import { readPatiently, exportState, type ExportedResource } from '../../../run/export-state';
 
@@ -15,14 +15,16 @@ export class StoredStacks {
   constructor(private readonly read = exportState) {}
 
   /**
-   * Returns the swarm's stacks that have the same type of parent as the stack `urn`. That leaves out the stacks that a
-   * program declares elsewhere.
+   * Returns the swarm's stacks that would be among the `outlines` of the stack `urn` if the program still declared them.
+   * @param round the input of the stack `urn`
    */
-  async beside(urn: string, clusterId: string): Promise<StackOutlines> {
+  async beside(urn: string, clusterId: string, round?: number): Promise<StackOutlines> {
     const resources = await (this.resources ??= readPatiently(this.read, environmentOf(urn)));
     const stacks = resources.flatMap(({ urn: other, inputs = {} }) => {
       const { name, clusterId: swarm } = inputs;
-      if (typesOf(other) !== typesOf(urn) || swarm !== clusterId || typeof name !== 'string') return [];
+      const [own, theirs] = [roundOf(urn, round), roundOf(other, inputs.round)];
+      const isListed = own === undefined || theirs === undefined ? typesOf(other) === typesOf(urn) : theirs <= own;
+      if (typeOf(other) !== typeOf(urn) || !isListed || swarm !== clusterId || typeof name !== 'string') return [];
       return [[name, outlineOf(name, stackEncoding.decode(inputs).model)] as const];
     });
     return Object.fromEntries(stacks);
@@ -46,6 +48,12 @@ export class StoredStacks {
       type === 'swarm:index:Stack' && swarm === clusterId && typeof name === 'string' ? name : [],
     );
   }
+}
+
+/** An environment declares its own stacks together with the swarm. */
+function roundOf(urn: string, round: unknown): number | undefined {
+  if (typeof round === 'number') return round;
+  return isOfEnvironment(urn) ? 0 : undefined;
 }
 
 function typesOf(urn: string): string | undefined {

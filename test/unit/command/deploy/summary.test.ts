@@ -8,6 +8,7 @@ import {
   askEndpoints,
   askManagers,
   type Outputs,
+  withoutSites,
 } from '../../../../command/deploy/summary/endpoints';
 import { renderSummary } from '../../../../command/deploy/summary/summary';
 
@@ -173,4 +174,9 @@ describe('asking endpoints', () => {
     const elsewhere = ['http://192.0.2.1/', 'http://127.example.org/'];
     expect(await askEndpoints(endpoints(...elsewhere), QUICK)).toEqual(new Map());
   });
+});
+
+it('the URLs of sites are left to the check of HTTPS', () => {
+  const endpoints = { shop: { web: ['http://127.0.0.1:8080/', 'https://shop.test/'], api: ['https://shop.test/api'] } };
+  expect(withoutSites({ nodes: [], endpoints }).endpoints).toEqual({ shop: { web: ['http://127.0.0.1:8080/'] } });
 });

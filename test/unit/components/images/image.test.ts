@@ -75,7 +75,9 @@ describe('an image', () => {
     ['one platform', undefined],
     ['two platforms', both],
   ])('for %s adds no error of its own if Pulumi has skipped it', async (_, more) => {
-    const { result } = await record(() => image(more));
+    const { result } = await record(() => image(more), {
+      outputs: () => ({ repoDigest: undefined, stdout: undefined }),
+    });
     expect(await valueOf(result.reference)).toMatch(/httpd:[0-9a-f]{16}$/);
   });
 

@@ -59,7 +59,7 @@ describe('a compose file that swarm cannot honour', () => {
     ['services:\n  web: {}\n', 'compose.yaml:2: services.web: image is missing'],
     [
       'services:\n  web:\n    build: .\n',
-      'compose.yaml:3: services.web.build: only the stacks of an environment are built; set an image for the service',
+      'compose.yaml:3: services.web.build: only the stacks of an environment are built; declare this one under its `stacks`, or set an image for the service',
     ],
     ['services:\n  web:\n', 'compose.yaml:2: services.web: must be a mapping with an image'],
     [

@@ -1,12 +1,10 @@
 /** The types of a compose specification, against what is read of a compose file. */
 import { parseCompose } from '../../../../core/compose/parse';
-import type { ComposeSpecification, ServiceSpecification } from '../../../../core/compose/specification';
-import type { Support } from '../../../../core/compose/support';
-import { SERVICE_KEYS } from '../../../../core/compose/support/service';
+import type { ComposeSpecification, Service } from '../../../../core/compose/specification';
 import { formatProblem } from '../../../../core/compose/yaml/source';
 
-/** Every key of a service that the types have, but for those that say the same as another. */
-const service: Required<Omit<ServiceSpecification, `x-${string}`>> = {
+/** Every key of a service that the types have, but for those that swarm ignores. */
+const service: Required<Omit<Service, `x-${string}` | 'attach' | 'develop' | `pull_${string}`>> = {
   extends: { service: 'base', file: 'base.yaml' },
   profiles: ['web'],
   image: 'web:1',
@@ -104,11 +102,17 @@ it('the reader accepts every key that the TypeScript types offer', () => {
   expect(problems.map(formatProblem)).toEqual([]);
 });
 
-it('every key of a service that has a meaning in a file can be written in TypeScript', () => {
-  const hasMeaning = (support: Support): boolean =>
-    support === 'honoured' || 'honoured' in support || 'translated' in support;
-  const meaningful = Object.entries(SERVICE_KEYS).flatMap(([key, support]) => (hasMeaning(support) ? [key] : []));
-  expect(meaningful.filter((key) => !Object.hasOwn(service, key))).toEqual([]);
+it('the types refuse a misspelt key, a refused key and a wrong value', () => {
+  const services: Service[] = [
+    // @ts-expect-error -- it is `replicas`
+    { image: 'web', deploy: { replica: 2 } },
+    // @ts-expect-error -- swarm has no such containers
+    { image: 'web', privileged: true },
+    // @ts-expect-error -- it is a list
+    { image: 'web', ports: '80:80' },
+  ];
+  for (const web of services)
+    expect(parseCompose({ text: JSON.stringify({ services: { web } }), file: '' }).problems).toHaveLength(1);
 });
 
 it('a problem of a stack that is given as an object has no file or line', () => {

@@ -1,0 +1,54 @@
+import * as pulumi from '@pulumi/pulumi';
+import type { StackOutline, StackOutlines } from '../../core/swarm/volumes/outline';
+
+const LIST = Symbol('the stacks of the swarm');
+
+/** The stacks that a program declares without an `await` or `apply` in between. */
+interface Round {
+  /** 0 for the round in which the swarm is declared. */
+  number: number;
+  /** The stacks of this round and of the earlier ones. */
+  outlines: Promise<StackOutlines>;
+}
+
+/**
+ * All stacks that a program declares for one swarm. Pulumi shows them to the provider one by one, so only this list tells a
+ * renamed stack from one whose turn hasn't come.
+ *
+ * The list travels with the output `clusterId`, which every stack is given, however a program assembles the arguments.
+ */
+export class StackList {
+  private readonly outlines = new Map<string, StackOutline | null>();
+  private rounds = 0;
+  private current: Round | undefined = this.beginRound();
+
+  /** @param prerequisites what every stack of the swarm waits for */
+  private constructor(readonly prerequisites: readonly pulumi.Resource[]) {}
+
+  static attachTo(clusterId: pulumi.Output<string>, prerequisites: readonly pulumi.Resource[]): void {
+    Object.defineProperty(clusterId, LIST, { value: new StackList(prerequisites) });
+  }
+
+  /** Returns undefined for an id that doesn't come from a Swarm of this program. */
+  static of(clusterId: pulumi.Input<string>): StackList | undefined {
+    return (clusterId as { [LIST]?: StackList })[LIST];
+  }
+
+  /** @throws RunError if the swarm has a stack of this name, as each would remove the other's services */
+  add(name: string, outline: StackOutline | null): Round {
+    if (this.outlines.has(name))
+      throw new pulumi.RunError(
+        `stack ${name}: the swarm has another stack of this name; give one of them another name`,
+      );
+    this.outlines.set(name, outline);
+    return (this.current ??= this.beginRound());
+  }
+
+  private beginRound(): Round {
+    const outlines = Promise.resolve().then(() => {
+      this.current = undefined;
+      return Object.fromEntries(this.outlines);
+    });
+    return { number: this.rounds++, outlines };
+  }
+}

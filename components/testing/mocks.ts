@@ -1,0 +1,124 @@
+import * as pulumi from '@pulumi/pulumi';
+import type { ServiceModel } from '../../core/compose/model';
+import { isRecord, mapValues } from '../../core/records';
+import { isDeferred } from '../deferred';
+import type { NodeAvailability, NodeRole } from '../resources/arguments';
+import { INSTANCE, lookUp, type MockedResource, outputsOf, parseStack, type Values } from './outputs';
+
+export type { MockedResource };
+
+/** Values for the resources and functions of other providers. They also take precedence over the built-in ones. */
+export interface OwnMocks {
+  /** Returns the outputs that a resource has besides its inputs. */
+  outputs?: (resource: pulumi.runtime.MockResourceArgs) => Values | undefined;
+  /** Returns the result of a function. */
+  call?: (call: pulumi.runtime.MockCallArgs) => Values | undefined;
+}
+
+export interface RunOptions {
+  /** Pulumi's configuration. A key without a colon belongs to the project. Default: none. */
+  config?: Readonly<Record<string, string>>;
+  /** Default: `project`. */
+  project?: string;
+  /** Name of the Pulumi stack. Default: `test`. */
+  stack?: string;
+  /** True to leave outputs unknown, as in a first preview. Default: false. */
+  preview?: boolean;
+}
+
+export interface MockedNode {
+  name: string;
+  role: NodeRole;
+  address: string;
+  labels: Record<string, string>;
+  availability: NodeAvailability;
+  /** On AWS, the availability zone, if the program creates the machine's subnet. */
+  zone?: string;
+}
+
+/** Mocks for `pulumi.runtime.setMocks` that give the resources of this package their outputs, and record all resources. */
+export class SwarmMocks implements pulumi.runtime.Mocks {
+  /** In the order of their registration. */
+  readonly resources: MockedResource[] = [];
+
+  constructor(private readonly own: OwnMocks = {}) {}
+
+  /**
+   * Sets these mocks, runs a program, and waits until it has registered all its resources.
+   * @param program such as `() => require('./index')`
+   * @returns what the program returns
+   */
+  async run<Result>(program: () => Result, options: RunOptions = {}): Promise<Awaited<Result>> {
+    const { config = {}, project = 'project', stack = 'test', preview = false } = options;
+    this.resources.length = 0;
+    await pulumi.runtime.setMocks(this, project, stack, preview);
+    const entries = Object.entries(config).map(
+      ([key, value]) => [key.includes(':') ? key : `${project}:${key}`, value] as const,
+    );
+    pulumi.runtime.setAllConfig(Object.fromEntries(entries));
+    const result = await program();
+    await pulumi.runtime.disconnect();
+    return result;
+  }
+
+  /**
+   * Returns the services of a stack as the provider reads them: in the long syntax, with variables and overrides applied.
+   * @param stack its name on the swarm, or the name of its resource if several swarms have such a stack
+   * @throws Error unless there is one such stack, or with the problems of its compose file
+   */
+  services(stack: string): Record<string, ServiceModel> {
+    const stacks = this.ofType('swarm:index:Stack');
+    const named = stacks.filter(({ inputs }) => inputs.name === stack);
+    const found = named.length === 1 ? named[0] : stacks.find(({ name }) => name === stack);
+    if (!found) {
+      const names = stacks.map(({ name }) => name).sort();
+      const fix = names.length > 0 ? `name one of ${names.join(', ')}` : 'await run() first';
+      throw new Error(`the program has ${named.length > 0 ? 'several stacks' : 'no stack'} named ${stack}; ${fix}`);
+    }
+    const { services, problems } = parseStack(found.inputs);
+    if (problems.length > 0) throw new Error(`stack ${stack}: ${problems.join('\n')}`);
+    return services;
+  }
+
+  /** Returns the nodes of all swarms, sorted by name. */
+  nodes(): MockedNode[] {
+    const zones = new Map(this.ofType(INSTANCE).map(({ outputs }) => [outputs.privateIp, outputs.availabilityZone]));
+    const nodes = this.ofType('swarm:index:Node').map(({ inputs }) => {
+      const { name, role, address, labels = {}, availability = 'active' } = inputs;
+      return { name, role, address, labels, availability, zone: zones.get(address) } as MockedNode;
+    });
+    return nodes.sort((one, other) => one.name.localeCompare(other.name));
+  }
+
+  /** Returns the value of an output, even of a secret one. It never resolves for an output that a preview doesn't know. */
+  resolve<Value>(output: pulumi.Input<Value>): Promise<pulumi.Unwrap<Value>> {
+    return new Promise((resolve) => pulumi.output(output).apply(resolve));
+  }
+
+  newResource(args: pulumi.runtime.MockResourceArgs): pulumi.runtime.MockResourceResult {
+    const { type, name, custom, id: existing = '' } = args;
+    const isCreated = custom !== false && !pulumi.runtime.isDryRun();
+    const id = isCreated ? existing || `${name}-id` : undefined;
+    const resource = { type, name, id, inputs: revealed(args.inputs) as Values };
+    const outputs = isCreated ? { ...outputsOf(resource, this.resources), ...this.own.outputs?.(args) } : {};
+    this.resources.push({ ...resource, outputs });
+    return { id, state: { ...(args.inputs as Values), ...outputs } };
+  }
+
+  call(args: pulumi.runtime.MockCallArgs): pulumi.runtime.MockCallResult {
+    return this.own.call?.(args) ?? lookUp(args.token);
+  }
+
+  private ofType(wanted: string): MockedResource[] {
+    return this.resources.filter(({ type }) => type === wanted);
+  }
+}
+
+/** Removes the wrappers in which mocks get secrets. */
+function revealed(wrapped: unknown): unknown {
+  const value: unknown = pulumi.runtime.unwrapRpcSecret(wrapped);
+  if (Array.isArray(value)) return value.map(revealed);
+  // The inputs of a user's component may hold resources, which refer to each other.
+  const isPlain = isRecord(value) && !pulumi.Resource.isInstance(value) && !isDeferred(value);
+  return isPlain ? mapValues(value, revealed) : value;
+}

@@ -1,0 +1,7 @@
+name: visit-counter
+description: A web application with PostgreSQL and HTTPS, on a Docker Swarm in its own VPC
+runtime: nodejs
+plugins:
+  providers:
+    - name: swarm
+      path: ./node_modules/pulumi-swarm/provider
