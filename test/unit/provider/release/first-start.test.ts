@@ -1,4 +1,4 @@
-/** What docker compose lets new services and jobs do, on a simulated swarm. Real ones: test/matrix/stacks/applications.test.ts. */
+/** What docker compose lets new services and jobs do, on a simulated swarm. */
 import { EngineApi } from '../../../../core/docker/engine-api';
 import type { ApiContainer } from '../../../../core/docker/types';
 import { withoutTimeToStart } from '../../../../core/swarm/services/health-checks';
