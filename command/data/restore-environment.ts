@@ -52,7 +52,11 @@ export async function restoreEnvironment(target: Target, screen: Screen, before:
     const lines = restoreResult(environment, restoredIn(target), specs, record.surviving ?? [], new Date());
     try {
       await screen.during('checking the sites', () =>
-        requireSites(names, running, { signal: running.signal, status: screen.showWait }),
+        requireSites(names, running, {
+          signal: running.signal,
+          status: screen.showWait,
+          warn: (line) => lines.push(line),
+        }),
       );
     } catch (error) {
       // An old backup or an empty volume may be the cause.

@@ -3,7 +3,6 @@ import { BEGUN_STACKS_VARIABLE } from '../../core/begun-stacks';
 import { withFix } from '../../core/errors';
 import { noteOnly } from '../../core/swarm/data/agreement';
 import { causeIn } from '../../core/swarm/releases/unfinished';
-import { refuseDuringRestore } from '../data/restore-record';
 import type { RunningEnvironment } from '../open';
 import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
@@ -47,7 +46,6 @@ export function addUp(program: Command): void {
     .action(async (name: string | undefined, more: string[], { only, refresh, yes, verbose }: UpOptions) => {
       const target = targetOf(name, more);
       checkOptions(target, only);
-      refuseDuringRestore(target);
       const wasUnfinished = target.project.isUnfinished(target.environment);
       const options = [...(refresh ? ['--refresh'] : []), ...(yes ? ['--yes'] : []), ...target.options];
       const screen = await openScreen(target, { verbose }, 'deploying');

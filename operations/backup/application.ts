@@ -69,25 +69,31 @@ async function awaitCheck(
 
 /**
  * Unlike a release, doesn't ask whether a site has worked before: a restore is for an application that is broken or gone.
+ * Only 503 may be meant, as for maintenance. The verdict fails it if the site has worked at its release.
  * @throws StepError if a site of these services keeps answering with a server error
  */
 export async function requireSites(
   names: readonly string[],
   access: Investigation,
-  context: Pick<StepContext, 'signal' | 'status'>,
+  context: Pick<StepContext, 'signal' | 'status' | 'warn'>,
 ): Promise<void> {
   const deadline = Date.now() + RECONNECT_SECONDS * 1000;
   await pollUntilDone({ step: 'the sites', intervalMs: 1000 }, context, async (): Promise<Observation<true>> => {
     const snapshot = await readSwarm(access.onManager, context);
     const routes = routesAmong(snapshot.services).filter(({ service }) => names.includes(service));
-    for (const { service, task, reading } of await tryServers(serversBehind(routes, snapshot), routes, access)) {
-      const [url, status] =
-        [...(reading?.answers ?? [])].find(([, answer]) => typeof answer === 'number' && answer >= 500) ?? [];
-      if (url === undefined) continue;
-      const cause = `${url} answers with status ${String(status)}`;
-      if (Date.now() < deadline) return { pending: cause };
-      throw await failureOf(service.Spec.Name, task, cause, access);
-    }
+    const tried = await tryServers(serversBehind(routes, snapshot), routes, access);
+    const errors = tried.flatMap(({ service, task, reading }) =>
+      [...(reading?.answers ?? [])].flatMap(([url, status]) =>
+        typeof status === 'number' && status >= 500
+          ? { service, task, status, cause: `${url} answers with status ${status}` }
+          : [],
+      ),
+    );
+    const failure = errors.find(({ status }) => status !== 503);
+    if (failure && Date.now() < deadline) return { pending: failure.cause };
+    if (failure) throw await failureOf(failure.service.Spec.Name, failure.task, failure.cause, access);
+    for (const { cause } of errors)
+      context.warn(`warning: ${cause}; unless that is meant, see ${page('backups.md#after-a-restore')}`);
     return { done: true };
   });
 }

@@ -1,7 +1,10 @@
 /** Stops a run before its first change if the swarm is lost with all its data: a new swarm would be in the way of a restore. */
+import { existsSync } from 'node:fs';
+import { commandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
 import { restoreRequest } from '../../../core/restore-request';
 import { environmentOf } from '../../../core/state/urn';
-import { allowsEmptyVolumes } from '../../../core/swarm/data/agreement';
+import { allowsEmptyVolumes, allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
 import { holdingsIn, ifLostForGood } from '../../../core/swarm/restore/loss';
 import { findLoss } from '../../../operations/access/loss';
 import { NoManager } from '../../../operations/access/no-manager';
@@ -91,4 +94,18 @@ function isSame(one: PreflightMachine, other: PreflightMachine): boolean {
   const identity = ({ role, connection: { host, port, hostKey } }: PreflightMachine): string =>
     [role, host, port, hostKey].join(' ');
   return identity(one) === identity(other);
+}
+
+/** During a restore, the state no longer knows what had data. @throws Error unless the user agrees to empty starts */
+export function refuseDuringRestore(environment: string): void {
+  // Pulumi starts the provider in the project's folder, where the command keeps this record.
+  const isUnfinished = existsSync(`.state/restoring/${environment}`);
+  if (!isUnfinished || restoreRequest(environment) || allowsEmptyVolumes(environment)) return;
+  throw new Error(
+    withFix(
+      `the restore of ${environment} is not finished, so services could start without their data, or with other images`,
+      `continue it, which also applies your edits: ${commandLine('restore', environment)}`,
+      `or give it up: ${allowingEmptyVolumes(environment, commandLine('up', environment))}`,
+    ),
+  );
 }

@@ -3,6 +3,7 @@
  * them. Changes nothing on them.
  */
 import { isConnectionFailure, withFix } from '../../../core/errors';
+import { environmentOf } from '../../../core/state/urn';
 import { UNKNOWN } from '../../../core/state/values';
 import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
 import { dockerArchitecture } from '../../../core/swarm/preflight/findings';
@@ -28,7 +29,7 @@ import { checkConnections, type Candidate } from './connection-check';
 import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
 import { examine, withPreviousAddress } from './examine';
-import { LossCheck } from './loss-check';
+import { LossCheck, refuseDuringRestore } from './loss-check';
 import { readState } from './machine-state';
 import {
   knownSettings,
@@ -77,6 +78,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     news: PreviewInputs<PreflightInputs>,
     context: OperationContext,
   ): Promise<void> {
+    if (this.run.firstContact.intent) refuseDuringRestore(environmentOf(context.urn));
     const machines = getResolved(news.machines);
     if (!machines || old.outputs.areOff) return;
     const warning = await this.loss.check(old.inputs.machines, machines, context);
@@ -106,6 +108,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   }
 
   async create(inputs: PreflightInputs, context: OperationContext): Promise<{ id: string; outputs: PreflightOutputs }> {
+    refuseDuringRestore(environmentOf(context.urn));
     return { id: 'preflight', outputs: await this.checkMachines(inputs, undefined, context) };
   }
 

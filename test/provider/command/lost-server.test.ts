@@ -85,9 +85,9 @@ it('a new host key is not accepted by restore either, and is not asked for again
   expect(simulation.machine('n1').installed).toBeUndefined();
 });
 
-it('restore starts nothing without the image that ran, and up does not go around it', async () => {
+it('restore starts nothing without the image that ran, and plain Pulumi does not go around it', async () => {
   expect(await environment.makeOrFail('restore')).toMatch(/^failed[^]*which can't be pulled/);
-  expect(await environment.makeOrFail('up')).toContain('is not finished');
+  expect((await environment.up()).text).toContain('is not finished');
   expect(images()).toEqual([]);
 });
 
