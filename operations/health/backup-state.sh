@@ -11,5 +11,6 @@ program=outdated
 ! grep -qs '^HOOK_SECONDS=' /etc/pulumi-swarm/backup/settings || program=current
 printf '%s\n' "$(date +%s)" "$(cat due 2>/dev/null)" "$(systemctl is-active swarm-backup.timer)" "$activity" "$program"
 [ ! -e result ] || cat result
+grep -qs "^export RESTIC_REPOSITORY='/" /etc/pulumi-swarm/backup/settings || exit 0
 # Programs up to 0.3.0 lack this command.
 bash /usr/local/sbin/swarm-backup check_disk 2>/dev/null </dev/null || true

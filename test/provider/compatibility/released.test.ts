@@ -25,7 +25,11 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   // The only restarts that the changelog names.
   const isOld = BEFORE_0_2.includes(release);
   const proxy = isOld && 'https' in released.config ? ['https_check', 'https_tls-proxy'] : [];
-  const firstChanges = [...upgradeChanges(release, released.state), ...filters].sort();
+  const firstChanges = [...upgradeChanges(release, released.state), ...filters]
+    // The hosts of a named environment get its prefix.
+    .map((change) => (name === 'home' ? change.replace(':Backup ', ':Backup home-') : change))
+    .sort();
+  const backups = firstChanges.filter((change) => change.includes(':Backup '));
   const worker = nodes.find(({ role }) => role === 'worker')?.name;
   let machines: ReleasedMachines;
 
@@ -39,9 +43,10 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     expect(updated.map(({ Spec }) => Spec.Name)).toEqual([...pinned, ...proxy]);
     // A pin takes labels of the node and a constraint of the service.
     expect([...new Set(simulation.record.steps)]).toEqual(pinned.map(() => 'label n5'));
-    // The only changes are the owner's mark, the record of a stack with data, and the two scripts that set up a port filter.
+    // The only changes are the owner's mark, the record of a stack with data, and two scripts for each port filter or backup.
     const records = ['applications', 'ledger'].includes(name) ? 1 : 0;
-    if (updated.length === 0) expect(changed).toHaveLength((isOld ? 1 : 0) + records + 2 * filtered.length);
+    if (updated.length === 0)
+      expect(changed).toHaveLength((isOld ? 1 : 0) + records + 2 * (filtered.length + backups.length));
     const owner = expect.stringMatching(`/e2e-${name}$`) as string;
     const Labels = { ...released.swarm.swarm.Spec.Labels, 'pulumi-swarm.owner': owner };
     expect(simulation.swarm.spec).toEqual({ ...released.swarm.swarm.Spec, Labels });
@@ -49,7 +54,10 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
       .list()
       .filter(({ ServiceID }) => updated.some(({ ID, Spec }) => ID === ServiceID && pinned.includes(Spec.Name)));
     expect(tasks.map(({ DesiredState }) => DesiredState)).toEqual(pinned.map(() => 'running'));
-    expect(simulation.machines.flatMap(({ partsSetUp }) => partsSetUp)).toEqual(filtered.map(() => 'publishedPorts'));
+    expect(simulation.machines.flatMap(({ partsSetUp }) => partsSetUp).sort()).toEqual([
+      ...backups.map(() => 'packages'),
+      ...filtered.map(() => 'publishedPorts'),
+    ]);
   };
 
   beforeEach(async () => {
@@ -73,11 +81,9 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     if (conversion.length > 0) {
       expect(first.text).toMatch(/warning: n3: connecting over SSH failed: .*\n.*\n? *the next run checks its host/);
     }
-    const unchecked = [
-      ...firstChanges.filter((change) => change.includes(':Backup ')),
-      ...conversion,
-      ...filters,
-    ].filter((change) => /^(create swarm:index:(Host|PortFilter) |update swarm:index:Backup (\S+-)?)n3/.test(change));
+    const unchecked = [...backups, ...conversion, ...filters].filter((change) =>
+      /^(create swarm:index:(Host|PortFilter) |update swarm:index:Backup (\S+-)?)n3/.test(change),
+    );
     if (unchecked.length > 0) {
       expect((await project.run('up')).changes).toEqual(unchecked.map((change) => change.replace('create', 'update')));
     }

@@ -119,8 +119,8 @@ export function hostConversion({ deployment }: ExportedState): string[] {
 }
 
 /**
- * Returns all changes of the first run on a released state. Each stack gets the record of its data. Before 0.2.0, its
- * hosts are converted too, and its swarm gets the owner's mark.
+ * Returns all changes of the first run on a released state. Each stack gets the record of its data, and each backup its
+ * new program. Before 0.2.0, its hosts are converted too, and its swarm gets the owner's mark.
  */
 export function upgradeChanges(release: string, state: ExportedState): string[] {
   const updates = state.deployment.resources

@@ -1,6 +1,7 @@
 /** A release is judged by its ports and sites, in the provider. On the lab: test/matrix/stacks/not-listening.test.ts. */
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../../core/https/sites';
 import { pause } from '../../../../core/time-limit';
+import { requireSites } from '../../../../operations/backup/application';
 import { readSiteErrors } from '../../../../operations/health/network/site-errors';
 import type * as simulatedTime from '../../../support/simulated-time';
 import type { ServerBehaviour } from '../../../support/simulation/docker/task';
@@ -140,6 +141,18 @@ describe('a site', () => {
     await release(1, status);
     await release(2, status);
     expect([await releases(), await siteErrors(), app.scene.warnings]).toEqual([[2, 1], [], []]);
+  });
+
+  it('fails a restore with 500, and only gets a warning with 503', async () => {
+    await addSite();
+    await release(1, 503);
+    const { access, context, warnings } = app.scene;
+    const judge = (): Promise<void> =>
+      requireSites(['app_web'], { ...access, logins: {}, signal: context.signal }, context);
+    await judge();
+    expect(warnings).toEqual([expect.stringContaining('answers with status 503')]);
+    turn(500);
+    await expect(judge()).rejects.toThrow('answers with status 500');
   });
 
   it('fails a rollback after which it answers 500', async () => {
