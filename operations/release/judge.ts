@@ -68,7 +68,7 @@ export interface Verdict extends Convergence {
   readings: ServerReading[];
 }
 
-/** Waits until the services work, or one has failed. Warns if no task of a server could be tried. */
+/** Waits until the services work, or one has failed. Says so if no task of a server could be tried. */
 export async function judgeTasks(
   wait: ServicesToWaitFor,
   demands: ServerDemands,
@@ -81,8 +81,9 @@ export async function judgeTasks(
     ended.abort();
   });
   for (const [name, tries] of convergence.failed ? [] : grouped(servers.results, ({ service }) => service.Spec.Name)) {
-    if (!tries.some(({ reading }) => reading))
-      context.warn(`it is unknown whether ${name} answers: ${tries[0].error ?? 'its tasks can’t be inspected'}`);
+    if (tries.some(({ reading }) => reading)) continue;
+    const [{ error = 'its tasks can’t be inspected', lacksLogin }] = tries;
+    context[lacksLogin ? 'info' : 'warn'](`it is unknown whether ${name} answers: ${error}`);
   }
   return { ...convergence, readings: servers.results.flatMap(({ reading }) => reading ?? []) };
 }

@@ -146,6 +146,9 @@ export async function socketsOf({ node, container }: RunningTask, ways: Ways): P
   }).catch(() => undefined);
 }
 
+/** The program doesn't declare the node. */
+export class NoLogin extends Error {}
+
 /** Works on a node, within a time limit. */
 export function onNode<T>(
   node: ApiNode,
@@ -155,7 +158,7 @@ export function onNode<T>(
 ): Promise<T> {
   return within({ signal: ways.signal, seconds }, async (signal) => {
     const machine = await ways.machineOf(node);
-    if (!machine) throw new Error(`there is no login for ${nameOf(node)}`);
+    if (!machine) throw new NoLogin(`there is no login for ${nameOf(node)}`);
     return work(machine, signal);
   });
 }

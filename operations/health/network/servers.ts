@@ -15,7 +15,7 @@ import type { ConnectedMachine } from '../../access/access';
 import type { Investigation } from '../../services/diagnose';
 import { LOOPBACK_ADDRESSES, networkOf, parseListeners } from '../../tunnel/container-port';
 import { meshAddressOf } from './reachability-plan';
-import { firstLine, onNode } from './routes';
+import { firstLine, NoLogin, onNode } from './routes';
 import serversScript from './servers.sh';
 
 /** A task to try. */
@@ -29,6 +29,8 @@ export interface TriedServer extends Server {
   reading?: ServerReading;
   /** Why its node couldn't be asked. */
   error?: string;
+  /** True if that is so in every run, as the program doesn't declare the node. */
+  lacksLogin?: boolean;
 }
 
 /** Tasks of one version on further nodes would show nothing new. */
@@ -69,7 +71,9 @@ export async function tryServers(
       access,
       (machine, signal) => tryOn(machine, own, routes, seconds, signal),
       NODE_SECONDS + seconds,
-    ).catch((error: unknown) => own.map((server) => ({ ...server, error: firstLine(error) }))),
+    ).catch((error: unknown) =>
+      own.map((server) => ({ ...server, error: firstLine(error), lacksLogin: error instanceof NoLogin })),
+    ),
   );
   return (await Promise.all(byNode)).flat();
 }
