@@ -1,4 +1,4 @@
-FROM alpine:3.22
+FROM alpine:3
 RUN apk add --no-cache busybox-extras postgresql17-client
 
 COPY sql /usr/local/bin/
