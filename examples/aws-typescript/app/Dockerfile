@@ -1,5 +1,5 @@
 FROM alpine:3
-RUN apk add --no-cache busybox-extras postgresql17-client
+RUN apk add --no-cache busybox-extras postgresql-client
 
 COPY sql /usr/local/bin/
 COPY index.cgi /www/cgi-bin/
