@@ -32,14 +32,16 @@ export function declaredSettings({ project, environment }: NamedEnvironment): Pa
 }
 
 export function presentMachines(target: NamedEnvironment, resources: readonly StoredResource[]): PresentMachine[] {
-  const { nodes, ssh, machines } = declaredSettings(target);
+  const { nodes, ssh, machines, hosts } = declaredSettings(target);
   const entries = machines?.kind === 'existing' && Array.isArray(nodes) ? nodes : [];
   const hostKeys = new HostKeys({ ...ssh });
   return machinesAmong(resources).map((stored) => {
     const { name, connection: old } = stored;
     const entry = entries.find((node) => node.name === name);
     const [host, given] = [entry?.host ?? entry?.address, entry?.hostKey];
-    if (typeof host !== 'string' || typeof given === 'object')
+    // Such a machine answers at `host` only until it has got its fixed address.
+    const mayBeAtEither = (entry?.network ?? hosts?.network) !== undefined && host !== entry?.address;
+    if (typeof host !== 'string' || typeof given === 'object' || mayBeAtEither)
       return { ...stored, isDeclared: false, hasMoved: false, hasDeclaredKey: false };
     const port = entry?.port ?? ssh?.port ?? old.port;
     const keys = given

@@ -5,6 +5,7 @@ import { page } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';
 import { scriptCall } from '../../core/ssh/script';
+import { sizeText } from '../../core/text/sizes';
 import { backupList } from '../../operations/backup/list';
 import { BACKUP_PROGRAM, restoreStep } from '../../operations/backup/program';
 import { type BackupResult, parseResult, unmentionedVolumes } from '../../operations/backup/result';
@@ -111,7 +112,7 @@ async function storeProject({ nodes, running }: Fleet): Promise<number> {
   for (const node of nodes) {
     const result = await runOnNode(running, node, `${BACKUP_PROGRAM} store`, archive);
     if (result.status === 0) {
-      console.log(`project: ${Math.ceil(archive.length / 1e6)} MB saved, with the state ${key}`);
+      console.log(`project: ${sizeText(archive.length)} saved, with the state ${key}`);
       return 0;
     }
     machineLog(nodes)(node.name, `the project could not be stored: ${textOf(result)}`);

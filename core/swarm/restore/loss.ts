@@ -121,7 +121,7 @@ export function otherKeysText(machines: readonly Sighting[], holdings: Holdings)
   );
 }
 
-export function wayBack({ environment, hasBackups }: Pick<Holdings, 'environment' | 'hasBackups'>): string {
+function wayBack({ environment, hasBackups }: Pick<Holdings, 'environment' | 'hasBackups'>): string {
   return hasBackups
     ? `to bring everything back from the backups: ${commandLine('restore', environment)}`
     : `${environment} has no backups; to start empty: ${emptyStartCommand(environment)}`;

@@ -28,7 +28,7 @@ save() {
   files=$((files - ${own_files:-0}))
   case $files in
     0) echo 'no files' ;;
-    *) field total_bytes_processed <"$scratch/summary" | numfmt --to=si --suffix=B ;;
+    *) field total_bytes_processed <"$scratch/summary" | numfmt --to=si --suffix=B --round=nearest ;;
   esac
 }
 
