@@ -1,6 +1,7 @@
 /** Collects from an environment's state what its deployments have declared, for the verdict on its health. */
 import type { DeclaredEnvironment } from '../operations/health/declared';
 import { backupNodesAmong, pausesOf } from './data/backup-nodes';
+import { readRestoreRecord } from './data/restore-record';
 import type { RunningEnvironment } from './open';
 import { encryptedResourcesOf } from './project/pulumi/state';
 import { hasSucceededSince } from './project/state/history';
@@ -21,6 +22,7 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
     exposures: exposuresOf(stacks),
     backupNodes,
     backedUpVolumes: backupNodes.flatMap(({ backup }) => Object.keys({ ...backup.volumes, ...backup.folders })),
+    isRestoring: readRestoreRecord(running) !== undefined,
     pauses: pausesOf(backupNodes),
     filteringNodes: filteringNodesAmong(resources),
     https: httpsAmong(resources),

@@ -1,16 +1,18 @@
 /** Explains a swarm that can't be asked, if it may be lost (core/swarm/restore/loss.ts). */
 import { type EnvironmentFile } from '../config/schema';
 import { HostKeys } from '../config/ssh/host-keys';
+import { withFix } from '../core/errors';
 import { type StoredResource } from '../core/state/exported';
-import { holdingsIn, ifLostForGood } from '../core/swarm/restore/loss';
+import { holdingsIn, ifLostForGood, unfinishedRestore } from '../core/swarm/restore/loss';
 import { type Access, type AccessContext } from '../operations/access/access';
 import { findLoss } from '../operations/access/loss';
 import { NoManager } from '../operations/access/no-manager';
+import { readRestoreRecord } from './data/restore-record';
 import { mergedSettingsIn, readEnvironment } from './project/environment-file';
 import { machinesAmong, type StoredNode } from './stored';
 import { type NamedEnvironment } from './target';
 
-/** The state has no nodes: nothing is deployed yet, or a refresh has found the swarm gone. */
+/** The state has no nodes: nothing is deployed yet, a refresh has found the swarm gone, or a restore isn't finished. */
 export class NoNodes extends Error {}
 
 /** A machine of the state, with the address and the host key that the user has declared since. */
@@ -65,6 +67,10 @@ export async function explainLoss(
   running: NamedEnvironment & { access: Access; quietly: AccessContext; resources: readonly StoredResource[] },
 ): Promise<unknown> {
   const { environment, access, quietly, resources } = running;
+  if (error instanceof NoNodes && readRestoreRecord(running)) {
+    const { cause, fix } = unfinishedRestore(environment);
+    return new Error(withFix(cause, fix), { cause: error });
+  }
   if (!(error instanceof NoNodes || (error instanceof NoManager && !error.isLoginRefused))) return error;
   const holdings = holdingsIn(environment, resources);
   if (error instanceof NoNodes && holdings.data.length === 0) return error;

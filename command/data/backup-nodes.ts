@@ -4,11 +4,13 @@ import { isConnectionFailure, withFix } from '../../core/errors';
 import { backup as definition } from '../../core/settings/backup';
 import { type BackupInputs } from '../../core/settings/values';
 import { type StoredResource } from '../../core/state/exported';
+import { unfinishedRestore } from '../../core/swarm/restore/loss';
 import { type SwarmAccess } from '../../operations/access/access';
 import { listSnapshots } from '../../operations/backup/program';
 import { type Snapshot } from '../../operations/backup/snapshots';
 import { type RunningEnvironment } from '../open';
 import { machinesAmong, type StoredNode } from '../stored';
+import { readRestoreRecord } from './restore-record';
 
 export interface BackupNode extends StoredNode {
   backup: Pick<BackupInputs, 'repository' | 'volumes' | 'folders' | 'pauseSeconds'>;
@@ -34,9 +36,14 @@ export function pausesOf(nodes: readonly BackupNode[]): Record<string, number> {
 }
 
 /** @throws Error with the settings to add, if the environment has no backups */
-export function nodesWithBackups({ environment, resources }: RunningEnvironment): BackupNode[] {
+export function nodesWithBackups(running: RunningEnvironment): BackupNode[] {
+  const { environment, resources } = running;
   const nodes = backupNodesAmong(resources);
   if (nodes.length > 0) return nodes;
+  if (readRestoreRecord(running)) {
+    const { cause, fix } = unfinishedRestore(environment);
+    throw new Error(withFix(`${cause}, and no machine has the settings of the backups yet`, fix));
+  }
   throw new Error(
     withFix(
       `${environment} has no backups yet`,

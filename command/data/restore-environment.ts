@@ -84,7 +84,7 @@ async function begin(target: Target, before: Date | undefined): Promise<RestoreR
   const isNew = !earlier || (before && before.getTime() !== earlier.before?.getTime());
   const record = isNew ? { ...lost, ...earlier, id: new Date().toISOString(), before } : earlier;
   writeRestoreRecord(target, record);
-  if (lost) forgetMachines(target);
+  if (lost) forgetMachines(target, earlier !== undefined);
   return record;
 }
 
@@ -150,14 +150,16 @@ function stillExists(environment: string, members: readonly string[]): Error {
 }
 
 /** Removes what was done on lost machines from the state. A copy of the whole state stays in the project's folder. */
-function forgetMachines(target: Target): void {
+function forgetMachines(target: Target, isContinued: boolean): void {
   const { project, environment } = target;
   const copy = project.statePath(`before-restore-${environment}.json`);
   const state = exportState(target);
-  writeFileSync(copy, JSON.stringify(state, undefined, 4), { mode: 0o600 });
+  // The first copy is the one with the lost swarm.
+  if (!isContinued) writeFileSync(copy, JSON.stringify(state, undefined, 4), { mode: 0o600 });
   const resources = withoutMachines(state.deployment?.resources ?? []);
   importState(target, { ...state, deployment: { ...state.deployment, resources } });
-  print(`The lost machines were removed from the state. ${path.relative(project.folder, copy)} is a copy of it.`);
+  if (!isContinued)
+    print(`The lost machines were removed from the state. ${path.relative(project.folder, copy)} is a copy of it.`);
 }
 
 function digestsIn(resources: readonly StoredResource[]): Record<string, string> {

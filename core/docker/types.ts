@@ -94,7 +94,7 @@ export interface ContainerSpec {
   Env?: string[];
   Labels?: Record<string, string>;
   Mounts?: ApiMount[];
-  Secrets?: { SecretID: string; SecretName: string; File?: object }[];
+  Secrets?: { SecretID: string; SecretName: string; File?: { Name?: string } }[];
   Configs?: { ConfigID: string; ConfigName: string; File?: object }[];
   User?: string;
   /** The period is in nanoseconds. */

@@ -3,6 +3,7 @@
 # its program is outdated. Then the result of the last backup, and any warning about the repository.
 cd /var/lib/pulumi-swarm/backup || exit
 activity=idle
+[ ! -d restored ] || activity=restored
 if [ -e running ]; then
   if [[ $(systemctl is-active swarm-backup) == *activating ]]; then activity=running; elif [ -e running ]; then activity=interrupted; fi
 fi

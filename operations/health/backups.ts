@@ -1,5 +1,6 @@
 /** Judges the last backup of each machine, for `status`. */
 import { type Cause } from '../../core/swarm/causes/cause';
+import { unfinishedRestore } from '../../core/swarm/restore/loss';
 import { align } from '../../core/text/columns';
 import { commandLine } from '../../core/command-line';
 import { type BackupResult, parseResult, warningsIn, withoutWarnings } from '../backup/result';
@@ -17,6 +18,8 @@ export interface BackupHealth {
   finished?: string;
   ageSeconds?: number;
   isRunning?: boolean;
+  /** Set if the machine was restored, and has made no backup since. */
+  isRestored?: true;
   /** Empty if the backups are healthy. */
   problems: string[];
   /** Why a complete backup may be of no use. Absent if there is no such reason. */
@@ -48,6 +51,7 @@ export function backupHealthOf(node: string, output: string): BackupHealth {
       ageSeconds: Math.max(0, Number(now) - result.finished.getTime() / 1000),
     }),
     isRunning,
+    ...(activity === 'restored' && !result && { isRestored: true }),
     problems,
     ...(warnings.length > 0 && { warnings }),
   });
@@ -73,8 +77,8 @@ function failuresOf({ lines }: BackupResult): string[] {
 }
 
 export function backupsTable(backups: readonly BackupHealth[]): string {
-  const rows = backups.map(({ node, state, ageSeconds, isRunning, warnings }) => {
-    const withoutAge = state === 'unknown' ? 'unknown' : 'none yet';
+  const rows = backups.map(({ node, state, ageSeconds, isRunning, isRestored, warnings }) => {
+    const withoutAge = state === 'unknown' ? 'unknown' : `none ${isRestored ? 'since the restore' : 'yet'}`;
     return [
       node,
       ageSeconds === undefined ? withoutAge : formatAge(ageSeconds),
@@ -105,6 +109,11 @@ export function backupFindings(environment: string, backups: readonly BackupHeal
     }),
   );
   return [...failures, ...doubts];
+}
+
+export function restoreFinding(environment: string): Finding {
+  const { cause, fix } = unfinishedRestore(environment);
+  return { severity: 'problem', kind: 'backup', message: cause, fix };
 }
 
 export function formatAge(seconds: number): string {

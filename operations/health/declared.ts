@@ -36,6 +36,8 @@ export interface DeclaredEnvironment {
   backupNodes: readonly MachineEndpoint[];
   /** Names of the volumes, and paths of the folders, that have backups. */
   backedUpVolumes: readonly string[];
+  /** True if a restore of this checkout isn't finished. Default: false. */
+  isRestoring?: boolean;
   /** The longest pause in seconds, by the name of each volume whose backup pauses its containers. Default: none. */
   pauses?: Readonly<Record<string, number>>;
   /** The nodes that have rules for published ports. */

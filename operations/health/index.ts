@@ -7,6 +7,7 @@ import { type SwarmAccess } from '../access/access';
 import { type Investigation } from '../services/diagnose';
 import { readUnfinishedDeployment } from '../stacks/unfinished';
 import { adviceOn } from './advice';
+import { restoreFinding } from './backups';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices, type RunningChange } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
 import { readSiteErrors } from './network/site-errors';
@@ -150,6 +151,7 @@ export async function examine(
   const logDefaults = nodes.flatMap(({ usage }) => usage?.logDefault ?? []);
   const advice = adviceOn(declared, specs, logDefaults);
   const health = verdictOn(declared, { ...swarm, nodes, services, unfinished, running, ...present }, [
+    ...(declared.isRestoring ? [restoreFinding(declared.name)] : []),
     ...data,
     ...pauses,
     ...advice,

@@ -1,18 +1,23 @@
 /** Restores one volume on a running swarm. */
-import { isPackaged, optionName } from '../../core/command-line';
+import { isPackaged, optionName, page } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
+import { suggestsDatabase } from '../../core/swarm/data/paths';
 import { imageOf } from '../../core/swarm/releases/undo';
+import { passwordsChangedSince } from '../../core/swarm/restore/passwords';
+import { stackOf } from '../../core/swarm/services/refusals';
 import { nearest } from '../../core/text/suggest';
 import { isReady } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { policyLine, removeCommand } from '../../core/swarm/volumes/advice';
 import { type Handover, planHandover, refusal, usersOf } from '../../core/swarm/volumes/handover';
-import { isLocal, volumeMounts } from '../../core/swarm/volumes/local';
+import { isLocal, volumeMounts, mounts } from '../../core/swarm/volumes/local';
 import { liveNodes, nodesText } from '../../core/swarm/volumes/location';
 import { backupFor, recreationWarning } from '../backup/live-copies';
 import { tagValues, writersOf } from '../backup/snapshots';
 import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
 import { formatAge } from '../health/backups';
+import { readHistory } from '../stacks/history';
 import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
 import { type VolumeSwarm } from './swarm';
 
@@ -72,6 +77,21 @@ export async function restoreVolume(
   }
   await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover, relocation);
+  for (const backup of backups) await warnOfPasswords(swarm, backup, handover);
+}
+
+async function warnOfPasswords(
+  { onManager, context }: VolumeSwarm,
+  { name, time }: Restoration,
+  { stopping }: Handover,
+): Promise<void> {
+  for (const { Spec } of stopping.filter((service) => mounts(service.Spec, name) && suggestsDatabase(service.Spec))) {
+    const { releases } = await onManager((manager) => readHistory(manager, stackOf(Spec) ?? '', context));
+    const changed = passwordsChangedSince(time, Spec, releases);
+    if (changed.length === 0) continue;
+    const cause = `warning: ${Spec.Name} has the passwords of its backup again, but ${changed.join(', ')} changed since, so its clients may be locked out`;
+    context.warn(withFix(cause, `set the new password in the database again: ${page('backups.md#after-a-restore')}`));
+  }
 }
 
 /** The services keep their images, which only a release changes. */

@@ -39,8 +39,11 @@ export class SshProcess {
       writeFileSync(file, content, { mode: name === ASKPASS ? 0o700 : 0o600 });
       return file;
     });
+    let hasOtherKey = false;
     this.stderr = new Output(LOG_BYTES, (line) => {
-      if (!this.isLoggedIn && line.trim() !== '') attempt.onMessage?.(line);
+      // The advice below that banner is about a temporary file. The error of the connection has the right fix.
+      hasOtherKey ||= line.includes('REMOTE HOST IDENTIFICATION HAS CHANGED');
+      if (!this.isLoggedIn && !hasOtherKey && /[^\s@]/.test(line)) attempt.onMessage?.(line);
     });
     // Detached, so that it has no terminal to ask on, and that Ctrl-C leaves us the connection to finish a step.
     this.child = spawn('/bin/sh', ['-c', SUPERVISE, 'sh', this.folder, ...plan.arguments], {

@@ -6,6 +6,7 @@ import { isRecord } from '../../records';
 import { type StoredResource } from '../../state/exported';
 import { stackEncoding } from '../../state/stack-encoding';
 import { type PropertyMap, SIGNATURE_KEY } from '../../state/values';
+import { type Cause } from '../causes/cause';
 import { allowingEmptyVolumes } from '../data/agreement';
 import { isFolder, policyOf, type VolumePolicies, volumesText } from '../volumes/local';
 import { outlineOf } from '../volumes/outline';
@@ -134,4 +135,11 @@ export function emptyStartCommand(environment: string): string {
 
 function withData(data: readonly string[]): string {
   return data.length > 0 ? `, with the ${volumesText(data)}` : '';
+}
+
+export function unfinishedRestore(environment: string): Cause {
+  return {
+    cause: `the restore of ${environment} is not finished`,
+    fix: `continue it, which also applies your edits: ${commandLine('restore', environment)}`,
+  };
 }

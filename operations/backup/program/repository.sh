@@ -57,6 +57,11 @@ open_repository() {
       stop 'wrong password: backup.password does not open the repository' \
         'set the password that it has; for a new one, see "Change the password" in backups.md'
       ;;
+    # Newer versions of restic repeat such a request until the time is up.
+    *'signature we calculated'* | *'Access Key Id'* | *'access key ID'* | *'Access Denied'*)
+      stop "the storage refuses the key: ${messages%%; *}" \
+        'correct backup.credentials.AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY with: pulumi-swarm secret set'
+      ;;
     *'unsupported repository version'*)
       stop "$(restic version | cut -d ' ' -f 1,2) can't read the repository, which a newer restic has made" \
         'put restic 0.14 or later into /usr/local/bin of this machine, or set a new backup.repository'

@@ -105,7 +105,8 @@ end_restore() { rm -rf "$1" && { [ ! -e "$record.kept" ] || cat "$record.kept"; 
 # require_no_swarm: for the restore of a whole environment.
 require_no_swarm() {
   [ -e "$state/restored/$1-$2" ] || [ "$(docker info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null)" != active ] ||
-    stop 'this machine is in a swarm, whose containers may use the files' 'take it out first: docker swarm leave --force'
+    stop 'this machine is in a swarm, whose containers may use the files' \
+      "take it out first: log in to $MACHINE, and run there: docker swarm leave --force"
 }
 
 place_folder() {

@@ -5,7 +5,7 @@ import { withFix } from '../../../core/errors';
 import { restoreRequest } from '../../../core/restore-request';
 import { environmentOf } from '../../../core/state/urn';
 import { allowsEmptyVolumes, allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
-import { holdingsIn, ifLostForGood } from '../../../core/swarm/restore/loss';
+import { holdingsIn, ifLostForGood, unfinishedRestore } from '../../../core/swarm/restore/loss';
 import { findLoss } from '../../../operations/access/loss';
 import { NoManager } from '../../../operations/access/no-manager';
 import { type OperationContext } from '../../protocol/resource';
@@ -79,9 +79,8 @@ export class LossCheck {
     machines: readonly PreflightMachine[],
     context: OperationContext,
   ): Promise<NoManager | undefined> {
-    const managers = machines
-      .filter(({ role }) => role === 'manager')
-      .map(({ name, connection }) => ({ name, connection: { ...connection, dialErrorLimit: 1 } }));
+    // Their connections stay as they are, so that the rest of the run shares this login.
+    const managers = machines.filter(({ role }) => role === 'manager');
     const answer = await this.run.access
       .liveManager({ managers }, { ...context, mayBeDown: true })
       .catch((error: unknown) => error);
@@ -101,10 +100,11 @@ export function refuseDuringRestore(environment: string): void {
   // Pulumi starts the provider in the project's folder, where the command keeps this record.
   const isUnfinished = existsSync(`.state/restoring/${environment}`);
   if (!isUnfinished || restoreRequest(environment) || allowsEmptyVolumes(environment)) return;
+  const { cause, fix } = unfinishedRestore(environment);
   throw new Error(
     withFix(
-      `the restore of ${environment} is not finished, so services could start without their data, or with other images`,
-      `continue it, which also applies your edits: ${commandLine('restore', environment)}`,
+      `${cause}, so services could start without their data, or with other images`,
+      fix,
       `or give it up: ${allowingEmptyVolumes(environment, commandLine('up', environment))}`,
     ),
   );

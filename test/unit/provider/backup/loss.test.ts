@@ -1,5 +1,6 @@
 /** When a swarm counts as lost. test/provider/command/lost-server.test.ts has the commands. */
 import { judgeLoss, type Sighting } from '../../../../core/swarm/restore/loss';
+import { backupHealthOf, backupsTable } from '../../../../operations/health/backups';
 
 const HOLDINGS = { environment: 'home', data: ['a', 'b'], hasBackups: true, hasDockerDisk: false };
 const outside = (...data: string[]): Sighting => ({ name: 'n', kind: 'no manager', data });
@@ -23,4 +24,8 @@ it('without backups, the answer says so, and how to start empty', () => {
   expect(judgeLoss([outside()], [], { ...HOLDINGS, hasBackups: false })?.message).toContain(
     'home has no backups; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=home make restore ENV=home',
   );
+});
+
+it('a restored machine is not shown as if it had never had a backup', () => {
+  expect(backupsTable([backupHealthOf('n1', '1\n2\nactive\nrestored\ncurrent\n')])).toContain('none since the restore');
 });

@@ -2,6 +2,7 @@
 import { EngineApi } from '../../../../core/docker/engine-api';
 import { imageOf } from '../../../../core/swarm/releases/undo';
 import { servicesAround } from '../../../../core/swarm/restore/dependents';
+import { passwordsChangedSince } from '../../../../core/swarm/restore/passwords';
 import { type RestoredBackup } from '../../../../core/swarm/restore/restored';
 import { readSwarm } from '../../../../operations/access/services';
 import { requireHealthChecks } from '../../../../operations/backup/application';
@@ -132,4 +133,18 @@ it('a health check that fails within the pause of its database gets the line tha
       expect.stringMatching(`^warning: app_${name}: .* after 19 s\\n.*retries: 8`),
     ),
   );
+});
+
+it('a password that has changed since a backup is named, without its value', async () => {
+  const release = (value: string): Promise<object> =>
+    deploy({ db: { ...database(), environment: { POSTGRES_PASSWORD: value, OTHER: value } } });
+  await release('old');
+  await release('new');
+  const releases = (await scene.history()).releases.map((one) => ({
+    ...one,
+    time: `2026-01-0${one.number}T00:00:00Z`,
+  }));
+  const since = (time: string): string[] =>
+    passwordsChangedSince(new Date(time), scene.service('app_db').Spec, releases);
+  expect([since('2026-01-01T03:00Z'), since('2026-01-02T03:00Z')]).toEqual([['POSTGRES_PASSWORD'], []]);
 });

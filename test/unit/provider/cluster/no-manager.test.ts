@@ -1,5 +1,6 @@
 import { ApiError } from '../../../../core/docker/engine-api';
 import { type FailureKind, StepError } from '../../../../core/errors';
+import { TimeLimitError } from '../../../../core/time-limit';
 import { mayComeBack, NoManager } from '../../../../operations/access/no-manager';
 
 const managers = ['a', 'b'].map((name) => ({ name, address: name, connection: { host: name } }));
@@ -30,4 +31,9 @@ describe('a swarm without a working manager', () => {
     const error = new NoManager(managers, [failure('login'), new ApiError('b', 'x', 500, 'no leader')]);
     expect(error.parts.fix).toContain('start the managers that are down');
   });
+});
+
+it('managers count as off if their logins reach the time limit, but not if one is refused', () => {
+  const areAllOff = (second: Error): boolean => new NoManager(managers, [new TimeLimitError(15), second]).areAllOff;
+  expect([areAllOff(new TimeLimitError(15)), areAllOff(failure('login'))]).toEqual([true, false]);
 });
