@@ -113,9 +113,9 @@ it('during a release by plain Pulumi, a colleague’s status says so, and their 
   expect(records()).toEqual([]);
 });
 
-it('a run without changes asks the swarm nothing', async () => {
+it('a run without changes only reads whether the swarm is there, and takes no lock', async () => {
   const happens = jest.fn();
-  simulation.faults.add({ request: /./, happens });
+  simulation.faults.add({ request: /^(?!GET )/, happens });
   await expectEnd(plainUp(), true);
   expect(happens).not.toHaveBeenCalled();
 });

@@ -120,7 +120,7 @@ describe.each(['Host', 'NodeImage'])('the %s of a machine that a refresh cannot 
 it('the Backup of a machine that a refresh cannot reach stays to be checked while the machine is off', async () => {
   machine.setPower('off');
   const old = await refresh('Backup', { id: 'n1', inputs: inputsOf('Backup'), outputs: { name: 'n1' } });
-  expect(changesOf('Backup', old)).toEqual(['isUnchecked']);
+  expect(changesOf('Backup', old)).toEqual(['program', 'isUnchecked']);
   expect(await resourceOf('Backup').update(old, old.inputs, context)).toEqual(old.outputs);
 });
 
