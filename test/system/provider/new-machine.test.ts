@@ -5,6 +5,7 @@ import { importSource } from '../../../environment/import-source';
 import { Access } from '../../../operations/access/access';
 import { type AnyResource, type Existing } from '../../../provider/protocol/resource';
 import { provider } from '../../../provider/provider';
+import { programHash } from '../../../provider/resources/backup/settings';
 import { Run } from '../../../provider/run/run';
 import { Lan } from '../../support/simulation/lan';
 import { DOCKER, type SimulatedMachine } from '../../support/simulation/machines/machine';
@@ -119,8 +120,9 @@ describe.each(['Host', 'NodeImage'])('the %s of a machine that a refresh cannot 
 
 it('the Backup of a machine that a refresh cannot reach stays to be checked while the machine is off', async () => {
   machine.setPower('off');
-  const old = await refresh('Backup', { id: 'n1', inputs: inputsOf('Backup'), outputs: { name: 'n1' } });
-  expect(changesOf('Backup', old)).toEqual(['program', 'isUnchecked']);
+  const outputs = { name: 'n1', program: programHash() };
+  const old = await refresh('Backup', { id: 'n1', inputs: inputsOf('Backup'), outputs });
+  expect(changesOf('Backup', old)).toEqual(['isUnchecked']);
   expect(await resourceOf('Backup').update(old, old.inputs, context)).toEqual(old.outputs);
 });
 
