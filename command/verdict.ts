@@ -3,25 +3,25 @@ import { messageOf } from '../core/errors';
 import { withDefaultLimits } from '../operations/access/limits';
 import { ForeignSwarm } from '../operations/access/ownership';
 import { type Finding, findingText, isProblem } from '../operations/health/findings';
-import { awaitHealth, type Patience, type Scope, type Settled } from '../operations/health/settle';
+import { awaitHealth, type WaitOptions, type Scope, type Settled } from '../operations/health/settle';
 import { declaredIn } from './declared';
-import { recordSuccess } from './deploy/undone';
+import { recordSuccess } from './deploy/unfinished-steps';
 import { explainLoss } from './loss';
 import { type RunningEnvironment } from './open';
 import { print, printError } from './terminal/print';
 
-interface Occasion extends Partial<Pick<Patience, 'isComing' | 'status'>> {
-  /** The options for Pulumi of a run that has just succeeded, and so has done what earlier runs left undone. */
+interface SettleOptions extends Partial<Pick<WaitOptions, 'isBeingIssued' | 'status'>> {
+  /** The options for Pulumi of a run that has just succeeded, and so has done what earlier runs left unfinished. */
   finished?: readonly string[];
 }
 
 /** Waits for services and ports that may still be starting. @throws Error if no manager answers */
-export async function settle(running: RunningEnvironment, scope: Scope, occasion: Occasion = {}): Promise<Settled> {
-  const { isComing, finished, status = printError } = occasion;
+export async function settle(running: RunningEnvironment, scope: Scope, options: SettleOptions = {}): Promise<Settled> {
+  const { isBeingIssued, finished, status = printError } = options;
   const { downSeconds: nodeSeconds } = withDefaultLimits(running.nodes[0]?.limits);
   try {
     if (finished) await recordSuccess(running, finished);
-    return await awaitHealth(declaredIn(running), running, scope, { nodeSeconds, isComing, status });
+    return await awaitHealth(declaredIn(running), running, scope, { nodeSeconds, isBeingIssued, status });
   } catch (error) {
     if (error instanceof ForeignSwarm || running.signal.aborted) throw error;
     const reason = messageOf(await explainLoss(error, running));

@@ -73,3 +73,8 @@ export function isConnectionFailure(error: unknown): error is StepError {
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Returns an error's message without its fix. */
+export function firstLineOf(error: unknown): string {
+  return messageOf(error).split('\n')[0] ?? '';
+}

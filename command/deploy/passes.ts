@@ -9,7 +9,7 @@ import * as path from 'node:path';
 import { MEMBERS_SUFFIX, NOTES_VARIABLE, readNotes } from '../../core/failure-notes';
 import { describeResource, subjectOf } from '../../core/state/subject';
 import { typeOf } from '../../core/state/urn';
-import { type UndoneStep } from '../../core/swarm/releases/unfinished';
+import { type UnfinishedStep } from '../../core/swarm/releases/unfinished';
 import { type Planned, isChanged } from '../project/pulumi/steps';
 import { wasKilled, type Exit } from '../terminal/process';
 import { isProxies } from './only/shared';
@@ -31,9 +31,9 @@ export interface Outcome extends Exit {
   /** True if the run has failed, but only in releases that have left a true state: the next run needs no refresh. */
   isContained: boolean;
   /** The resources that have failed, and the nodes and stacks that were left out because of them. */
-  undone: UndoneStep[];
+  unfinishedSteps: UnfinishedStep[];
   /** True if everything else was done. */
-  isThrough: boolean;
+  hasFinishedOtherSteps: boolean;
   hasBegun: boolean;
 }
 
@@ -88,8 +88,8 @@ class Passes {
     return {
       ...this.exit,
       isContained: this.isContained,
-      undone: [...failed, ...[...left].filter((urn) => !this.failed.has(urn)).map((urn) => ({ urn }))],
-      isThrough: this.left !== undefined && !this.isStopped,
+      unfinishedSteps: [...failed, ...[...left].filter((urn) => !this.failed.has(urn)).map((urn) => ({ urn }))],
+      hasFinishedOtherSteps: this.left !== undefined && !this.isStopped,
       hasBegun: this.hasBegun,
     };
   }

@@ -21,7 +21,7 @@ import { exportForVerdict } from '../verdict-state';
 import { printChangedTables, siteUrls } from './summary/changed-tables';
 import { type CheckedSites, checkSites } from './summary/https-summary';
 import type { Outcome } from './passes';
-import { hasLeftWork, recordFailure } from './undone';
+import { hasLeftWork, recordFailure } from './unfinished-steps';
 import { brokenServices, describeStackNow, type StackNow } from './summary/what-runs';
 
 /** The run may have failed because no manager answers, and its error shouldn't wait long. */
@@ -34,7 +34,7 @@ export async function showFailure(target: Target, screen: Screen, outcome: Outco
   const { environment } = target;
   const unknown = `${outcome.isInterrupted ? 'not checked' : 'unknown'}; to see what runs: ${subcommandLine('status', environment)}`;
   let now = [screen.hasChanged ? unknown : 'this run has changed nothing'];
-  if (outcome.undone.length > 0 || outcome.hasBegun) {
+  if (outcome.unfinishedSteps.length > 0 || outcome.hasBegun) {
     // Ctrl-C ends the wait, and not the process, which still has to print the errors.
     const interrupted = interruption();
     let needsRecord = hasLeftWork(outcome);
@@ -70,15 +70,15 @@ async function askSwarm(running: RunningEnvironment, screen: Screen, outcome: Ou
   return [...stacks.map((stack) => describeStackNow(stack, health)), ...describeOthers(stacks, health)];
 }
 
-/** Reads the stacks that the run has changed, or has left undone. */
+/** Reads the stacks that the run has changed, or has left unfinished. */
 function readStacks(
   running: RunningEnvironment,
   { changed }: Screen,
-  { undone }: Outcome,
+  { unfinishedSteps }: Outcome,
   sites: CheckedSites | undefined,
 ): Promise<StackNow[]> {
   const stored = new Map(stacksAmong(running.resources).map((stack) => [stack.urn, stack]));
-  const left = undone.map(({ urn }) => urn).filter((urn) => subjectOf(urn).kind === 'stack');
+  const left = unfinishedSteps.map(({ urn }) => urn).filter((urn) => subjectOf(urn).kind === 'stack');
   const released = [...stored.values()].filter(({ urn, name }) => changed.has(urn) && !(sites && name === HTTPS_STACK));
   const read = (urn: string): Promise<StackNow> =>
     running.onManager(async (manager) => {

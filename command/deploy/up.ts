@@ -52,7 +52,7 @@ export function addUp(program: Command): void {
       const run = await up({ ...target, options }, screen, only);
       process.exitCode = run.status;
       if (run.status !== 0) return;
-      // What an earlier run has left undone may be in the parts that --only leaves out.
+      // What an earlier run has left unfinished may be in the parts that --only leaves out.
       const isFinished = !only || !wasUnfinished;
       if (isFinished) target.project.noteFinished(target.environment);
       const repair = async (running: RunningEnvironment): Promise<void> => {
@@ -117,7 +117,7 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
     const status = needsJournal
       ? await upWithJournal({ ...target, options }, settings, run)
       : (await run(options)).status;
-    const isRefused = last?.undone.length === 0 && lastPass?.isRefused === true;
+    const isRefused = last?.unfinishedSteps.length === 0 && lastPass?.isRefused === true;
     if (isRefused && !hasBooted) restoreUnfinished();
     if (status !== 0 && last && !isRefused) await showFailure({ ...target, options }, screen, last);
     return { status, options };

@@ -16,7 +16,7 @@ import { guardServices, secureAndStop } from '../../operations/data/guard';
 import { LIST_HARDWARE_ADDRESSES, type PowerRecord, readRecord, writeRecord } from '../../operations/power/record';
 import { shutDown, shutDownGroups, unreachableError } from '../../operations/power/shut-down';
 import { stopOrder } from '../../operations/power/stop-order';
-import { hold, servicesToHold } from '../../operations/volumes/holds';
+import { pinTemporarily, servicesNeedingPins } from '../../operations/volumes/temporary-pins';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { environmentFile, mergedSettingsIn } from '../project/environment-file';
 import { resourcesOf } from '../project/pulumi/state';
@@ -102,7 +102,7 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   const unreachable: string[] = [];
   for (const group of groups) {
     // Without quorum, the lock would stay, and `on` would have to wait for it.
-    if (group.some(({ role }) => role === 'manager')) await access.lock.release();
+    if (group.some(({ role }) => role === 'manager')) await access.lock.unlock();
     const result = await shutDown(access, group, { switchedOff, noteSwitchedOff }, signal, log);
     failures.push(...result.failures);
     unreachable.push(...result.unreachable);
@@ -133,11 +133,11 @@ async function stopAll(
     return [];
   }
   const access = { environment, onManager: on, machineOf };
-  const stateful = servicesToHold(snapshot);
+  const stateful = servicesNeedingPins(snapshot);
   for (const { service, nodes, volumes } of stateful) {
     log(service.Spec.Name, `stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
   }
-  await hold(on, stateful, loggingContext('services', signal, log));
+  await pinTemporarily(on, stateful, loggingContext('services', signal, log));
   const running = snapshot.services.map(({ Spec }) => Spec.Name);
   const groups = stopOrder(stackOrders(resources), running);
   // A service that a rollback has brought back is in no group, and ends with its machine.

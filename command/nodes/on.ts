@@ -10,7 +10,7 @@ import { NoManager } from '../../operations/access/no-manager';
 import { instancesAmong, startInstances, withAddresses, type Ec2Instance } from '../../operations/power/ec2';
 import { readRecord, writeRecord, type PowerRecord } from '../../operations/power/record';
 import { wake } from '../../operations/power/wake';
-import { release } from '../../operations/volumes/holds';
+import { removeTemporaryPins } from '../../operations/volumes/temporary-pins';
 import { showSummary } from '../deploy/summary/show-summary';
 import { prepareState, up } from '../deploy/up';
 import { withEnvironment, type RunningEnvironment } from '../open';
@@ -49,7 +49,7 @@ export function addOn(program: Command): void {
       endInterruption();
       const run = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] }, screen);
       if (run.status === 0) {
-        await withEnvironment(target, { signal: interruption() }, releaseOtherServices);
+        await withEnvironment(target, { signal: interruption() }, unpinOtherServices);
         writeRecord(project.folder, environment, { hardwareAddresses: record.hardwareAddresses });
         project.noteFinished(environment);
         await showSummary(target, screen, run, { allNodes: true });
@@ -92,16 +92,16 @@ async function switchOn(running: RunningEnvironment, record: PowerRecord): Promi
   if (signal.aborted) throw new Error(withFix('interrupted', `to continue, run: ${commandLine('on', environment)}`));
 }
 
-/** Releases the services that `off` has held and no stack has deployed again, such as those made by hand. */
-async function releaseOtherServices({ onManager, withLock, signal }: RunningEnvironment): Promise<void> {
+/** Unpins the services that `off` has pinned and no stack has deployed again, such as those made by hand. */
+async function unpinOtherServices({ onManager, withLock, signal }: RunningEnvironment): Promise<void> {
   const context = { signal, status: print };
   const { readySeconds } = withDefaultLimits({});
   // If no manager answers, the summary says so.
-  await withLock('a start of the services', () => release(onManager, () => true, context, readySeconds)).catch(
-    (error: unknown) => {
-      if (!(error instanceof NoManager)) throw error;
-    },
-  );
+  await withLock('a start of the services', () =>
+    removeTemporaryPins(onManager, () => true, context, readySeconds),
+  ).catch((error: unknown) => {
+    if (!(error instanceof NoManager)) throw error;
+  });
 }
 
 /** How to wait for machines of one kind. */

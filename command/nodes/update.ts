@@ -6,7 +6,7 @@ import { hostnameOf, isAt } from '../../core/swarm/membership/nodes';
 import { readSwarm } from '../../operations/access/services';
 import { isDrainedByProvider } from '../../operations/update/drain';
 import { findUpdates, updateNodes, type UpdateResult } from '../../operations/update/update';
-import { pauseNotice, servicesToHold } from '../../operations/volumes/holds';
+import { downtimeNotice, servicesNeedingPins } from '../../operations/volumes/temporary-pins';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { environmentCommand, targetOf } from '../target';
 import { machineLog } from '../terminal/node-lines';
@@ -38,7 +38,7 @@ export function addUpdate(program: Command): void {
           await running.requireOwnSwarm();
           const found = await findUpdates(running.access, chosen, signal);
           console.log(updatesTable(found));
-          await announcePauses(running, found);
+          await announceDowntime(running, found);
           const isDone = check
             ? found.every(hasSucceeded)
             : await running.withLock('an update of the machines', () => update(running, found));
@@ -54,16 +54,16 @@ export function addUpdate(program: Command): void {
 }
 
 /** Names the services that will wait for their nodes, while the user can still choose another time. */
-async function announcePauses(running: RunningEnvironment, found: readonly UpdateResult[]): Promise<void> {
+async function announceDowntime(running: RunningEnvironment, found: readonly UpdateResult[]): Promise<void> {
   const names = new Set(found.filter(needsUpdate).map(({ name }) => name));
   if (names.size === 0) return;
   const { access, nodes: all, managers, quietly: context, signal } = running;
   try {
     const manager = await access.liveManager({ managers }, context);
-    const services = servicesToHold(await readSwarm((work) => work(manager), context));
+    const services = servicesNeedingPins(await readSwarm((work) => work(manager), context));
     for (const machine of all.filter(({ name }) => names.has(name))) {
       const pausing = services.filter(({ nodes }) => nodes.some((node) => isAt(node, machine)));
-      for (const stateful of pausing) machineLog(all)(machine.name, `in its update, ${pauseNotice(stateful)}`);
+      for (const stateful of pausing) machineLog(all)(machine.name, `in its update, ${downtimeNotice(stateful)}`);
     }
   } catch (error) {
     signal.throwIfAborted();

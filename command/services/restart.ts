@@ -4,7 +4,7 @@ import { dockerCommand, inspectCommand, jobCommand } from '../../core/command-li
 import type { ApiService } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
-import { isHalted } from '../../core/swarm/services/halt';
+import { isStoppedForUpdate } from '../../core/swarm/services/stop-for-update';
 import { isJob } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
 import { loggingContext } from '../../operations/context';
@@ -68,7 +68,7 @@ export function assertRestartable(environment: string, { Spec, ServiceStatus }: 
       ),
     );
   }
-  if (!isHalted(Spec) && (Mode.Replicated?.Replicas ?? ServiceStatus?.DesiredTasks) === 0) {
+  if (!isStoppedForUpdate(Spec) && (Mode.Replicated?.Replicas ?? ServiceStatus?.DesiredTasks) === 0) {
     throw new Error(
       `${Name} has no tasks to restart: ${Mode.Global ? 'no active node meets its placement rules' : 'it has 0 replicas'}`,
     );

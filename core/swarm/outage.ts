@@ -37,7 +37,7 @@ export function isOutage(specs: readonly ServiceSpec[], nodes: readonly ApiNode[
 /** True if a service stays below its replicas until a node that is Down comes back. */
 export function needsDownNode(spec: ServiceSpec, nodes: readonly ApiNode[]): boolean {
   const fitting = fittingNodes(spec, nodes);
-  const isShort = roomOn(fitting.filter(takesTasks), spec) < replicasOf(spec);
+  const isShort = roomOn(fitting.filter(takesTasks), spec) < tasksToPlace(spec);
   return isShort && fitting.some(({ Status }) => Status.State === 'down');
 }
 
@@ -46,7 +46,7 @@ export function shortagesOf(specs: readonly ServiceSpec[], stack: RunningStack):
 }
 
 function shortageOf(spec: ServiceSpec, { services, nodes, networkNames }: RunningStack): Shortage | undefined {
-  const replicas = replicasOf(spec);
+  const replicas = tasksToPlace(spec);
   if (replicas === 0) return undefined;
   const running = services.find(({ Spec }) => Spec.Name === spec.Name);
   const fitting = fittingNodes(spec, nodes);
@@ -78,12 +78,12 @@ export function fittingNodes(spec: ServiceSpec, nodes: readonly ApiNode[]): ApiN
 }
 
 /** A job or a global service needs one node. */
-function replicasOf({ Mode }: ServiceSpec): number {
+function tasksToPlace({ Mode }: ServiceSpec): number {
   return Mode.Replicated?.Replicas ?? 1;
 }
 
 function roomOn(nodes: readonly ApiNode[], spec: ServiceSpec): number {
-  return nodes.length * Math.min(replicasPerNode(spec), replicasOf(spec));
+  return nodes.length * Math.min(replicasPerNode(spec), tasksToPlace(spec));
 }
 
 function replicasPerNode({ TaskTemplate, EndpointSpec }: ServiceSpec): number {

@@ -131,8 +131,8 @@ export class Access {
     work: (manager: ConnectedMachine) => Promise<T>,
     avoid?: string,
   ): Promise<T> {
-    const patienceMs = 1000 * withDefaultLimits(swarm.limits).quorumSeconds;
-    let deadline = Date.now() + patienceMs;
+    const quorumWaitMs = 1000 * withDefaultLimits(swarm.limits).quorumSeconds;
+    let deadline = Date.now() + quorumWaitMs;
     let hasFailed = false;
     for (;;) {
       const cached = hasFailed ? undefined : this.cachedManager(swarm, avoid);
@@ -144,13 +144,13 @@ export class Access {
         context.signal.throwIfAborted();
         const mayRetry = mayComeBack(error, context.waitsForElectionsOnly);
         // Noticing that a manager has died during the work can take longer than the whole wait for another one.
-        if (!hasFailed && !(error instanceof NoManager)) deadline = Date.now() + patienceMs;
+        if (!hasFailed && !(error instanceof NoManager)) deadline = Date.now() + quorumWaitMs;
         hasFailed = true;
         if (cached && mayRetry) {
           if (this.last?.manager === cached) this.last.at = 0;
           continue;
         }
-        if (context.waitsForElectionsOnly) deadline = this.electionDeadline ??= Date.now() + patienceMs;
+        if (context.waitsForElectionsOnly) deadline = this.electionDeadline ??= Date.now() + quorumWaitMs;
         if (!mayRetry || Date.now() > deadline) throw error;
         context.status(`waiting for a manager that answers${swarm.managers.length > 1 ? ' and has quorum' : ''}`);
         await sleep(MANAGER_RETRY_MS);
@@ -278,7 +278,7 @@ export class Access {
   }
 
   async close(): Promise<void> {
-    await this.lock.release();
+    await this.lock.unlock();
     await this.pool.close();
   }
 }

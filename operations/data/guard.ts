@@ -14,7 +14,7 @@ import { type DataPlan, mayLeaveItsData, planData, type StackChange } from '../.
 import { type DataRecord } from '../../core/swarm/data/record';
 import { isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { imageOf } from '../../core/swarm/releases/undo';
-import { unhalted } from '../../core/swarm/services/halt';
+import { withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { stackOf } from '../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { nodesWithDataOf } from '../../core/swarm/volumes/location';
@@ -24,7 +24,7 @@ import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { type Logins } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
-import { resume } from '../services/halt';
+import { endUpdateStop } from '../services/stop-for-update';
 import { stopped, stopServices } from '../services/stop';
 import { waitForServices } from '../services/wait';
 import { readNextImage } from './images';
@@ -38,8 +38,8 @@ import { type Rescue, rescueUnnamed, undoRescue } from './unnamed';
 /** A change was refused before any service was changed. */
 export class DataRefusal extends StepError {}
 
-/** How a refusal names the work. */
-export interface Occasion {
+/** The attempted change, as a refusal names it. */
+export interface AttemptedChange {
   /** Such as `stack shop`. */
   machine: string;
   /** Such as `deploying it (no service was changed)`. */
@@ -53,7 +53,7 @@ export interface Occasion {
 /** @throws DataRefusal if there are any losses, unless the user has agreed */
 export function refuseLosses(
   losses: readonly Cause[],
-  { command, machine, step }: Occasion,
+  { command, machine, step }: AttemptedChange,
   environment: string,
   context: Pick<StepContext, 'warn'>,
 ): void {
@@ -78,7 +78,7 @@ export interface GuardedChange extends StackChange {
   /** The key of each volume in the compose file, by its name on the swarm. Default: unknown. */
   keys?: ReadonlyMap<string, string>;
   /** Absent for work that must go on in any case, as a shutdown or a restore. */
-  occasion?: Occasion;
+  attempted?: AttemptedChange;
 }
 
 export class DataGuard {
@@ -104,25 +104,25 @@ export class DataGuard {
     { environment, onManager, machineOf }: DataAccess,
     context: StepContext,
   ): Promise<DataGuard> {
-    const { record, snapshot, specs, touched, occasion, logins = {}, keys = new Map() } = change;
+    const { record, snapshot, specs, touched, attempted, logins = {}, keys = new Map() } = change;
     const reader = new NodeReader(machineOf, context.signal);
     const inventory = await takeInventory(record, snapshot, reader);
-    const starting = occasion ? specs.filter(({ Name }) => touched.has(Name)) : [];
+    const starting = attempted ? specs.filter(({ Name }) => touched.has(Name)) : [];
     const pulls = await Promise.all(
       starting.map((spec) => readNextImage(spec, inventory, { reader, onManager, logins }, context)),
     );
     const failure = pulls.find((one) => one !== undefined);
-    if (occasion && failure) throw new DataRefusal({ ...occasion, ...failure });
+    if (attempted && failure) throw new DataRefusal({ ...attempted, ...failure });
     await readNextPlaces(specs, inventory, reader);
     const plan = planData(change, inventory);
     const losses = plan.losses.map((loss) => {
       const { cause, fix } = describeLoss(loss, inventory, environment, keys);
-      return { reason: loss.reason, cause, fix: (loss.reason === 'mount' ? occasion?.withoutEdit : undefined) ?? fix };
+      return { reason: loss.reason, cause, fix: (loss.reason === 'mount' ? attempted?.withoutEdit : undefined) ?? fix };
     });
-    if (occasion)
+    if (attempted)
       refuseLosses(
         losses.filter(({ reason }) => reason !== 'target'),
-        occasion,
+        attempted,
         environment,
         context,
       );
@@ -142,17 +142,17 @@ export class DataGuard {
   /**
    * Takes the files out of the unnamed volumes of the tasks that are about to end. A service with data there is restarted
    * with mounts for it.
-   * @param leavesHalted true if the caller starts or removes these services next
+   * @param leavesStopped true if the caller starts or removes these services next
    * @returns true if a service was changed
    */
-  async secure({ leavesHalted = false } = {}): Promise<boolean> {
+  async secure({ leavesStopped = false } = {}): Promise<boolean> {
     const { inventory, plan, access, context } = this;
     await secureAll(this.predecessors, undefined);
     for (const ending of plan.ending) {
       await this.rescue(ending);
       if (ending.carries.length === 0) continue;
       await secureService(ending, inventory, access, context);
-      if (!leavesHalted) await this.restart(ending.service);
+      if (!leavesStopped) await this.restart(ending.service);
     }
     access.reader.forgetDisks();
     return plan.ending.some(({ carries }) => carries.length > 0);
@@ -209,9 +209,9 @@ export class DataGuard {
   async writeRecord(): Promise<Inventory | undefined> {
     if (await this.isWithoutData()) return undefined;
     const { change, inventory, access, context } = this;
-    const { record, specs, touched, occasion } = change;
+    const { record, specs, touched, attempted } = change;
     const isAccepted = (service: string, now: Inventory): boolean =>
-      occasion !== undefined &&
+      attempted !== undefined &&
       touched.has(service) &&
       (allowsEmptyVolumes(access.environment) || hasPassedCheck(service, inventory, now));
     const isRemoved = (service: string): boolean => touched.has(service) && !specs.some(({ Name }) => Name === service);
@@ -258,7 +258,7 @@ export class DataGuard {
   /** A version that doesn't run must not block the change that repairs it, so the result doesn't count. */
   private async restart({ ID, Spec }: ApiService): Promise<void> {
     const { onManager } = this.access;
-    await resume(onManager, ID, this.context);
+    await endUpdateStop(onManager, ID, this.context);
     const before = new Set(this.inventory.tasks.map((task) => task.ID));
     const wait = {
       services: new Set([Spec.Name]),
@@ -282,7 +282,7 @@ export async function checkServices(
   isTouched: Selection,
   access: DataAccess,
   context: StepContext,
-  occasion?: Occasion,
+  attempted?: AttemptedChange,
   nodeId?: string,
 ): Promise<DataGuard[]> {
   const snapshot = await readSwarm(access.onManager, context);
@@ -292,7 +292,7 @@ export async function checkServices(
   const checks = records.map((record) => {
     const specs = snapshot.services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) === record.stack);
     const touched = new Set(specs.filter((spec) => selected.includes(spec)).map(({ Name }) => Name));
-    return DataGuard.check({ record, snapshot, specs, touched, occasion, nodeId }, access, context);
+    return DataGuard.check({ record, snapshot, specs, touched, attempted, nodeId }, access, context);
   });
   return Promise.all(checks);
 }
@@ -302,16 +302,16 @@ export async function guardServices(
   isTouched: Selection,
   access: DataAccess,
   context: StepContext,
-  occasion?: Occasion,
+  attempted?: AttemptedChange,
 ): Promise<boolean> {
-  return secureAll(await checkServices(isTouched, access, context, occasion), occasion);
+  return secureAll(await checkServices(isTouched, access, context, attempted), attempted);
 }
 
-async function secureAll(guards: readonly DataGuard[], occasion: Occasion | undefined): Promise<boolean> {
+async function secureAll(guards: readonly DataGuard[], attempted: AttemptedChange | undefined): Promise<boolean> {
   let hasChanged = false;
   for (const guard of guards) {
     const isSecured = await guard.secure();
-    const isAgreed = occasion !== undefined && guard.plan.losses.length > 0;
+    const isAgreed = attempted !== undefined && guard.plan.losses.length > 0;
     for (const service of isAgreed ? guard.inventory.services : [])
       await guard.prepare(service.Spec.Name, homesOf(service, guard.inventory));
     if (isSecured || isAgreed) await guard.writeRecord();
@@ -324,23 +324,23 @@ async function secureAll(guards: readonly DataGuard[], occasion: Occasion | unde
 export async function secureAndStop(names: readonly string[], access: DataAccess, context: StepContext): Promise<void> {
   const secured: DataGuard[] = [];
   for (const guard of await checkServices(({ Spec }) => names.includes(Spec.Name), access, context))
-    if (await guard.secure({ leavesHalted: true })) secured.push(guard);
-  await stopServices(access.onManager, names, context, (spec) => stopped(unhalted(spec)));
+    if (await guard.secure({ leavesStopped: true })) secured.push(guard);
+  await stopServices(access.onManager, names, context, (spec) => stopped(withoutUpdateStop(spec)));
   for (const guard of secured) await guard.record();
 }
 
 /** Guards the services of a node while `work` drains it, or lets it take tasks again. A dead node's tasks have ended already. */
 export async function guardNode<Result>(
-  { nodeId, occasion }: { nodeId: string; occasion?: Occasion },
+  { nodeId, attempted }: { nodeId: string; attempted?: AttemptedChange },
   access: DataAccess,
   context: StepContext,
   work: () => Promise<Result>,
 ): Promise<Result> {
   const isOnNode: Selection = (service, snapshot) =>
     nodesWithDataOf(service, snapshot).some((node) => node.ID === nodeId && isReady(node));
-  const guards = await checkServices(isOnNode, access, context, occasion, nodeId);
+  const guards = await checkServices(isOnNode, access, context, attempted, nodeId);
   try {
-    await secureAll(guards, occasion);
+    await secureAll(guards, attempted);
     return await work();
   } catch (error) {
     for (const guard of guards) await guard.undoRescues();

@@ -17,16 +17,16 @@ import { type ConnectedMachine } from '../access/access';
 import { type Logins } from '../access/registry-logins';
 import { changeService, ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
-import { halt } from '../services/halt';
+import { stopForUpdate } from '../services/stop-for-update';
 import { inspectPaths, runOnFiles } from '../volumes/files';
-import { pin } from '../volumes/holds';
+import { pin } from '../volumes/temporary-pins';
 import { pullImage } from './images';
 import { type DataAccess, type NodeReader } from './reader';
 import { createVolume, removeEmptied } from './unnamed';
 
 /**
- * Halts a service, moves its rescued files into place, and adds the mounts and a pin to the version that ran. So a failed
- * release returns to a version with the data. The service stays halted, also after an interruption.
+ * Stops a service, moves its rescued files into place, and adds the mounts and a pin to the version that ran. So a failed
+ * release returns to a version with the data. The service stays stopped, also after an interruption.
  */
 export async function secureService(
   { service, carries }: { service: ApiService; carries: readonly Carry[] },
@@ -35,7 +35,7 @@ export async function secureService(
   context: StepContext,
 ): Promise<void> {
   const { ID, Spec } = service;
-  await halt(onManager, service, context, { purpose: 'to move its files out of an unnamed volume' });
+  await stopForUpdate(onManager, service, context, { purpose: 'to move its files out of an unnamed volume' });
   for (const carry of carries) {
     await moveIntoPlace(Spec, carry, await reader.connect(carry.node), context).catch((error: unknown) => {
       context.warn(`${Spec.Name} stays stopped, with all its files, until you run this again`);

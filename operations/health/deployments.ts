@@ -1,9 +1,9 @@
-/** Finds stacks that don't run what their files say, and whatever else the last deployment has left undone. */
+/** Finds stacks that don't run what their files say, and whatever else the last deployment has left unfinished. */
 import { commandLine } from '../../core/command-line';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
 import { describeResource } from '../../core/state/subject';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
-import type { UndoneStep, UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import type { UnfinishedStep, UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { listFirst } from '../../core/text/list-first';
 import type { DeclaredEnvironment, DeclaredStack } from './declared';
 import { type Finding, isProblem } from './findings';
@@ -25,12 +25,12 @@ const MOST_NAMED = 8;
 export function releaseNotices(
   stacks: readonly DeclaredStack[],
   histories: ReadonlyMap<string, History>,
-  undone: readonly UndoneStep[] = [],
+  unfinishedSteps: readonly UnfinishedStep[] = [],
 ): ReleaseNotice[] {
   const notices = stacks.flatMap(({ name: stack, urn, hasFailed }): ReleaseNotice[] => {
     const history = histories.get(stack) ?? { releases: [] };
     const isRolledBack = history.rolledBackTo !== undefined;
-    const { error } = undone.find((step) => step.urn === urn) ?? {};
+    const { error } = unfinishedSteps.find((step) => step.urn === urn) ?? {};
     // After a rollback, the state still records the failure that led to it.
     const isFailed = error !== undefined || (hasFailed && !isRolledBack);
     if (!isFailed && !isRolledBack) return [];
@@ -78,7 +78,7 @@ function problem(message: string, fix: string, details: readonly string[] = []):
   return { severity: 'problem', kind: 'deployment', message, details: [...new Set(details)].slice(0, MOST_NAMED), fix };
 }
 
-function listOf(steps: readonly UndoneStep[]): string {
+function listOf(steps: readonly UnfinishedStep[]): string {
   const names = [...new Set(steps.map(({ urn }) => describeResource(urn)))];
   return listFirst(names, MOST_NAMED);
 }

@@ -26,7 +26,7 @@ const CONNECTION_SECONDS = 30;
 const CERTIFICATE_SECONDS = 30;
 
 /** Longest time to watch for repeated crashes. Three crashes in a row take less time. */
-const TRIAL_SECONDS = 600;
+const CRASH_WATCH_SECONDS = 600;
 
 /**
  * The part of an environment that a command is responsible for. Problems elsewhere are reported, but don't fail the
@@ -39,11 +39,11 @@ export interface Scope {
   nodes?: 'members' | 'ready';
 }
 
-export interface Patience {
+export interface WaitOptions {
   /** Seconds to wait for nodes that have to be ready. */
   nodeSeconds: number;
   /** Returns true for a certificate that is worth waiting for. Default: none is. */
-  isComing?: (certificate: CertificateHealth) => boolean;
+  isBeingIssued?: (certificate: CertificateHealth) => boolean;
   /** Gets a line whenever the reason to wait changes. */
   status: (line: string) => void;
 }
@@ -59,7 +59,7 @@ export async function awaitHealth(
   declared: DeclaredEnvironment,
   access: HealthAccess,
   scope: Scope,
-  { nodeSeconds, isComing, status }: Patience,
+  { nodeSeconds, isBeingIssued, status }: WaitOptions,
 ): Promise<Settled> {
   const deployments = await readDeployments(declared, access);
   const wanted = deployments.services.filter(({ name, stack }) => scope.hasService(name, stack));
@@ -84,7 +84,8 @@ export async function awaitHealth(
     if (service) return `${service.name}: ${service.problems.join('; ')}`;
     for (const { name, waitsFor } of services) {
       const verdict = crashes.get(name);
-      if (!waitsFor && verdict?.kind === 'waiting' && isWithin(TRIAL_SECONDS)) return describeTrial(name, verdict);
+      if (!waitsFor && verdict?.kind === 'waiting' && isWithin(CRASH_WATCH_SECONDS))
+        return describeTrial(name, verdict);
     }
     const node = nodes.find(({ problem, isUndeclared }) => problem !== undefined && !isUndeclared);
     return node && scope.nodes === 'ready' && isWithin(nodeSeconds) ? `${node.name}: ${node.problem}` : undefined;
@@ -107,7 +108,7 @@ export async function awaitHealth(
     if (broken) return `${broken.target}: ${broken.cause ?? ''}`;
     const error = siteErrors.find(({ service }) => mayWaitFor(service, RECOVERY_SECONDS));
     if (error) return error.cause;
-    const certificate = isComing && isWithin(CERTIFICATE_SECONDS) ? certificates.find(isComing) : undefined;
+    const certificate = isBeingIssued && isWithin(CERTIFICATE_SECONDS) ? certificates.find(isBeingIssued) : undefined;
     return certificate && `the certificate of ${certificate.name}`;
   };
 

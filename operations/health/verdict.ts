@@ -87,7 +87,7 @@ export function verdictOn(
     ...more,
   ];
   const findings = bySeverity(findingsDuring(observed.running, all)).map((finding) =>
-    mindingRollbacks(finding, commandLine('up', name), rolledBack),
+    withRollbackCaution(finding, commandLine('up', name), rolledBack),
   );
   return { isHealthy: !findings.some(isProblem), ...observed, findings };
 }
@@ -96,7 +96,7 @@ export function verdictOn(
  * Adds a caution to each fix that runs `up`, as `up` would deploy the releases again that the user has rolled back.
  * @param rolledBack names of stacks
  */
-function mindingRollbacks(finding: Finding, up: string, rolledBack: readonly string[]): Finding {
+function withRollbackCaution(finding: Finding, up: string, rolledBack: readonly string[]): Finding {
   if (rolledBack.length === 0 || !finding.fix?.includes(up)) return finding;
   const first = `revert or fix the files of ${rolledBack.join(', ')}, as up ends a rollback`;
   return { ...finding, fix: `${first}; then, ${finding.fix}` };

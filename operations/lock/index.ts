@@ -10,7 +10,7 @@ import { type EngineApi } from '../../core/docker/engine-api';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type Holder } from '../../core/swarm/lock';
 import { mayComeBack, NoManager } from '../access/no-manager';
-import { type FindManager, Hold } from './hold';
+import { type FindManager, AcquiredLocks } from './acquired';
 import { holderFor } from './holder';
 import { type LockContext } from './lease';
 
@@ -30,9 +30,9 @@ type AskManagers = (managers: MachineEndpoint[], swarmId: string, signal: AbortS
 
 export class SwarmLock {
   holder: Holder = holderFor(process.pid);
-  private hold?: Hold;
+  private acquired?: AcquiredLocks;
   private users = 0;
-  private releasing?: Promise<void>;
+  private unlocking?: Promise<void>;
   /** By the id of the swarm, and by name. */
   private readonly managers = new Map<string, Map<string, MachineEndpoint>>();
   /** Id of the swarm whose manager has answered last. */
@@ -41,7 +41,7 @@ export class SwarmLock {
   constructor(private readonly askManagers: AskManagers) {}
 
   get isHeld(): boolean {
-    return this.answering !== undefined && this.hold?.has(this.answering) === true;
+    return this.answering !== undefined && this.acquired?.has(this.answering) === true;
   }
 
   /** Records that one of these managers has answered for a swarm. */
@@ -61,7 +61,7 @@ export class SwarmLock {
         failure.throwIfAborted();
       });
     } finally {
-      if (--this.users === 0) await this.release();
+      if (--this.users === 0) await this.unlock();
     }
   }
 
@@ -72,29 +72,32 @@ export class SwarmLock {
    */
   async acquire(what: string, context: LockContext): Promise<AbortSignal> {
     this.users++;
-    await this.releasing;
-    const hold = (this.hold ??= new Hold({ holder: this.holder, what, token: randomUUID() }, this.findManager));
-    hold.signal.throwIfAborted();
+    await this.unlocking;
+    const acquired = (this.acquired ??= new AcquiredLocks(
+      { holder: this.holder, what, token: randomUUID() },
+      this.findManager,
+    ));
+    acquired.signal.throwIfAborted();
     const swarmId = this.answering;
-    if (swarmId === undefined || hold.has(swarmId)) return hold.signal;
+    if (swarmId === undefined || acquired.has(swarmId)) return acquired.signal;
     try {
-      await hold.confirm(swarmId, await this.findManager(swarmId, context.signal), context);
+      await acquired.confirm(swarmId, await this.findManager(swarmId, context.signal), context);
     } catch (error) {
       if (!(error instanceof NoManager) && !mayComeBack(error)) throw error;
       this.answering = undefined;
     }
-    return hold.signal;
+    return acquired.signal;
   }
 
   /** Does nothing unless this process has asked for the lock. @throws LockRefusal, LockLost */
   async confirm({ api, swarm }: Manager, context: LockContext): Promise<void> {
-    await this.hold?.confirm(swarm.ID, api, context);
+    await this.acquired?.confirm(swarm.ID, api, context);
   }
 
-  async release(): Promise<void> {
-    if (this.hold) this.releasing = this.hold.release();
-    this.hold = undefined;
-    await this.releasing;
+  async unlock(): Promise<void> {
+    if (this.acquired) this.unlocking = this.acquired.unlock();
+    this.acquired = undefined;
+    await this.unlocking;
   }
 
   private readonly findManager: FindManager = async (swarmId, signal) => {

@@ -8,14 +8,14 @@ import type { ServiceConvergence } from '../../core/swarm/services/rollout/conve
 import type { FirstStarts } from '../../core/swarm/services/rollout/first-start';
 import type { Logins } from '../access/registry-logins';
 import type { StackView } from '../access/services';
-import type { DataGuard, Occasion } from '../data/guard';
+import type { DataGuard, AttemptedChange } from '../data/guard';
 import type { ImageNeeds } from '../images/provide';
 import type { WantedServices } from '../stacks/services';
 
 export interface ReleasePlan<Result = unknown, Guard = DataGuard | undefined> {
   /** Undefined for a service that belongs to no stack. */
   stack: string | undefined;
-  occasion: Occasion;
+  attempted: AttemptedChange;
   /** The services to apply, before they get the pins and mounts for their data. */
   specs: readonly ServiceSpec[];
   /** Names of services. Each wave starts when the earlier ones have converged. */

@@ -104,7 +104,7 @@ export async function findObstacles(
 /** @throws ReleaseRefusal unless there are none */
 export function refuseObstacles(
   obstacles: readonly Obstacle[],
-  { occasion: { machine, step }, stack = '', root }: Pick<ReleasePlan, 'occasion' | 'stack' | 'root'>,
+  { attempted: { machine, step }, stack = '', root }: Pick<ReleasePlan, 'attempted' | 'stack' | 'root'>,
 ): void {
   if (obstacles.length === 0) return;
   const lines = obstacles.map(({ service, cause, image }) =>
@@ -119,7 +119,7 @@ export function refuseObstacles(
  * @throws ReleaseRefusal
  */
 async function refuseDeadRoutes(
-  { specs, occasion, timeoutSeconds }: ReleasePlan,
+  { specs, attempted, timeoutSeconds }: ReleasePlan,
   swarm: SwarmSnapshot,
   access: DataAccess,
   context: StepContext,
@@ -138,7 +138,7 @@ async function refuseDeadRoutes(
       );
       if (!fault) return { done: true };
       if (Date.now() < deadline) return { pending: fault.cause };
-      throw new ReleaseRefusal({ machine: occasion.machine, step: occasion.step, ...fault });
+      throw new ReleaseRefusal({ machine: attempted.machine, step: attempted.step, ...fault });
     },
   );
 }

@@ -2,7 +2,7 @@
 import type { ReleaseAccess } from '.';
 import { subcommandLine } from '../../core/command-line';
 import type { ApiService, ServiceSpec } from '../../core/docker/types';
-import { unhalted } from '../../core/swarm/services/halt';
+import { withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { forceUpdateOf } from '../../core/swarm/services/rebalance';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { reasonToWait } from '../../core/swarm/volumes/location';
@@ -14,7 +14,7 @@ import type { StepContext } from '../context';
 import { checkServices } from '../data/guard';
 import type { DataAccess } from '../data/reader';
 import { readStack } from '../stacks/view';
-import { endHolds, holdWithData } from './holds';
+import { unpinServices, pinServicesWithData } from './pins';
 import { release } from './index';
 import type { ReleasePlan } from './plan';
 
@@ -47,16 +47,16 @@ async function planOf(
   const { environment, onManager } = access;
   const isNamed = ({ Spec }: ApiService): boolean => names.includes(Spec.Name);
   const specsIn = ({ services }: StackView): ServiceSpec[] =>
-    services.filter(isNamed).map(({ Spec }) => unhalted(change?.(Spec) ?? Spec));
+    services.filter(isNamed).map(({ Spec }) => withoutUpdateStop(change?.(Spec) ?? Spec));
   const [before, logins] = await Promise.all([
     readStack(stack, onManager, context),
     onManager((manager) => loginsFor(manager, registries, context)),
   ]);
   const command = subcommandLine('restart', environment, names[0] ?? '');
-  const occasion = { machine: names.join(', '), step: 'restarting it (nothing was changed)', command };
+  const attempted = { machine: names.join(', '), step: 'restarting it (nothing was changed)', command };
   return {
     stack,
-    occasion,
+    attempted,
     logins,
     timeoutSeconds,
     specs: specsIn(before),
@@ -64,10 +64,10 @@ async function planOf(
     isUnwanted: () => false,
     forcedIn: ({ services }) =>
       new Map(services.filter(isNamed).map((service) => [service.Spec.Name, forceUpdateOf(service) + 1])),
-    checkData: async () => (await checkServices(isNamed, access, context, occasion))[0],
+    checkData: async () => (await checkServices(isNamed, access, context, attempted))[0],
     place: async (guard) => {
-      await guard?.secure({ leavesHalted: true });
-      const stateful = await holdWithData(names, guard, onManager, context);
+      await guard?.secure({ leavesStopped: true });
+      const stateful = await pinServicesWithData(names, guard, onManager, context);
       const waiting = stateful.flatMap((one) =>
         change && reasonToWait(one.service.Spec, one) ? one.service.Spec.Name : [],
       );
@@ -78,7 +78,7 @@ async function planOf(
       return { specs: specsIn(found), waiting: new Set(waiting), found, logins: {} };
     },
     record: async ({ services }) => {
-      await endHolds(names, onManager, context);
+      await unpinServices(names, onManager, context);
       return services.filter(({ name }) => names.includes(name));
     },
   };

@@ -25,7 +25,7 @@ import type { DataAccess } from '../data/reader';
 import { blankRecord, readRecords } from '../data/record';
 import type { Investigation } from '../services/diagnose';
 import { findDowngrades } from './downgrades';
-import { endHolds, holdWithData } from './holds';
+import { unpinServices, pinServicesWithData } from './pins';
 import { release } from './index';
 import { markRolledBack } from '../stacks/history';
 import { placeDuringOutage } from '../stacks/outage';
@@ -109,13 +109,13 @@ async function planOf(
     plan(),
   ]);
   const names = specs.map(({ Name }) => Name);
-  const occasion = {
+  const attempted = {
     machine: `stack ${stack}`,
     step: 'rolling it back (no service was changed)',
     command: subcommandLine('rollback', environment, stack, '--to', String(to.number)),
     withoutEdit: 'to keep the data, take your other changes back in the files, and run up',
   };
-  const change = { stack, specs, logins, occasion, touched: new Set([...names, ...removed]) };
+  const change = { stack, specs, logins, attempted, touched: new Set([...names, ...removed]) };
   return {
     ...change,
     timeoutSeconds,
@@ -128,7 +128,7 @@ async function planOf(
     place: async (guard) => {
       await guard?.secure();
       const waiting = new Set<string>();
-      for (const stateful of await holdWithData(names, guard, onManager, context)) {
+      for (const stateful of await pinServicesWithData(names, guard, onManager, context)) {
         const { Spec } = stateful.service;
         const reason = reasonToWait(Spec, stateful);
         if (reason === undefined) continue;
@@ -148,7 +148,7 @@ async function planOf(
       await begin();
       return { specs: placed.specs, waiting, found };
     },
-    record: () => endHolds(names, onManager, context),
+    record: () => unpinServices(names, onManager, context),
   };
 }
 

@@ -14,7 +14,7 @@ import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
 import type { Investigation } from '../services/diagnose';
 import { FirstStartWatch } from '../services/first-start';
-import { forgetHalt } from '../services/halt';
+import { overwriteStoppedPreviousSpec } from '../services/stop-for-update';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
 import { explainFailures } from '../stacks/failures';
 import { watchingJobs } from '../stacks/jobs';
@@ -125,7 +125,7 @@ export class Rollout<Result> {
   async record(): Promise<Result> {
     const { plan, checked, context } = this;
     const { services = [], readings = [] } = this.verdict ?? {};
-    for (const id of this.begun.all.halted) await forgetHalt(this.access.onManager, id, context);
+    for (const id of this.begun.all.stoppedIds) await overwriteStoppedPreviousSpec(this.access.onManager, id, context);
     for (const { id, tasks, running } of services) if (tasks.length > running) await this.dropSurplusTasks(id);
     await this.prune((service) => plan.isUnwanted(service) && !plan.spared?.includes(service.Spec.Name));
     const inventory = await this.recordData();
@@ -207,7 +207,7 @@ export class Rollout<Result> {
   private async goBack(failed: readonly ServiceConvergence[]): Promise<string[]> {
     const { plan, access, context } = this;
     const { all: wave, placed } = this.begun;
-    const label = `roll back ${plan.stack ?? plan.occasion.machine}`;
+    const label = `roll back ${plan.stack ?? plan.attempted.machine}`;
     const demands = asBefore(this.checked.baseline, plan.timeoutSeconds);
     context.report?.({ state: 'running', label });
     const outcome = await undoDeployment(

@@ -5,16 +5,16 @@ import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
 import { type FailedDeployment, planUndo, sharesStorage, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
-import { isHalted, unhalted } from '../../core/swarm/services/halt';
+import { isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { isJob } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
-import { needsHalt } from '../../core/swarm/services/slow-stop';
+import { mustStopBeforeUpdate } from '../../core/swarm/services/slow-stop';
 import { hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
 import type { RunOnManager } from '../access/access';
 import { ignoreConflict, type StackView } from '../access/services';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
-import { forgetHalt, haltBeforeUpdate } from '../services/halt';
+import { overwriteStoppedPreviousSpec, stopIfTasksWouldOverlap } from '../services/stop-for-update';
 import type { ServerDemands } from '../services/server-watch';
 import {
   applyServices,
@@ -56,7 +56,7 @@ export async function undoDeployment(
       services.flatMap(({ ID, PreviousSpec }) => {
         // The runs of a scheduled job overwrite its previous spec.
         const previous = found.services.find((service) => service.ID === ID)?.Spec ?? PreviousSpec;
-        return previous && wave.previousVersions.has(ID) ? [[ID, unhalted(previous)] as const] : [];
+        return previous && wave.previousVersions.has(ID) ? [[ID, withoutUpdateStop(previous)] as const] : [];
       }),
     );
     const removed = [...wave.removed.values()];
@@ -81,10 +81,11 @@ export async function undoDeployment(
     );
     const back = [...plan.reverted.map(({ Spec }) => Spec.Name), ...plan.restored.map(({ Name }) => Name)];
     const returning = new Set([...back, ...selfReverted.map(({ Spec }) => Spec.Name), ...slow.map(({ Name }) => Name)]);
-    const wasHalted = (id: string): boolean => found.services.some(({ ID, Spec }) => ID === id && isHalted(Spec));
+    const wasStopped = (id: string): boolean =>
+      found.services.some(({ ID, Spec }) => ID === id && isStoppedForUpdate(Spec));
     // Only wait for services that ran before the deployment: the rollback won't repair the others.
     const awaited = judgeConvergence(found.services, found.tasks, found.nodes)
-      .services.filter(({ converged, id, name }) => (converged || wasHalted(id)) && returning.has(name))
+      .services.filter(({ converged, id, name }) => (converged || wasStopped(id)) && returning.has(name))
       .map(({ name }) => name);
     const before = new Set(tasks.map(({ ID }) => ID));
     const missing = await waitForPrevious(wave, awaited, before, demands, access, context);
@@ -94,9 +95,9 @@ export async function undoDeployment(
     );
     // Skip failed services that aren't rolled back: any change would make swarm continue their paused update.
     const settled = services.filter(
-      (service) => isAmong(slow, service) || (wave.halted.has(service.ID) && !failed.has(service.ID)),
+      (service) => isAmong(slow, service) || (wave.stoppedIds.has(service.ID) && !failed.has(service.ID)),
     );
-    for (const { ID } of settled) await forgetHalt(onManager, ID, context);
+    for (const { ID } of settled) await overwriteStoppedPreviousSpec(onManager, ID, context);
     const jobs = services.filter(({ ID, Spec }) => isJob(Spec.Mode) && updated.has(ID) && !failed.has(ID));
     const ran = jobs.flatMap((job) => runOf(job, tasks));
     return [...outcomeOf(back, plan), ...ran, ...missing];
@@ -116,15 +117,17 @@ function runOf(job: ApiService, tasks: readonly ApiTask[]): string[] {
 
 /**
  * Returns the previous specs of the services that need an ordinary update instead of swarm's own rollback. Swarm's
- * rollback would start the old version before the new one has stopped, or would restore a halted spec. Also includes
- * services that are halted now, as after such a rollback.
+ * rollback would start the old version before the new one has stopped, or would restore a stopped spec. Also includes
+ * services that are stopped now, as after such a rollback.
  */
 function slowToRevert({ reverted }: UndoPlan, services: readonly ApiService[]): ServiceSpec[] {
   return services.flatMap((service) => {
     const { Spec, PreviousSpec } = service;
-    if (isHalted(Spec)) return [unhalted(Spec)];
+    if (isStoppedForUpdate(Spec)) return [withoutUpdateStop(Spec)];
     if (!PreviousSpec || !reverted.includes(service)) return [];
-    return isHalted(PreviousSpec) || needsHalt(Spec, PreviousSpec) ? [unhalted(PreviousSpec)] : [];
+    return isStoppedForUpdate(PreviousSpec) || mustStopBeforeUpdate(Spec, PreviousSpec)
+      ? [withoutUpdateStop(PreviousSpec)]
+      : [];
   });
 }
 
@@ -143,7 +146,7 @@ async function revert(
   const { logins } = wave;
   for (const service of discarded) {
     const predecessor = restored.find(({ Name }) => Name === service.Spec.Name);
-    if (predecessor) await haltBeforeUpdate(onManager, service, predecessor, context);
+    if (predecessor) await stopIfTasksWouldOverlap(onManager, service, predecessor, context);
     await onManager((manager) => removeService(manager, service, context));
   }
   const slowWave = newWave({ ...wave, specs: slow, forced: new Map() });
@@ -159,7 +162,7 @@ async function revert(
       await slowDone.then(attempt);
     });
   });
-  // No failure may end the run while a service is halted.
+  // No failure may end the run while a service is stopped.
   const results = await Promise.allSettled([slowDone, ...rollbacks]);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   for (const spec of restored) {

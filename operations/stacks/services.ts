@@ -5,7 +5,7 @@ import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { isScheduled, jobStateOf } from '../../core/swarm/schedules/marks';
 import { changeOf, excludes, storageOf, updateFor } from '../../core/swarm/services/change';
-import { isHalted, unhalted } from '../../core/swarm/services/halt';
+import { isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { isJob } from '../../core/swarm/services/mode';
 import { graceSecondsOf } from '../../core/swarm/services/slow-stop';
 import { canonical, unfinished } from '../../core/swarm/services/tasks';
@@ -16,7 +16,7 @@ import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { ignoreNotFound, readSwarm, isRace, stackFilter } from '../access/services';
 import { waitUntil, type Observation } from '../access/wait';
 import type { StepContext } from '../context';
-import { haltBeforeUpdate } from '../services/halt';
+import { stopIfTasksWouldOverlap } from '../services/stop-for-update';
 import { changeBetweenRuns } from './between-runs';
 import { type ServicesView, subjectName, viewServices } from './view';
 
@@ -38,8 +38,8 @@ export interface Wave {
   previousVersions: Map<string, number>;
   /** Names of created services; extended during the deployment. */
   created: Set<string>;
-  /** Ids of the services that were halted for their update; extended during the deployment. */
-  halted: Set<string>;
+  /** Ids of the services that were stopped for their update; extended during the deployment. */
+  stoppedIds: Set<string>;
   /** Previous specs of removed services, by service name; extended during the deployment. */
   removed: Map<string, ServiceSpec>;
   /**
@@ -49,14 +49,14 @@ export interface Wave {
 }
 
 /** The settings of a deployment, without the record of what it has done. */
-export type WantedServices = Omit<Wave, 'previousVersions' | 'created' | 'halted' | 'removed' | 'unchangedChecks'>;
+export type WantedServices = Omit<Wave, 'previousVersions' | 'created' | 'stoppedIds' | 'removed' | 'unchangedChecks'>;
 
 export function newWave(wanted: WantedServices): Wave {
   return {
     ...wanted,
     previousVersions: new Map(),
     created: new Set(),
-    halted: new Set(),
+    stoppedIds: new Set(),
     removed: new Map(),
     unchangedChecks: new Map(),
   };
@@ -77,14 +77,14 @@ export async function applyServices(manager: ConnectedMachine, wave: Wave, conte
 }
 
 /** Milliseconds to wait until swarm releases the port of an updated or removed service; usually immediately. */
-const PORT_PATIENCE = 5000;
+const PORT_WAIT_MS = 5000;
 
 /** Repeats work that needs a port which another service of the stack has just released. */
 export async function retryUntilPortsAreFree(
   work: () => Promise<void>,
   { signal }: Pick<StepContext, 'signal'>,
 ): Promise<void> {
-  const end = Date.now() + PORT_PATIENCE;
+  const end = Date.now() + PORT_WAIT_MS;
   for (;;) {
     try {
       await work();
@@ -112,7 +112,7 @@ async function applyService(
     return;
   }
   const readServices = (): Promise<ServicesView> => viewServices(manager.api, wave.stack, context.signal);
-  const current = (await haltIfSlow(manager, spec, wave, view, context)) ? await readServices() : view;
+  const current = (await stopIfSlow(manager, spec, wave, view, context)) ? await readServices() : view;
   try {
     await change(manager, spec, wave, current, context);
   } catch (error) {
@@ -124,21 +124,21 @@ async function applyService(
 }
 
 /** Stops the old tasks of a service if swarm might not wait for them. @returns true if the view is outdated then */
-async function haltIfSlow(
+async function stopIfSlow(
   manager: ConnectedMachine,
   spec: ServiceSpec,
-  { forced, halted }: Wave,
+  { forced, stoppedIds }: Wave,
   { services, networkNames }: ServicesView,
   context: StepContext,
 ): Promise<boolean> {
   const running = services.find(({ Spec }) => Spec.Name === spec.Name);
   const times = forced.get(spec.Name);
   // An earlier run may have been interrupted after its update.
-  if (running && isHalted(running.PreviousSpec)) halted.add(running.ID);
+  if (running && isStoppedForUpdate(running.PreviousSpec)) stoppedIds.add(running.ID);
   if (!running || changeOf(running, spec, networkNames, times) === 'keep') return false;
   const next = updateFor(running, spec, networkNames, times);
-  const isStopped = await haltBeforeUpdate((work) => work(manager), running, next, context);
-  if (isStopped) halted.add(running.ID);
+  const isStopped = await stopIfTasksWouldOverlap((work) => work(manager), running, next, context);
+  if (isStopped) stoppedIds.add(running.ID);
   return isStopped;
 }
 
@@ -172,7 +172,7 @@ async function change(
   }
   if (running && kind === 'replace') {
     // Swarm can't change the mode of a service.
-    removed.set(spec.Name, unhalted(running.Spec));
+    removed.set(spec.Name, withoutUpdateStop(running.Spec));
     await removeService(manager, running, context);
   }
   unchangedChecks.set(spec.Name, (now) => {
@@ -276,7 +276,7 @@ export async function pruneServices(
 ): Promise<void> {
   const services = await manager.api.services(stackFilter(stack), { signal: context.signal });
   for (const service of services.filter(isUnwanted)) {
-    removed.set(service.Spec.Name, unhalted(service.Spec));
+    removed.set(service.Spec.Name, withoutUpdateStop(service.Spec));
     await removeService(manager, service, context);
   }
 }

@@ -1,4 +1,4 @@
-/** Reads and writes the record of a deployment that has left something undone (core/swarm/releases/unfinished.ts). */
+/** Reads and writes the record of a deployment that has left something unfinished (core/swarm/releases/unfinished.ts). */
 import {
   UNFINISHED_LABEL,
   unfinishedAmong,

@@ -16,9 +16,9 @@ import { type Limits } from '../access/limits';
 import { changeNode, waitReady } from '../access/nodes';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
-import { drainWithoutOverlap } from '../services/halt';
+import { drainWithoutOverlap } from '../services/stop-for-update';
 import { waitForReplicas } from '../services/wait';
-import { holdOnNode, release, withDataOn, servicesToHold } from '../volumes/holds';
+import { pinForDrain, removeTemporaryPins, withDataOn, servicesNeedingPins } from '../volumes/temporary-pins';
 import { servicesToAwait } from './split-encryption';
 
 /** Returns true if a rolling update has drained the node and has not restored its availability yet. */
@@ -50,7 +50,7 @@ export async function drain(
   const before = await readSwarm(onManager, context);
   assertQuorumWithout(before.nodes, nodeId, machine, context);
   assertServicesCanReturn(before, nodeId, machine, fullyReplicated);
-  const held = await holdOnNode(onManager, before, nodeId, context);
+  const held = await pinForDrain(onManager, before, nodeId, context);
   const pausing = servicesOnlyOn(before, nodeId).filter((name) => before.nodes.length > 1 && !held.includes(name));
   if (pausing.length > 0) {
     context.warn(
@@ -103,7 +103,7 @@ export async function restoreAvailability(
   };
   const awaited = await servicesToAwait(fullyReplicated, onManager, context);
   await waitForReplicas(wait, onManager, context, (seen) => judgeRestored(seen, awaited(seen)));
-  await release(onManager, withDataOn(nodeId), context, limits.readySeconds);
+  await removeTemporaryPins(onManager, withDataOn(nodeId), context, limits.readySeconds);
 }
 
 /**
@@ -123,7 +123,7 @@ function assertServicesCanReturn(
   running: ReadonlySet<string>,
 ): void {
   if (snapshot.nodes.find(({ ID }) => ID === nodeId)?.Spec.Availability !== 'pause') return;
-  const stranded = servicesToHold(snapshot)
+  const stranded = servicesNeedingPins(snapshot)
     .filter(withDataOn(nodeId))
     .filter(({ service }) => running.has(service.ID));
   if (stranded.length === 0) return;

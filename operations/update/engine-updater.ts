@@ -13,7 +13,7 @@ import { waitReady, changeManagersAlone } from '../access/nodes';
 import { setRole } from '../access/roles';
 import { readUnlockKey, unlockIfLocked } from '../access/unlock';
 import type { StepContext } from '../context';
-import { guardNode, type Occasion } from '../data/guard';
+import { guardNode, type AttemptedChange } from '../data/guard';
 import type { DataAccess } from '../data/reader';
 import type { ReleaseAccess } from '../release';
 import { restartServices } from '../release/restart';
@@ -129,7 +129,7 @@ export class EngineUpdater {
     const wasSplit = await isSplit(onManager, context);
     const access = this.accessAround(change, nodeId, context);
     const judge = await prepareDrain({ nodeId, machine: machine.name, limits, isTemporary: true }, access, context);
-    await guardNode({ nodeId, occasion: this.occasionOf(change, 'draining it') }, access, context, () =>
+    await guardNode({ nodeId, attempted: this.attemptedChange(change, 'draining it') }, access, context, () =>
       drain(onManager, nodeId, machine.name, fullyReplicated, limits, context),
     );
     const key = await onManager(async ({ api }) => {
@@ -167,12 +167,15 @@ export class EngineUpdater {
   ): Promise<void> {
     const access = this.accessAround(change, nodeId, context);
     await restockNodes(access, context);
-    await guardNode({ nodeId, occasion: this.occasionOf(change, 'letting it take tasks again') }, access, context, () =>
-      restoreAvailability(access.onManager, nodeId, change.machine.name, fullyReplicated, change.limits, context),
+    await guardNode(
+      { nodeId, attempted: this.attemptedChange(change, 'letting it take tasks again') },
+      access,
+      context,
+      () => restoreAvailability(access.onManager, nodeId, change.machine.name, fullyReplicated, change.limits, context),
     );
   }
 
-  private occasionOf({ machine, command }: ChangedEngine, step: string): Occasion {
+  private attemptedChange({ machine, command }: ChangedEngine, step: string): AttemptedChange {
     return { machine: machine.name, step, command: command ?? commandLine('up', this.environment) };
   }
 

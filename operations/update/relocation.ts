@@ -12,7 +12,7 @@ import { waitEmpty } from '../access/nodes';
 import { type Logins, loginsFor } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
-import { type Occasion } from '../data/guard';
+import { type AttemptedChange } from '../data/guard';
 import { type DataAccess } from '../data/reader';
 import { type ImageNeeds, provideImages } from '../images/provide';
 import { asBefore, type Baseline, judgeTasks, readBaseline } from '../release/judge';
@@ -22,7 +22,7 @@ import { explainFailures } from '../stacks/failures';
 /** Swarm keeps each service's login to itself, so its tasks may pull an image that we are denied. */
 const NEEDS_LOGIN = /denied|unauthorized|authentication required|no basic auth|forbidden/i;
 
-type Work = Pick<Occasion, 'machine' | 'step'>;
+type Work = Pick<AttemptedChange, 'machine' | 'step'>;
 
 interface RelocationPlan extends Pick<ImageNeeds, 'swarm' | 'starts' | 'spare'> {
   /** Names the work in a refusal. */
@@ -53,7 +53,7 @@ export class Relocation {
       const certain = obstacles.filter(({ image, cause }) => !(image?.includes('@') && NEEDS_LOGIN.test(cause)));
       refuseObstacles(
         certain.filter(({ service }) => stopping.includes(service)),
-        { occasion: { ...work, command: '' }, stack: undefined },
+        { attempted: { ...work, command: '' }, stack: undefined },
       );
     };
     refuse(await findObstacles(essential, swarm, [], nodeAccess));

@@ -8,7 +8,7 @@ import { takesTasks } from '../../core/swarm/membership/nodes';
 import { nodesRunning, type Start } from '../../core/swarm/releases/starts';
 import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { isScheduled, resumed } from '../../core/swarm/schedules/marks';
-import { startsNoTasks } from '../../core/swarm/services/halt';
+import { startsNoTasks } from '../../core/swarm/services/stop-for-update';
 import { isGlobal } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
@@ -29,7 +29,13 @@ import { NOWHERE, stopped, stopServices } from '../services/stop';
 import { changeUnfinishedDeployment } from '../stacks/unfinished';
 import { Relocation } from '../update/relocation';
 import { runOnFiles } from './files';
-import { hold, pinLabelsOf, release, type Selection, servicesToHold } from './holds';
+import {
+  pinTemporarily,
+  pinLabelsOf,
+  removeTemporaryPins,
+  type Selection,
+  servicesNeedingPins,
+} from './temporary-pins';
 import { labelNodes } from './labels';
 import type { VolumeSwarm } from './swarm';
 
@@ -70,7 +76,7 @@ export async function stopUsers(
   const names = stoppingServices(handover);
   if (names.length === 0) return;
   context.info(`stopping ${names.join(', ')}`);
-  await hold(onManager, servicesToHold(snapshot).filter(among(handover)), context);
+  await pinTemporarily(onManager, servicesNeedingPins(snapshot).filter(among(handover)), context);
   await stopServices(onManager, names, context, (spec) =>
     withReplicasBeforeStop(stopped(spec), replicasBeforeStop(spec) ?? spec.Mode.Replicated?.Replicas ?? 1),
   );
@@ -88,7 +94,7 @@ export async function switchCopies(
   const staysThere = stopping.every(({ Spec }) => pinOf(Spec)?.kind === 'pinned');
   const labels = [...live].map(([volume, nodes]) => [liveLabel(volume), staysThere ? nodes : []] as const);
   await labelNodes(onManager, new Map([...pinLabelsOf(moving), ...labels]), context);
-  await hold(onManager, moving, context);
+  await pinTemporarily(onManager, moving, context);
   await changeUnfinishedDeployment({ onManager, signal: context.signal }, (stored) => withDataBack(stored, volumes));
 }
 
@@ -143,7 +149,7 @@ export async function startUsers(swarm: VolumeSwarm, handover: Handover, relocat
   const work = { machine: names.join(', '), step: 'starting again (the previous data is kept, see above)' };
   const services = await relocation.judge({ names, before, seconds, work }, swarm, context);
   await recordUsers(swarm, handover);
-  await release(onManager, among(handover), context);
+  await removeTemporaryPins(onManager, among(handover), context);
   for (const { name, nodes } of services) {
     const isJob = handover.stopping.some(({ Spec }) => Spec.Name === name && isScheduled(Spec));
     const idle = isJob ? 'runs on its schedule again' : 'has no replicas, as before';

@@ -9,7 +9,7 @@ import { withoutConnectionLines } from '../../core/state/connection-encoding';
 import { environmentOf, nameOf, projectOf } from '../../core/state/urn';
 import { SIGNATURE_KEY, type PropertyMap } from '../../core/state/values';
 import { type ManagerEndpoint } from '../../core/swarm/endpoints';
-import { readPatiently, type ExportedResource, exportState } from '../run/export-state';
+import { readWithRetries, type ExportedResource, exportState } from '../run/export-state';
 
 export interface StoredSwarm {
   /** Without logins and jump hosts. */
@@ -32,7 +32,7 @@ export class StoredSwarms {
     // Only states in a folder or bucket have this format, and their organization always has the same name.
     const stack = `organization/${projectOf(urn)}/${environmentOf(urn)}`;
     try {
-      const swarm = (await (this.swarms ??= readPatiently(this.read, stack).then(swarmsById))).get(clusterId);
+      const swarm = (await (this.swarms ??= readWithRetries(this.read, stack).then(swarmsById))).get(clusterId);
       if (!swarm) throw new Error(`the state has no swarm ${clusterId}`);
       return swarm;
     } catch (error) {

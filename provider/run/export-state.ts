@@ -25,7 +25,7 @@ export async function exportState(stack: string, signal: AbortSignal): Promise<E
 }
 
 /** Repeats a read that fails, within a time limit. */
-export async function readPatiently(read: typeof exportState, stack: string): Promise<ExportedResource[]> {
+export async function readWithRetries(read: typeof exportState, stack: string): Promise<ExportedResource[]> {
   const signal = AbortSignal.timeout(EXPORT_MS);
   for (let attempt = 1; ; attempt++) {
     try {

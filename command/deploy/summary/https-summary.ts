@@ -23,7 +23,7 @@ export interface HttpsSummary {
 export interface CheckedSites extends DeployedHttps {
   dns: DnsFinding[];
   /** Returns true for a certificate that may still come by itself. */
-  isComing: (certificate: CertificateHealth) => boolean;
+  isBeingIssued: (certificate: CertificateHealth) => boolean;
 }
 
 /** Returns undefined if the environment has no sites. */
@@ -44,11 +44,11 @@ export async function checkSites(
     resolve,
     https.sites.flatMap(({ name, issuer }) => (issuer === 'acme' && access?.usesLetsEncrypt ? name : [])),
   );
-  const isComing = ({ name, issuer, state, reason }: CertificateHealth): boolean => {
+  const isBeingIssued = ({ name, issuer, state, reason }: CertificateHealth): boolean => {
     const isReachable = issuer !== 'acme' || !dns.some((finding) => finding.name === name && finding.warning);
     return state === 'missing' && reason === undefined && isReachable;
   };
-  return { ...https, dns, isComing };
+  return { ...https, dns, isBeingIssued };
 }
 
 /** Saves the certificate of the internal authority. @param health undefined if it is unknown */

@@ -88,9 +88,9 @@ async function summarize(
     hasService: (_, stack) => only?.includes(stack) ?? true,
     ...(!only && { nodes: allNodes ? 'ready' : 'members' }),
   };
-  const occasion = { isComing: sites?.isComing, finished: run.options, status: screen.showWait };
+  const attempted = { isBeingIssued: sites?.isBeingIssued, finished: run.options, status: screen.showWait };
   const settled = await screen
-    .during('checking the services', () => settle(running, scope, occasion))
+    .during('checking the services', () => settle(running, scope, attempted))
     .catch(async (error: unknown) => {
       if (screen.isVerbose) await printTables(running, outputs, undefined, undefined, only);
       throw error;

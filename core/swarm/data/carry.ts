@@ -1,6 +1,6 @@
 /** Plans how a service that has files in unnamed volumes gets mounts for them, before its tasks are replaced. */
 import type { ApiMount, ApiNode, ApiService, ServiceSpec } from '../../docker/types';
-import { isHalted } from '../services/halt';
+import { isStoppedForUpdate } from '../services/stop-for-update';
 import { keptMounts } from '../volumes/kept-mounts';
 import { mountsIn } from '../volumes/local';
 import { ownVolume, placeOfMount, unnamedPaths } from './image-volumes';
@@ -51,7 +51,7 @@ export function planCarries(
       origins.every(({ node }) => canTakeFiles(place, inventory.disks.get(node.ID))) &&
       !isDisposable(place, inventory.record.policies) &&
       (place.source === ownVolume(Spec, path) ||
-        isHalted(Spec) ||
+        isStoppedForUpdate(Spec) ||
         ![...inventory.disks.values()].some((disk) => mayHaveFiles(place, disk)));
     const destination = declared && isFree(declared) ? declared : destinationIn(kept, keptMounts(kept), path);
     return destination ? origins.map((origin) => ({ ...origin, ...destination })) : [];

@@ -10,7 +10,7 @@ import type { ApiImage, ApiMount, ApiNode, ServiceSpec } from '../../docker/type
 import { ownValue } from '../../records';
 import { isStaleJoin } from '../membership/nodes';
 import { imageOf } from '../releases/undo';
-import { unhalted } from '../services/halt';
+import { withoutUpdateStop } from '../services/stop-for-update';
 import { isAnyJob, isGlobal } from '../services/mode';
 import { stackOf } from '../services/refusals';
 import { replicasOf } from '../volumes/choose-nodes';
@@ -108,7 +108,7 @@ export function useOf(workload: Workload, path: string, policies: VolumePolicies
   if (isDatabase && seemsUnused(workload, path) && !workload.hasWritten?.(path)) return 'unused';
   if (isGlobal(spec.Mode)) return 'unclear';
   // Replicas would share the files, which no database allows.
-  if (isDatabase) return (unhalted(spec).Mode.Replicated?.Replicas ?? 1) === 1 ? 'data' : 'unclear';
+  if (isDatabase) return (withoutUpdateStop(spec).Mode.Replicated?.Replicas ?? 1) === 1 ? 'data' : 'unclear';
   if (above) return 'data';
   return dataPaths(workload).some((other) => isDatabaseAt(workload, other)) ? 'unused' : 'unclear';
 }
@@ -174,7 +174,7 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
   const isUnnamed = unnamedPaths(next).includes(path);
   if (!isUnnamed && mountAbove(spec, path)?.Target === path) return undefined;
   if (useOf(next, path, around.policies) === 'disposable') return undefined;
-  if (isDatabaseAt(next, path) && replicasOf(spec) > replicasOf(unhalted(before))) return undefined;
+  if (isDatabaseAt(next, path) && replicasOf(spec) > replicasOf(withoutUpdateStop(before))) return undefined;
   const [place, above] = [placeIn(mount), placeAbove(before, path)];
   if (above?.subpath && isSamePlace(above, place)) return isUnnamed || !image ? mountWithin(spec, path) : undefined;
   // Redis 8 still writes to /data, but has dropped its VOLUME.

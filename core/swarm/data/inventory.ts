@@ -3,7 +3,7 @@ import { normalPath } from '../../compose/mounted';
 import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { nameOf } from '../membership/nodes';
 import { imageOf } from '../releases/undo';
-import { isHalted } from '../services/halt';
+import { isStoppedForUpdate } from '../services/stop-for-update';
 import { isGlobal } from '../services/mode';
 import type { SwarmSnapshot } from '../services/replicas';
 import { mountsIn, policyOf, type VolumePolicies } from '../volumes/local';
@@ -110,8 +110,8 @@ export function unnamedData(service: ApiService, inventory: Inventory): DataEntr
     if (intact.length > 0) return intact;
     return homesOf(service, inventory).flatMap((node): DataEntry[] => {
       const { source } = unnamedOf(service, node, inventory).find((volume) => volume.path === path) ?? {};
-      // A halt may have deleted the container, after its files were rescued.
-      if (source === undefined && inventory.disks.has(node.ID) && !isHalted(Spec)) return [];
+      // A stop for an update may have deleted the container, after its files were rescued.
+      if (source === undefined && inventory.disks.has(node.ID) && !isStoppedForUpdate(Spec)) return [];
       return [{ kind: 'unnamed', source: source ?? '', ...entryFor(Spec, path, [node]), isOfImage: true }];
     });
   });

@@ -1,7 +1,7 @@
 /** Finds recorded data that is no longer on the disks. */
 import type { ApiNode } from '../../docker/types';
 import { nameOf } from '../membership/nodes';
-import { isHalted } from '../services/halt';
+import { isStoppedForUpdate } from '../services/stop-for-update';
 import { isGlobal } from '../services/mode';
 import { replicasOf } from '../volumes/choose-nodes';
 import { pinOf } from '../volumes/marks';
@@ -49,8 +49,8 @@ export function missingData(name: string, inventory: Inventory): MissingData[] {
         return reason ? [{ entry, reason, node }] : [];
       });
     });
-  // A halted service is about to get its mounts, and its files may have moved already.
-  const unnamed = (isHalted(Spec) ? [] : recordedUnnamed(service, inventory)).filter(
+  // A service that is stopped for its update is about to get its mounts, and its files may have moved already.
+  const unnamed = (isStoppedForUpdate(Spec) ? [] : recordedUnnamed(service, inventory)).filter(
     (entry) =>
       entry.hadFiles &&
       nodesOf(entry, inventory).every(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'missing'),

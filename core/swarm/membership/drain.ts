@@ -37,7 +37,7 @@ export function startsOfDrain(snapshot: SwarmSnapshot, nodeId: string, leaving: 
 }
 
 /** True if a service of these nodes has to wait for them while they are drained. */
-function pausesService(snapshot: SwarmSnapshot, nodeIds: readonly string[]): boolean {
+function causesDowntime(snapshot: SwarmSnapshot, nodeIds: readonly string[]): boolean {
   const moved = nodeIds.flatMap((id) => startsOfDrain(snapshot, id, nodeIds)).map(({ spec }) => spec);
   return servicesOn(snapshot, nodeIds).some(
     (service) =>
@@ -82,7 +82,7 @@ export function servicesToJudge(
   leaving: readonly string[],
   isTemporary: boolean,
 ): string[] {
-  if (!isTemporary && pausesService(snapshot, [nodeId, ...leaving])) return [];
+  if (!isTemporary && causesDowntime(snapshot, [nodeId, ...leaving])) return [];
   const services = isTemporary ? servicesOn(snapshot, [nodeId]) : movedByDrain(snapshot, nodeId);
   return judgeConvergence(services, snapshot.tasks, snapshot.nodes).services.flatMap(({ name, converged }) =>
     converged ? name : [],

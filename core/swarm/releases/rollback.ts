@@ -10,7 +10,7 @@ import { changeOf, storageOf } from '../services/change';
 import { fingerprintService } from '../services/fingerprint';
 import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
 import { isJob } from '../services/mode';
-import { isPaused } from '../services/pause';
+import { isDetached } from '../services/detach';
 import { keptMounts, withKeptMounts } from '../volumes/kept-mounts';
 import { localNames, mounts, mountsIn, nodeStorageOf, volumeMounts, volumesText } from '../volumes/local';
 import { dataVolumes } from '../volumes/location';
@@ -175,7 +175,7 @@ function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): s
     heir === undefined
       ? `no longer has the ${volumesText(volumes)}, and could start without its data`
       : `has passed its ${volumesText(volumes)} on to ${heir}, and only up can undo that`;
-  const isStopped = now !== undefined && (isPaused(now) || replicasBeforeStop(now) !== undefined);
+  const isStopped = now !== undefined && (isDetached(now) || replicasBeforeStop(now) !== undefined);
   return [
     ...(isStopped ? [`${spec.Name} is stopped for a change of its volumes or networks`] : []),
     ...(volumes.length > 0 ? [`${spec.Name} ${lostVolumes}`] : []),

@@ -10,7 +10,7 @@ import { compareNames, isReady, nameOf, takesTasks } from '../membership/nodes';
 import { fittingNodes } from '../outage';
 import { isAnyJob, isGlobal } from '../services/mode';
 import type { SwarmSnapshot } from '../services/replicas';
-import { needsHalt, stopsFirst } from '../services/slow-stop';
+import { mustStopBeforeUpdate, stopsFirst } from '../services/slow-stop';
 import { isEnded } from '../services/tasks';
 import { loadIn, nodesNeeded, replicasOf } from '../volumes/choose-nodes';
 import { withoutKeptMounts } from '../volumes/kept-mounts';
@@ -44,7 +44,7 @@ export function startOf(spec: ServiceSpec, swarm: SwarmSnapshot, staysWithData: 
     running && staysWithData ? nodesWithDataOf(running, swarm).filter((node) => fitting.includes(node)) : [];
   const nodes = (homes.length >= nodesNeeded(spec) ? homes : fitting).filter(takesTasks);
   if (nodes.length === 0 || spec.Mode.Replicated?.Replicas === 0) return [];
-  const stops = running && !isAnyJob(spec) && (stopsFirst(spec) || needsHalt(running.Spec, spec));
+  const stops = running && !isAnyJob(spec) && (stopsFirst(spec) || mustStopBeforeUpdate(running.Spec, spec));
   return [{ spec, nodes, stopsOn: stops ? nodesRunning(running, swarm) : [] }];
 }
 

@@ -1,5 +1,5 @@
 /**
- * The record of a deployment that has left something undone. Pulumi's state has no trace of a failed build, or of a node
+ * The record of a deployment that has left something unfinished. Pulumi's state has no trace of a failed build, or of a node
  * that never joined. The record is a config of the swarm, so that `status` finds it in every checkout.
  */
 import { randomUUID } from 'node:crypto';
@@ -12,7 +12,7 @@ export const UNFINISHED_LABEL = 'pulumi-swarm.unfinished';
 const FORMAT = '1';
 
 /** A resource that isn't as the last deployment has declared it. */
-export interface UndoneStep {
+export interface UnfinishedStep {
   urn: string;
   /** Why its change has failed. Absent if the change was never begun. */
   error?: string;
@@ -24,7 +24,7 @@ export interface UnfinishedDeployment {
   /** In the format of RFC 3339. */
   time: string;
   /** Empty if the deployment was interrupted between two steps. */
-  steps: UndoneStep[];
+  steps: UnfinishedStep[];
 }
 
 export function unfinishedConfig(deployment: UnfinishedDeployment): {
@@ -59,10 +59,10 @@ export function withoutStep(stored: UnfinishedDeployment | undefined, urn: strin
   return steps.length > 0 ? { ...stored, steps } : undefined;
 }
 
-/** Returns the record after a deployment that has left these steps undone. */
+/** Returns the record after a deployment that has left these steps unfinished. */
 export function withSteps(
   stored: UnfinishedDeployment | undefined,
-  steps: readonly UndoneStep[],
+  steps: readonly UnfinishedStep[],
 ): UnfinishedDeployment {
   const earlier = stored?.steps.map((step) => ({ time: stored.time, ...step })) ?? [];
   const kept = earlier.filter(({ urn }) => !steps.some((step) => step.urn === urn));

@@ -1,7 +1,7 @@
 /**
- * Decides which services are halted before their tasks are replaced. In the order stop-first, swarm starts the new task
+ * Decides which services are stopped before their tasks are replaced. In the order stop-first, swarm starts the new task
  * after a minute, even if the old one is still stopping (swarmkit restart.go, defaultOldTaskTimeout; issue 3274). The
- * other reason for a halt is in mesh-ports.ts.
+ * other reason for a stop is in mesh-ports.ts.
  */
 import { type ApiService, NANOSECONDS_PER_SECOND, type ServiceSpec, type TaskSpec } from '../../docker/types';
 import { volumeMounts } from '../volumes/local';
@@ -9,7 +9,7 @@ import { mayBeRescheduled } from '../volumes/location';
 import { pinOf } from '../volumes/marks';
 import { storageOf } from './change';
 import { matchesConstraints } from './constraints';
-import { isHaltedForDrain, startsNoTasks } from './halt';
+import { isStoppedForDrain, startsNoTasks } from './stop-for-update';
 import { breaksMeshPorts } from './mesh-ports';
 import { isAnyJob, isGlobal, modeName } from './mode';
 import type { SwarmSnapshot } from './replicas';
@@ -34,8 +34,8 @@ export function isSlowToStop(task: TaskSpec): boolean {
   return graceSecondsOf(task) > LONGEST_SAFE_GRACE_SECONDS;
 }
 
-/** True if a service must be halted before tasks of `from` are replaced by tasks of `to`. */
-export function needsHalt(from: ServiceSpec, to: ServiceSpec): boolean {
+/** True if a service must be stopped before tasks of `from` are replaced by tasks of `to`. */
+export function mustStopBeforeUpdate(from: ServiceSpec, to: ServiceSpec): boolean {
   return mayOverlap(from, to) || (!isAnyJob(from) && !isAnyJob(to) && breaksMeshPorts(from, to));
 }
 
@@ -43,7 +43,7 @@ export function needsHalt(from: ServiceSpec, to: ServiceSpec): boolean {
  * True if swarm may start a task of `to` while its predecessor is still stopping. The grace period of `to` counts
  * too, as swarm may roll the update back.
  *
- * Swarm can't hold back the successor of one task among several, so a halt stops them all. That is only done if they
+ * Swarm can't hold back the successor of one task among several, so all of them are stopped. That is only done if they
  * would all stop anyway, or if a successor gets the data of its old task. Other replicas keep their rolling update: in it,
  * old and new tasks run side by side in any case.
  */
@@ -51,7 +51,7 @@ function mayOverlap(from: ServiceSpec, to: ServiceSpec): boolean {
   if (isAnyJob(from) || isAnyJob(to) || !stopsFirst(to) || to.Mode.Replicated?.Replicas === 0) return false;
   if (!isSlowToStop(from.TaskTemplate) && !isSlowToStop(to.TaskTemplate)) return false;
   const { Parallelism = 1 } = to.UpdateConfig ?? {};
-  const stopsAll = Parallelism === 0 || Math.min(replicasOf(from), replicasOf(to)) <= Parallelism;
+  const stopsAll = Parallelism === 0 || Math.min(mostTasksOf(from), mostTasksOf(to)) <= Parallelism;
   return stopsAll || changesMode(from, to) || hasDataOnNode(from) || hasVolumePerTask(from);
 }
 
@@ -73,17 +73,17 @@ export function replacesTasks(
 }
 
 /**
- * Lists the services to halt before a node is drained, including those that an interrupted drain has halted. A pinned or
- * held service needs no halt, as its new task waits for the node.
+ * Lists the services to stop before a node is drained, including those that an interrupted drain has stopped. A pinned or
+ * held service needs no stop, as its new task waits for the node.
  */
-export function servicesToHaltForDrain({ services, tasks, nodes }: SwarmSnapshot, nodeId: string): ApiService[] {
+export function servicesToStopForDrain({ services, tasks, nodes }: SwarmSnapshot, nodeId: string): ApiService[] {
   const slow = unfinished(tasks, nodes).filter(
     (task) => task.NodeID === nodeId && isWanted(task) && isSlowToStop(task.Spec),
   );
   const mustRunAlone = (spec: ServiceSpec): boolean =>
-    stopsFirst(spec) && (replicasOf(spec) === 1 || hasVolumePerTask(spec));
+    stopsFirst(spec) && (mostTasksOf(spec) === 1 || hasVolumePerTask(spec));
   return services.filter(({ ID, Spec }) => {
-    if (isHaltedForDrain(Spec, nodeId)) return true;
+    if (isStoppedForDrain(Spec, nodeId)) return true;
     const moves = slow.some(({ ServiceID }) => ServiceID === ID) && mayBeRescheduled(Spec) && !pinOf(Spec);
     return moves && mustRunAlone(Spec);
   });
@@ -98,7 +98,7 @@ function changesMode(from: ServiceSpec, to: ServiceSpec): boolean {
 }
 
 /** A global service is taken to have many tasks. */
-function replicasOf({ Mode }: ServiceSpec): number {
+function mostTasksOf({ Mode }: ServiceSpec): number {
   return isGlobal(Mode) ? Infinity : (Mode.Replicated?.Replicas ?? 1);
 }
 

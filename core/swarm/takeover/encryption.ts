@@ -8,7 +8,7 @@ import { networksToReplace, servicesOn } from '../network-change';
  * @param subject what the error is about
  * @throws StepError if a service uses a network that the setting would replace
  */
-export function assertNoPause(
+export function assertNoDowntime(
   swarm: { networks: readonly ApiNetwork[]; services: readonly ApiService[] },
   isEncrypted: boolean,
   stacks: readonly string[],

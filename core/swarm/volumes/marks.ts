@@ -7,7 +7,7 @@
 import type { ServiceSpec } from '../../docker/types';
 import { isMissingImageConstraint, withoutMissingImageConstraint } from '../missing-images';
 import { isRunConstraint } from '../schedules/marks';
-import { HALTED } from '../services/halt';
+import { UPDATE_STOP_CONSTRAINT } from '../services/stop-for-update';
 import { STOPPED_JOB } from '../services/jobs';
 import { withoutKeptMounts } from './kept-mounts';
 import { NODE_STORAGE_LABEL } from './local';
@@ -82,7 +82,7 @@ export function ownConstraints(spec: ServiceSpec): string[] {
     (constraint) =>
       !isRunConstraint(constraint) &&
       !isMissingImageConstraint(constraint) &&
-      ![STOPPED_JOB, HALTED].includes(constraint),
+      ![STOPPED_JOB, UPDATE_STOP_CONSTRAINT].includes(constraint),
   );
 }
 

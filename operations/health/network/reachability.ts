@@ -3,6 +3,7 @@
  * the ports that fail there are tried again, and their causes are looked up.
  */
 import { type ApiNode } from '../../../core/docker/types';
+import { firstLineOf } from '../../../core/errors';
 import { type Exposure, portName } from '../../../core/hosts/published-ports';
 import { type RemoteScript, scriptCall } from '../../../core/ssh/script';
 import {
@@ -29,7 +30,7 @@ import {
   taskTarget,
 } from './reachability-plan';
 import connectScript from './reachability.sh';
-import { firstLine, onNode, socketsOf } from './routes';
+import { onNode, ProbeFailure, socketsOf } from './routes';
 
 /** A published port on one node. */
 export interface PortReach extends PortVerdict {
@@ -40,29 +41,29 @@ export interface PortReach extends PortVerdict {
   node: string;
 }
 
-type Ways = Pick<Investigation, 'environment' | 'machineOf' | 'signal'>;
+type NodeAccess = Pick<Investigation, 'environment' | 'machineOf' | 'signal'>;
 
-interface Probing extends Ways {
+interface ProbeAccess extends NodeAccess {
   /** Returns the task's sockets as they were at some time after `since`; undefined if it has ended. */
   listenersOf: (task: PortTask, since: number) => Promise<readonly Listener[] | undefined>;
 }
 
 /** Returns undefined for a target that wasn't tried. */
-type Results = (target: string) => PortResult | undefined;
+type ResultLookup = (target: string) => PortResult | undefined;
 
 type Verdicts = [Port, PortVerdict][];
 
 /**
  * Timeouts of the test connections. The first try needs a margin, as the other health checks load the node at the same
- * time; a working port answers at once. Linux resends a SYN after 1 and 3 s (RFC 6298), so the patient retry survives
+ * time; a working port answers at once. Linux resends a SYN after 1 and 3 s (RFC 6298), so the retry survives
  * two lost packets.
  */
 const FIRST_SECONDS = 3;
 const QUICK_SECONDS = 1;
-const PATIENT_SECONDS = 5;
+const RETRY_SECONDS = 5;
 
 /** The load balancer uses round robin, so a single task that is stopping can't fail this many connections. */
-const PATIENT_CONNECTIONS = 3;
+const RETRY_CONNECTIONS = 3;
 
 /**
  * Leaves out nodes that aren't Ready, jobs, and services that aren't declared or have no running task.
@@ -71,11 +72,11 @@ const PATIENT_CONNECTIONS = 3;
 export async function readReachability(
   snapshot: SwarmSnapshot,
   declared: readonly Exposure[],
-  ways: Ways,
+  access: NodeAccess,
   isWanted: (service: string) => boolean = () => true,
 ): Promise<PortReach[]> {
   const plans = plansOf(snapshot, declared, isWanted);
-  const probing = { ...ways, listenersOf: sharedListeners(ways) };
+  const probing = { ...access, listenersOf: sharedListeners(access) };
   const calls = new Map(
     plans.map(({ node, tried, direct }) => {
       const other = plans.find(({ neighbour }) => neighbour === node);
@@ -84,21 +85,25 @@ export async function readReachability(
         ...direct.map(({ port, task }) => taskTarget(port, task)),
         ...(other?.tried.flatMap((port) => outsideTarget(other, port) ?? []) ?? []),
       ];
-      return [node, connect(node, targets, FIRST_SECONDS, ways).catch(firstLine)];
+      return [node, connect(node, targets, FIRST_SECONDS, access).catch((error: unknown) => new ProbeFailure(error))];
     }),
   );
   const byNode = plans.map(async (plan) => {
-    const [own = '', outside] = await Promise.all([calls.get(plan.node), plan.neighbour && calls.get(plan.neighbour)]);
+    const [own = new ProbeFailure('not tested'), outside] = await Promise.all([
+      calls.get(plan.node),
+      plan.neighbour && calls.get(plan.neighbour),
+    ]);
     const verdicts = new Map(
-      typeof own === 'string' ? allUnknown(plan.tried, own) : await judgeOwn(plan, own, probing),
+      own instanceof ProbeFailure ? allUnknown(plan.tried, own.cause) : await judgeFromNode(plan, own, probing),
     );
     // If the neighbour is unreachable, only the neighbour's own ports are reported as unknown.
-    const keptOut = plan.tried.filter((port) => {
+    const fromOutside = outside instanceof ProbeFailure ? undefined : outside;
+    const blockedFromOutside = plan.tried.filter((port) => {
       const target = outsideTarget(plan, port);
-      return verdicts.get(port)?.state === 'ok' && target && typeof outside === 'function' && outside(target) !== 'ok';
+      return verdicts.get(port)?.state === 'ok' && target && fromOutside && fromOutside(target) !== 'ok';
     });
-    const filtered = await judgeFilter(plan, keptOut, ways).catch((error: unknown) =>
-      allUnknown(keptOut, firstLine(error)),
+    const filtered = await judgeFilter(plan, blockedFromOutside, access).catch((error: unknown) =>
+      allUnknown(blockedFromOutside, firstLineOf(error)),
     );
     for (const [port, verdict] of filtered) verdicts.set(port, verdict);
     return plan.ports.map((port): PortReach => {
@@ -110,22 +115,22 @@ export async function readReachability(
 }
 
 /** Caches the sockets of tasks, as the checks of all nodes need the same few tasks at about the same time. */
-function sharedListeners(ways: Ways): Probing['listenersOf'] {
-  const readings = new Map<string, { at: number; listeners: ReturnType<Probing['listenersOf']> }>();
+function sharedListeners(access: NodeAccess): ProbeAccess['listenersOf'] {
+  const readings = new Map<string, { at: number; listeners: ReturnType<ProbeAccess['listenersOf']> }>();
   return (task, since) => {
     const known = readings.get(task.container);
     if (known && known.at >= since) return known.listeners;
-    const listeners = socketsOf(task, ways).then((sockets) => sockets?.listeners);
+    const listeners = socketsOf(task, access).then((sockets) => sockets?.listeners);
     readings.set(task.container, { at: performance.now(), listeners });
     return listeners;
   };
 }
 
 /** Judges the way from a node to the tasks behind its ports. */
-async function judgeOwn(plan: Plan, quick: Results, probing: Probing): Promise<Verdicts> {
-  const plain: Verdicts = [];
+async function judgeFromNode(plan: Plan, quick: ResultLookup, probing: ProbeAccess): Promise<Verdicts> {
+  const decided: Verdicts = [];
   const suspects = new Map<Port, PortTask[]>();
-  const sorted = plan.tried.map(async (port) => {
+  const classified = plan.tried.map(async (port) => {
     const result = quick(ownTarget(port));
     const tasks = tasksBehind(port, plan.node);
     const cutOff = plan.direct.flatMap(({ port: other, task }) =>
@@ -133,24 +138,24 @@ async function judgeOwn(plan: Plan, quick: Results, probing: Probing): Promise<V
     );
     const seen = result === 'refused' ? await Promise.all(tasks.map((task) => probing.listenersOf(task, 0))) : [];
     const [unused] = seen.flatMap((listeners) => (listeners && unusedPort(port, listeners)) ?? []);
-    if (unused) plain.push([port, unused]);
-    else if (result === 'ok' && cutOff.length === 0) plain.push([port, { state: 'ok' }]);
+    if (unused) decided.push([port, unused]);
+    else if (result === 'ok' && cutOff.length === 0) decided.push([port, { state: 'ok' }]);
     else suspects.set(port, [...new Set([...cutOff, ...tasks])]);
   });
-  await Promise.all(sorted);
-  if (suspects.size === 0) return plain;
+  await Promise.all(classified);
+  if (suspects.size === 0) return decided;
   const again = tryAgain(plan.node, suspects, probing);
-  return [...plain, ...(await again.catch((error: unknown) => allUnknown([...suspects.keys()], firstLine(error))))];
+  return [...decided, ...(await again.catch((error: unknown) => allUnknown([...suspects.keys()], firstLineOf(error))))];
 }
 
 /** Retries ports with a longer timeout, and also connects directly to the given tasks behind each port. */
-async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing: Probing): Promise<Verdicts> {
+async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing: ProbeAccess): Promise<Verdicts> {
   const targets = [...suspects].flatMap(([port, tasks]) => [
-    ...Array<string>(PATIENT_CONNECTIONS).fill(ownTarget(port)),
+    ...Array<string>(RETRY_CONNECTIONS).fill(ownTarget(port)),
     ...tasks.map((task) => taskTarget(port, task)),
   ]);
   const stopCounting = await startCounting(node, [...suspects.keys()], probing);
-  const results = await connect(node, targets, PATIENT_SECONDS, probing);
+  const results = await connect(node, targets, RETRY_SECONDS, probing);
   const end = performance.now();
   const riseOf = await stopCounting();
   const verdicts = [...suspects].map(async ([port, tasks]): Promise<Verdicts[number]> => {
@@ -176,30 +181,35 @@ async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing:
  * Retries ports from the neighbour. The packet counters show a drop at once, so a short timeout is enough. A drop has
  * to be seen twice, as the counters may have included a packet of a banned client.
  */
-async function judgeFilter(plan: Plan, ports: readonly Port[], ways: Ways, isRepeated = false): Promise<Verdicts> {
+async function judgeFilter(
+  plan: Plan,
+  ports: readonly Port[],
+  access: NodeAccess,
+  isRepeated = false,
+): Promise<Verdicts> {
   if (!plan.neighbour || ports.length === 0) return [];
   const targetOf = (port: Port): string => outsideTarget(plan, port) ?? '';
-  const stopCounting = await startCounting(plan.node, ports, ways);
-  const results = await connect(plan.neighbour, ports.map(targetOf), QUICK_SECONDS, ways);
+  const stopCounting = await startCounting(plan.node, ports, access);
+  const results = await connect(plan.neighbour, ports.map(targetOf), QUICK_SECONDS, access);
   const riseOf = await stopCounting();
   const verdicts: Verdicts = ports.map((port) => [
     port,
-    brokenFromOutside(results(targetOf(port)), riseOf(port), port.openTo === 'members', ways.environment),
+    brokenFromOutside(results(targetOf(port)), riseOf(port), port.openTo === 'members', access.environment),
   ]);
   const dropped = verdicts.flatMap(([port, { state }]) => (state === 'broken' ? port : []));
-  return isRepeated ? verdicts : [...verdicts, ...(await judgeFilter(plan, dropped, ways, true))];
+  return isRepeated ? verdicts : [...verdicts, ...(await judgeFilter(plan, dropped, access, true))];
 }
 
 /** Reads the node's counters for some ports. Returns a function that reads them again. */
 async function startCounting(
   node: ApiNode,
   ports: readonly Port[],
-  ways: Ways,
+  access: NodeAccess,
 ): Promise<() => Promise<(port: Port) => PacketRise>> {
   const named = ports.map(async (port): Promise<[Port, string[]]> => {
     const [task] = port.mode === 'host' ? tasksBehind(port, node) : [];
     const container =
-      task && (await onNode(node, ways, ({ api }, signal) => api.container(task.container, { signal })));
+      task && (await onNode(node, access, ({ api }, signal) => api.container(task.container, { signal })));
     const pid = container?.State.Pid;
     // A container has no counter per port, so the smaller rise of two counters is used: broadcasts also raise the
     // interface's counter, and health checks the TCP counter.
@@ -208,7 +218,7 @@ async function startCounting(
   const entered = new Map(await Promise.all(named));
   const translated = ({ published }: Port): string => `translated/${published}`;
   const read = async (parameters: string[]): Promise<Map<string, number>> => {
-    const lines = await runScript(node, 'counting packets', { text: countersScript, parameters }, ways);
+    const lines = await runScript(node, 'counting packets', { text: countersScript, parameters }, access);
     return new Map(lines.flatMap(([counter = '', packets]) => (packets ? [[counter, Number(packets)]] : [])));
   };
   // In this order, a packet that passes between two readings never counts as translated without having entered.
@@ -234,9 +244,14 @@ async function startCounting(
 /** Of several results for a target, the first of these counts. */
 const PRECEDENCE: PortResult[] = ['held', 'ok', 'refused', 'silent'];
 
-async function connect(node: ApiNode, targets: readonly string[], seconds: number, ways: Ways): Promise<Results> {
+async function connect(
+  node: ApiNode,
+  targets: readonly string[],
+  seconds: number,
+  access: NodeAccess,
+): Promise<ResultLookup> {
   const script = { text: connectScript, variables: { WAIT_SECONDS: String(seconds) }, parameters: targets };
-  const lines = targets.length === 0 ? [] : await runScript(node, 'connecting to published ports', script, ways);
+  const lines = targets.length === 0 ? [] : await runScript(node, 'connecting to published ports', script, access);
   const printed = new Set(lines.map((words) => words.join(' ')));
   return (target) => PRECEDENCE.find((result) => printed.has(`${target} ${result}`));
 }
@@ -246,10 +261,10 @@ async function runScript(
   node: ApiNode,
   step: string,
   script: Omit<RemoteScript, 'shell'>,
-  ways: Ways,
+  access: NodeAccess,
 ): Promise<string[][]> {
   const { command, stdin } = scriptCall({ shell: 'bash', ...script });
-  const text = await onNode(node, ways, ({ ssh }, signal) => ssh.run(step, command, { stdin, signal }));
+  const text = await onNode(node, access, ({ ssh }, signal) => ssh.run(step, command, { stdin, signal }));
   return text.split('\n').map((line) => line.split(' '));
 }
 

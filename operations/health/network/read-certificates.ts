@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import type { ApiTask } from '../../../core/docker/types';
-import { messageOf } from '../../../core/errors';
+import { firstLineOf } from '../../../core/errors';
 import { type ServedName } from '../../../core/https/route-labels';
 import { hostFor, HTTPS_PORT, HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { forward, isConnectFailure, isProhibited } from '../../../core/ssh/link';
@@ -46,7 +46,7 @@ async function readProxy(
   const findTask = (): Promise<ApiTask | undefined> => (task ??= proxyTask(node, access));
   const explain = async (error: unknown): Promise<Served> => {
     if (isProhibited(error)) return { unknown: 'the node’s sshd forbids forwarding (AllowTcpForwarding)' };
-    if (!isConnectFailure(error)) return { unknown: firstLine(error) };
+    if (!isConnectFailure(error)) return { unknown: firstLineOf(error) };
     // A proxy that has just started doesn't listen yet.
     const isRunning = (await findTask().catch(() => undefined))?.Status.State === 'running';
     return isRunning ? { missing: true } : { unknown: `nothing listens on port ${HTTPS_PORT}` };
@@ -57,7 +57,7 @@ async function readProxy(
     if (health.state === 'valid' || health.state === 'unknown' || issuer === 'own') return health;
     const reason = await (log ??= findTask().then((found) => logOf(found, access))).then(
       (text) => lastOrderError(text, name),
-      (error: unknown) => `the proxy’s log can’t be read: ${firstLine(error)}`,
+      (error: unknown) => `the proxy’s log can’t be read: ${firstLineOf(error)}`,
     );
     return { ...health, reason };
   });
@@ -88,10 +88,6 @@ export function servedOn(socket: Duplex, name: string, signal: AbortSignal): Pro
       else reject(error);
     });
   });
-}
-
-function firstLine(error: unknown): string {
-  return messageOf(error).split('\n')[0] ?? '';
 }
 
 function proxyTask({ name }: NodeEndpoint, { onManager, signal }: SwarmAccess): Promise<ApiTask | undefined> {

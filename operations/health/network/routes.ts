@@ -1,7 +1,7 @@
 /** Finds out whether each proxy gets an answer from each service behind a site. */
 import { commandLine } from '../../../core/command-line';
 import { type ApiNode, type ApiTask } from '../../../core/docker/types';
-import { messageOf } from '../../../core/errors';
+import { firstLineOf } from '../../../core/errors';
 import { type LabelledRoute, routesAmong, targetOf } from '../../../core/https/route-labels';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { grouped } from '../../../core/records';
@@ -30,7 +30,7 @@ export interface RouteHealth {
   mayBeStarting?: true;
 }
 
-type Ways = Pick<Investigation, 'machineOf' | 'signal'>;
+type NodeAccess = Pick<Investigation, 'machineOf' | 'signal'>;
 
 /** Three tries of five seconds at most, and a login. */
 const NODE_SECONDS = 30;
@@ -41,7 +41,7 @@ const MOST_NODES = 10;
 /** @param isWanted by the name of a service. Default: all */
 export async function readRoutes(
   snapshot: SwarmSnapshot,
-  ways: Ways,
+  access: NodeAccess,
   isWanted: (service: string) => boolean = () => true,
 ): Promise<RouteHealth[]> {
   const serviceNamed = (name: string): SwarmSnapshot['services'][number] | undefined =>
@@ -67,15 +67,15 @@ export async function readRoutes(
     const results = await connectFrom(
       from,
       probed.flatMap(({ route, probes }) => probes.map(({ to }) => `${to}/${route.name}${route.path}`)),
-      ways,
+      access,
     );
     const states = probed.map(async ({ target, route, probes }): Promise<RouteHealth> => {
       if (probes.length === 0) return { target, node, state: 'stopped' };
-      if (typeof results === 'string') return { target, node, state: 'unknown', cause: results };
+      if (results instanceof ProbeFailure) return { target, node, state: 'unknown', cause: results.cause };
       for (const { to, task } of probes) {
         const result = results.get(to) ?? 'silent';
         if (result === 'ok') continue;
-        if (!sockets.has(task.container)) sockets.set(task.container, socketsOf(task, ways));
+        if (!sockets.has(task.container)) sockets.set(task.container, socketsOf(task, access));
         return { target, node, state: 'broken', ...brokenRoute(route, result, await sockets.get(task.container)) };
       }
       return { target, node, state: 'ok' };
@@ -116,8 +116,8 @@ function probesOf(
 async function connectFrom(
   { node, container }: RunningTask,
   targets: readonly string[],
-  ways: Ways,
-): Promise<Map<string, ConnectionResult> | string> {
+  access: NodeAccess,
+): Promise<Map<string, ConnectionResult> | ProbeFailure> {
   if (targets.length === 0) return new Map();
   const ask = async ({ api, ssh }: ConnectedMachine, signal: AbortSignal): Promise<Map<string, ConnectionResult>> => {
     const { State, ResolvConfPath = '' } = await api.container(container, { signal });
@@ -130,17 +130,24 @@ async function connectFrom(
     const text = await ssh.run('connecting from the proxy', command, { stdin, signal });
     return new Map(text.split('\n').map((line) => line.split(' ') as [string, ConnectionResult]));
   };
-  return onNode(node, ways, ask, NODE_SECONDS + ANSWER_SECONDS).catch(firstLine);
+  return onNode(node, access, ask, NODE_SECONDS + ANSWER_SECONDS).catch((error: unknown) => new ProbeFailure(error));
 }
 
-/** Returns an error's message without its fix. */
-export function firstLine(error: unknown): string {
-  return messageOf(error).split('\n')[0] ?? '';
+/** A test that couldn't be run, as opposed to one that has found a broken connection. */
+export class ProbeFailure {
+  readonly cause: string;
+
+  constructor(error: unknown) {
+    this.cause = firstLineOf(error);
+  }
 }
 
 /** Returns undefined if the task has ended, or its node doesn't answer. */
-export async function socketsOf({ node, container }: RunningTask, ways: Ways): Promise<TaskSockets | undefined> {
-  return onNode(node, ways, async (machine, signal) => {
+export async function socketsOf(
+  { node, container }: RunningTask,
+  access: NodeAccess,
+): Promise<TaskSockets | undefined> {
+  return onNode(node, access, async (machine, signal) => {
     const network = await networkOf(machine, container, signal);
     return network && { node: machine.name, listeners: await listenersOf(network, signal) };
   }).catch(() => undefined);
@@ -152,12 +159,12 @@ export class NoLogin extends Error {}
 /** Works on a node, within a time limit. */
 export function onNode<T>(
   node: ApiNode,
-  ways: Ways,
+  access: NodeAccess,
   work: (machine: ConnectedMachine, signal: AbortSignal) => Promise<T>,
   seconds: number = NODE_SECONDS,
 ): Promise<T> {
-  return within({ signal: ways.signal, seconds }, async (signal) => {
-    const machine = await ways.machineOf(node);
+  return within({ signal: access.signal, seconds }, async (signal) => {
+    const machine = await access.machineOf(node);
     if (!machine) throw new NoLogin(`there is no login for ${nameOf(node)}`);
     return work(machine, signal);
   });

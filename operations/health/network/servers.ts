@@ -3,6 +3,7 @@
  * about the service alone: it depends neither on the proxies, nor on the network between the nodes.
  */
 import type { ApiService, ApiTask } from '../../../core/docker/types';
+import { firstLineOf } from '../../../core/errors';
 import { hostFor } from '../../../core/https/sites';
 import { grouped } from '../../../core/records';
 import { scriptCall } from '../../../core/ssh/script';
@@ -15,7 +16,7 @@ import type { ConnectedMachine } from '../../access/access';
 import type { Investigation } from '../../services/diagnose';
 import { LOOPBACK_ADDRESSES, networkOf, parseListeners } from '../../tunnel/container-port';
 import { meshAddressOf } from './reachability-plan';
-import { firstLine, NoLogin, onNode } from './routes';
+import { NoLogin, onNode } from './routes';
 import serversScript from './servers.sh';
 
 /** A task to try. */
@@ -72,7 +73,7 @@ export async function tryServers(
       (machine, signal) => tryOn(machine, own, routes, seconds, signal),
       NODE_SECONDS + seconds,
     ).catch((error: unknown) =>
-      own.map((server) => ({ ...server, error: firstLine(error), lacksLogin: error instanceof NoLogin })),
+      own.map((server) => ({ ...server, error: firstLineOf(error), lacksLogin: error instanceof NoLogin })),
     ),
   );
   return (await Promise.all(byNode)).flat();

@@ -13,7 +13,7 @@ import {
 import { isOfStacks, networksToReplace, obstaclesTo, recordOf, servicesOn } from '../../../core/swarm/network-change';
 import { stackOf } from '../../../core/swarm/services/refusals';
 import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { assertNoPause } from '../../../core/swarm/takeover/encryption';
+import { assertNoDowntime } from '../../../core/swarm/takeover/encryption';
 import { type RunOnManager } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { waitForNodeStates } from '../../../operations/access/nodes';
@@ -94,7 +94,7 @@ export class Encryption {
     if (wanted === undefined) return;
     const snapshot = await readSwarm(onManager, context);
     const stacks = Object.keys(this.run.firstContact.intent?.stacks ?? {});
-    assertNoPause({ ...snapshot, networks }, wanted, stacks, inputs.name);
+    assertNoDowntime({ ...snapshot, networks }, wanted, stacks, inputs.name);
     const change = await this.plan(inputs, wanted, stacks, context);
     await change.apply();
   }

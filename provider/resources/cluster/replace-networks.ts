@@ -9,7 +9,7 @@ import { type ChangeRecord, recordOf, servicesOn, withRecord } from '../../../co
 import { judgeConvergence, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
 import { isStoppedJob } from '../../../core/swarm/services/jobs';
 import { isJob } from '../../../core/swarm/services/mode';
-import { isPaused, paused, unpaused } from '../../../core/swarm/services/pause';
+import { isDetached, detached, reattached } from '../../../core/swarm/services/detach';
 import { fullyReplicatedServices, judgeRestored, type SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { type RunOnManager } from '../../../operations/access/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
@@ -19,7 +19,7 @@ import { type Observation, pollUntilDone, type Wait, waitUntil } from '../../../
 import { removeFresh } from '../../../operations/services/fresh';
 import { stopServices } from '../../../operations/services/stop';
 import { waitForReplicas } from '../../../operations/services/wait';
-import { hold, release, servicesToHold } from '../../../operations/volumes/holds';
+import { pinTemporarily, removeTemporaryPins, servicesNeedingPins } from '../../../operations/volumes/temporary-pins';
 import { type OperationContext } from '../../protocol/resource';
 import { isConnected, removeIfFree } from '../stack/networks';
 
@@ -76,9 +76,9 @@ export class NetworkReplacement {
     const { onManager, context } = this;
     const names = services.map(({ Spec }) => Spec.Name).sort();
     context.info(`pausing ${names.join(', ')}`);
-    await hold(onManager, servicesToHold({ ...snapshot, services }), context);
+    await pinTemporarily(onManager, servicesNeedingPins({ ...snapshot, services }), context);
     const networkNames = Object.fromEntries((await this.networks()).map(({ Id, Name }) => [Id, Name]));
-    const pause = (spec: ServiceSpec): ServiceSpec => paused(spec, networkNames);
+    const pause = (spec: ServiceSpec): ServiceSpec => detached(spec, networkNames);
     for (const { ID } of services.filter(({ Spec }) => isJob(Spec.Mode))) {
       await changeService(onManager, ID, context, pause);
     }
@@ -101,7 +101,7 @@ export class NetworkReplacement {
     for (const network of networks) await this.create(network);
     if (networks.some(({ Ingress }) => Ingress)) await this.attachNodes();
     const services = await this.onManager(({ api }) => api.services({}, { signal: this.context.signal }));
-    const waiting = services.filter(({ Spec }) => isPaused(Spec));
+    const waiting = services.filter(({ Spec }) => isDetached(Spec));
     const jobs = waiting.filter(({ Spec }) => isJob(Spec.Mode));
     await this.resume(waiting.filter((service) => !jobs.includes(service)));
     try {
@@ -110,7 +110,7 @@ export class NetworkReplacement {
       // Jobs come last, as they run at once and may need a database. The record is removed even if a service fails.
       // Otherwise every later run would wait here for that service, and never get to the stack that fixes it.
       await this.resume(jobs);
-      await release(this.onManager, ({ service }) => replicated.includes(service.ID), this.context);
+      await removeTemporaryPins(this.onManager, ({ service }) => replicated.includes(service.ID), this.context);
       await this.changeSwarm((spec) => withRecord(spec, undefined));
     }
     await this.waitForJobs(jobs.filter(({ Spec }) => !isStoppedJob(Spec)));
@@ -142,7 +142,7 @@ export class NetworkReplacement {
   }
 
   private async resume(services: readonly ApiService[]): Promise<void> {
-    for (const { ID } of services) await changeService(this.onManager, ID, this.context, unpaused);
+    for (const { ID } of services) await changeService(this.onManager, ID, this.context, reattached);
   }
 
   private async waitUntilRestored(replicated: ReadonlySet<string>): Promise<void> {

@@ -13,7 +13,7 @@ import { guardNode } from '../../../operations/data/guard';
 import { restockNodes } from '../../../operations/update/relocation';
 import { restartStuckEngine, STUCK_AFTER, mayRestart } from '../../../operations/update/stuck';
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
-import { holdOnNode, release, withDataOn } from '../../../operations/volumes/holds';
+import { pinForDrain, removeTemporaryPins, withDataOn } from '../../../operations/volumes/temporary-pins';
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { identityDiff } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
@@ -58,7 +58,7 @@ export async function changeMember(
       ? change(wanted, known)
       : changeManagersAlone(run.access, inputs, context, () => change(wanted));
   const access = accessAround(run, inputs, nodeId, context);
-  const occasion = { machine: inputs.name, step: 'changing its availability', command: upCommand(access.environment) };
+  const attempted = { machine: inputs.name, step: 'changing its availability', command: upCommand(access.environment) };
   if (found?.Spec.Availability !== 'active' && (inputs.availability ?? 'active') === 'active')
     await restockNodes(access, context);
   if (isDrained === wasDrained) {
@@ -70,14 +70,14 @@ export async function changeMember(
       await apply({ ...inputs, availability: found?.Spec.Availability });
     await waitForRelief(run, inputs, nodeId, context);
     const judge = await prepareRelief(run, inputs, nodeId, context);
-    await guardNode({ nodeId, occasion }, access, context, async () => {
-      await holdOnNode(onManager, await readSwarm(onManager, context), nodeId, context);
+    await guardNode({ nodeId, attempted }, access, context, async () => {
+      await pinForDrain(onManager, await readSwarm(onManager, context), nodeId, context);
       await apply(inputs);
     });
     await judge();
   } else {
-    await guardNode({ nodeId, occasion }, access, context, () => apply(inputs));
-    await release(onManager, withDataOn(nodeId), context, withDefaultLimits(inputs.limits).readySeconds);
+    await guardNode({ nodeId, attempted }, access, context, () => apply(inputs));
+    await removeTemporaryPins(onManager, withDataOn(nodeId), context, withDefaultLimits(inputs.limits).readySeconds);
   }
   if (hasFailedToJoin(old.outputs)) await cleanUpAfterFailedJoin(run, inputs, context);
   return nodeId;

@@ -14,7 +14,7 @@ import { withDefaultLimits, type Limits } from '../../../operations/access/limit
 import { changeNode, removeEntry, waitDown, waitEmpty, waitReady } from '../../../operations/access/nodes';
 import { setRole } from '../../../operations/access/roles';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
-import { drainWithoutOverlap } from '../../../operations/services/halt';
+import { drainWithoutOverlap } from '../../../operations/services/stop-for-update';
 import { type OperationContext } from '../../protocol/resource';
 import { readMtu } from '../cluster/mtu';
 import { fitGateway } from './gateway';

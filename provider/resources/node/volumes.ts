@@ -9,7 +9,12 @@ import { withDefaultLimits } from '../../../operations/access/limits';
 import { readSwarm } from '../../../operations/access/services';
 import { type DataAccess } from '../../../operations/data/reader';
 import { inspectPaths } from '../../../operations/volumes/files';
-import { hold, pinLabelsOf, release, withDataOn } from '../../../operations/volumes/holds';
+import {
+  pinTemporarily,
+  pinLabelsOf,
+  removeTemporaryPins,
+  withDataOn,
+} from '../../../operations/volumes/temporary-pins';
 import { labelNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
 import { type OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
@@ -91,7 +96,7 @@ export async function prepareDeparture(
   const snapshot = await readSwarm(onManager, context);
   const policies = run.environment.declaration?.volumePolicies;
   const services = assertNoVolumeLeaves(snapshot, { ...departure, policies }, context);
-  await hold(onManager, services, context);
+  await pinTemporarily(onManager, services, context);
 }
 
 /**
@@ -124,5 +129,5 @@ export async function restorePins(
     );
     await labelNodes(onManager, new Map([...pinLabelsOf(returning), ...live]), context);
   });
-  await release(onManager, withDataOn(nodeId), context, wait);
+  await removeTemporaryPins(onManager, withDataOn(nodeId), context, wait);
 }

@@ -31,7 +31,7 @@ import { type PreflightInputs, type PreflightMachine, type PreflightOutputs } fr
 export const AT_ONCE = 32;
 
 /** Timeout in seconds for a machine that has passed before; without an answer it is skipped. */
-const PATIENCE_WITH_OLD_SECONDS = 10;
+const EXISTING_MACHINE_SECONDS = 10;
 
 /** A machine to check, with its previous result. */
 export interface MachineToCheck extends PreflightMachine {
@@ -133,7 +133,7 @@ async function checkMachine(
   settings: Settings,
   context: OperationContext,
 ): Promise<Examined> {
-  const seconds = isNew ? Infinity : PATIENCE_WITH_OLD_SECONDS;
+  const seconds = isNew ? Infinity : EXISTING_MACHINE_SECONDS;
   return within({ signal: context.signal, seconds }, async (signal) => {
     await assertHostKeyKnown(access, machine, { ...context, signal });
     const { ssh, host } = await within({ signal, seconds: settings.bootSeconds ?? Infinity }, (booting) =>

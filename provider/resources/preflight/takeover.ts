@@ -6,7 +6,7 @@ import { Slots } from '../../../core/ssh/slots';
 import { ownerOf } from '../../../core/state/urn';
 import { type Candidate as FormationCandidate, decideFormation } from '../../../core/swarm/membership/formation';
 import { isAt } from '../../../core/swarm/membership/nodes';
-import { assertNoPause } from '../../../core/swarm/takeover/encryption';
+import { assertNoDowntime } from '../../../core/swarm/takeover/encryption';
 import { type Harm } from '../../../core/swarm/takeover/harm';
 import { firewallHarms, memberHarms, renameHarms } from '../../../core/swarm/takeover/nodes';
 import { portHarms } from '../../../core/swarm/takeover/ports';
@@ -102,7 +102,7 @@ export async function assertCarefulTakeover(
   const { intent, isOwnSwarm: isOwn } = firstContact;
   if (swarm && isFirst && intent) {
     if (intent.encryptNetworks !== undefined) {
-      assertNoPause(swarm, intent.encryptNetworks, Object.keys(intent.stacks), 'preflight');
+      assertNoDowntime(swarm, intent.encryptNetworks, Object.keys(intent.stacks), 'preflight');
     }
     const others = swarm.nodes.filter((node) => !newcomers.some((one) => isEntryOf(node, one)));
     harms.push(

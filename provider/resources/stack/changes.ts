@@ -21,7 +21,7 @@ import { changedBy } from '../../run/drift';
 import { deepDiff, isResolved } from '../../run/inputs';
 import { changesOtherPolicies } from './data/stored-record';
 import { networkOf } from './state/observe';
-import { pauseLines } from './pauses';
+import { downtimeLines } from './downtime';
 import { type StackInputs, type StackOutputs } from './state/properties';
 import { rebalanceLines } from './rebalance';
 import { tagLines } from './tags';
@@ -91,7 +91,7 @@ export function describeStack(
     ...(rolledBackTo === undefined ? [] : [`is rolled back to release ${rolledBackTo}; up deploys what the files say`]),
     ...(hasFailed ? ['retrying the last deployment, which failed or was interrupted'] : []),
     ...(outputs.isUnchecked ? ['no manager answered in the last refresh: checking its services'] : []),
-    ...pauseLines(news, old, changes, isSecret),
+    ...downtimeLines(news, old, changes, isSecret),
     ...changeLines(changes, telling),
     ...(outputs.isLost ? ['its swarm is gone; its services only start again where their data is'] : []),
     ...(hasFailed || outputs.isLost || rolledBackTo !== undefined

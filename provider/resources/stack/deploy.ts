@@ -34,7 +34,7 @@ import type { OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
 import type { RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
-import { checkDeployment, occasionOf, reportData } from './data/guard';
+import { checkDeployment, attemptedChange, reportData } from './data/guard';
 import type { Deployment } from './deployment';
 import { beginInterim, Interims, readInterimPlan } from './hand-over/interim';
 import { findImages, type ServiceImage, withImage } from './images';
@@ -43,7 +43,7 @@ import { logLimiter } from './log-limit';
 import { createNetworks, removeChangedNetworks } from './networks';
 import { provideObjects, removeUnused } from './objects';
 import { observeStack } from './state/observe';
-import { assertNoneLost, pinServices, releaseServices, waitingForVolumes } from './data/pins';
+import { assertNoneLost, pinServices, unpinStack, waitingForVolumes } from './data/pins';
 import { removeAbandonedNetworks } from './remove';
 
 type DeployingRun = RunParts<
@@ -108,7 +108,7 @@ async function planOf(
   let placements: Placement[] = [];
   return {
     stack: name,
-    occasion: occasionOf(name, 'deploying it (no service was changed)', environment),
+    attempted: attemptedChange(name, 'deploying it (no service was changed)', environment),
     specs: interim.specs,
     spared: interim.services,
     waves,
@@ -207,7 +207,7 @@ async function record(
     return { ...history, deployed: await observeStack(manager.api, deployment, signal, { asDeclared: true }) };
   });
   if (inventory) reportData(inventory, context);
-  await releaseServices(name, { specs, placements }, onManager, context);
+  await unpinStack(name, { specs, placements }, onManager, context);
   await removeAbandonedNetworks(name, before.services, run, onManager, context);
   if (kept.length > 1)
     await cleanUpNodes(

@@ -72,9 +72,9 @@ export async function removeStack(
     for (const one of needed) await disconnect(one, onManager, context);
     const left = [...found.left, ...needed.map(({ network }) => network.Name)];
     const canWait = ({ holder }: Held): boolean => holder !== undefined && run.handOver.canWaitFor(holder, stack);
-    const isPatient =
+    const mayWaitLonger =
       Date.now() - begun < SHARED_NETWORK_SECONDS * 1000 || (!run.failures.isRunEnding && held.some(canWait));
-    if (left.length === 0 && (held.length === 0 || !isPatient)) return { done: held };
+    if (left.length === 0 && (held.length === 0 || !mayWaitLonger)) return { done: held };
     return { pending: [...left, ...held.map(({ network }) => network.Name)].join(', ') };
   };
   try {

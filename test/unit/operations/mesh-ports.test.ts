@@ -1,5 +1,5 @@
 /** A change of ports in the routing mesh, on a simulated swarm. Real ones: test/matrix/failures/bad-days.test.ts. */
-import { isHalted } from '../../../core/swarm/services/halt';
+import { isStoppedForUpdate } from '../../../core/swarm/services/stop-for-update';
 import type * as simulatedTime from '../../support/simulated-time';
 import { Scene } from '../../support/simulation/scene';
 import { StackRun } from '../../support/simulation/stack-run';
@@ -37,7 +37,11 @@ it.each([
 ])('a service that %s gets another port only when no old task runs, as the preview says', async (_, ...how) => {
   await up(['80:80'], ...how);
   await up(['80:80', '81:80'], ...how);
-  expect([runningAtChange, published(), isHalted(scene.service('app_web').Spec)]).toEqual([[0], [80, 81], false]);
+  expect([runningAtChange, published(), isStoppedForUpdate(scene.service('app_web').Spec)]).toEqual([
+    [0],
+    [80, 81],
+    false,
+  ]);
   expect(run.lines).toContainEqual(expect.stringContaining('all tasks of web stop before a new one starts'));
 });
 

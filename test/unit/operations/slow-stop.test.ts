@@ -1,7 +1,7 @@
 /** Services that take longer to stop than swarm waits, on a simulated swarm. Real ones: test/matrix/stacks/slow-stop.test.ts. */
 import { assertRestartable } from '../../../command/services/restart';
 import { type ServiceSpec } from '../../../core/docker/types';
-import { isHalted } from '../../../core/swarm/services/halt';
+import { isStoppedForUpdate } from '../../../core/swarm/services/stop-for-update';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { changeService } from '../../../operations/access/services';
 import { drain, fullyReplicatedServices } from '../../../operations/update/drain';
@@ -232,7 +232,7 @@ it.each([
   const before = spec();
   const update = jest.spyOn(workload, 'update');
   await up(worker('worker:2', deploy, more));
-  expect(update.mock.calls.map(([, sent]) => isHalted(sent))).toEqual([false]);
+  expect(update.mock.calls.map(([, sent]) => isStoppedForUpdate(sent))).toEqual([false]);
   expect(app.scene.service('app_worker').PreviousSpec).toEqual(before);
 });
 

@@ -29,7 +29,7 @@ import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
 import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
-import { dataNotes, pauseNotes, portNotes, section } from './notes';
+import { dataNotes, downtimeNotes, portNotes, section } from './notes';
 import { type DotenvValues, findPasswords, passwordNotes, type Passwords } from './passwords';
 import { takenPortNotes } from './taken-ports';
 import { variablesFor } from './variables';
@@ -143,7 +143,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       socketWarnings(parsed, [valueAt(settings, ['nodes'])].flat().length).map(formatProblem),
     ),
     ...dataNotes(settings, stack, parsed.model),
-    ...pauseNotes(
+    ...downtimeNotes(
       stack,
       parsed.model,
       buildsOf(parsed.root).map(({ service }) => service),

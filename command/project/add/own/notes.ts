@@ -85,7 +85,7 @@ export function dataNotes(settings: unknown, stack: string, model: StackModel): 
  * have no port or that other services depend on: those are mostly databases, which a release doesn't restart.
  * @param built names of the services with `build`
  */
-export function pauseNotes(stack: string, model: StackModel, built: readonly string[]): string[] {
+export function downtimeNotes(stack: string, model: StackModel, built: readonly string[]): string[] {
   const dependencies = Object.values(model.services).flatMap(({ depends_on = {} }) => Object.keys(depends_on));
   const pausing = Object.entries(model.services).flatMap(([name, service]) => {
     const isApplication = built.includes(name) || (hasMeshPort(service) && !dependencies.includes(name));

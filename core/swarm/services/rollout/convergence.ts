@@ -14,7 +14,7 @@ import {
   type TasksBySlot,
   unsatisfiable,
 } from './failure-signs';
-import { isHalted, unhalted } from '../halt';
+import { isStoppedForUpdate, withoutUpdateStop } from '../stop-for-update';
 import { isGlobal, isJob } from '../mode';
 import {
   isScheduledRestart,
@@ -29,7 +29,7 @@ import {
   reasonOf,
   type NodesById,
 } from '../tasks';
-import { pausesOf, portsApplied, updateOf } from './updates';
+import { updateTimingOf, portsApplied, updateOf } from './updates';
 
 /**
  * The state of a service's deployment. Only counts tasks of the current version that should run, on nodes that are
@@ -127,7 +127,7 @@ export function judgeService(
 ): ServiceConvergence {
   if (isScheduled(service.Spec)) return judge(withoutReplicas(service), [], nodes, {});
   const own = tasks.filter((task) => task.ServiceID === service.ID);
-  return (isHalted(service.Spec) ? judgeHalted : judge)(service, own, nodes, deployed);
+  return (isStoppedForUpdate(service.Spec) ? judgeStopped : judge)(service, own, nodes, deployed);
 }
 
 /** Nothing waits for the runs of a scheduled job, whose report tells how they went. */
@@ -135,17 +135,17 @@ function withoutReplicas(service: ApiService): ApiService {
   return { ...service, Spec: { ...service.Spec, Mode: { Replicated: { Replicas: 0 } } }, UpdateStatus: undefined };
 }
 
-/** A halted service lacks the tasks that it had before its halt, and doesn't converge until a run ends the halt. */
-function judgeHalted(
+/** A service that is stopped for its update lacks its tasks, and doesn't converge until a run starts it again. */
+function judgeStopped(
   service: ApiService,
   tasks: readonly ApiTask[],
   nodes: readonly ApiNode[],
   deployed: Deployed,
 ): ServiceConvergence {
-  // The scheduler's complaint about the halt's constraint would hide the reason.
+  // The scheduler's complaint about the stop's constraint would hide the reason.
   const assigned = tasks.filter(({ NodeID }) => NodeID !== undefined);
-  const judged = judge({ ...service, Spec: unhalted(service.Spec) }, assigned, nodes, deployed);
-  // Swarm's rollback of a failed update returns to the halted spec.
+  const judged = judge({ ...service, Spec: withoutUpdateStop(service.Spec) }, assigned, nodes, deployed);
+  // Swarm's rollback of a failed update returns to the stopped spec.
   if (judged.failed) return { ...judged, converged: false };
   const reason = 'stopped until its old tasks have ended; if the command that stopped it was interrupted, run it again';
   return { ...judged, converged: false, errors: [reason, ...judged.errors] };
@@ -199,7 +199,7 @@ function judge(
     states: countStates(waiting),
     tasks: done.filter(isRunning).map(({ ID }) => ID),
     nodes: [...new Set(done.flatMap((task) => nodeNameOf(task, byId) ?? []))].sort(),
-    ...pausesOf(service),
+    ...updateTimingOf(service),
     line: lineOf(service, { desired, done, waiting, old, byId, updating: update.inProgress }),
     errors: [...new Set([...problems, ...taskErrors([...failures, ...waiting], byId)])],
     places,

@@ -55,8 +55,8 @@ export class Progress {
     const pending = convergence.services.filter((service) => !service.converged || this.isOnTrial(service, now));
     if (this.convergedPolls > 1 && pending.length === 0 && trials.length === 0) return { done: convergence };
     const pauses = convergence.services.map(({ delay, monitor }) => delay + monitor);
-    const patience = this.options.limitSeconds + Math.max(...pauses, 0);
-    if (pending.length > 0 && now - this.furtherAt > patience * 1000) {
+    const allowedSeconds = this.options.limitSeconds + Math.max(...pauses, 0);
+    if (pending.length > 0 && now - this.furtherAt > allowedSeconds * 1000) {
       const reason = `no progress for ${this.options.limitSeconds} s (convergeTimeoutSeconds)`;
       return { done: withFailures(convergence, (service) => (pending.includes(service) ? reason : undefined)) };
     }

@@ -2,7 +2,7 @@
 import { type ApiService, NANOSECONDS_PER_SECOND } from '../../../docker/types';
 
 /** Returns the pauses during an update, in seconds. Source of the default: swarmkit api/defaults/service.go. */
-export function pausesOf({ Spec }: ApiService): { delay: number; monitor: number } {
+export function updateTimingOf({ Spec }: ApiService): { delay: number; monitor: number } {
   const { Delay = 0, Monitor = 5 * NANOSECONDS_PER_SECOND } = Spec.UpdateConfig ?? {};
   return { delay: Delay / NANOSECONDS_PER_SECOND, monitor: Monitor / NANOSECONDS_PER_SECOND };
 }

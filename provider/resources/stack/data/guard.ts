@@ -19,7 +19,7 @@ import { outlineOf, volumesIn } from '../../../../core/swarm/volumes/outline';
 import { nearest } from '../../../../core/text/suggest';
 import { type Logins } from '../../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../../operations/access/services';
-import { DataGuard, type Occasion, refuseLosses } from '../../../../operations/data/guard';
+import { DataGuard, type AttemptedChange, refuseLosses } from '../../../../operations/data/guard';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { readRecords, storeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
@@ -29,7 +29,7 @@ import { type RunParts } from '../../../run/run';
 import { type Deployment } from '../deployment';
 import { isChanged, isConnected } from '../networks';
 
-export function occasionOf(stack: string, step: string, environment: string): Occasion {
+export function attemptedChange(stack: string, step: string, environment: string): AttemptedChange {
   return { machine: `stack ${stack}`, step, command: upCommand(environment) };
 }
 
@@ -87,9 +87,9 @@ export async function checkDeployment(
   const declared = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
   const keys = new Map(declared.map(({ volume, key }) => [volume, key]));
   context.reveal?.([...keys.values()]);
-  const occasion = occasionOf(name, 'deploying it (no service was changed)', environment);
+  const attempted = attemptedChange(name, 'deploying it (no service was changed)', environment);
   const guard = await DataGuard.check(
-    { record, snapshot: before, specs, touched: new Set(touched), logins, keys, occasion },
+    { record, snapshot: before, specs, touched: new Set(touched), logins, keys, attempted },
     access,
     context,
   );
@@ -105,7 +105,7 @@ export async function checkDeployment(
       access,
       context,
     ),
-    occasion,
+    attempted,
     environment,
     context,
   );
@@ -177,8 +177,8 @@ export async function secureBeforeRemoval(
     onManager(({ api }) => viewStack(api, stack, signal)),
   ]);
   const touched = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
-  const occasion = isDestroy ? undefined : occasionOf(stack, 'removing it (it keeps running)', environment);
-  const guard = await DataGuard.check({ record, snapshot, specs: [], touched, occasion }, access, context);
-  if (await guard.secure({ leavesHalted: true })) await guard.writeRecord();
+  const attempted = isDestroy ? undefined : attemptedChange(stack, 'removing it (it keeps running)', environment);
+  const guard = await DataGuard.check({ record, snapshot, specs: [], touched, attempted }, access, context);
+  if (await guard.secure({ leavesStopped: true })) await guard.writeRecord();
   await storeRecord(stack, undefined, onManager, signal);
 }

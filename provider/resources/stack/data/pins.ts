@@ -20,7 +20,11 @@ import {
 import { type RunOnManager } from '../../../../operations/access/access';
 import { readSwarm } from '../../../../operations/access/services';
 import { DataRefusal } from '../../../../operations/data/guard';
-import { hold, release, servicesToHold } from '../../../../operations/volumes/holds';
+import {
+  pinTemporarily,
+  removeTemporaryPins,
+  servicesNeedingPins,
+} from '../../../../operations/volumes/temporary-pins';
 import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/volumes/labels';
 import { nameInStack } from '../../../../operations/stacks/view';
 import { type OperationContext } from '../../../protocol/resource';
@@ -49,9 +53,9 @@ export async function pinServices(
     }
     // If the update fails, it is rolled back to the version before it, which has to stay on its node, too.
     const names = new Set(added.map(({ spec }) => spec.Name));
-    await hold(
+    await pinTemporarily(
       onManager,
-      servicesToHold(snapshot).filter(({ service }) => names.has(service.Spec.Name)),
+      servicesNeedingPins(snapshot).filter(({ service }) => names.has(service.Spec.Name)),
       context,
     );
     await labelNodes(onManager, labelsOf(specs, placements), context);
@@ -59,15 +63,15 @@ export async function pinServices(
   });
 }
 
-/** Ends the holds of a stack that has been deployed. */
-export async function releaseServices(
+/** Removes the temporary pins of a stack that has been deployed. */
+export async function unpinStack(
   stack: string,
   { specs, placements }: Omit<PinPlan, 'refusals'>,
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<void> {
   if (!placements.some(({ kind }) => kind === 'held')) return;
-  await release(onManager, ({ service }) => stackOf(service.Spec) === stack, context);
+  await removeTemporaryPins(onManager, ({ service }) => stackOf(service.Spec) === stack, context);
   if (!placements.some(({ isHeir }) => isHeir)) return;
   await labelNodes(
     onManager,

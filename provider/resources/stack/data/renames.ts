@@ -56,7 +56,7 @@ import { dataAccess } from '../../../run/node-access';
 import { type RunParts } from '../../../run/run';
 import { type StackInputs } from '../state/properties';
 import { StoredStacks } from '../state/stored-stacks';
-import { occasionOf } from './guard';
+import { attemptedChange } from './guard';
 
 /** The deployment or removal of a stack. */
 interface Change {
@@ -242,7 +242,7 @@ export class RenameGuard {
     const entries = records.flatMap((record) => (record.stack === inputs.name ? this.orphansIn(record) : []));
     const access = dataAccess(this.run, inputs, context);
     const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
-    const occasion = occasionOf(inputs.name, step, access.environment);
+    const attempted = attemptedChange(inputs.name, step, access.environment);
     for (const [stack, outline] of Object.entries(this.declared)) {
       const specs = heirsIn(stack, outline, entries, snapshot).filter(({ Name }) => !serviceNamed(Name, snapshot));
       if (stack === inputs.name || specs.length === 0) continue;
@@ -251,7 +251,7 @@ export class RenameGuard {
       // The deployment of the other stack has the warnings.
       const quiet = { ...context, warn: (): void => undefined };
       await DataGuard.check(
-        { record: { stack, policies, entries }, snapshot, specs, touched, logins, occasion },
+        { record: { stack, policies, entries }, snapshot, specs, touched, logins, attempted },
         access,
         quiet,
       );
@@ -301,7 +301,7 @@ export class RenameGuard {
       revealNames(losses, context);
       const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} could not be checked`] : [];
       const loss = { cause: [...losses.map(describeSwitch), ...doubt].join('; '), fix: keepingFix(losses, context) };
-      refuseLosses([loss], occasionOf(inputs.name, step, environment), environment, context);
+      refuseLosses([loss], attemptedChange(inputs.name, step, environment), environment, context);
     }
     return new Map(switches.map(({ to }) => [to.volume, filledOn(to)] as const).filter(([, { length }]) => length > 0));
   }

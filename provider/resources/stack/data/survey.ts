@@ -14,7 +14,7 @@ import { readNextPlaces, takeInventory } from '../../../../operations/data/inven
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { recordData } from '../../../../operations/data/record';
 import { createSubfolders } from '../../../../operations/data/secure';
-import { pin } from '../../../../operations/volumes/holds';
+import { pin } from '../../../../operations/volumes/temporary-pins';
 import { type OperationContext } from '../../../protocol/resource';
 import { currentRecord, reportData } from './guard';
 

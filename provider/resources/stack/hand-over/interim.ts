@@ -135,7 +135,7 @@ export class Interims {
     const { access, context } = this;
     return access.withLock(`the removal of ${service.Spec.Name}`, async () => {
       const [guard] = await checkServices(({ ID }) => ID === service.ID, access, context);
-      await guard?.secure({ leavesHalted: true });
+      await guard?.secure({ leavesStopped: true });
       await access.onManager((manager) => removeService(manager, service, context));
       await guard?.record();
     });

@@ -2,7 +2,7 @@
 import { withDefaultLimits } from '../../../../operations/access/limits';
 import { stopServices } from '../../../../operations/services/stop';
 import { drain, fullyReplicatedServices, restoreAvailability } from '../../../../operations/update/drain';
-import { hold, servicesToHold } from '../../../../operations/volumes/holds';
+import { pinTemporarily, servicesNeedingPins } from '../../../../operations/volumes/temporary-pins';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
@@ -72,7 +72,7 @@ describe.each([
     app.services.web = { image: 'web:1', deploy: on('node.hostname == n4') };
     await app.up(policies);
     const before = await specs();
-    await hold(app.onManager, servicesToHold(await app.look()), app.scene.context);
+    await pinTemporarily(app.onManager, servicesNeedingPins(await app.look()), app.scene.context);
     await stopServices(app.onManager, ['app_db'], app.scene.context);
     await app.run.refresh();
     await app.up(policies);

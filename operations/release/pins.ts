@@ -4,10 +4,10 @@ import type { RunOnManager } from '../access/access';
 import { readSwarm } from '../access/services';
 import type { StepContext } from '../context';
 import type { DataGuard } from '../data/guard';
-import { hold, release, servicesToHold } from '../volumes/holds';
+import { pinTemporarily, removeTemporaryPins, servicesNeedingPins } from '../volumes/temporary-pins';
 
 /** @returns those of the named services that have data */
-export async function holdWithData(
+export async function pinServicesWithData(
   names: readonly string[],
   guard: DataGuard | undefined,
   onManager: RunOnManager,
@@ -16,13 +16,13 @@ export async function holdWithData(
   const snapshot = await readSwarm(onManager, context);
   const stateful = statefulServices(snapshot).filter(named(names));
   for (const { service, nodes } of stateful) await guard?.prepare(service.Spec.Name, nodes);
-  await hold(onManager, servicesToHold(snapshot).filter(named(names)), context);
+  await pinTemporarily(onManager, servicesNeedingPins(snapshot).filter(named(names)), context);
   return stateful;
 }
 
-/** After a failure the holds stay, as the next tasks would start elsewhere. */
-export function endHolds(names: readonly string[], onManager: RunOnManager, context: StepContext): Promise<void> {
-  return release(onManager, named(names), context);
+/** After a failure the pins stay, as the next tasks would start elsewhere. */
+export function unpinServices(names: readonly string[], onManager: RunOnManager, context: StepContext): Promise<void> {
+  return removeTemporaryPins(onManager, named(names), context);
 }
 
 function named(names: readonly string[]): (stateful: StatefulService) => boolean {

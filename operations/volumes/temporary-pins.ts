@@ -1,14 +1,14 @@
 /**
- * Holds services on the nodes with their volumes during a drain or a stop, even if no setting pins them. A hold is a
- * temporary placement constraint.
+ * Pins services to the nodes with their volumes during a drain or a stop, even if no setting pins them. The swarm
+ * stores such a temporary pin with the kind `held`.
  *
  * Example: shop_db has its volume on node2, which is drained for an update. Swarm would start shop_db on node3, with a
- * new, empty volume. With a hold, the task waits until node2 is back. The hold is released once the task runs there.
+ * new, empty volume. With the pin, the task waits until node2 is back. The pin is removed once the task runs there.
  */
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { nameOf, takesTasks } from '../../core/swarm/membership/nodes';
 import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
-import { isScaledByHalt } from '../../core/swarm/services/halt';
+import { isScaledToZeroForUpdate } from '../../core/swarm/services/stop-for-update';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { replicasOf } from '../../core/swarm/volumes/choose-nodes';
 import { volumesText } from '../../core/swarm/volumes/local';
@@ -42,34 +42,35 @@ export function withDataOn(nodeId: string): Selection {
   return ({ nodes }) => nodes.some(({ ID }) => ID === nodeId);
 }
 
-/** Returns the services that swarm would start on other nodes, away from their data, unless they are pinned or held. */
-export function servicesToHold(snapshot: SwarmSnapshot): StatefulService[] {
+/** Returns the services that swarm would start on other nodes, away from their data, unless they are pinned. */
+export function servicesNeedingPins(snapshot: SwarmSnapshot): StatefulService[] {
   return statefulServices(snapshot).filter(
-    ({ service, nodes }) => mayBeRescheduled(service.Spec) && !isScaledByHalt(service.Spec) && nodes.length > 0,
+    ({ service, nodes }) =>
+      mayBeRescheduled(service.Spec) && !isScaledToZeroForUpdate(service.Spec) && nodes.length > 0,
   );
 }
 
 /** Returns the announcement for a service whose node is about to be drained. */
-export function pauseNotice({ service, volumes, nodes }: StatefulService): string {
+export function downtimeNotice({ service, volumes, nodes }: StatefulService): string {
   const subject = `${nodes.length > 1 ? 'a replica of ' : ''}${service.Spec.Name}`;
   return `${subject} pauses until this node is back: it stays with its ${volumesText(volumes)}`;
 }
 
-/** Announces and holds the services with data on a node that is about to be drained. @returns their names */
-export async function holdOnNode(
+/** Announces and pins the services with data on a node that is about to be drained. @returns their names */
+export async function pinForDrain(
   onManager: RunOnManager,
   snapshot: SwarmSnapshot,
   nodeId: string,
   context: Context & Pick<StepContext, 'warn'>,
 ): Promise<string[]> {
-  const services = servicesToHold(snapshot).filter(withDataOn(nodeId));
-  for (const stateful of services) context.warn(pauseNotice(stateful));
-  await hold(onManager, services, context);
+  const services = servicesNeedingPins(snapshot).filter(withDataOn(nodeId));
+  for (const stateful of services) context.warn(downtimeNotice(stateful));
+  await pinTemporarily(onManager, services, context);
   return services.map(({ service }) => service.Spec.Name);
 }
 
 /** Lets services run only on their `nodes`. Restarts no task that runs there. */
-export async function hold(
+export async function pinTemporarily(
   onManager: RunOnManager,
   services: readonly StatefulService[],
   context: Context,
@@ -78,7 +79,7 @@ export async function hold(
   for (const { service, volumes, nodes } of services) {
     // Updating a job would run it again. A pinned job needs no update, as it follows the node labels.
     if (!mayBeRescheduled(service.Spec)) continue;
-    await changeService(onManager, service.ID, context, (spec) => held(spec, volumes, nodes));
+    await changeService(onManager, service.ID, context, (spec) => withTemporaryPin(spec, volumes, nodes));
   }
 }
 
@@ -99,7 +100,7 @@ export async function pin(
   );
 }
 
-function held(spec: ServiceSpec, volumes: readonly string[], nodes: readonly ApiNode[]): ServiceSpec {
+function withTemporaryPin(spec: ServiceSpec, volumes: readonly string[], nodes: readonly ApiNode[]): ServiceSpec {
   const pinned = withPin(spec, { kind: pinOf(spec)?.kind ?? 'held', hostnames: nodes.map(nameOf) }, volumes);
   if (nodes.length === 1) return withoutReplicaLimit(pinned);
   return withReplicaLimit(pinned, Math.ceil(replicasOf(spec) / nodes.length));
@@ -114,11 +115,11 @@ export function pinLabelsOf(services: readonly StatefulService[]): LabelledNodes
 }
 
 /**
- * Ends the hold of the services that run on their nodes again. The others stay held, which loses nothing: their next
- * deployment releases them.
+ * Unpins the services that run on their nodes again. The others stay pinned, which loses nothing: their next
+ * deployment unpins them.
  * @param waitSeconds time for services to start. Default: none
  */
-export async function release(
+export async function removeTemporaryPins(
   onManager: RunOnManager,
   isSelected: Selection,
   context: Context,
@@ -128,7 +129,7 @@ export async function release(
   const wait = { step: 'services to run with their volumes', intervalMs: 500 };
   const running = await pollUntilDone(wait, context, async (): Promise<Observation<StatefulService[]>> => {
     const snapshot = await readSwarm(onManager, context);
-    const due = servicesToHold(snapshot).filter(isSelected).filter(mayBeReleased);
+    const due = servicesNeedingPins(snapshot).filter(isSelected).filter(mayBeUnpinned);
     const starting = due.filter(
       ({ service }) => !judgeConvergence([service], snapshot.tasks, snapshot.nodes).converged,
     );
@@ -137,18 +138,22 @@ export async function release(
   });
   for (const { service } of running) {
     await changeService(onManager, service.ID, context, (spec) =>
-      withoutReplicaLimit(isHeld(spec) ? withoutPin(spec) : spec),
+      withoutReplicaLimit(hasTemporaryPin(spec) ? withoutPin(spec) : spec),
     );
   }
-  const free = running.filter(({ service }) => isHeld(service.Spec)).map((stateful) => ({ ...stateful, nodes: [] }));
+  const free = running
+    .filter(({ service }) => hasTemporaryPin(service.Spec))
+    .map((stateful) => ({ ...stateful, nodes: [] }));
   await labelNodes(onManager, pinLabelsOf(free), context);
 }
 
-function isHeld(spec: ServiceSpec): boolean {
+function hasTemporaryPin(spec: ServiceSpec): boolean {
   return pinOf(spec)?.kind === 'held';
 }
 
-/** A service without replicas has no tasks, so only its hold tells where its data is. */
-function mayBeReleased({ service: { Spec }, nodes }: StatefulService): boolean {
-  return (isHeld(Spec) || hasReplicaLimit(Spec)) && Spec.Mode.Replicated?.Replicas !== 0 && nodes.every(takesTasks);
+/** A service without replicas has no tasks, so only its pin tells where its data is. */
+function mayBeUnpinned({ service: { Spec }, nodes }: StatefulService): boolean {
+  return (
+    (hasTemporaryPin(Spec) || hasReplicaLimit(Spec)) && Spec.Mode.Replicated?.Replicas !== 0 && nodes.every(takesTasks)
+  );
 }

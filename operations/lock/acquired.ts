@@ -11,12 +11,12 @@ const TRUST_SECONDS = LEASE_SECONDS / 2;
 const ATTEMPT_SECONDS = 20;
 
 /** Pulumi kills a provider 5 s after it has told it to end. */
-const RELEASE_SECONDS = 4;
+const UNLOCK_SECONDS = 4;
 
 /** Returns the API of any manager of a swarm that has quorum. */
 export type FindManager = (swarmId: string, signal: AbortSignal) => Promise<EngineApi>;
 
-export class Hold {
+export class AcquiredLocks {
   /** By the id of the swarm: a run may replace its swarm, and a program may deploy to several. */
   private readonly leases = new Map<string, Lease>();
   /** The attempts to take or renew a lease that callers wait for, by the id of the swarm. */
@@ -50,10 +50,10 @@ export class Hold {
   }
 
   /** Never fails: the swarm may be gone, and a lock that stays frees itself. */
-  async release(): Promise<void> {
+  async unlock(): Promise<void> {
     this.ending.abort();
     for (const timer of this.timers.values()) clearTimeout(timer);
-    await within({ seconds: RELEASE_SECONDS }, async (signal) => {
+    await within({ seconds: UNLOCK_SECONDS }, async (signal) => {
       await Promise.allSettled(this.attempts.values());
       const removals = [...this.leases].map(async ([swarmId, { configId, isBorrowed }]) => {
         if (!isBorrowed) await (await this.findManager(swarmId, signal)).configRemove(configId, { signal });

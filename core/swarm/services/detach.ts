@@ -1,6 +1,6 @@
 /**
- * Pauses a service while its networks are replaced: it loses its tasks, networks and ports. A label records the earlier
- * settings, so that any later run can resume the service. Unlike a removal, a pause keeps the image digest, registry
+ * Detaches a service while its networks are replaced: it loses its tasks, networks and ports. A label records the earlier
+ * settings, so that any later run can reattach the service. Unlike a removal, this keeps the image digest, registry
  * login and pins.
  */
 import type { ServiceSpec } from '../../docker/types';
@@ -10,9 +10,9 @@ import { withPlacement } from '../volumes/marks';
 const LABEL = 'pulumi-swarm.before-pause';
 
 /** A constraint that no node meets. */
-const PAUSED = 'node.id==paused';
+const DETACHED = 'node.id==paused';
 
-interface BeforePause {
+interface BeforeDetach {
   /** Absent for a service that the constraint stops. */
   replicas?: number;
   /** By name, as their ids change. */
@@ -20,38 +20,40 @@ interface BeforePause {
   endpoint: ServiceSpec['EndpointSpec'];
 }
 
-export function isPaused({ Labels }: ServiceSpec): boolean {
+export function isDetached({ Labels }: ServiceSpec): boolean {
   return Labels?.[LABEL] !== undefined;
 }
 
 /** @param networkNames the name of each network by its id */
-export function paused(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): ServiceSpec {
-  if (isPaused(spec)) return spec;
+export function detached(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): ServiceSpec {
+  if (isDetached(spec)) return spec;
   const { Networks, ...task } = spec.TaskTemplate;
   // A constraint would stop replicas one by one, as an update. Scaling a scheduled job would lose the logs of its runs.
   const replicas = isScheduled(spec) ? undefined : spec.Mode.Replicated?.Replicas;
-  const before: BeforePause = {
+  const before: BeforeDetach = {
     replicas,
     networks: Networks?.map((one) => ({ ...one, Target: networkNames[one.Target] ?? one.Target })),
     endpoint: spec.EndpointSpec,
   };
-  const detached: ServiceSpec = {
+  const withoutNetworks: ServiceSpec = {
     ...spec,
     Labels: { ...spec.Labels, [LABEL]: JSON.stringify(before) },
     TaskTemplate: task,
     EndpointSpec: { ...spec.EndpointSpec, Ports: [] },
   };
-  if (replicas !== undefined) return { ...detached, Mode: { Replicated: { Replicas: 0 } } };
-  return withPlacement(detached, { Constraints: [...(task.Placement?.Constraints ?? []), PAUSED] });
+  if (replicas !== undefined) return { ...withoutNetworks, Mode: { Replicated: { Replicas: 0 } } };
+  return withPlacement(withoutNetworks, { Constraints: [...(task.Placement?.Constraints ?? []), DETACHED] });
 }
 
-/** Returns the spec that a service had before its pause. A spec that isn't paused is returned unchanged. */
-export function unpaused(spec: ServiceSpec): ServiceSpec {
+/** Returns the spec that a service had before it was detached. Any other spec is returned unchanged. */
+export function reattached(spec: ServiceSpec): ServiceSpec {
   const { [LABEL]: text, ...Labels } = spec.Labels ?? {};
   if (text === undefined) return spec;
-  const { replicas, networks, endpoint } = JSON.parse(text) as BeforePause;
+  const { replicas, networks, endpoint } = JSON.parse(text) as BeforeDetach;
   const TaskTemplate = { ...spec.TaskTemplate, Networks: networks };
   const attached: ServiceSpec = { ...spec, Labels, TaskTemplate, EndpointSpec: endpoint };
   if (replicas !== undefined) return { ...attached, Mode: { Replicated: { Replicas: replicas } } };
-  return withPlacement(attached, { Constraints: TaskTemplate.Placement?.Constraints?.filter((one) => one !== PAUSED) });
+  return withPlacement(attached, {
+    Constraints: TaskTemplate.Placement?.Constraints?.filter((one) => one !== DETACHED),
+  });
 }

@@ -1,28 +1,28 @@
-import { recordAfter } from '../../../../command/deploy/undone';
+import { recordAfter } from '../../../../command/deploy/unfinished-steps';
 import { causeIn, stillUnfinished, withoutStep, withSteps } from '../../../../core/swarm/releases/unfinished';
 
 const urn = (name: string): string => `urn:pulumi:home::swarm::swarm:index:Stack::${name}`;
 const stored = { time: '2026-01-01T00:00:00Z', steps: [{ urn: urn('shop'), error: 'old' }, { urn: urn('blog') }] };
-const failure = { undone: [{ urn: urn('shop'), error: 'new' }], isThrough: true };
+const failure = { unfinishedSteps: [{ urn: urn('shop'), error: 'new' }], hasFinishedOtherSteps: true };
 
 it.each<[string, string[], typeof failure | undefined, object[] | undefined]>([
   ['a whole run that succeeds', ['--refresh'], undefined, undefined],
   ['a run for one stack', ['--exclude', `*${urn('blog')}`], undefined, [{ urn: urn('blog') }]],
   ['a run for one stack, with nothing else left to change', ['--exclude', urn('other')], undefined, undefined],
   ['a run with a target', ['--target', urn('shop')], undefined, [{ urn: urn('blog') }]],
-  ['a failure after which all else was done', [], failure, failure.undone],
+  ['a failure after which all else was done', [], failure, failure.unfinishedSteps],
   [
     'a failure that has stopped the run',
     [],
-    { ...failure, isThrough: false },
-    [...failure.undone, { urn: urn('blog'), time: stored.time }],
+    { ...failure, hasFinishedOtherSteps: false },
+    [...failure.unfinishedSteps, { urn: urn('blog'), time: stored.time }],
   ],
 ])('the record of what is undone follows %s', (_, options, outcome, steps) => {
   expect(recordAfter(stored, options, outcome)?.steps).toEqual(steps);
 });
 
 it('an interruption stays on record until a whole run succeeds', () => {
-  const interrupted = recordAfter(undefined, [], { undone: [], isThrough: false });
+  const interrupted = recordAfter(undefined, [], { unfinishedSteps: [], hasFinishedOtherSteps: false });
   expect(interrupted?.steps).toEqual([]);
   expect([recordAfter(interrupted, ['--exclude', urn('blog')]), recordAfter(interrupted, [])]).toEqual([
     interrupted,

@@ -20,7 +20,7 @@ type Before = Existing<StackInputs, StackOutputs>;
  * Returns a line for each service whose update pauses a site. With `startFirst`, a port of the routing mesh counts as a
  * site.
  */
-export function pauseLines(
+export function downtimeLines(
   news: PreviewInputs<StackInputs>,
   old: Before,
   changes: readonly StackChange[],
@@ -38,7 +38,7 @@ export function pauseLines(
   const replaced = new Set(
     changes.flatMap(({ keys: [, name], effect }) => (effect === 'replacesService' ? [name] : [])),
   );
-  const whyHalted = (name: string, service: ServiceModel): string | undefined => {
+  const whyStopped = (name: string, service: ServiceModel): string | undefined => {
     if (!restarted.has(name) || replaced.has(name)) return undefined;
     const allStop = `all tasks of ${name} stop before a new one starts`;
     if (changesMeshPorts(ownValue(old.inputs.model?.services ?? {}, name), service) && !isAwayDuringUpdate(service))
@@ -50,7 +50,7 @@ export function pauseLines(
     const service = ownValue(model.services, name);
     if (!service || !restarted.has(name) || service.deploy.mode.endsWith('-job')) return undefined;
     if (replaced.has(name)) return `${name} is deleted and created again`;
-    if (!isAwayDuringUpdate(service)) return whyHalted(name, service);
+    if (!isAwayDuringUpdate(service)) return whyStopped(name, service);
     const reason = reasonToStopFirst(service, model);
     return `${name} stops before its new task starts${reason === undefined ? '' : `, as ${reason}`}`;
   };
@@ -59,7 +59,7 @@ export function pauseLines(
     if (!urls && !(startFirst && hasMeshPort(service))) {
       // Even without a site, says if all tasks stop at once: users expect a rolling update of a service with several
       // tasks.
-      return whyHalted(name, service) ?? [];
+      return whyStopped(name, service) ?? [];
     }
     if (isSecret(['services', name, 'depends_on'])) return [];
     const subject = urls?.join(', ') ?? `the port of ${name}`;
@@ -78,7 +78,7 @@ export function pauseLines(
   });
 }
 
-/** True if a service with several tasks is halted for its update; see `mayOverlap`. */
+/** True if a service with several tasks is stopped for its update; see `mayOverlap`. */
 function losesRollingUpdate(service: ServiceModel, model: StackModel): boolean {
   const { stop_grace_period: grace = '0s', deploy } = service;
   const isSlow = Number(parseDuration(grace) ?? 0) > LONGEST_SAFE_GRACE_SECONDS * NANOSECONDS_PER_SECOND;

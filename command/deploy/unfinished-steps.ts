@@ -1,5 +1,5 @@
-/** Keeps the swarm's record of what deployments have left undone, by which `status` knows of a failed `up`. */
-import { type UndoneStep, type UnfinishedDeployment, withSteps } from '../../core/swarm/releases/unfinished';
+/** Keeps the swarm's record of what deployments have left unfinished, by which `status` knows of a failed `up`. */
+import { type UnfinishedStep, type UnfinishedDeployment, withSteps } from '../../core/swarm/releases/unfinished';
 import { type SwarmAccess } from '../../operations/access/access';
 import { changeUnfinishedDeployment } from '../../operations/stacks/unfinished';
 import { type Outcome } from './passes';
@@ -18,12 +18,12 @@ function isLeftOut(urn: string, options: readonly string[]): boolean {
 export function recordAfter(
   stored: UnfinishedDeployment | undefined,
   options: readonly string[],
-  failure?: Pick<Outcome, 'undone' | 'isThrough'>,
+  failure?: Pick<Outcome, 'unfinishedSteps' | 'hasFinishedOtherSteps'>,
 ): UnfinishedDeployment | undefined {
-  const { undone = [], isThrough = true } = failure ?? {};
-  const isKept = ({ urn }: UndoneStep): boolean => !isThrough || isLeftOut(urn, options);
+  const { unfinishedSteps = [], hasFinishedOtherSteps = true } = failure ?? {};
+  const isKept = ({ urn }: UnfinishedStep): boolean => !hasFinishedOtherSteps || isLeftOut(urn, options);
   const kept = stored?.steps.filter(isKept) ?? [];
-  if (failure) return withSteps(stored && { ...stored, steps: kept }, undone);
+  if (failure) return withSteps(stored && { ...stored, steps: kept }, unfinishedSteps);
   const isLimited = options.some((option) => /^(-t|-x|--target|--exclude)/.test(option));
   if (isLimited && kept.length === stored?.steps.length) return stored;
   return stored && kept.length > 0 ? { ...stored, steps: kept } : undefined;
@@ -34,8 +34,8 @@ export function recordSuccess(access: SwarmAccess, options: readonly string[]): 
 }
 
 /** False if the run was refused before it began a change: its edits were never deployed. */
-export function hasLeftWork({ undone, isInterrupted, hasBegun }: Outcome): boolean {
-  return undone.length > 0 || (isInterrupted && hasBegun);
+export function hasLeftWork({ unfinishedSteps, isInterrupted, hasBegun }: Outcome): boolean {
+  return unfinishedSteps.length > 0 || (isInterrupted && hasBegun);
 }
 
 export function recordFailure(access: SwarmAccess, options: readonly string[], outcome: Outcome): Promise<void> {
