@@ -1,6 +1,7 @@
 /** The programs that docs/library.md shows are those of examples/, which other tests run. */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
+import { filesIn } from '../support/project-files';
 
 const read = (file: string): string => readFileSync(path.join(__dirname, '../..', file), 'utf8');
 
@@ -19,4 +20,11 @@ const FILES = [
 it.each(FILES)('docs/library.md shows examples/%s as it is', (file) => {
   const blocks = read('docs/library.md').split(/^```\w*\n/m);
   expect(blocks).toContain(read(`examples/${file}`));
+});
+
+it('workflows name each action by its commit, as a tag can be moved', () => {
+  const workflows = filesIn('.github', 'examples', 'test/golden/ci').filter((file) => file.endsWith('.yml'));
+  const actions = workflows.flatMap((file) => read(file).match(/(?<=uses: )\S+/g) ?? []);
+  expect(actions).toContainEqual(expect.stringMatching(/^pulumi\/actions@/));
+  expect(actions.filter((action) => !/@[0-9a-f]{40}$/.test(action))).toEqual([]);
 });

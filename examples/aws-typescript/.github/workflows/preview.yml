@@ -19,7 +19,7 @@ jobs:
         with:
           node-version: 22
       # Without a command, this only installs Pulumi.
-      - uses: pulumi/actions@v6
+      - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
       - run: npm ci
       - run: npm test
       - run: pulumi preview --stack production --diff
