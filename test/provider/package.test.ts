@@ -12,6 +12,7 @@ import { expectPlainPulumiToWork } from '../support/pulumi/plain-pulumi';
 import { planOf } from '../support/plan/plan';
 import { projectRoot } from '../support/plugin';
 import { withOwnAddress } from '../support/pulumi/program';
+import { readmeBlock } from '../support/readme';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 import { TEMPLATE_OPTIONS } from '../support/pulumi/typescript-template';
@@ -19,7 +20,7 @@ import { TEMPLATE_OPTIONS } from '../support/pulumi/typescript-template';
 const GOLDEN = path.join(projectRoot, 'test/golden/package.txt');
 const BUNDLED = path.join(projectRoot, 'test/golden/bundled-packages.txt');
 
-const TSCONFIG = { compilerOptions: TEMPLATE_OPTIONS, files: ['program.ts'] };
+const TSCONFIG = { compilerOptions: TEMPLATE_OPTIONS, files: ['program.ts', 'readme.ts'] };
 
 const PROGRAM = `
 import * as pulumi from '@pulumi/pulumi';
@@ -108,6 +109,7 @@ describe('the npm package', () => {
 
   it('has types, with which a program compiles that checks those of its packages as well', async () => {
     installation.write('typed/program.ts', PROGRAM);
+    installation.write('typed/readme.ts', readmeBlock('// index.ts'));
     installation.write('typed/tsconfig.json', JSON.stringify(TSCONFIG));
     const compiler = path.join(projectRoot, 'node_modules/.bin/tsc');
     expect(await installation.run(compiler, ['--noEmit', '--project', 'typed'])).toMatchObject({ status: 0, text: '' });

@@ -13,8 +13,10 @@ import { provider } from '../../../provider/provider';
 import { record, Secret, UNKNOWN } from '../record';
 
 /** @throws Error if the program or the provider refuses the settings */
-export async function declaredBy(settings: unknown): Promise<Resources> {
-  const { registrations } = await record(() => new Environment('test', settings as EnvironmentArgs), { preview: true });
+export async function declaredBy(settings: unknown, options?: { namePrefix: string }): Promise<Resources> {
+  const { registrations } = await record(() => new Environment('test', settings as EnvironmentArgs, options), {
+    preview: true,
+  });
   const definition = provider('', () => Promise.reject(new Error('nothing is imported')));
   const operations = new Operations(definition, { warn: () => undefined } as unknown as EngineLog);
   const resources = registrations

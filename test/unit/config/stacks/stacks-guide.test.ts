@@ -43,13 +43,6 @@ it('the example of settings in stacks.md is a valid environment with its overrid
   expect(nodes[0]?.machine).toMatchObject({ ports: [80] });
 });
 
-it('the example of the README is a valid environment with a site, once its backup has a password', async () => {
-  const { config } = exampleOf('# pulumi-swarm', '../README.md') as { config: { 'swarm:environment': object } };
-  const example = changedAt(config['swarm:environment'], ['stacks', 'shop', 'compose'], 'stacks/web') as object;
-  const { stacks } = await environmentOf({ ...(changedAt(example, ['backup', 'password'], 'x') as object), ...BOARDS });
-  expect(stacks.map(({ name }) => name)).toEqual(['https', 'shop']);
-});
-
 it('the example of stacks/README.md is a valid environment with three stacks', async () => {
   const { stacks, nodes } = await environmentOf(exampleOf('## On the lab', '../stacks/README.md'));
   expect(stacks.map(({ name }) => name)).toEqual(['dataapp', 'infinite', 'redis']);

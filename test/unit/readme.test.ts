@@ -1,0 +1,73 @@
+/** Runs the examples of the README. test/provider/package.test.ts checks the types of its program. */
+import { writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { compileFunction } from 'node:vm';
+import * as pulumi from '@pulumi/pulumi';
+import { transformSync } from '@swc/core';
+import { renderComment } from '../../command/review/comment';
+import { planBetween } from '../../command/review/compare';
+import { type Resources } from '../../command/review/plan';
+import * as testing from '../../components/testing';
+import { environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
+import * as library from '../../environment';
+import { liveInHome, PRIVATE_KEY } from '../support/environment-file';
+import { declaredBy } from '../support/pulumi/declared';
+import { readmeBlock } from '../support/readme';
+
+const COMPOSE = `
+services:
+  web: { image: 'shop:1', deploy: { replicas: 2 } }
+  worker: { image: 'acme/worker:1.4' }
+  db: { image: 'postgres:17', volumes: ['data:/var/lib/postgresql/data'] }
+volumes: { data: {} }
+`;
+
+liveInHome({ '.ssh/id_ed25519': PRIVATE_KEY, 'shop/compose.yaml': COMPOSE });
+
+const composeFile = (): string => path.join(process.env.HOME ?? '', 'shop/compose.yaml');
+const example = (start: string): string => readmeBlock(start).replace('shop/compose.yaml', composeFile());
+const settingsIn = (file: string): unknown => environmentIn(parseEnvironmentFile(file));
+const resourcesOf = (file: string): Promise<Resources> => declaredBy(settingsIn(file), { namePrefix: '' });
+
+/** Runs a block of TypeScript. @param modules load what the block imports */
+function run(start: string, modules: Record<string, () => unknown>): void {
+  const options = {
+    jsc: { target: 'es2022', parser: { syntax: 'typescript' } },
+    module: { type: 'commonjs' },
+  } as const;
+  const { code } = transformSync(example(start), options);
+  const scope = { require: (name: string) => modules[name]?.(), exports: {}, test, expect };
+  Reflect.apply(compileFunction(code, Object.keys(scope)), undefined, Object.values(scope));
+}
+
+it('the environment file is valid, and gets no warning', async () => {
+  const warn = jest.spyOn(pulumi.log, 'warn').mockResolvedValue();
+  const resources = await resourcesOf(example('# Pulumi.production.yaml'));
+  const stacks = [...resources.values()].filter(({ type }) => type === 'swarm:index:Stack');
+  expect(stacks.map(({ inputs }) => inputs.name).sort()).toEqual(['https', 'shop']);
+  expect(warn).not.toHaveBeenCalled();
+});
+
+it('the program has the settings of the environment file', () => {
+  const Environment = jest.fn();
+  run('// index.ts', { 'pulumi-swarm': () => ({ Environment }) });
+  expect(Environment.mock.calls).toEqual([['production', settingsIn(example('# Pulumi.production.yaml'))]]);
+});
+
+it('the preview is the one that a review prints', async () => {
+  const file = example('# Pulumi.production.yaml');
+  const before = await resourcesOf(file);
+  writeFileSync(composeFile(), COMPOSE.replace('replicas: 2', 'replicas: 4').replace('1.4', '1.5'));
+  const after = await resourcesOf(file.replace('role: worker', 'role: worker, labels: { disk: ssd }'));
+  const comment = renderComment([{ environment: 'production', ...planBetween(before, after) }]);
+  expect(comment.split(/^```\w*\n/m)).toContain(readmeBlock('! '));
+});
+
+describe('the test with mocks:', () => {
+  run('// index.test.ts', {
+    'pulumi-swarm/testing': () => testing,
+    './index': () => {
+      run('// index.ts', { 'pulumi-swarm': () => library });
+    },
+  });
+});
