@@ -5,21 +5,20 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import { hardwareAddresses, metaData, networkConfig, userData } from '../../components/machines/virtualbox/seed';
 import { KeyPairResource } from '../../provider/resources/key-pair/resource';
+import { skipFor } from './needs';
 
 const PROJECT = path.join(__dirname, '../..');
 
-/** Returns the root file system with VBoxManage and cloud-init from tools/virtualbox; undefined if there is none. */
-export function virtualBoxRoot(): string | undefined {
+/** Returns the root file system with VBoxManage and cloud-init from tools/virtualbox, or skips the test file. */
+export function virtualBoxRoot(): string {
   const { status, stdout } = spawnSync(path.join(PROJECT, 'tools/virtualbox'), ['path'], { encoding: 'utf8' });
-  return status === 0 ? stdout.trim() : undefined;
+  return status === 0 ? stdout.trim() : skipFor('VBoxManage, which tools/virtualbox fetches');
 }
 
-/** Groups tests that share a simulated computer. They are skipped if VirtualBox isn't available. */
+/** Groups tests that share a simulated computer. */
 export function describeWithVirtualBox(name: string, tests: (computer: VirtualBoxComputer) => void): void {
-  const root = virtualBoxRoot();
-  if (root === undefined) process.stderr.write(`${name}: skipped; tools/virtualbox could not fetch VBoxManage here\n`);
-  const computer = new VirtualBoxComputer(root ?? '');
-  (root === undefined ? describe.skip : describe)(name, () => {
+  const computer = new VirtualBoxComputer(virtualBoxRoot());
+  describe(name, () => {
     beforeAll(() => {
       computer.make();
     });

@@ -96,6 +96,7 @@ export const DURATIONS: Durations = {
   'unnamed-upgrade': 680,
   update: 430,
   upgrade: 700,
+  'upgrade-previous': 700,
   'upgrade-releases': 700,
   verdict: 1500,
   'virtualbox-boot': 1390,

@@ -13,7 +13,7 @@ import { labImage } from '../../support/labs/stack-trial';
 import { containersOf } from '../../support/probes/postgres';
 import { lasting } from '../../support/reliability';
 
-const [LAB, SUBNET, SITE] = ['onlyserver', '10.217.0', 'shop.localhost'];
+const [LAB, SUBNET, SITE] = ['onlyserver', '10.227.0', 'shop.localhost'];
 const TAG = 'registry.lab:5000/shop/postgres:latest';
 const KEYS = { AWS_ACCESS_KEY_ID: 'dummy', AWS_SECRET_ACCESS_KEY: 'dummy-secret', AWS_EC2_METADATA_DISABLED: 'true' };
 const PASSWORD = 'sesame-of-the-backups';
@@ -140,10 +140,11 @@ it('with the project, every command on a reinstalled server leads to a restore o
 it('a long pause restarts a web service whose health check asks the database, but not with the printed line', async () => {
   const slow = '#!/bin/sh\n[ ! -e /var/lib/pulumi-swarm/backup/paused ] || sleep 20\nexec /usr/bin/restic "$@"';
   await machines.run(1, `echo '${slow}' | install /dev/stdin /usr/local/bin/restic`);
+  // The 20 s come on top of restic's own time.
+  project.set(['backup', 'pauseSeconds'], 120);
   const restartsInBackup = async (): Promise<boolean> => {
     const before = await project.tasks('shop_web');
-    // On a busy computer, the pause reaches its limit, and the backup fails.
-    await project.type(BACKUP);
+    await succeed(BACKUP);
     return String(await project.tasks('shop_web')) !== String(before);
   };
   const check = { test: 'psql -c "SELECT 1"', interval: '3s', timeout: '3s', start_period: '60s' };

@@ -17,9 +17,8 @@ const LIMITS = { engineSeconds: 600, readySeconds: 600, quorumSeconds: 120 };
 jest.setTimeout(60 * 60_000);
 
 const root = virtualBoxRoot();
-if (root === undefined) process.stderr.write('skipped; tools/virtualbox could not fetch VBoxManage here\n');
 
-(root === undefined ? describe.skip : describe)('a VirtualBox machine of the npm package', () => {
+describe('a VirtualBox machine of the npm package', () => {
   const computer = new BootingComputer();
   let installation: Installation;
 
@@ -40,7 +39,7 @@ if (root === undefined) process.stderr.write('skipped; tools/virtualbox could no
   beforeAll(async () => {
     installation = new Installation();
     await installation.install((await installation.pack()).file);
-    await computer.start(root ?? '');
+    await computer.start(root);
   });
   afterAll(async () => {
     await computer.stop();

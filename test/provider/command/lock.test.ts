@@ -115,7 +115,7 @@ it('during a release by plain Pulumi, a colleague’s status says so, and their 
 
 it('a run without changes only reads whether the swarm is there, and takes no lock', async () => {
   const happens = jest.fn();
-  simulation.faults.add({ request: /^(?!GET )/, happens });
+  simulation.faults.add({ request: /^(?!GET \/(info|swarm)$)/, happens });
   await expectEnd(plainUp(), true);
   expect(happens).not.toHaveBeenCalled();
 });
