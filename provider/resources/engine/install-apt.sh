@@ -113,8 +113,7 @@ case $ACTION in
 esac
 
 # If this script is interrupted, the file marks a missing restart, unless the packages have restarted the engine.
-due=/run/pulumi-swarm-engine-change
-[ ! -e /run/docker.pid ] || : >"$due"
+begin_change
 
 keep_holds
 release_if_broken
@@ -130,8 +129,4 @@ hold
 if [ ! -e /etc/systemd/system/multi-user.target.wants/docker.service ] || ! systemctl is-active -q docker; then
   start_engine
 fi
-if [ -e "$due" ]; then
-  [ -n "$(find /run/docker.pid -newer "$due" 2>/dev/null)" ] || systemctl restart docker
-  remove_leftover_interfaces
-  rm -f "$due"
-fi
+finish_change

@@ -63,8 +63,7 @@ case $ACTION in
 esac
 
 # If this script is interrupted, the file marks a missing restart, unless the packages have restarted the engine.
-due=/run/pulumi-swarm-engine-change
-[ ! -e /run/docker.pid ] || : >"$due"
+begin_change
 release_packages
 # Not all packages declare their conflicts. Their dependencies are kept, as other packages may use them.
 # shellcheck disable=SC2086 # a list of packages
@@ -72,8 +71,4 @@ release_packages
 install
 hold
 systemctl enable -q --now docker
-if [ -e "$due" ]; then
-  [ -n "$(find /run/docker.pid -newer "$due" 2>/dev/null)" ] || systemctl restart docker
-  remove_leftover_interfaces
-  rm -f "$due"
-fi
+finish_change

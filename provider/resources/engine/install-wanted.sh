@@ -35,3 +35,17 @@ hold() {
   [ -z "$VERSION" ] || patiently hold_packages $PACKAGES
   trap - EXIT
 }
+
+# Marks a running engine as outdated, also for the run after an interruption.
+begin_change() {
+  due=/run/pulumi-swarm-engine-change
+  [ ! -e /run/docker.pid ] || : >"$due"
+}
+
+# Restarts an outdated engine, unless its packages have done so.
+finish_change() {
+  [ -e "$due" ] || return 0
+  [ -n "$(find /run/docker.pid -newer "$due" 2>/dev/null)" ] || systemctl restart docker
+  remove_leftover_interfaces
+  rm -f "$due"
+}
