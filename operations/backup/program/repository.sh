@@ -4,6 +4,8 @@
 # was_dropped FILE: true if restic's messages say that an SFTP server has closed the connection before the session began.
 # False for any other message of ssh, such as a refused key: repeated logins could get the machine banned.
 was_dropped() {
+  # The program sftp passes the message of ssh on as it is.
+  ! grep -qE '^(kex|ssh)_exchange_identification: .*Connection (closed|reset)|^Connection (closed|reset) by [^ ]+ port' "$1" || return 0
   grep -q 'unable to start the sftp session' "$1" &&
     { ! grep -q '^subprocess ssh: ' "$1" || grep -qE '^subprocess ssh: .*Connection (closed|reset)' "$1"; }
 }
@@ -95,9 +97,11 @@ storage_free() {
   esac 2>/dev/null
 }
 
+sftp_df() { echo df | timeout 60 sftp -S "$(command -v ssh)" -b - -- "$1"; }
+
 # sftp_free DESTINATION
 sftp_free() {
-  echo df | timeout 60 sftp -q -S "$(command -v ssh)" -b - -- "$1" | awk '$3 ~ /^[0-9]+$/ { printf "%.0f\n", $3 * 1024 }'
+  reconnecting sftp_df "$1" | awk '$3 ~ /^[0-9]+$/ { printf "%.0f\n", $3 * 1024 }'
 }
 
 # require_storage PATH: fails if the repository has no room for what a backup of the path adds, counted without compression.

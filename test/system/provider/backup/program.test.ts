@@ -167,6 +167,21 @@ describe('an SFTP server', () => {
   it.each([
     ['kex_exchange_identification: read: Connection reset by peer', 5],
     ['root@nas: Permission denied (publickey).', 1],
+  ])('that answers "%s" is asked %d times for its free space', (message, tries) => {
+    root.install('docker', 'true');
+    root.setUp(
+      { volumes: {}, folders: { '/etc/ssh': {} } },
+      'RECONNECT_SECONDS=0; export REAL=$RESTIC_REPOSITORY RESTIC_REPOSITORY=sftp:127.0.0.1:/backups',
+    );
+    root.install('restic', `RESTIC_REPOSITORY=$REAL exec ${root.shell('command -v restic')} "$@"`);
+    root.install('ssh', `echo ssh >>$LOG/calls; echo '${message}' >&2; exit 255`);
+    root.shell('swarm-backup run');
+    expect(root.log('calls')).toHaveLength(tries);
+  });
+
+  it.each([
+    ['kex_exchange_identification: read: Connection reset by peer', 5],
+    ['root@nas: Permission denied (publickey).', 1],
   ])('that always answers "%s" is tried %d times', (message, tries) => {
     root.setUp({}, 'RECONNECT_SECONDS=0');
     failCalls('$call -gt 0', `${message}\\n`);
