@@ -43,6 +43,7 @@ export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move)
   const relocation = await prepareUsers(swarm, handover, snapshot);
   // The services may have further volumes afterwards.
   if (await secureUsers(swarm, handover)) return moveVolume(swarm, { volume, to, from });
+  warnOfOldCopy(swarm, source, liveNodes(volume, snapshot));
   if (source === target) {
     swarm.context.info(`is on ${to}`);
     if (handover.moving.length > 0) await stopUsers(swarm, handover, snapshot);
@@ -52,6 +53,14 @@ export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move)
   }
   await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover, relocation);
+}
+
+function warnOfOldCopy(swarm: VolumeSwarm, source: ApiNode, live: readonly ApiNode[]): void {
+  if (live.length === 0 || live.includes(source)) return;
+  const names = live.map((node) => swarm.nameOf(node)).join(', ');
+  swarm.context.warn(
+    `switching to the old copy on ${swarm.nameOf(source)}, which lacks what was written on ${names}; those files are kept`,
+  );
 }
 
 async function assertFoldersCopied(

@@ -3,7 +3,6 @@ import { type ApiNode } from '../../core/docker/types';
 import { nearest } from '../../core/text/suggest';
 import { refusal } from '../../core/swarm/volumes/handover';
 import { isLocal } from '../../core/swarm/volumes/local';
-import { liveNodes } from '../../core/swarm/volumes/location';
 import { isLabelOfVolume } from '../../core/swarm/volumes/marks';
 import { assertSettled, assertUnused, isEndedTask } from '../../core/swarm/volumes/removal';
 import { changeNode } from '../access/nodes';
@@ -103,9 +102,11 @@ export async function removeCopies(swarm: VolumeSwarm, volume: string, removals:
     await api.volumeRemove(volume, { signal, timeoutSeconds: Infinity });
     context.info(`removed on ${name}`);
   }
-  // If only an old copy is gone, the live one still needs its image.
-  if (removals.some(({ includesVolume }) => includesVolume) && liveNodes(volume, await swarm.snapshot()).length === 0)
-    await swarm.onManager(({ api }) => endHandovers(api, [`volume ${volume}`], signal));
+  if (!removals.some(({ includesVolume }) => includesVolume)) return;
+  // Each remaining copy still needs the image that wrote it, also on a node that can't be read.
+  const found = await swarm.volumesOn(snapshot.nodes);
+  if (found.some((one) => has(one, volume) || one.failure !== undefined)) return;
+  await swarm.onManager(({ api }) => endHandovers(api, [`volume ${volume}`], signal));
 }
 
 async function removeLabels({ onManager, context }: VolumeSwarm, node: ApiNode, volume: string): Promise<void> {

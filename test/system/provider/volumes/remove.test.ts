@@ -4,11 +4,13 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { consequences } from '../../../../command/data/remove-volume';
-import { type ApiListedContainer } from '../../../../core/docker/types';
+import type { ApiListedContainer } from '../../../../core/docker/types';
+import { handoverConfig } from '../../../../core/swarm/releases/data-images';
 import { listVolumes } from '../../../../operations/volumes/list';
 import { planRemoval, removeCopies, type RemovalRequest } from '../../../../operations/volumes/remove';
 import { VolumeSwarm } from '../../../../operations/volumes/swarm';
 import type * as simulatedTime from '../../../support/simulated-time';
+import { volumeNamed } from '../../../support/simulation/data/volumes';
 import { PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
@@ -95,6 +97,20 @@ it('an unused volume goes with its labels and ended tasks, once no other contain
   await removeCopies(swarm, volume, await plan());
   expect([app.copies(), containers]).toEqual([[], []]);
   expect(await labels()).not.toContain(volume);
+});
+
+it.each([true, false])('the record of the image only ends with the last copy; another stays: %s', async (stays) => {
+  app.services = { web: { image: 'web:1' } };
+  await app.up(PINNED);
+  const [node = ''] = app.copies();
+  if (stays) app.scene.simulation.machine(node === 'n1' ? 'n2' : 'n1').volumes.set(volume, volumeNamed(volume));
+  const { name, data, labels } = handoverConfig([{ image: 'db@sha256:1', storage: [`volume ${volume}`] }]);
+  await app.onManager(({ api }) => api.configCreate(name, data, labels));
+  const happens = jest.fn();
+  const removals = await plan({ node });
+  app.scene.simulation.faults.add({ request: /^DELETE \/configs/, happens });
+  await removeCopies(swarm, volume, removals);
+  expect(happens).toHaveBeenCalledTimes(stays ? 0 : 1);
 });
 
 it('a mistyped name gets the nearest one', async () => {

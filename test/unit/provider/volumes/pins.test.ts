@@ -44,7 +44,9 @@ describe('a service with a local volume', () => {
     await expect(useCopyOn('n4')).rejects.toThrow('n4 takes no tasks');
     app.scene.simulation.machine('n4').setPower('on');
     await expect(useCopyOn('n4', 'data')).rejects.toThrow('the nearest name is app_data');
+    const warn = jest.spyOn(app.scene.context, 'warn');
     await useCopyOn('n4');
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('old copy on n4, which lacks what was written on n5'));
     await app.run.refresh();
     expect([app.runsOn(), await app.up()]).toEqual([['n4'], []]);
   });
