@@ -24,6 +24,7 @@ import {
 } from '../volumes/marks';
 import { changesImageOnData, keepsImageNotice } from './downgrades';
 import { currentRelease, filesOf, type History, type Release } from './history';
+import { urlOf } from './servers';
 import { imageOf } from './undo';
 
 /**
@@ -131,12 +132,11 @@ export function planRollback(
           `${spec.Name} doesn’t get port ${port.PublishedPort ?? port.TargetPort} back, as only up sets the firewall rules for ports`,
       ),
   );
-  const orphaned = stack.routes
-    .filter(({ service }) => removed.includes(service))
-    .map(({ name, path, service }) => `https://${name}${path} leads to ${service}, which the release doesn’t have`);
+  const orphaned = stack.routes.filter(({ service }) => removed.includes(service));
   // A site that was added together with its service may lose that service. But if the service was only renamed, the
   // site has to keep working, and only `up` can change its route.
-  const isRenamed = recorded.some(({ Name }) => !running.has(Name));
+  const hasFormerService = recorded.some(({ Name }) => !ruled.some((spec) => spec.Name === Name));
+  const renamed = orphaned.filter((route) => hasFormerService && (release.workingUrls?.includes(urlOf(route)) ?? true));
   return {
     specs,
     removed,
@@ -148,11 +148,15 @@ export function planRollback(
       ...withData.map(({ Name }) => `${Name} was added after that release, but keeps running because it has data`),
       ...staying.map(keepsImageNotice),
       ...closed,
-      ...orphaned,
+      ...orphaned.map(describeOrphan),
     ],
     exposed: specs.flatMap((spec) => exposedPorts(spec, release, ruled, exposure)),
-    refusals: [...new Set(specs.flatMap((spec) => refusalsOf(spec, release, stack))), ...(isRenamed ? orphaned : [])],
+    refusals: [...new Set(specs.flatMap((spec) => refusalsOf(spec, release, stack))), ...renamed.map(describeOrphan)],
   };
+}
+
+function describeOrphan(route: LabelledRoute): string {
+  return `${urlOf(route)} leads to ${route.service}, which the release doesn’t have`;
 }
 
 /** Lists the mounts that keep an image's `VOLUME`s, including those that `mounts` calls data. Earlier releases get them too. */

@@ -90,3 +90,21 @@ it.each([
   const old = planRollback({ ...to, privatePorts: undefined }, now, { exposure: { ports: [], rules } });
   expect(old.exposed).toHaveLength(after === '9090:80' ? 1 : 0);
 });
+
+it.each([
+  ['had the site', ['https://shop.test'], 1],
+  ['may have had the site', undefined, 1],
+  ['had no such site', [], 0],
+])(
+  'a rollback takes a missing service for the former name of a site’s, if the release %s',
+  async (_, urls, refusals) => {
+    for (const name of ['old', 'web']) {
+      app.services = { [name]: { image: 'web:1' } };
+      await app.up();
+    }
+    const now = await app.onManager((manager) => readRunningStack(manager, 'app', app.scene.context.signal));
+    const to = { ...required((await app.scene.history()).releases[1]), workingUrls: urls };
+    const routes = [{ name: 'shop.test', path: '', service: 'app_web', port: 80, hasLogin: false, description: '' }];
+    expect(planRollback(to, { ...now, routes }).refusals).toHaveLength(refusals);
+  },
+);
