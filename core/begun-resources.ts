@@ -1,21 +1,31 @@
 /**
- * The new stacks that a run has begun to deploy. Pulumi records a resource only when its creation ends, so after a kill, these
- * stacks would look like somebody else's: a change would be refused as a takeover, and a removal would leave them running. The
- * provider notes them in a file, from which the command puts them into the state.
+ * The new stacks and nodes that a run has begun to create. Pulumi records a resource only when its creation ends, so after
+ * a kill, they would look like somebody else's: a change would be refused as a takeover, and a removal would leave them in
+ * the swarm. The provider notes them in a file, from which the command puts them into the state.
  */
 import { appendFileSync, existsSync } from 'node:fs';
 import { readText } from './read-text';
 
 /** The environment variable with the path of the file. Plain `pulumi` doesn't set it. */
-export const BEGUN_STACKS_VARIABLE = 'SWARM_BEGUN_STACKS';
+export const BEGUN_RESOURCES_VARIABLE = 'SWARM_BEGUN_STACKS';
 
-export function noteBegunStack(urn: string): void {
-  const file = process.env[BEGUN_STACKS_VARIABLE];
+/** The outputs of a node whose join hasn't ended. The provider looks an empty `nodeId` up by the node's address. */
+export const UNFINISHED_NODE = {
+  nodeId: '',
+  state: 'disconnected',
+  availability: 'active',
+  labels: {},
+  hostname: '',
+  engineVersion: '',
+} as const;
+
+export function noteBegunResource(urn: string): void {
+  const file = process.env[BEGUN_RESOURCES_VARIABLE];
   if (file && existsSync(file)) appendFileSync(file, `${urn}\n`, { flush: true });
 }
 
-/** Returns the URNs of the stacks that the file lists. */
-export function readBegunStacks(file: string): string[] {
+/** Returns the URNs that the file lists. */
+export function readBegunResources(file: string): string[] {
   const read = readText(file);
   return 'text' in read ? read.text.split('\n').filter((line) => line.startsWith('urn:')) : [];
 }

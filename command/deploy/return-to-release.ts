@@ -7,29 +7,29 @@ import type { ApiNode } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { readText } from '../../core/read-text';
 import { isAt } from '../../core/swarm/membership/nodes';
-import { loggingContext } from '../../operations/context';
 import { type Rollback, rollBackStack } from '../../operations/release/rollback';
 import type { RunningEnvironment } from '../open';
 import { environmentFile } from '../project/environment-file';
+import { type Screen } from '../screen/screen';
 import { builtImagesAmong, type StoredStack } from '../stored';
 import type { NamedEnvironment } from '../target';
-import { print, printError } from '../terminal/print';
+import { printError } from '../terminal/print';
 
 /** @throws StepError if a service fails; the stack then runs what it ran before */
 export async function returnToRelease(
   running: RunningEnvironment,
   stored: StoredStack,
   choice: Pick<Rollback, 'history' | 'to' | 'staying'>,
+  screen: Screen,
 ): Promise<void> {
   const { name: stack, registries = {}, convergeTimeoutSeconds: timeoutSeconds } = stored;
-  const context = loggingContext(stack, running.signal, (_, message) => {
-    print(`${stack}  ${message}`);
-  });
   const images = builtImagesAmong(running.resources);
   const hasGot = (node: ApiNode, image: string): boolean =>
     running.nodes.some((one) => isAt(node, one) && images.get(one.name)?.includes(image));
   await refreshingAfter(running, stored, () =>
-    rollBackStack({ ...choice, stack, registries, timeoutSeconds, hasGot }, running, context),
+    screen.asStep(stored.urn, 'roll back', running.signal, (context) =>
+      rollBackStack({ ...choice, stack, registries, timeoutSeconds, hasGot }, running, context),
+    ),
   );
 }
 

@@ -6,6 +6,7 @@ import { withFix } from '../../core/errors';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
 import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, releaseBefore, type RollbackPlan } from '../../core/swarm/releases/rollback';
+import { type Scope } from '../../operations/health/settle';
 import { withHeading } from '../../operations/release/rollout';
 import { readHistory } from '../../operations/stacks/history';
 import { limitDowngrades, readRunningStack } from '../../operations/release/rollback';
@@ -14,12 +15,14 @@ import { readStack } from '../../operations/stacks/view';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { UsageError } from '../project/project';
 import { recover } from '../project/state/recover';
+import { createScreen } from '../screen';
+import { type Screen } from '../screen/screen';
 import { exposuresOf, stacksAmong, type StoredStack } from '../stored';
 import { ENVIRONMENT_HELP, type NamedEnvironment, targetOf } from '../target';
 import { print, printError } from '../terminal/print';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
-import { requireServices } from '../verdict';
+import { reportVerdict, settle } from '../verdict';
 import { returnToRelease } from './return-to-release';
 
 interface Options {
@@ -46,9 +49,14 @@ export function addRollback(program: Command): void {
           return;
         }
         recover(target);
+        const screen = await createScreen(target, `rolling back ${name}`);
         await running.withLock(`a rollback of ${name}`, async () => {
-          await rollBack(running, stack, options);
-          await requireServices(running, (_, other) => other === name);
+          await rollBack(running, stack, options, screen);
+          const scope: Scope = { hasService: (_, other) => other === name };
+          const settled = await screen.during('checking the services', () =>
+            settle(running, scope, { status: screen.showWait }),
+          );
+          reportVerdict(target.environment, settled, { remark: ` (${screen.elapsed})` });
         });
       });
     });
@@ -72,7 +80,12 @@ function historyOf(running: RunningEnvironment, stack: string): Promise<History>
   return running.onManager((manager) => readHistory(manager, stack, running));
 }
 
-async function rollBack(running: RunningEnvironment, stored: StoredStack, options: Options): Promise<void> {
+async function rollBack(
+  running: RunningEnvironment,
+  stored: StoredStack,
+  options: Options,
+  screen: Screen,
+): Promise<void> {
   const { environment, onManager, signal } = running;
   const { name: stack } = stored;
   const [history, now, view] = await Promise.all([
@@ -96,14 +109,15 @@ async function rollBack(running: RunningEnvironment, stored: StoredStack, option
   await approve(running, stack, to, { ...plan, downgraded }, options);
   const down = view.nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
   if (down.length > 0) printError(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
-  await returnToRelease(running, stored, { history, to, staying }).catch((error: unknown) => {
+  print('');
+  await returnToRelease(running, stored, { history, to, staying }, screen).catch((error: unknown) => {
     if (!signal.aborted) throw withHeading(`the rollback of ${stack} has failed`, error);
     const fix = `run it again, and name release ${to.number} with ${optionName('to')}`;
     throw new Error(withFix('interrupted; swarm goes on with the services that were changed so far', fix), {
       cause: error,
     });
   });
-  print(`${stack}  runs release ${to.number}, until the next up deploys what the files say`);
+  print(`${stack} runs release ${to.number}, until the next up deploys what the files say`);
   await forgetFailure(running, stored.urn);
 }
 

@@ -2,11 +2,12 @@
 import { type UnfinishedStep, type UnfinishedDeployment, withSteps } from '../../core/swarm/releases/unfinished';
 import { type SwarmAccess } from '../../operations/access/access';
 import { changeUnfinishedDeployment } from '../../operations/stacks/unfinished';
+import { isSelectionOption, isTargetOption } from '../project/pulumi/selection';
 import { type Outcome } from './passes';
 
 /** Returns true if the options for Pulumi may have kept a run from a resource. */
 function isLeftOut(urn: string, options: readonly string[]): boolean {
-  if (options.some((option) => /^(-t|--target)/.test(option))) return !options.some((option) => option.endsWith(urn));
+  if (options.some(isTargetOption)) return !options.some((option) => option.endsWith(urn));
   return options.some((option) => option.endsWith(urn));
 }
 
@@ -24,7 +25,7 @@ export function recordAfter(
   const isKept = ({ urn }: UnfinishedStep): boolean => !hasFinishedOtherSteps || isLeftOut(urn, options);
   const kept = stored?.steps.filter(isKept) ?? [];
   if (failure) return withSteps(stored && { ...stored, steps: kept }, unfinishedSteps);
-  const isLimited = options.some((option) => /^(-t|-x|--target|--exclude)/.test(option));
+  const isLimited = options.some(isSelectionOption);
   if (isLimited && kept.length === stored?.steps.length) return stored;
   return stored && kept.length > 0 ? { ...stored, steps: kept } : undefined;
 }

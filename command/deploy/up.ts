@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { BEGUN_STACKS_VARIABLE } from '../../core/begun-stacks';
+import { BEGUN_RESOURCES_VARIABLE } from '../../core/begun-resources';
 import { withFix } from '../../core/errors';
 import { noteOnly } from '../../core/swarm/data/agreement';
 import { causeIn } from '../../core/swarm/releases/unfinished';
@@ -113,7 +113,7 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
   };
   const needsJournal = !settings.checkpoints || isContinued;
   return withPendingRun(target, async (record) => {
-    process.env[BEGUN_STACKS_VARIABLE] = record;
+    process.env[BEGUN_RESOURCES_VARIABLE] = record;
     const status = needsJournal
       ? await upWithJournal({ ...target, options }, settings, run)
       : (await run(options)).status;

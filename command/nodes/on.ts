@@ -17,6 +17,7 @@ import { withEnvironment, type RunningEnvironment } from '../open';
 import { readEnvironment, settingsIn } from '../project/environment-file';
 import { previewRun } from '../project/pulumi/preview';
 import { resourcesOf } from '../project/pulumi/state';
+import type { Planned } from '../project/pulumi/steps';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { planLines } from '../screen/plan';
 import type { Screen } from '../screen/screen';
@@ -41,9 +42,9 @@ export function addOn(program: Command): void {
       const screen = await openScreen(target, { verbose }, 'starting the swarm and its services');
       const record = readRecord(project.folder, environment);
       const resources = resourcesOf(target);
-      if (record.unfinished === 'on' && project.isUnfinished(environment))
-        print('continuing the start that was interrupted');
       // After the refresh of an interrupted start, each stopped service would look like an edit.
+      if (record.unfinished === 'on' && project.isUnfinished(environment))
+        print('continuing the start that was interrupted, which deploys what the files say');
       else await announceChanges(target, screen, yes);
       await withEnvironment(target, { signal: interruption(), resources }, (running) => switchOn(running, record));
       endInterruption();
@@ -62,16 +63,24 @@ export function addOn(program: Command): void {
 
 /** Names what the files would change. Asks only on a terminal, as a start after a power cut must need nobody. */
 async function announceChanges(target: Target, screen: Screen, yes?: true): Promise<void> {
-  const { project, environment } = target;
-  await project.setUp();
-  await prepareState(target, readEnvironment(project, environment, settingsIn));
-  // The run reports the errors of the program.
-  const planned = await screen.during('comparing the files with the state', () => previewRun(target, () => undefined));
-  const changes = planLines(planned ?? [], []);
+  const planned = await tryPreview(target, screen);
+  const changes = planned ? planLines(planned, []) : ['  the changes are unknown, as their preview has failed'];
   if (changes.length === 0) return;
-  const text = ['`on` also deploys what the files say, which ends any rollback:', ...changes].join('\n');
+  const text = ['`on` deploys what the files say, also after an edit or a rollback:', ...changes].join('\n');
   if (yes ?? !canAsk()) print(`warning: ${text}`);
-  else await confirm(environment, text);
+  else await confirm(target.environment, text);
+}
+
+/** Returns undefined after an error in the files. It must not keep the machines off, and the run reports it. */
+async function tryPreview(target: Target, screen: Screen): Promise<Planned[] | undefined> {
+  const { project, environment } = target;
+  try {
+    await project.setUp();
+    await prepareState(target, readEnvironment(project, environment, settingsIn));
+  } catch {
+    return undefined;
+  }
+  return screen.during('comparing the files with the state', () => previewRun(target, () => undefined));
 }
 
 /** Wakes the machines, and waits for them. */

@@ -47,6 +47,11 @@ export class Project {
     return path.join(this.folder, '.state', ...parts);
   }
 
+  /** Returns the path of the record that a deployment keeps while it runs. */
+  pendingRunFile(environment: string): string {
+    return this.statePath('open', environment);
+  }
+
   /** Installs Pulumi and its plugin if necessary, and these further parts of setup/install. */
   async setUp(...parts: string[]): Promise<void> {
     const env = this.scriptVariables;
@@ -129,7 +134,7 @@ export class Project {
 
   /** Records that `up` has succeeded, or the environment is gone. An interrupted restore is over as well. */
   noteFinished(environment: string): void {
-    removeRecord(this.statePath('open', environment));
+    removeRecord(this.pendingRunFile(environment));
     for (const folder of ['unfinished', 'restoring']) removeRecord(this.statePath(folder, environment));
   }
 

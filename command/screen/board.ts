@@ -43,10 +43,14 @@ export class Board {
     const title = titleOf(planned, planned.deletesOld);
     // The step `replace` only stands between the creation and the deletion that do the work.
     if (!title || step.op === 'replace') return false;
-    this.steps.set(step.urn, this.add(title, now));
+    this.open(step.urn, title, now);
     // A component may never report its end.
     if (!(step.newState ?? step.oldState)?.custom) this.end(step.urn, 'done', now);
     return true;
+  }
+
+  open(urn: string, title: Title, now: number): void {
+    this.steps.set(urn, this.add(title, now));
   }
 
   end(urn: string, state: Task['state'], now: number): void {

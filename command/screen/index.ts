@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { Option } from 'commander';
-import { type Target } from '../target';
+import type { NamedEnvironment, Target } from '../target';
 import { openLiveLines } from './live-lines';
 import { Screen } from './screen';
 
@@ -20,9 +20,17 @@ export function verboseOption(): Option {
 
 /** @param activity what the command does, such as `deploying`; undefined for a preview */
 export async function openScreen(target: Target, { verbose }: ScreenChoice, activity?: string): Promise<Screen> {
-  const { project, environment, options } = target;
   const isVerbose =
-    Boolean(verbose ?? process.env.SWARM_VERBOSE) || options.some((option) => NEEDS_PULUMIS_SCREEN.test(option));
+    Boolean(verbose ?? process.env.SWARM_VERBOSE) || target.options.some((option) => NEEDS_PULUMIS_SCREEN.test(option));
+  return createScreen(target, activity, isVerbose);
+}
+
+/** Opens a screen whatever the options say. @param isVerbose true to leave it to Pulumi */
+export async function createScreen(
+  { project, environment }: NamedEnvironment,
+  activity?: string,
+  isVerbose = false,
+): Promise<Screen> {
   let notes = '';
   const saveNotes = (lines: readonly string[]): string => {
     const file = project.statePath('notes', environment);

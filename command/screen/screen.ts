@@ -1,12 +1,13 @@
-/** The screen of `up`, `preview`, `down`, `on` and `restore`. One screen follows all the runs of Pulumi that a command makes. */
+/** The screen of `up`, `preview`, `down`, `on`, `restore` and `rollback`. It follows all runs of Pulumi in a command. */
 import { CANCELLED } from '../../core/failure-notes';
 import { type Subject, subjectOf } from '../../core/state/subject';
-import { type RunEvent } from '../project/pulumi/events';
-import { type Message } from '../project/pulumi/messages';
+import type { StepContext } from '../../operations/context';
+import type { RunEvent } from '../project/pulumi/events';
+import type { Message } from '../project/pulumi/messages';
 import { actionOf, isChanged, plannedIn, type Step } from '../project/pulumi/steps';
 import { printError } from '../terminal/print';
 import { Board } from './board';
-import { type LiveLines } from './live-lines';
+import type { LiveLines } from './live-lines';
 import { failureText, joinMessages, NEW_BUILD, withSubject } from './messages';
 import { planLines } from './plan';
 import { formatElapsed, stepLine } from './wording';
@@ -86,6 +87,43 @@ export class Screen {
       this.board.stop(Date.now());
       this.printSteps(this.board.takeFinished());
     }
+  }
+
+  /** Shows the command's own work on a resource like a step of Pulumi. @param label such as `roll back` */
+  async asStep(
+    urn: string,
+    label: string,
+    signal: AbortSignal,
+    work: (context: StepContext) => Promise<void>,
+  ): Promise<void> {
+    const context: StepContext = {
+      signal,
+      status: (text) => {
+        this.follow({ type: 'status', urn, text });
+      },
+      info: (text) => {
+        this.tell({ urn, severity: 'info', text });
+      },
+      warn: (text) => {
+        this.tell({ urn, severity: 'warning', text });
+      },
+      report: (progress) => {
+        this.follow({ type: 'progress', urn, progress: { machine: '', detail: '', ...progress } });
+      },
+    };
+    this.printHeading();
+    this.board.open(urn, { label: `${label} ${subjectOf(urn).name}`, name: '', rank: 0, isRemoval: false }, Date.now());
+    await this.during(label, async () => {
+      try {
+        await work(context);
+        this.board.end(urn, 'done', Date.now());
+      } catch (error) {
+        this.board.end(urn, signal.aborted ? 'stopped' : 'failed', Date.now());
+        throw error;
+      }
+    }).finally(() => {
+      this.endSteps();
+    });
   }
 
   /** Says what the command waits for, within {@link during}. */

@@ -15,7 +15,7 @@ import { resourcesOf } from '../project/pulumi/state';
 import { hasEndedSince } from '../project/state/history';
 import { hasJournal } from '../project/state/journal';
 import { environmentCommand, type Target, targetOf } from '../target';
-import { print } from '../terminal/print';
+import { formatFor, print } from '../terminal/print';
 import { interruption } from '../terminal/process';
 import { exportForVerdict } from '../verdict-state';
 
@@ -39,31 +39,47 @@ export function addStatus(program: Command): void {
     .option('--json', 'print the status as JSON')
     .option('--watch', 'refresh every two seconds')
     .action(async (name: string | undefined, { json, watch }: { json?: true; watch?: true }) => {
-      const show = async (environment: string, read: () => Promise<Status>): Promise<boolean> => {
-        const { health, tables } = await read();
-        if (watch && !json) process.stdout.write(CLEAR_SCREEN);
-        if (json) console.log(JSON.stringify(health, undefined, 2));
-        else print(healthText(environment, health, tables));
-        return health.isHealthy;
-      };
       try {
-        const [target, signal] = [targetOf(name), interruption()];
-        const showOnce = (read: () => Promise<Status>): Promise<boolean> => show(target.environment, read);
-        if (!watch && !(await withHealth(target, signal, showOnce))) process.exitCode = 1;
-        while (watch && !signal.aborted) {
-          await withHealth(target, signal, (read) =>
-            repeat(signal, () =>
-              showOnce(read).catch((error: unknown) => {
-                console.log(json ? failureJson(error) : CLEAR_SCREEN + messageOf(error));
-              }),
-            ),
-          );
+        const target = targetOf(name);
+        if (watch) await watchStatus(target, interruption(), json);
+        else {
+          const status = await withHealth(target, interruption(), (read) => read());
+          printStatus(target, status, json);
+          if (!status.health.isHealthy) process.exitCode = 1;
         }
       } catch (error) {
         if (json) console.log(failureJson(error));
         throw error;
       }
     });
+}
+
+function printStatus({ environment }: Target, { health, tables }: Status, json?: true): void {
+  if (json) console.log(JSON.stringify(health, undefined, 2));
+  else print(healthText(environment, health, tables));
+}
+
+/** Shows failures and goes on, until the user interrupts it. @throws Error if the first read of the state fails */
+async function watchStatus(target: Target, signal: AbortSignal, json?: true): Promise<void> {
+  const show = (status: Status): void => {
+    if (!json) process.stdout.write(CLEAR_SCREEN);
+    printStatus(target, status, json);
+  };
+  const showFailure = (error: unknown): void => {
+    if (json) console.log(failureJson(error));
+    else console.log(CLEAR_SCREEN + formatFor(process.stdout, messageOf(error)));
+  };
+  const watchOneState = (): Promise<void> =>
+    withHealth(target, signal, (read) => repeat(signal, () => read().then(show, showFailure)));
+  await watchOneState();
+  while (!signal.aborted) {
+    try {
+      await watchOneState();
+    } catch (error) {
+      showFailure(error);
+      await sleep(WATCH_MILLISECONDS, undefined, { signal }).catch(() => undefined);
+    }
+  }
 }
 
 /** Reads the state, and runs `work` with a function that asks the swarm. */

@@ -25,10 +25,15 @@ export function adviceFor(release: Release, { source, packages, operatingSystem 
   const pin = `\`version: '${version}'\``;
   if (source?.kind === 'apt' || source?.kind === 'rpm')
     return `write ${pin} under engine, once the repository of engine.source has that version`;
-  if (ENDED.some(({ system, lacks }) => system.test(operatingSystem) && !isBefore(release, lacks)))
+  if (lacksRelease(operatingSystem, release))
     return `Docker has no ${version} for ${operatingSystem}: keep all nodes on one version, or move to a current Debian or Ubuntu`;
   // A distribution has only its own version.
   const lines = source?.kind === 'docker' ? pin : `\`source: { kind: docker }\` and ${pin}`;
   const hasOtherPackages = packages !== undefined && !packages.includes('docker-ce');
   return `write ${lines} under engine${hasOtherPackages ? ', and remove engine.packages' : ''}`;
+}
+
+/** True if Docker has no packages of a release for a system. */
+export function lacksRelease(operatingSystem: string, release: Release): boolean {
+  return ENDED.some(({ system, lacks }) => system.test(operatingSystem) && !isBefore(release, lacks));
 }

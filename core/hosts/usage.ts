@@ -26,6 +26,10 @@ export interface Usage {
   /** Seconds that its clock is ahead of this computer's; 0 if the difference is too small to measure. */
   clockAheadSeconds?: number;
   isDockerStopped?: boolean;
+  /** Absent if Docker starts at boot, or if that is unknown. */
+  isDockerDisabled?: true;
+  /** The systemd timers of scheduled jobs that don't run. Absent if there are none. */
+  stoppedTimers?: string[];
   /** From daemon.json and the flags of the running engine. */
   logDefault?: LogDefault;
 }
@@ -52,6 +56,8 @@ export function parseUsage(text: string, asked: { begin: number; end: number }):
     load: load === undefined ? undefined : Number(load),
     processors: numberAfter('processors='),
     isDockerStopped: /^docker=stopped$/m.test(text),
+    isDockerDisabled: /^boot=disabled$/m.test(text) || undefined,
+    stoppedTimers: text.match(/(?<=^stopped=)[\w.-]+$/gm) ?? undefined,
     logDefault: logDefaultIn(text),
     clockAheadSeconds:
       clock === undefined ? undefined : clock - Math.min(Math.max(clock, seconds(asked.begin)), seconds(asked.end)),

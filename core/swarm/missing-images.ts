@@ -28,9 +28,14 @@ export function isMissingImageConstraint(constraint: string): boolean {
   return constraint.startsWith(`node.labels.${PREFIX}`);
 }
 
+/** True if a node is known to lack an image. */
+export function lacksImage(node: ApiNode, image: string): boolean {
+  return node.Spec.Labels?.[missingImageLabel(image)] !== undefined;
+}
+
 /** True if a node is known to lack the image of a service. */
 export function lacksImageOf(node: ApiNode, spec: ServiceSpec): boolean {
-  return node.Spec.Labels?.[labelFor(spec)] !== undefined;
+  return lacksImage(node, spec.TaskTemplate.ContainerSpec?.Image ?? '');
 }
 
 /** Returns the spec with the constraint if one of the nodes lacks its image, and else without. */

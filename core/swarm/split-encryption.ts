@@ -1,11 +1,17 @@
 /** Finds swarms whose nodes run versions of Docker that exchange no traffic on encrypted networks. */
 import { type ApiNetwork, type ApiNode, type ApiService } from '../docker/types';
-import { adviceFor } from '../engine/advice';
+import { adviceFor, lacksRelease } from '../engine/advice';
 import { canEncryptTogether, GOOD_RELEASE } from '../engine/known-faults';
 import { isUnencrypted, usesNetwork } from './encryption';
 import { isReady } from './membership/nodes';
 
-export const SAME_VERSION_FIX = `give all nodes one version: ${adviceFor(GOOD_RELEASE, { source: { kind: 'docker' } })}, and \`source: { kind: docker }\` if engine.source isn’t set`;
+/** @param systems of the nodes, as their engines report them */
+export function sameVersionFix(systems: readonly string[]): string {
+  const operatingSystem = systems.find((system) => lacksRelease(system, GOOD_RELEASE));
+  const advice = adviceFor(GOOD_RELEASE, { source: { kind: 'docker' }, operatingSystem });
+  if (operatingSystem !== undefined) return advice;
+  return `give all nodes one version: ${advice}, and \`source: { kind: docker }\` if engine.source isn’t set`;
+}
 
 export function engineVersionOf({ Description }: ApiNode): string {
   return Description.Engine.EngineVersion;

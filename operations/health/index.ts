@@ -25,7 +25,7 @@ import { readJobHealth, readBackupHealth, readFilterProblems, readSnapshot, with
 import { readCertificates } from './network/read-certificates';
 import { readRoutes } from './network/routes';
 import { judgeServices } from './workloads/services';
-import { readSplitFindings, withSplit } from './network/split-encryption';
+import { readSplitFindings } from './network/split-encryption';
 import { type Health, type Observations, verdictOn } from './verdict';
 
 export type HealthAccess = SwarmAccess & Investigation;
@@ -113,6 +113,7 @@ export async function examine(
     siteErrors,
     data,
     pauses,
+    splits,
   ] = await Promise.all([
     withMachines(swarm.nodes, declared.nodes, access),
     withDiagnoses(swarm.services, snapshot, access),
@@ -131,6 +132,7 @@ export async function examine(
       access,
     ),
     readPauseFindings(declared, snapshot, access),
+    readSplitFindings(snapshot, access),
   ]);
   const parts = {
     releases,
@@ -150,11 +152,10 @@ export async function examine(
   const specs = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));
   const logDefaults = nodes.flatMap(({ usage }) => usage?.logDefault ?? []);
   const advice = adviceOn(declared, specs, logDefaults);
-  const health = verdictOn(declared, { ...swarm, nodes, services, unfinished, running, ...present }, [
+  return verdictOn(declared, { ...swarm, nodes, services, unfinished, running, splits, ...present }, [
     ...(declared.isRestoring ? [restoreFinding(declared.name)] : []),
     ...data,
     ...pauses,
     ...advice,
   ]);
-  return withSplit(health, await readSplitFindings(snapshot, access));
 }

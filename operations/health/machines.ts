@@ -1,5 +1,5 @@
 /** Reads facts from the machines that swarm doesn't report: disk usage, clocks, and why a node is down. */
-import { messageOf } from '../../core/errors';
+import { firstLineOf } from '../../core/errors';
 import { isNearlyFull, type Usage } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
 import { EngineApi } from '../../core/docker/engine-api';
@@ -28,7 +28,7 @@ export async function withMachines(
     try {
       return { ...node, usage: await readUsage(await access.logIn(machine), access.signal) };
     } catch (error) {
-      return { ...node, warning: `its disk and clock are unknown: ${messageOf(error).split('\n')[0] ?? ''}` };
+      return { ...node, warning: `its disk and clock are unknown: ${firstLineOf(error)}` };
     }
   });
   return withUsageProblems(await Promise.all(asked));

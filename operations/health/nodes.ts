@@ -1,14 +1,14 @@
 /** Judges the nodes of a swarm, and compares them with the declared ones. */
 import { align } from '../../core/text/columns';
-import { commandLine, dockerCommand } from '../../core/command-line';
+import { commandLine, dockerCommand, subcommandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { type Usage, usageCells } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
 import { addressOf, compareNames, isAt, isManager, isNamed, isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { quorumOf } from '../../core/swarm/membership/quorum';
 import { isDrainedByProvider } from '../update/drain';
-import { type DeclaredNode } from './declared';
-import { type Finding } from './findings';
+import type { DeclaredNode } from './declared';
+import type { Finding } from './findings';
 
 type Declared = Omit<DeclaredNode, 'connection'>;
 
@@ -132,8 +132,21 @@ export function nodeFindings(environment: string, nodes: readonly NodeHealth[]):
       findings.push({ severity: 'warning', kind: 'machine', message, fix: `restore the host name: ${refresh}` });
     }
     if (inactiveBy === 'hand' || inactiveBy === 'update') findings.push(maintenanceFinding(environment, node));
-    return findings;
+    return [...findings, ...unitFindings(environment, node)];
   });
+}
+
+function unitFindings(environment: string, { name, usage = {} }: NodeHealth): Finding[] {
+  const warning = (cause: string, unit: string): Finding => ({
+    severity: 'warning',
+    kind: 'machine',
+    message: `${name}: ${cause}`,
+    fix: subcommandLine('ssh', environment, name, '--', `systemctl enable --now ${unit}`),
+  });
+  return [
+    ...(usage.isDockerDisabled ? [warning('Docker won’t start at the next boot', 'docker')] : []),
+    ...(usage.stoppedTimers ?? []).map((timer) => warning(`${timer} is stopped, so it starts no jobs`, timer)),
+  ];
 }
 
 function kindOf({ isMissing, isUndeclared, state, problem }: NodeHealth): Finding['kind'] {

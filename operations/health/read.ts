@@ -1,6 +1,6 @@
 /** Reads the data that the other files of this folder judge. For certificates, see network/read-certificates.ts. */
 import { type ApiService, type ApiTask } from '../../core/docker/types';
-import { messageOf } from '../../core/errors';
+import { firstLineOf } from '../../core/errors';
 import { EARLIER_RULES_FILE } from '../../core/hosts/published-ports';
 import { scriptCall } from '../../core/ssh/script';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
@@ -76,7 +76,7 @@ export async function readBackupHealth(node: MachineEndpoint, { logIn, signal }:
     const options = { stdin, timeoutSeconds: STATE_SECONDS, signal };
     return backupHealthOf(node.name, await ssh.run('reading the result of its backup', command, options));
   } catch (error) {
-    return unknownBackup(node.name, messageOf(error).split('\n')[0] ?? '');
+    return unknownBackup(node.name, firstLineOf(error));
   }
 }
 
@@ -112,6 +112,6 @@ export async function readFilterProblems(
     const isLeftOver = stdout.trim() === 'earlier' && !isReplacing();
     return isLeftOver ? [{ node: node.name, problem: 'the node was down when old rules were removed' }] : [];
   } catch (error) {
-    return [{ node: node.name, problem: messageOf(error).split('\n')[0] ?? '', isUnknown: true }];
+    return [{ node: node.name, problem: firstLineOf(error), isUnknown: true }];
   }
 }

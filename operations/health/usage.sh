@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Prints the time, load, memory and disks of a machine, whether Docker is stopped, and how it logs, for
-# core/hosts/usage.ts.
+# Prints the time, load, memory and disks of a machine, the state of Docker and of the schedule timers, and
+# how Docker logs, for core/hosts/usage.ts.
 echo "clock=$(date +%s)"
 read -r load </proc/loadavg && echo "load=$load"
 echo "processors=$(nproc)"
@@ -16,6 +16,11 @@ else
   echo "logs=$({ echo "$flags" && LC_ALL=C cat /etc/docker/daemon.json "${config%% *}" 2>&1; } | tr '\n\r\t' '   ' |
     grep -oE 'log-driver[" :=]+[^" ,}]+|[" =]max-size|Permission denied' | tr '\n' ' ')"
 fi
+# Most machines have the link, which saves a question to systemd.
+[ -e /etc/systemd/system/multi-user.target.wants/docker.service ] || echo "boot=$(systemctl is-enabled docker 2>/dev/null)"
+for timer in /etc/systemd/system/swarm-schedules-*.timer; do
+  [ ! -e "$timer" ] || systemctl is-active --quiet "${timer##*/}" || echo "stopped=${timer##*/}"
+done
 # `docker info` would know the folder too, but takes a second on a small board, and fails if the engine hangs.
 data_root=$(sed -n 's/.*"data-root" *: *"\([^"]*\)".*/\1/p' /etc/docker/daemon.json 2>/dev/null)
 df -k --output=used,avail,ipcent,target / "${data_root:-/var/lib/docker}" /var/lib/containerd 2>/dev/null | sed 's/^/disk=/'

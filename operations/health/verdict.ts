@@ -3,10 +3,11 @@ import { commandLine } from '../../core/command-line';
 import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { backupFindings, type BackupHealth } from './backups';
 import { certificateFindings, type CertificateHealth } from './network/certificates';
-import { type DeclaredEnvironment, type RunningChange } from './declared';
+import type { DeclaredEnvironment, RunningChange } from './declared';
 import { deploymentFindings, type ReleaseNotice } from './deployments';
 import { bySeverity, type Finding, isProblem } from './findings';
 import { type SiteError, siteErrorFinding } from './network/site-errors';
+import { withSplit } from './network/split-encryption';
 import { findingsDuring } from './running-change';
 import { imageFindings, type MissingImage } from './workloads/images';
 import { jobFindings, type JobHealth } from './workloads/jobs';
@@ -52,7 +53,7 @@ export interface Health extends Observations {
 /** @param more findings from elsewhere, such as advice @param now milliseconds since 1970 */
 export function verdictOn(
   declared: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'isOff' | 'hasPendingRun' | 'hasUnrecordedFailure'>,
-  observed: Observations,
+  { splits = [], ...observed }: Observations & { splits?: readonly Finding[] },
   more: readonly Finding[] = [],
   now = Date.now(),
 ): Health {
@@ -86,7 +87,7 @@ export function verdictOn(
     ...backupFindings(name, backups.filter(isUp)),
     ...more,
   ];
-  const findings = bySeverity(findingsDuring(observed.running, all)).map((finding) =>
+  const findings = bySeverity(findingsDuring(observed.running, withSplit(all, splits))).map((finding) =>
     withRollbackCaution(finding, commandLine('up', name), rolledBack),
   );
   return { isHealthy: !findings.some(isProblem), ...observed, findings };

@@ -6,7 +6,7 @@ import { grouped } from '../../core/records';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
 import { serviceNamed } from '../../core/swarm/data/inventory';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
-import { missingImageLabel, shortImage } from '../../core/swarm/missing-images';
+import { lacksImage, shortImage } from '../../core/swarm/missing-images';
 import type { Start } from '../../core/swarm/releases/starts';
 import type { Obstacle } from '../../core/swarm/releases/starts';
 import { imageOf } from '../../core/swarm/releases/undo';
@@ -77,11 +77,10 @@ async function copyBuilt(
   context: StepContext,
 ): Promise<Obstacle[]> {
   // A label keeps the image's tasks off a node that was down when the image was built.
-  const hasMissed = ({ Spec }: ApiNode): boolean => Spec.Labels?.[missingImageLabel(image)] !== undefined;
   const setsLabels = mayLack !== undefined && starts.length > 0;
   const stocks = await stocksOf(
     image,
-    swarm.nodes.filter((node) => setsLabels || !hasMissed(node)),
+    swarm.nodes.filter((node) => setsLabels || !lacksImage(node, image)),
     access,
     context,
   );
@@ -102,7 +101,7 @@ async function copyBuilt(
       : `${isLost ? 'build' : 'copy'} it again first: ${commandLine('up', access.environment, '--refresh')}`;
   const obstacles = starts.flatMap((start): Obstacle[] => {
     const lacking = blockingNodes(
-      { ...start, nodes: start.nodes.filter((node) => setsLabels || !hasMissed(node)) },
+      { ...start, nodes: start.nodes.filter((node) => setsLabels || !lacksImage(node, image)) },
       stocks,
     );
     const cause = isLost
@@ -114,7 +113,7 @@ async function copyBuilt(
   for (const node of swarm.nodes.filter((one) => !isStaleJoin(one))) {
     const stock = stocks.find((one) => one.node.ID === node.ID);
     if (stock?.hasImage) await markImagePresent(access.onManager, node, image, context);
-    if (stock ?? !(hasMissed(node) || mayLack(node, image))) continue;
+    if (stock ?? !(lacksImage(node, image) || mayLack(node, image))) continue;
     await markImageMissing(access.onManager, node, image, context);
     context.warn(`${nameOf(node)} doesn’t answer, and lacks ${shortImage(image)}: its tasks are kept off that node`);
   }

@@ -4,7 +4,7 @@ import { messageOf } from '../../core/errors';
 import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
 import { type FailedDeployment, planUndo, sharesStorage, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
-import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
+import { judgeConvergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { isJob } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
@@ -191,12 +191,14 @@ async function waitForPrevious(
     lasting: false,
   };
   const { services } = await judgeTasks(wanted, demands, access, context);
-  return services
-    .filter(({ failed }) => failed)
-    .map(
-      ({ line, errors, isServerFault }) =>
-        `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`,
-    );
+  return services.filter(({ failed }) => failed).map(describePrevious);
+}
+
+function describePrevious({ line, errors, states, isServerFault }: ServiceConvergence): string {
+  // The only error of a slow start is the time limit.
+  if (!isServerFault && errors.length === 1 && (states.preparing ?? states.starting))
+    return `the previous version is still starting: ${line}`;
+  return `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`;
 }
 
 function outcomeOf(back: readonly string[], { discarded, upgraded }: UndoPlan): string[] {

@@ -1,4 +1,4 @@
-import { messageOf } from '../../core/errors';
+import { firstLineOf } from '../../core/errors';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type Access } from '../access/access';
 import { waitUntil, type Observation } from '../access/wait';
@@ -30,7 +30,7 @@ export async function reboot(access: Access, machine: MachineEndpoint, context: 
       return now === before ? { pending: 'it is still going down' } : { done: true };
     } catch (error) {
       context.signal.throwIfAborted();
-      return { pending: messageOf(error).split('\n')[0] ?? '' };
+      return { pending: firstLineOf(error) };
     }
   });
 }

@@ -58,7 +58,7 @@ export function assertNoVolumeLeaves(
 function waysOut(environment: string, volume: string, nodes: readonly ApiNode[]): string {
   const save = nodes.every(isReady)
     ? `move the volume first (${moveCommand(environment, volume)})`
-    : `start the machine and move the volume, or restore it on another node (${restoreCommand(environment, volume)})`;
+    : `start the machine and move the volume, or restore its backup on another node if it has one (${restoreCommand(environment, volume)})`;
   const override = `${VOLUME_OVERRIDE}=${environment} ${commandLine('up', environment)}`;
   return `${isFolder(volume) ? folderMove(volume) : save}; or give up its data with ${policyLine(volume, 'disposable')}; or continue now and restore it later (${override})`;
 }

@@ -6,8 +6,8 @@ import { machinesForPulumi } from '../support/simulation/for-pulumi';
 
 const { simulation, lan, key, createEnvironment } = machinesForPulumi();
 
-it('up finishes a run that was killed when it had just formed the swarm', async () => {
-  for (const machine of simulation.addMachines(2)) machine.prepare();
+it('up finishes a run that was killed when it had just formed the swarm, and undoes a killed join', async () => {
+  for (const machine of simulation.addMachines(3)) machine.prepare();
   await lan.connect();
   const nodes = new Map<string, SimulatedNode>([
     ['n1', { role: 'manager' }],
@@ -35,4 +35,16 @@ it('up finishes a run that was killed when it had just formed the swarm', async 
   ]);
   expect(simulation.record.violations).toEqual([]);
   expect((await environment.state()).deployment).not.toHaveProperty('pending_operations');
+
+  const declare = (): void => {
+    environment.configure(simulatedEnvironment(lan.machines, key.path, nodes));
+  };
+  nodes.set('n3', { role: 'worker' });
+  declare();
+  simulation.faults.add({ request: 'POST /swarm/join', when: 'after', happens });
+  await expect(environment.make('up')).rejects.toThrow('Error 137');
+  nodes.delete('n3');
+  declare();
+  await environment.make('up');
+  expect(simulation.swarm.members.map(({ hostname }) => hostname)).toEqual(['n1', 'n2']);
 });

@@ -4,6 +4,7 @@ import { withFix } from '../../../core/errors';
 import { listFirst } from '../../../core/text/list-first';
 import { UsageError } from '../../project/project';
 import { previewRun } from '../../project/pulumi/preview';
+import { isSelectionOption } from '../../project/pulumi/selection';
 import { type Planned } from '../../project/pulumi/steps';
 import { requireCompleteState } from '../../project/state/journal';
 import { type Screen } from '../../screen/screen';
@@ -25,7 +26,7 @@ export function checkOptions({ options }: Target, only: readonly string[] = []):
   if (!first.startsWith('-')) {
     throw new UsageError(withFix(`unexpected argument '${first}'`, `for one stack, write: --only ${first}`));
   }
-  const choice = options.find((option) => /^(-t|-x|--target|--exclude)/.test(option));
+  const choice = options.find(isSelectionOption);
   if (only.length === 0 || choice === undefined) return;
   throw new UsageError(withFix(`--only and Pulumi’s ${choice.split('=')[0]} exclude each other`, 'remove one of them'));
 }

@@ -88,9 +88,9 @@ async function summarize(
     hasService: (_, stack) => only?.includes(stack) ?? true,
     ...(!only && { nodes: allNodes ? 'ready' : 'members' }),
   };
-  const attempted = { isBeingIssued: sites?.isBeingIssued, finished: run.options, status: screen.showWait };
+  const waiting = { isBeingIssued: sites?.isBeingIssued, finished: run.options, status: screen.showWait };
   const settled = await screen
-    .during('checking the services', () => settle(running, scope, attempted))
+    .during('checking the services', () => settle(running, scope, waiting))
     .catch(async (error: unknown) => {
       if (screen.isVerbose) await printTables(running, outputs, undefined, undefined, only);
       throw error;

@@ -11,6 +11,7 @@ import type { Target } from '../../target';
 import { printError } from '../../terminal/print';
 import { wasKilled, type Exit } from '../../terminal/process';
 import { readEnvironment, removablePartsIn, type CommandSettings } from '../environment-file';
+import { isSelectionOption } from '../pulumi/selection';
 
 /** Returns the journal's folder, which exists as long as the state may lack something. */
 function journalOf({ project, environment }: Target): string {
@@ -53,7 +54,7 @@ export async function upWithJournal(
   }
   const { status } = await run(options);
   // Only a successful run of all resources has found everything that a killed one did.
-  const hasFoundAll = status === 0 && !options.some((option) => /^(--target|-t|--exclude)/.test(option));
+  const hasFoundAll = status === 0 && !options.some(isSelectionOption);
   if (isContinued ? hasFoundAll : !wasKilled(status)) rmSync(journalOf(target), { recursive: true });
   return status;
 }

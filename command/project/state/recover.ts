@@ -2,10 +2,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import * as path from 'node:path';
-import { readBegunStacks } from '../../../core/begun-stacks';
+import { readBegunResources, UNFINISHED_NODE } from '../../../core/begun-resources';
 import { subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import { type StoredResource } from '../../../core/state/exported';
+import type { StoredResource } from '../../../core/state/exported';
 import type { Target } from '../../target';
 import { printError } from '../../terminal/print';
 import { describeProcess } from '../../terminal/process';
@@ -108,10 +108,10 @@ export function clearPendingCreates(target: Target): void {
   const { resources = [], pending_operations: pending = [] } = state.deployment ?? {};
   if (pending.length === 0 || !pending.every(({ resource }) => /^(swarm|command):/.test(resource.type))) return;
   printError(`environment ${environment}: clearing interrupted create operations; they will be repeated`);
-  const begun = readBegunStacks(project.statePath('open', environment));
+  const begun = readBegunResources(project.pendingRunFile(environment));
   for (const { resource } of pending) {
     const isUnrecorded = begun.includes(resource.urn) && !resources.some(({ urn }) => urn === resource.urn);
-    if (isUnrecorded) resources.push(...asFailedStack(resource));
+    if (isUnrecorded) resources.push(...asFailedResource(resource));
   }
   try {
     importState(target, state);
@@ -120,11 +120,15 @@ export function clearPendingCreates(target: Target): void {
   }
 }
 
-/** Returns a stack as the state has it after a failed first deployment: the next run deploys it again, or removes it. */
-function asFailedStack(resource: StoredResource): StoredResource[] {
-  const { name, clusterId, file }: Record<string, unknown> = { ...resource.inputs };
+/** Returns a stack or node as the state has it after a failed creation: the next run completes it, or removes it. */
+function asFailedResource(resource: StoredResource): StoredResource[] {
+  const { name, clusterId, file, address, role }: Record<string, unknown> = { ...resource.inputs };
   if (typeof name !== 'string') return [];
-  return [{ ...resource, id: name, outputs: { name, clusterId, file, services: {}, deployed: {} } }];
+  const outputs =
+    resource.type === 'swarm:index:Node'
+      ? { ...UNFINISHED_NODE, name, clusterId, address, role }
+      : { name, clusterId, file, services: {}, deployed: {} };
+  return [{ ...resource, id: name, outputs }];
 }
 
 /** A lock that can't be read, such as one that is just being removed, counts as that of another computer. */

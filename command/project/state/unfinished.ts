@@ -1,5 +1,6 @@
 /** Tells what this checkout knows of a run that has left an environment off, or its state incomplete. */
 import { mkdirSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
 import { readText } from '../../../core/read-text';
 import { describeHolder, type Holder } from '../../../core/swarm/lock';
 import type { RunningChange } from '../../../operations/health/declared';
@@ -26,7 +27,7 @@ export function describeUnfinished(target: NamedEnvironment): string | undefined
 /** Returns how this checkout's last run has left the environment; undefined if that run or a later one has succeeded. */
 export function unfinishedKind(target: NamedEnvironment): UnfinishedRun['kind'] | undefined {
   const run = target.project.unfinishedRun(target.environment);
-  // An `up` without changes connects to no machine, so it also succeeds while the machines are off.
+  // An `up` without changes only warns while the machines are off.
   return run && !hasSucceededSince(target, run.since, { withChanges: run.kind === 'off' }) ? run.kind : undefined;
 }
 
@@ -39,16 +40,16 @@ interface BegunRun {
 /**
  * Runs a deployment, with a record that stays if it is killed. Pulumi's state only shows a run that was killed within
  * a step, and only until the next command cleans up.
- * @param deploy gets the record's path, for the provider's notes of new stacks
+ * @param deploy gets the record's path, for the provider's notes of new stacks and nodes
  */
 export async function withPendingRun<T extends { status: number }>(
   { project, environment }: NamedEnvironment,
   deploy: (record: string) => Promise<T>,
 ): Promise<T> {
-  const record = project.statePath('open', environment);
+  const record = project.pendingRunFile(environment);
   // Only a complete deployment ends the record of an earlier run.
   if (hasPendingRun({ project, environment })) return deploy(record);
-  mkdirSync(project.statePath('open'), { recursive: true });
+  mkdirSync(path.dirname(record), { recursive: true });
   const begun: BegunRun = { holder: holderFor(process.pid), since: new Date().toISOString() };
   writeFileSync(record, `${JSON.stringify(begun)}\n`);
   let result: T | undefined;
@@ -62,13 +63,13 @@ export async function withPendingRun<T extends { status: number }>(
 
 /** True if a deployment of this checkout is running, or was killed, and no complete one has succeeded since. */
 export function hasPendingRun(target: NamedEnvironment): boolean {
-  const begin = changeTime(target.project.statePath('open', target.environment));
+  const begin = changeTime(target.project.pendingRunFile(target.environment));
   return begin !== undefined && !hasSucceededSince(target, begin);
 }
 
 /** Returns the deployment that runs in this checkout now. */
 export function runningDeployment({ project, environment }: NamedEnvironment): RunningChange | undefined {
-  const read = readText(project.statePath('open', environment));
+  const read = readText(project.pendingRunFile(environment));
   const line = 'text' in read ? /^\{.*\}\n/.exec(read.text)?.[0] : undefined;
   if (line === undefined) return undefined;
   const { holder, since } = JSON.parse(line) as BegunRun;

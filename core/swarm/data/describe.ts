@@ -72,7 +72,7 @@ export function describeMissing(
     inventory.nodes.length > 1
       ? `use an old copy, if \`volumes\` lists one (${useCopyCommand(environment, source)}), or `
       : '';
-  return { cause, fix: `${copy}restore a backup: ${restoreCommand(environment, source, target)}` };
+  return { cause, fix: `${copy}restore its backup if it has one: ${restoreCommand(environment, source, target)}` };
 }
 
 function describeLeft(

@@ -1,7 +1,8 @@
 /** Compares machines that are in use already with their entries in the environment file. */
 import type { ApiNode, NodeSpec } from '../../docker/types';
+import { canonicalAddress } from '../../ip-addresses';
 import { targetLabels, userLabels, contentLabels, type OtherLabels } from '../membership/labels';
-import { addressOf, hostnameOf, nameOf } from '../membership/nodes';
+import { addressOf, hostnameOf, isAt, nameOf } from '../membership/nodes';
 import { matchesConstraints } from '../services/constraints';
 import type { SwarmSnapshot } from '../services/replicas';
 import { isWanted } from '../services/tasks';
@@ -21,6 +22,40 @@ export function renameHarms(name: string, hostname: string): Harm[] {
   if (hostname.toLowerCase() === name.toLowerCase()) return [];
   const effect = `rename the machine ${hostname} to ${name}`;
   return [{ entry: `node ${name}`, effect, keep: [`name: ${yamlText(hostname)}`] }];
+}
+
+export interface MemberAddresses {
+  /** The advertise address that the run would take. */
+  chosen: string;
+  /** The address that its engine advertises. */
+  advertised: string;
+  /** Those of its interfaces; undefined if they are unknown. */
+  own?: readonly string[];
+}
+
+/**
+ * Finds a member that its swarm knows by another address. It would keep that address, so the firewall would shut it out,
+ * and the checks wouldn't find its machine.
+ * @param encrypts true if the run encrypts networks between several nodes, which fails behind NAT (preflight/nat.ts)
+ */
+export function addressHarms(
+  name: string,
+  node: ApiNode,
+  { chosen, advertised, own }: MemberAddresses,
+  encrypts: boolean,
+): Harm[] {
+  if (advertised === '' || advertised === canonicalAddress(chosen)) return [];
+  const isBehindNat = own?.includes(advertised) === false;
+  const breaksEncryption = isBehindNat && encrypts;
+  if (isAt(node, { address: chosen }) && !breaksEncryption) return [];
+  const entry = `node ${name}`;
+  const effect = `use the address ${chosen}, although the node advertises ${advertised}`;
+  const encryption = {
+    entry,
+    effect: 'encrypt its networks, which then pass no traffic through NAT',
+    keep: ['under cluster: encryptNetworks: false'],
+  };
+  return [{ entry, effect, keep: [`address: ${advertised}`] }, ...(breaksEncryption ? [encryption] : [])];
 }
 
 /**

@@ -35,7 +35,7 @@ export function policyLine(volume: string, policy: VolumePolicy): string {
 export function lostVolumeFix(environment: string, volume: string): string {
   if (isFolder(volume)) return `${folderMove(volume)}, or start empty with ${policyLine(volume, 'disposable')}`;
   return (
-    `restore the volume (${restoreCommand(environment, volume)}), use a copy that a node has ` +
+    `restore its backup if it has one (${restoreCommand(environment, volume)}), use a copy that a node has ` +
     `(${useCopyCommand(environment, volume)}), or start empty with ${policyLine(volume, 'disposable')}`
   );
 }

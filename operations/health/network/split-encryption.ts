@@ -1,34 +1,37 @@
 /** Reports encrypted networks that the nodes' versions of Docker have split. All nodes and tasks look healthy then. */
+import { commandLine } from '../../../core/command-line';
+import type { ApiNode } from '../../../core/docker/types';
+import { OVERLAY_FIX } from '../../../core/swarm/causes/route';
 import { nameOf } from '../../../core/swarm/membership/nodes';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { encryptedServices, engineVersionOf, SAME_VERSION_FIX, splitAmong } from '../../../core/swarm/split-encryption';
-import { type SwarmAccess } from '../../access/access';
-import { type Finding } from '../findings';
-import { type Health } from '../verdict';
+import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { encryptedServices, engineVersionOf, sameVersionFix, splitAmong } from '../../../core/swarm/split-encryption';
+import type { SwarmAccess } from '../../access/access';
+import type { Investigation } from '../../services/diagnose';
+import type { Finding } from '../findings';
+import { onNode } from './routes';
 
 export async function readSplitFindings(
   snapshot: SwarmSnapshot,
-  { onManager, signal }: Pick<SwarmAccess, 'onManager' | 'signal'>,
+  { onManager, machineOf, environment, signal }: Pick<SwarmAccess, 'onManager'> & Investigation,
 ): Promise<Finding[]> {
-  const sides = splitAmong(snapshot.nodes)?.map((node) => `${engineVersionOf(node)} (${nameOf(node)})`);
-  if (!sides) return [];
+  const split = splitAmong(snapshot.nodes);
+  if (!split) return [];
   const networks = await onManager(({ api }) => api.networks({}, { signal }));
   const services = encryptedServices(snapshot.services, networks).map(({ Spec }) => Spec.Name);
   if (services.length === 0) return [];
+  const sides = split.map((node) => `${engineVersionOf(node)} (${nameOf(node)})`);
+  const systemOf = (node: ApiNode): Promise<string> =>
+    onNode(node, { machineOf, signal }, async ({ api }, limit) => (await api.info({ signal: limit })).OperatingSystem);
+  const systems = await Promise.all(split.map((node) => systemOf(node).catch(() => '')));
   const message = `encrypted networks pass no traffic between Docker ${sides.sort().join(' and ')}`;
-  const fix = `${SAME_VERSION_FIX}; if the environment file has these settings already, run up with --refresh`;
+  const fix = `${sameVersionFix(systems)}; if the environment file has these settings already, run: ${commandLine('up', environment, '--refresh')}`;
   return [{ severity: 'problem', kind: 'machine', services, message, fix }];
 }
 
-/** Puts a split first, in place of the findings about ports and sites that it explains: they would blame a firewall. */
-export function withSplit(health: Health, splits: readonly Finding[]): Health {
-  if (splits.length === 0) return health;
+/** Puts a split first, in place of the findings that would blame a firewall for it. */
+export function withSplit(findings: readonly Finding[], splits: readonly Finding[]): Finding[] {
   const cutOff = splits.flatMap(({ services = [] }) => services);
-  const isExplained = ({ kind, services = [] }: Finding): boolean =>
-    ['port', 'site'].includes(kind) && services.some((name) => cutOff.includes(name));
-  return {
-    ...health,
-    isHealthy: false,
-    findings: [...splits, ...health.findings.filter((finding) => !isExplained(finding))],
-  };
+  const isExplained = ({ fix, services = [] }: Finding): boolean =>
+    fix === OVERLAY_FIX && services.some((name) => cutOff.includes(name));
+  return [...splits, ...findings.filter((finding) => !isExplained(finding))];
 }

@@ -1,25 +1,26 @@
 /** Makes a machine a node of the swarm, or adopts the node that it already is. */
-import { type ApiInfo, type ApiNode } from '../../../core/docker/types';
+import { noteBegunResource, UNFINISHED_NODE } from '../../../core/begun-resources';
+import type { ApiInfo, ApiNode } from '../../../core/docker/types';
 import { canEncryptTogether } from '../../../core/engine/known-faults';
 import { shortVersion } from '../../../core/engine/release';
 import { StepError } from '../../../core/errors';
 import { isNameless } from '../../../core/swarm/membership/nodes';
 import { planJoin } from '../../../core/swarm/membership/plan';
-import { engineVersionOf, SAME_VERSION_FIX } from '../../../core/swarm/split-encryption';
+import { engineVersionOf, sameVersionFix } from '../../../core/swarm/split-encryption';
 import { memberHarms } from '../../../core/swarm/takeover/nodes';
-import { type Access, type ConnectedMachine } from '../../../operations/access/access';
+import type { Access, ConnectedMachine } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { changeManagersAlone } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { IncompleteError, type OperationContext } from '../../protocol/resource';
 import { allowsTakeover, assertHarmless } from '../../run/outages/override';
-import { type RunParts } from '../../run/run';
+import type { RunParts } from '../../run/run';
 import { swarmIdOf } from './certificate';
 import { allowedSteps, reachableManagers, refuseOtherSwarm, wantedNode, withDefaults } from './decide';
 import { executeSteps } from './execute';
 import { listBeforeJoin, listNodes } from './observe';
-import { type NodeInputs, type NodeOutputs } from './properties';
+import type { NodeInputs, NodeOutputs } from './properties';
 import { cleanUpAfterFailedJoin, joinAndCleanUp } from './stale-entries';
 import { prepareDeparture, restorePins, storageOn } from './volumes';
 
@@ -53,7 +54,9 @@ export async function joinSwarm(
     await prepareDeparture(run, inputs, { nodeIds, step: 'replacing the node by a new machine', returns }, context);
     const target = { ...inputs, machine, nodeId: own?.ID, entry: own, remotes: reachableManagers(observed) };
     const execute = (): Promise<string | undefined> => executeSteps(run.access, steps, target, context);
-    const joined = await (steps.some(({ kind }) => kind === 'join')
+    const joins = steps.some(({ kind }) => kind === 'join');
+    if (joins) noteBegunResource(context.urn);
+    const joined = await (joins
       ? joinAndCleanUp(run, inputs, context, execute).catch(async (error: unknown) => {
           throw error instanceof Error ? await errorAfterJoin(error, run.access, inputs, context) : error;
         })
@@ -75,14 +78,14 @@ async function assertCanEncrypt(
   { signal }: OperationContext,
 ): Promise<void> {
   const leader = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader);
-  const { ServerVersion: own } = await api.info({ signal });
+  const { ServerVersion: own, OperatingSystem } = await api.info({ signal });
   const theirs = leader && engineVersionOf(leader);
   if (theirs === undefined || canEncryptTogether(own, theirs)) return;
   throw new StepError({
     machine: name,
     step: 'joining the swarm',
     cause: `its Docker ${own} exchanges no traffic on encrypted networks with the swarm’s ${theirs}`,
-    fix: `${SAME_VERSION_FIX}; to keep the swarm’s Docker as it is, take the version ${shortVersion(theirs)} instead`,
+    fix: `${sameVersionFix([OperatingSystem])}; to keep the swarm’s Docker as it is, take the version ${shortVersion(theirs)} instead`,
   });
 }
 
@@ -117,18 +120,7 @@ async function errorAfterJoin(
     const machine = await access.connect(inputs, limited);
     const { NodeID: nodeId } = (await machine.api.info(limited)).Swarm;
     if (!nodeId || (await swarmIdOf(machine, limited)) !== clusterId) return error;
-    const outputs: NodeOutputs = {
-      clusterId,
-      name,
-      address,
-      role,
-      availability,
-      labels: {},
-      nodeId,
-      state: 'disconnected',
-      hostname: '',
-      engineVersion: '',
-    };
+    const outputs: NodeOutputs = { ...UNFINISHED_NODE, clusterId, name, address, role, availability, nodeId };
     return new IncompleteError(nodeId, outputs, error);
   } catch {
     return error;

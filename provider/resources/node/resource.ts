@@ -1,23 +1,25 @@
 /** `swarm:index:Node`: a machine as a member of the swarm, with its role, labels and availability. */
+import { UNFINISHED_NODE } from '../../../core/begun-resources';
 import { canonicalAddress } from '../../../core/ip-addresses';
 import { environmentOf } from '../../../core/state/urn';
 import { UNKNOWN } from '../../../core/state/values';
 import { checkLabels } from '../../../core/swarm/membership/labels';
+import { isAt } from '../../../core/swarm/membership/nodes';
 import { checkAddress, checkNodeName } from '../../../core/swarm/rules';
-import {
-  type CheckContext,
-  type CheckFailure,
-  type CheckResult,
-  type Diff,
-  type Existing,
-  type Found,
-  type OperationContext,
-  type PreviewInputs,
-  type Resource,
-  type WithUnknowns,
-  type DiffContext,
+import type {
+  CheckContext,
+  CheckFailure,
+  CheckResult,
+  Diff,
+  Existing,
+  Found,
+  OperationContext,
+  PreviewInputs,
+  Resource,
+  WithUnknowns,
+  DiffContext,
 } from '../../protocol/resource';
-import { type Importer } from '../../run/importer';
+import type { Importer } from '../../run/importer';
 import {
   connectionFailures,
   deepDiff,
@@ -31,15 +33,15 @@ import {
   limitFailures,
   getResolved,
 } from '../../run/inputs';
-import { type RunParts } from '../../run/run';
+import type { RunParts } from '../../run/run';
 import { changeMember } from './change';
 import { isLost, outputsOf, addressChangeError, withDefaults } from './decide';
 import { describeNode } from './describe';
-import { type Duplicates } from './duplicates';
+import type { Duplicates } from './duplicates';
 import { importNode } from './import';
 import { joinSwarm } from './join';
 import { readNode, isMember, readOutputs } from './observe';
-import { type NodeInputs, type NodeOutputs } from './properties';
+import type { NodeInputs, NodeOutputs } from './properties';
 import { Removals } from './removals';
 
 /** A node of the swarm. The id of the resource is the node id. */
@@ -160,7 +162,9 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     context: OperationContext,
   ): Promise<NodeOutputs> {
     const inputs = withLogins(given);
-    const nodeId = await changeMember(this.run, old, inputs, context);
+    const nodeId = await (old.outputs.nodeId === UNFINISHED_NODE.nodeId
+      ? joinSwarm(this.run, inputs, context)
+      : changeMember(this.run, old, inputs, context));
     return readOutputs(this.run.access, nodeId, inputs, context);
   }
 
@@ -171,7 +175,8 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   ): Promise<Found<NodeInputs, NodeOutputs> | undefined> {
     const found = isComplete(old) ? { inputs: old } : await importNode(id, this.run.access, this.importer, context);
     const inputs = withLogins(found.inputs);
-    const nodeId = outputs.nodeId ?? id;
+    const nodeId = await this.resolveId(outputs.nodeId ?? id, inputs, context);
+    if (nodeId === undefined) return undefined;
     // The managers in the inputs may be new ones that have never been in the swarm.
     const isGone =
       (await this.run.access.hasEnded(inputs, context)) && !(await isMember(this.run.access, nodeId, inputs, context));
@@ -190,7 +195,17 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
       context.info(`${inputs.name} stays in the swarm: the machine was renamed`);
       return;
     }
-    await this.removals.leave({ ...old, inputs: withLogins(inputs) }, context);
+    const nodeId = await this.resolveId(old.outputs.nodeId, withLogins(inputs), context);
+    if (nodeId === undefined) return;
+    await this.removals.leave({ ...old, inputs: withLogins(inputs), outputs: { ...old.outputs, nodeId } }, context);
+  }
+
+  /** Returns the stored id; after a killed join, the id that the swarm has given, or undefined if it has given none. */
+  private async resolveId(stored: string, inputs: NodeInputs, context: OperationContext): Promise<string | undefined> {
+    if (stored !== UNFINISHED_NODE.nodeId) return stored;
+    if (await this.run.access.hasEnded(inputs, context)) return undefined;
+    const nodes = await this.run.access.onManager(inputs, context, ({ api }) => api.nodes({}, context));
+    return nodes.find((node) => isAt(node, inputs))?.ID;
   }
 
   /**

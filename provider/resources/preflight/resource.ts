@@ -6,8 +6,9 @@ import { isConnectionFailure, withFix } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import { UNKNOWN } from '../../../core/state/values';
 import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
+import { engineVersionFindings } from '../../../core/swarm/preflight/engine-versions';
 import { dockerArchitecture } from '../../../core/swarm/preflight/findings';
-import { type Finding, type MachineState } from '../../../core/swarm/preflight/machine';
+import { type Finding, hasDocker, type MachineState } from '../../../core/swarm/preflight/machine';
 import { countOf, findingsTable } from '../../../core/swarm/preflight/table';
 import { checkAddress } from '../../../core/swarm/rules';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
@@ -200,7 +201,11 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       );
       // The owner comes first: the fix of a finding must not lead anybody to change another environment's machine.
       const encounter = await meetMachines(this.run, examined, old, context);
-      this.judge(machines, findings, context);
+      const engine = settings.encryptedNetworks ? this.run.firstContact.intent?.engine : undefined;
+      const engines = encounter.newcomers.map(({ name, state, info }) => {
+        return { name, distribution: state.distribution, hasDocker: hasDocker(state), info };
+      });
+      this.judge(machines, [...findings, ...(engine ? engineVersionFindings(engines, engine) : [])], context);
       await assertCarefulTakeover(this.run, encounter, machines, context);
       for (const { name, role, connection } of machines) {
         const [state, address] = [states.get(name), addresses.get(name)];

@@ -1,29 +1,29 @@
 /** Inspects the machines that are new to the environment, before anything on them is changed. */
 import { EngineApi } from '../../../core/docker/engine-api';
-import { type ApiInfo, type ApiNode } from '../../../core/docker/types';
+import type { ApiInfo, ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { Slots } from '../../../core/ssh/slots';
 import { ownerOf } from '../../../core/state/urn';
 import { type Candidate as FormationCandidate, decideFormation } from '../../../core/swarm/membership/formation';
 import { isAt } from '../../../core/swarm/membership/nodes';
 import { assertNoDowntime } from '../../../core/swarm/takeover/encryption';
-import { type Harm } from '../../../core/swarm/takeover/harm';
-import { firewallHarms, memberHarms, renameHarms } from '../../../core/swarm/takeover/nodes';
+import type { Harm } from '../../../core/swarm/takeover/harm';
+import { addressHarms, firewallHarms, memberHarms, renameHarms } from '../../../core/swarm/takeover/nodes';
 import { portHarms } from '../../../core/swarm/takeover/ports';
 import { type RunningSwarm, stackHarms } from '../../../core/swarm/takeover/stacks';
-import { type ConnectedMachine, type LiveManager } from '../../../operations/access/access';
+import type { ConnectedMachine, LiveManager } from '../../../operations/access/access';
 import { assertOwnedBy } from '../../../operations/access/ownership';
 import { readRunningSwarm } from '../../../operations/access/services';
-import { type Existing, type OperationContext } from '../../protocol/resource';
+import type { Existing, OperationContext } from '../../protocol/resource';
 import { allowsTakeover, assertHarmless, takeoverHint } from '../../run/outages/override';
-import { type RunParts } from '../../run/run';
+import type { RunParts } from '../../run/run';
 import { collectFacts } from '../engine/facts';
 import { planFor } from '../engine/plan';
 import { engineHarms, engineLabelsOf } from '../engine/takeover';
 import { swarmIdOf } from '../node/certificate';
 import { otherSwarmError } from '../node/decide';
 import { AT_ONCE, type Examined } from './examine';
-import { type PreflightInputs, type PreflightMachine, type PreflightOutputs } from './properties';
+import type { PreflightInputs, PreflightMachine, PreflightOutputs } from './properties';
 
 type Before = Existing<PreflightInputs, PreflightOutputs> | undefined;
 
@@ -212,9 +212,17 @@ async function machineHarms(
   const facts = engine && (await collectFacts(ssh, engine.packages ?? [], signal));
   return [
     ...renameHarms(name, info.Name),
+    ...(node ? otherAddressHarms(newcomer, node, intent?.encryptNetworks === true && intent.nodes.length > 1) : []),
     ...(node && swarm ? memberHarms(node, declared, swarm, engineLabelsOf(engine?.daemon)) : []),
     ...(engine && facts ? engineHarms(name, planFor({ ...engine, name }, facts), facts) : []),
   ];
+}
+
+function otherAddressHarms({ name, machine, choice, state, info }: Newcomer, node: ApiNode, encrypts: boolean): Harm[] {
+  // A static address moves the machine on purpose.
+  if (!info || machine.comesTo || !('address' in choice)) return [];
+  const own = state.addresses?.map(({ address }) => address);
+  return addressHarms(name, node, { chosen: choice.address, advertised: info.Swarm.NodeAddr, own }, encrypts);
 }
 
 async function eachOf<Item, Result>(

@@ -1,7 +1,7 @@
 /** Frees the disks of the nodes after a stack has been deployed or removed. */
 import { ApiError } from '../../../core/docker/engine-api';
 import { type ApiTask } from '../../../core/docker/types';
-import { messageOf } from '../../../core/errors';
+import { firstLineOf } from '../../../core/errors';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { useOf } from '../../../core/swarm/data/image-volumes';
 import { type UnnamedVolume } from '../../../core/swarm/data/unnamed';
@@ -40,7 +40,7 @@ export async function cleanUpNodes(
   const { signal } = context;
   const warnOf = (place: string) => (error: unknown) => {
     signal.throwIfAborted();
-    context.warn(`could not remove old images and containers from ${place}: ${messageOf(error).split('\n')[0] ?? ''}`);
+    context.warn(`could not remove old images and containers from ${place}: ${firstLineOf(error)}`);
   };
   const cleanUp = async (): Promise<void> => {
     const [services, records, nodes] = await onManager(({ api }) =>

@@ -1,7 +1,7 @@
 /** `swarm:index:Stack`: a compose application on the swarm. */
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { noteBegunStack } from '../../../core/begun-stacks';
+import { noteBegunResource } from '../../../core/begun-resources';
 import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { type Contents, missingContents } from '../../../core/compose/objects';
 import { contentsWithProblems } from '../../../core/compose/objects/sizes';
@@ -185,7 +185,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   async create(inputs: StackInputs, context: OperationContext): Promise<{ id: string; outputs: StackOutputs }> {
     const outputs = await this.run.handOver.track(inputs.name, async () => {
       if (!(await takeOverStack(this.run, inputs, context))) await context.describe?.();
-      noteBegunStack(context.urn);
+      noteBegunResource(context.urn);
       return this.converge(inputs, newNameKey(), context);
     });
     return { id: inputs.name, outputs };

@@ -42,6 +42,21 @@ function set(keys: Keys, value: unknown): void {
   installation.write(FILE, withValue(installation.read(FILE), ['config', 'swarm:environment', ...keys], value));
 }
 
+async function formByHand(): Promise<void> {
+  const [token = ''] = await machines.run(
+    1,
+    `docker swarm init --advertise-addr ${publicOf(1)} >&2 && docker swarm join-token -q worker`,
+  );
+  await machines.run(2, `docker swarm join --advertise-addr ${publicOf(2)} --token ${token} ${publicOf(1)}`);
+}
+
+async function expectAnswers(): Promise<void> {
+  for (const number of NODES)
+    expect(
+      await installation.run('nsenter', [IN_LAB, 'curl', '-fsSm10', '--noproxy', '*', publicOf(number)]),
+    ).toMatchObject({ status: 0 });
+}
+
 beforeAll(async () => {
   await machines.start();
   await Promise.all([machines.boot(...NODES), installation.pack().then(({ file }) => installation.install(file))]);
@@ -62,11 +77,7 @@ afterAll(async () => {
 });
 
 it('Docker itself passes plain traffic between the public addresses, and no encrypted traffic', async () => {
-  const [token = ''] = await machines.run(
-    1,
-    `docker swarm init --advertise-addr ${publicOf(1)} >&2 && docker swarm join-token -q worker`,
-  );
-  await machines.run(2, `docker swarm join --advertise-addr ${publicOf(2)} --token ${token} ${publicOf(1)}`);
+  await formByHand();
   const ask = async (name: string, options: string): Promise<string> => {
     const run = `docker run --rm --network ${name}`;
     await machines.run(
@@ -95,9 +106,21 @@ it('the file of init gives an encrypted swarm, whose only task answers at both p
     status: 0,
     text: expect.stringContaining(`is live at http://${publicOf(1)}/`) as string,
   });
-  for (const number of NODES)
-    expect(
-      await installation.run('nsenter', [IN_LAB, 'curl', '-fsSm10', '--noproxy', '*', publicOf(number)]),
-    ).toMatchObject({ status: 0 });
+  await expectAnswers();
   expect((await machines.run(1, 'ip xfrm state')).join()).toContain(`dst ${SUBNET}.12`);
+});
+
+it('a swarm that advertises the public addresses is only taken over with the printed lines, and answers', async () => {
+  expect(await command('down', '--yes')).toMatchObject({ status: 0 });
+  await formByHand();
+  const { status, text } = await command('up');
+  expect(status).not.toBe(0);
+  for (const number of NODES) {
+    expect(text).toContain(`to keep: address: ${publicOf(number)}`);
+    set(['nodes', number - 1, 'address'], publicOf(number));
+  }
+  expect(text).toContain('to keep: under cluster: encryptNetworks: false');
+  set(['cluster', 'encryptNetworks'], false);
+  expect((await command('up')).text).toContain('production: healthy');
+  await expectAnswers();
 });

@@ -167,7 +167,9 @@ it('crashes that begin after a release has passed fail up and status, and the re
 
 it('restart and rollback end with the same verdict, and a rollback is reported as intended', async () => {
   expect(await environment.make('restart', 'SERVICE=shop_web')).toContain(`${NAME}: healthy`);
-  expect(await environment.make('rollback', 'STACK=shop')).toContain(`${NAME}: healthy`);
+  expect(await environment.make('rollback', 'STACK=shop')).toMatch(
+    /^e2e-verdict: rolling back shop\n {2}done +shop_worker: 1 of 1 task replaced.*\n\nshop runs release [^]*: healthy \(/m,
+  );
   expect(await status()).toMatch(/^e2e-verdict: healthy;[^]*^on purpose: stack shop is rolled back/m);
 });
 
@@ -179,6 +181,6 @@ it('after off, status says that the environment is off on purpose', async () => 
 it('on says first that it ends the rollback', async () => {
   for (const machine of simulation.machines) machine.setPower('on');
   expect(await environment.make('on')).toMatch(
-    /^warning: `on` also deploys what the files say, which ends any rollback:\n +~ .*shop/m,
+    /^warning: `on` deploys what the files say, also after an edit or a rollback:\n +~ .*shop/m,
   );
 });

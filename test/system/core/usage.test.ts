@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { parseUsage, usageCells } from '../../../core/hosts/usage';
+import { nodeFindings, type NodeHealth } from '../../../operations/health/nodes';
 import usageScript from '../../../operations/health/usage.sh';
 
 it('the usage of a machine is read from this computer', () => {
@@ -10,6 +11,20 @@ it('the usage of a machine is read from this computer', () => {
   const usage = parseUsage(execFileSync('sh', { input: usageScript, encoding: 'utf8' }), { begin, end: Date.now() });
   expect(usageCells(usage).join(' | ')).toMatch(/^\d+% of [\d.]+ .B \| \d+% of [\d.]+ .B \| \d+\.\d\d\/\d+$/);
   expect(usage.clockAheadSeconds).toBe(0);
+});
+
+it.each([
+  ['echo disabled; return 1', [/won’t start at the next boot/, /swarm-schedules-shop.timer is stopped/]],
+  ['echo enabled', []],
+])('status warns of Docker and timers if systemctl does "%s"', (answer, messages) => {
+  const root = mkdtempSync(path.join(tmpdir(), 'usage-'));
+  writeFileSync(path.join(root, 'swarm-schedules-shop.timer'), '');
+  const input = `systemctl() { ${answer}; }\n${usageScript.replaceAll('/etc/systemd/system', root)}`;
+  const usage = parseUsage(execFileSync('sh', { input, encoding: 'utf8' }), { begin: 0, end: 0 });
+  rmSync(root, { recursive: true });
+  expect(nodeFindings('home', [{ name: 'n1', usage } as NodeHealth]).map(({ message }) => message)).toEqual(
+    messages.map((message) => expect.stringMatching(message) as string),
+  );
 });
 
 describe('the default for logs', () => {

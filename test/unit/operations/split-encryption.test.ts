@@ -1,10 +1,13 @@
+import { commandLine } from '../../../core/command-line';
 import { STACK_LABEL } from '../../../core/compose/objects';
 import type { ApiService, ServiceSpec } from '../../../core/docker/types';
+import { OVERLAY_FIX } from '../../../core/swarm/causes/route';
 import { releaseConfig } from '../../../core/swarm/releases/history';
+import { sameVersionFix } from '../../../core/swarm/split-encryption';
 import type { ConnectedMachine } from '../../../operations/access/access';
 import type { Finding } from '../../../operations/health/findings';
 import { withSplit } from '../../../operations/health/network/split-encryption';
-import type { Health } from '../../../operations/health/verdict';
+import { verdictOn } from '../../../operations/health/verdict';
 import type { Restart } from '../../../operations/release/restart';
 import { restartAfterSplit } from '../../../operations/update/split-encryption';
 import { aService, aTask } from '../core/swarm/builders';
@@ -18,9 +21,28 @@ const finding = (kind: Finding['kind'], service: string): Finding => ({
 
 it('a split of encrypted networks comes first, and replaces only the findings that it explains', () => {
   const split = finding('machine', 'shop_web');
-  const others = [finding('service', 'shop_web'), finding('port', 'plain_web')];
-  const health = { findings: [finding('port', 'shop_web'), finding('site', 'shop_web'), ...others] } as Health;
-  expect(withSplit(health, [split])).toEqual({ isHealthy: false, findings: [split, ...others] });
+  const others = [finding('site', 'shop_web'), { ...finding('port', 'plain_web'), fix: OVERLAY_FIX }];
+  const explained = { ...finding('port', 'shop_web'), fix: OVERLAY_FIX };
+  expect(withSplit([explained, ...others], [split])).toEqual([split, ...others]);
+});
+
+it('the fix of a split minds a rollback', () => {
+  const { findings } = verdictOn(
+    { name: 'home', stacks: [], isOff: false, hasPendingRun: false },
+    {
+      managers: { total: 1, reachable: 1, spare: 0 },
+      nodes: [],
+      services: [],
+      releases: [{ stack: 'shop', state: 'rolled back' }],
+      splits: [{ ...finding('machine', 'shop_web'), fix: commandLine('up', 'home', '--refresh') }],
+    },
+  );
+  expect(findings[0]?.fix).toContain('as up ends a rollback');
+});
+
+it('the fix of a split names no version that a system lacks', () => {
+  expect(sameVersionFix(['Debian GNU/Linux 13', 'Ubuntu 20.04.6 LTS'])).toMatch(/^Docker has no .* for Ubuntu 20/);
+  expect(sameVersionFix(['Ubuntu 24.04.3 LTS'])).toContain("write `version: '29.9'`");
 });
 
 describe('the end of a split', () => {

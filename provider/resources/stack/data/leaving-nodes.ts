@@ -1,6 +1,7 @@
 /**
  * Keeps tasks with newly built images off the nodes that were removed from the environment file. Such a node gets no more
- * images, but accepts tasks until the end of the run, as Pulumi deletes last.
+ * images, but accepts tasks until the end of the run, as Pulumi deletes last. A node that was joined by hand gets
+ * no images either, and so the same label.
  */
 import { type ServiceSpec } from '../../../../core/docker/types';
 import { addressOf, hostnameOf, isStaleJoin } from '../../../../core/swarm/membership/nodes';

@@ -3,10 +3,16 @@ import { parse } from 'yaml';
 import { digestOf } from '../../../../core/compose/objects/kept';
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { FileIds } from '../../../../core/compose/swarm-spec/service';
-import type { ApiService } from '../../../../core/docker/types';
+import type { ApiNode, ApiService } from '../../../../core/docker/types';
 import { RELEASE_LABEL } from '../../../../core/swarm/releases/history';
 import { harmsText, yamlText, type Harm } from '../../../../core/swarm/takeover/harm';
-import { firewallHarms, memberHarms, renameHarms, type DeclaredNode } from '../../../../core/swarm/takeover/nodes';
+import {
+  addressHarms,
+  type DeclaredNode,
+  firewallHarms,
+  memberHarms,
+  renameHarms,
+} from '../../../../core/swarm/takeover/nodes';
 import {
   foreignContents,
   stackHarms,
@@ -182,5 +188,21 @@ describe('a stack that runs', () => {
     const swarm = { ...swarmWith(file('image: a')), secrets, configs };
     expect(foreignContents(swarm, ['shop'])).toEqual(['secret loose', 'secret shop_old']);
     expect(foreignContents(swarm, [])).toEqual(['service shop_web', 'secret loose']);
+  });
+});
+
+describe('a member that advertises another address', () => {
+  const [PUBLIC, PRIVATE] = ['198.18.0.5', '172.31.0.5'];
+  const ADDRESS = `address: ${PUBLIC}`;
+
+  it.each<[string, string, string[], boolean, string[]]>([
+    ['behind NAT', PUBLIC, [PRIVATE], false, [ADDRESS]],
+    ['behind NAT, with encryption', PRIVATE, [PRIVATE], true, [ADDRESS, 'under cluster: encryptNetworks: false']],
+    ['on a second interface', PUBLIC, [PRIVATE, PUBLIC], true, [ADDRESS]],
+    ['but is listed under the chosen one', PRIVATE, [PRIVATE, PUBLIC], true, []],
+  ])('%s', (_, Addr, own, encrypts, lines) => {
+    const entry = { Status: { Addr } } as ApiNode;
+    const harms = addressHarms('one', entry, { chosen: PRIVATE, advertised: PUBLIC, own }, encrypts);
+    expect(harms.flatMap(({ keep }) => keep)).toEqual(lines);
   });
 });

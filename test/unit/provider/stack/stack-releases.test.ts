@@ -104,6 +104,15 @@ describe('a failed release', () => {
     expect(images()).toMatchObject({ web: 'broken:1' });
   });
 
+  it('says that a slow previous version is still starting', async () => {
+    const healthcheck = { test: 'true', start_period: '2h' };
+    await deploy({ web: { image: 'web:1', healthcheck } });
+    scene.simulation.swarm.workload.setUpTimes.set('web:1', 3_600_000);
+    expect(await refusalOf(deploy({ web: { image: 'broken:1', healthcheck } }))).toContain(
+      'the previous version is still starting: app_web',
+    );
+  });
+
   it('says so if the previous version does not start either', async () => {
     await deploy(shop(1, 'web:1'));
     scene.simulation.swarm.workload.missingImages.add('web:1');

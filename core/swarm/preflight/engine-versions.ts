@@ -1,0 +1,40 @@
+/** Finds new machines whose versions of Docker would split the encrypted networks. The join checks the real versions. */
+import type { ApiInfo } from '../../docker/machine-types';
+import { canEncryptTogether, GOOD_RELEASE } from '../../engine/known-faults';
+import { keepsInstalled } from '../../engine/source';
+import { sameVersionFix } from '../split-encryption';
+import type { DeclaredEngine } from '../takeover/intent';
+import type { Finding } from './machine';
+
+export interface NewEngine {
+  name: string;
+  /** Such as `debian 13`. */
+  distribution: string;
+  hasDocker: boolean;
+  /** Undefined if no engine runs. */
+  info?: Pick<ApiInfo, 'ServerVersion' | 'OperatingSystem'>;
+}
+
+/** Systems for which Docker's repository has its current version. */
+const SUPPORTED = /^(debian 1[2-9]|ubuntu 2[2-9])\b/;
+
+export function engineVersionFindings(machines: readonly NewEngine[], { source, version }: DeclaredEngine): Finding[] {
+  // A pin or a binding source gives all machines the same Docker.
+  if (version !== undefined || (source && !keepsInstalled(source))) return [];
+  const installsNewest = source?.kind === 'docker' && source.url === undefined;
+  const [first, ...others] = machines.flatMap(({ name, distribution, hasDocker, info }) => {
+    if (info) return { name, version: info.ServerVersion, text: `keeps Docker ${info.ServerVersion}` };
+    const isKnown = !hasDocker && installsNewest && SUPPORTED.test(distribution);
+    return isKnown ? { name, version: GOOD_RELEASE.join('.'), text: 'gets the newest Docker' } : [];
+  });
+  if (!first) return [];
+  return others
+    .filter((other) => !canEncryptTogether(first.version, other.version))
+    .map(({ name, text }) => ({
+      machine: name,
+      severity: 'error',
+      what: `it ${text}, and ${first.name} ${first.text}`,
+      why: 'these versions exchange no traffic on encrypted networks',
+      fix: sameVersionFix(machines.flatMap(({ info }) => info?.OperatingSystem ?? [])),
+    }));
+}
