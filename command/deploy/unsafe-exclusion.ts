@@ -35,3 +35,8 @@ export function droppedDependencies(resources: readonly Planned[]): DroppedDepen
     return dropped.filter(({ urn }) => !awaited.has(urn)).map((dependency) => ({ resource, dependency, awaited }));
   });
 }
+
+/** True for the error with which Pulumi may end the preview of such an exclusion. It is no fault of the program. */
+export function isExclusionError(text: string): boolean {
+  return text.includes('Duplicate resource URN');
+}

@@ -27,6 +27,7 @@ import { upInPasses, type Outcome, type Pass } from './passes';
 import { copyPrunedImages } from './pruned-images';
 import { showFailure } from './show-failure';
 import { type Run, showSummary } from './summary/show-summary';
+import { isExclusionError } from './unsafe-exclusion';
 
 /** The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview. */
 const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs'];
@@ -102,7 +103,9 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
         up: async (all, variables) => (lastPass = await pulumiUp(target, screen, all, variables)),
         preview: (all) =>
           screen.during('finding what can be done despite the failure', () =>
-            previewRun({ ...target, options: [...all] }, screen.tell),
+            previewRun({ ...target, options: [...all] }, (error) => {
+              if (!isExclusionError(error.text)) screen.tell(error);
+            }),
           ),
         say: screen.say,
       },
