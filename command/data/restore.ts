@@ -2,7 +2,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine, optionName, page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { servicesAround } from '../../core/swarm/restore/dependents';
-import { requireHealthChecks, requireSites } from '../../operations/backup/application';
+import { requireHealthChecks, requireLogins, requireSites } from '../../operations/backup/application';
 import { restoreVolume, type VolumeRestore } from '../../operations/volumes/restore';
 import { Project, UsageError } from '../project/project';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
@@ -71,10 +71,12 @@ function requireProject(environment: string | undefined): void {
 async function restoreOneVolume(target: Target, request: VolumeRestore): Promise<void> {
   await changeVolume(target, 'restore', request.volume, async (swarm, running) => {
     const snapshots = await readSnapshots(nodesWithBackups(running), running);
-    const names = servicesAround(request.volume, await swarm.snapshot(), stacksAmong(running.resources));
-    await restoreVolume(swarm, snapshots, request);
+    const stacks = stacksAmong(running.resources);
+    const names = servicesAround(request.volume, await swarm.snapshot(), stacks);
+    const withOldPasswords = await restoreVolume(swarm, snapshots, request);
     await requireHealthChecks(names, running, swarm.context);
     await requireSites(names, running, swarm.context);
+    await requireLogins(withOldPasswords, stacks, running, swarm.context);
     await requireServices(running, (name) => names.includes(name));
   });
 }

@@ -1,15 +1,22 @@
 /** Judges the application on restored data. Its tasks may keep running although they can no longer log in to their database. */
 import { page, subcommandLine } from '../../core/command-line';
-import { type ApiTask } from '../../core/docker/types';
+import type { ApiTask } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { routesAmong } from '../../core/https/route-labels';
 import { failingHealthCheck } from '../../core/swarm/causes/container';
-import { timesOf } from '../../core/swarm/restore/dependents';
+import { dependentsOf, timesOf } from '../../core/swarm/restore/dependents';
 import { isAnyJob } from '../../core/swarm/services/mode';
+import { stackOf } from '../../core/swarm/services/refusals';
+import { startsNoTasks } from '../../core/swarm/services/stop-for-update';
 import { readSwarm } from '../access/services';
 import { type Observation, pollUntilDone } from '../access/wait';
-import { type StepContext } from '../context';
+import type { StepContext } from '../context';
+import { DataRefusal } from '../data/guard';
+import type { DeclaredStack } from '../health/declared';
 import { serversBehind, tryServers } from '../health/network/servers';
+import type { ReleaseAccess } from '../release';
+import { ReleaseRefusal } from '../release/refusals';
+import { type Restart, restartServices } from '../release/restart';
 import { containerOf, diagnosisLines, type Investigation, lastLogLines } from '../services/diagnose';
 import { DEFAULT_ANSWER_SECONDS } from '../services/server-watch';
 
@@ -96,6 +103,39 @@ export async function requireSites(
       context.warn(`warning: ${cause}; unless that is meant, see ${page('backups.md#after-a-restore')}`);
     return { done: true };
   });
+}
+
+/**
+ * Restarts the clients of databases that have got older passwords back. A running client may hide a refused login, as
+ * Miniflux does behind status 401, but most clients don't start without a login.
+ * @param databases names of services
+ * @throws StepError if a client doesn't start
+ */
+export async function requireLogins(
+  databases: readonly string[],
+  stacks: readonly (Pick<DeclaredStack, 'name' | 'model' | 'convergeTimeoutSeconds'> & Pick<Restart, 'registries'>)[],
+  access: ReleaseAccess,
+  context: StepContext,
+): Promise<void> {
+  if (databases.length === 0) return;
+  const specs = (await readSwarm(access.onManager, context)).services.map(({ Spec }) => Spec);
+  const clients = dependentsOf(
+    specs.filter(({ Name }) => databases.includes(Name)),
+    specs,
+    stacks,
+  )
+    // With another restart policy, the service may be a migration, which would run again.
+    .filter((spec) => !startsNoTasks(spec) && (spec.TaskTemplate.RestartPolicy?.Condition ?? 'any') === 'any');
+  for (const { name: stack, convergeTimeoutSeconds: timeoutSeconds, registries } of stacks) {
+    const names = clients.filter((spec) => stackOf(spec) === stack).map(({ Name }) => Name);
+    if (names.length === 0) continue;
+    context.info(`restarting ${names.join(', ')}, to test the login`);
+    await restartServices({ stack, names, timeoutSeconds, registries }, access, context).catch((error: unknown) => {
+      if (!(error instanceof StepError) || error instanceof ReleaseRefusal || error instanceof DataRefusal) throw error;
+      const fix = `set the new password in the database again: ${page('backups.md#after-a-restore')}`;
+      throw new StepError({ ...error.parts, step: 'starting with the restored data', fix });
+    });
+  }
 }
 
 async function failureOf(service: string, task: ApiTask, cause: string, access: Investigation): Promise<StepError> {

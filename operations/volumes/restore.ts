@@ -31,12 +31,15 @@ export interface VolumeRestore {
   from?: string;
 }
 
-/** Downloads the backup while the services still run, and stops them only to put it in place. */
+/**
+ * Downloads the backup while the services still run, and stops them only to put it in place.
+ * @returns the names of the databases whose passwords have changed since their backup
+ */
 export async function restoreVolume(
   swarm: VolumeSwarm,
   snapshots: readonly Snapshot[],
   request: VolumeRestore,
-): Promise<void> {
+): Promise<string[]> {
   const { context } = swarm;
   const { signal } = context;
   // Refuses a mistyped name before it asks for a node.
@@ -77,21 +80,25 @@ export async function restoreVolume(
   }
   await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover, relocation);
-  for (const backup of backups) await warnOfPasswords(swarm, backup, handover);
+  return (await Promise.all(backups.map((backup) => warnOfPasswords(swarm, backup, handover)))).flat();
 }
 
+/** @returns the names of the services that it has warned of */
 async function warnOfPasswords(
   { onManager, context }: VolumeSwarm,
   { name, time }: Restoration,
   { stopping }: Handover,
-): Promise<void> {
+): Promise<string[]> {
+  const names: string[] = [];
   for (const { Spec } of stopping.filter((service) => mounts(service.Spec, name) && suggestsDatabase(service.Spec))) {
     const { releases } = await onManager((manager) => readHistory(manager, stackOf(Spec) ?? '', context));
     const changed = passwordsChangedSince(time, Spec, releases);
     if (changed.length === 0) continue;
     const cause = `warning: ${Spec.Name} has the passwords of its backup again, but ${changed.join(', ')} changed since, so its clients may be locked out`;
     context.warn(withFix(cause, `set the new password in the database again: ${page('backups.md#after-a-restore')}`));
+    names.push(Spec.Name);
   }
+  return names;
 }
 
 /** The services keep their images, which only a release changes. */

@@ -1,4 +1,4 @@
-/** A database keeps its passwords with its data. Its clients may answer a refused login with any status, so no judge sees it. */
+/** A database keeps its passwords with its data, so a restore brings the old ones back. */
 import { type ServiceSpec } from '../../docker/types';
 import { type Release } from '../releases/history';
 

@@ -141,6 +141,12 @@ describe('containers', () => {
   });
 });
 
+it('a bucket that refuses the key leads to the credentials', () => {
+  root.setUp();
+  root.install('restic', 'echo "Stat: The request signature we calculated does not match" >&2; exit 1');
+  expect(failedRun()).toMatch(/the storage refuses the key[^]*AWS_SECRET_ACCESS_KEY/);
+});
+
 describe('an SFTP server', () => {
   /** Lets the calls of restic for which `condition` holds meet an `ssh` that ends with this message. */
   const failCalls = (condition: string, message: string): void => {

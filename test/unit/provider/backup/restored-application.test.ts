@@ -3,13 +3,13 @@ import { EngineApi } from '../../../../core/docker/engine-api';
 import { imageOf } from '../../../../core/swarm/releases/undo';
 import { servicesAround } from '../../../../core/swarm/restore/dependents';
 import { passwordsChangedSince } from '../../../../core/swarm/restore/passwords';
-import { type RestoredBackup } from '../../../../core/swarm/restore/restored';
+import type { RestoredBackup } from '../../../../core/swarm/restore/restored';
 import { readSwarm } from '../../../../operations/access/services';
-import { requireHealthChecks } from '../../../../operations/backup/application';
+import { requireHealthChecks, requireLogins } from '../../../../operations/backup/application';
 import { restoreResult } from '../../../../operations/backup/list';
 import { findingText } from '../../../../operations/health/findings';
 import { readPauseFindings } from '../../../../operations/health/workloads/backup-pauses';
-import { type Investigation } from '../../../../operations/services/diagnose';
+import type { Investigation } from '../../../../operations/services/diagnose';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { refusalOf, type Scene } from '../../../support/simulation/scene';
 import { VolumeScene } from '../../../support/simulation/volume-scene';
@@ -148,3 +148,20 @@ it('a password that has changed since a backup is named, without its value', asy
     passwordsChangedSince(new Date(time), scene.service('app_db').Spec, releases);
   expect([since('2026-01-01T03:00Z'), since('2026-01-02T03:00Z')]).toEqual([['POSTGRES_PASSWORD'], []]);
 });
+
+it.each([
+  [false, /^passed$/],
+  [true, /starting with the restored data failed: [^]*app_web[^]*#after-a-restore/],
+])(
+  'after a restore of old passwords, only the clients restart; one is locked out: %s',
+  async (isLockedOut, outcome) => {
+    const client = { image: 'web:1', environment: { HOST: 'db' } };
+    await deploy({ db: database(), web: client, unrelated: { image: 'other:1' } });
+    const others = (): string => JSON.stringify(['app_db', 'app_unrelated'].map((name) => scene.service(name).Spec));
+    const before = others();
+    if (isLockedOut) scene.simulation.swarm.workload.brokenImages.add('web:1');
+    const logins = requireLogins(['app_db'], [{ name: 'app' }], scene.access, scene.context);
+    expect(await logins.then(() => 'passed', String)).toMatch(outcome);
+    expect(others()).toBe(before);
+  },
+);
