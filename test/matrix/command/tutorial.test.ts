@@ -1,17 +1,29 @@
 /**
- * The commands of docs/tutorial.md as they stand, with the packed package, by a user who isn't root, on machines with Docker and a
- * sudo login. The lab's registry stands in for Docker Hub, rclone for S3, and a bare repository for GitHub.
+ * The commands of docs/tutorial.md as they stand, with the packed package, by a user who isn't root, on new machines with 1 GB
+ * and a sudo login. They get Docker 29 from a repository like Docker's. The lab's registry stands in for Docker Hub, rclone for
+ * S3, and a bare repository for GitHub.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
 import { quote } from '../../../core/ssh/shell';
+import { makeDocker29Repository, sourceOf } from '../../support/hosts/docker-repository';
 import { packGo, provideBaseImages } from '../../support/labs/base-images';
 import { LabMachines } from '../../support/existing';
 import { Installation } from '../../support/installation';
 import { lab, labCache } from '../../support/lab';
+import { LabServices } from '../../support/labs/lab-services';
 import { lasting } from '../../support/reliability';
 import { exported, Reader, STEPS, type Block } from '../../support/command/tutorial';
 import { providedBy } from '../../support/tools';
@@ -21,55 +33,74 @@ jest.setTimeout(60 * 60_000);
 
 const [LAB, SUBNET, PASSWORD] = ['tutorial', '10.131.0', 'open sesame'];
 const NUMBERS = [1, 2, 3];
+/** The machine that makes images, before the reader begins. */
+const PUBLISHER = 4;
 const S3 = `${SUBNET}.1:9000`;
 
 /** Images of the lab, with the names and tags that they have on Docker Hub. */
 const PUBLIC_IMAGES = {
-  nginx: 'stable-alpine',
   caddy: '2.11',
   registry: '3',
 };
 
-/** Docker Hub's MariaDB takes passwords from variables, but the lab's image only from files. */
-const PUBLISH_MARIADB = `set -e
+/**
+ * Makes the other public images. Docker Hub's MariaDB takes passwords from variables, but the lab's image only from files.
+ * The lab's WordPress has Apache and PHP with mysqli.
+ */
+const PUBLISH_DERIVED = `set -e
   cd "$(mktemp -d)"
-  cat >entrypoint <<'END'
-export MARIADB_PASSWORD_FILE=/run/password MARIADB_ROOT_PASSWORD_FILE=/run/root-password
-echo "$MARIADB_PASSWORD" >"$MARIADB_PASSWORD_FILE"
-echo "$MARIADB_ROOT_PASSWORD" >"$MARIADB_ROOT_PASSWORD_FILE"
-exec docker-entrypoint.sh mariadbd
-END
-  printf '%s\\n' 'FROM registry.lab:5000/swarm/mariadb:1' 'COPY entrypoint /' 'ENTRYPOINT ["/bin/sh", "/entrypoint"]' >Dockerfile
-  DOCKER_BUILDKIT=0 docker build -q -t registry.lab:5000/library/mariadb:11 .
-  docker push -q registry.lab:5000/library/mariadb:11`;
+  script() { printf '#!/bin/sh\\n%s\\n' "$2" >"$1" && chmod +x "$1"; }
+  publish() {
+    image=registry.lab:5000/library/$1 && shift && printf '%s\\n' "$@" >Dockerfile
+    DOCKER_BUILDKIT=0 docker build -q -t "$image" . && docker push -q "$image"
+  }
+  script entrypoint 'export MARIADB_PASSWORD_FILE=/run/password MARIADB_ROOT_PASSWORD_FILE=/run/root-password
+    echo "$MARIADB_PASSWORD" >"$MARIADB_PASSWORD_FILE"
+    echo "$MARIADB_ROOT_PASSWORD" >"$MARIADB_ROOT_PASSWORD_FILE"
+    exec docker-entrypoint.sh mariadbd'
+  script healthcheck.sh 'mariadb --host 127.0.0.1 --user "$MARIADB_USER" --password="$MARIADB_PASSWORD" --execute "DO 1"'
+  script docker-php-ext-install 'grep "= $1$" /usr/local/etc/php/conf.d/base.ini'
+  publish mariadb:11 'FROM registry.lab:5000/swarm/mariadb:1' 'COPY entrypoint healthcheck.sh /usr/local/bin/' 'ENTRYPOINT ["entrypoint"]'
+  publish php:8-apache 'FROM registry.lab:5000/swarm/wordpress:1' 'COPY docker-php-ext-install /usr/local/bin/'
+  publish golang:1-alpine 'FROM golang:1-alpine'`;
 
 const prepareMachine = (publicKey: string): string => `set -e
   apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
   useradd --create-home --shell /bin/bash --groups sudo deploy
   echo 'deploy:${PASSWORD}' | chpasswd --crypt-method SHA256 --sha-rounds 1000
-  install -d -o deploy /home/deploy/.ssh && echo '${publicKey}' >/home/deploy/.ssh/authorized_keys
-  mkdir -p /etc/systemd/system/docker.service.d
-  printf '%s\\n' [Service] 'Environment="DOCKER_OPTS=--registry-mirror=http://registry.lab:5000 --insecure-registry=registry.lab:5000"' \\
-    >/etc/systemd/system/docker.service.d/mirror.conf
-  # Without this file, provideBaseImages repeats an option in it, and Docker refuses to start.
-  mkdir -p /etc/docker && echo '{}' >/etc/docker/daemon.json
-  apt-get install -qq --no-install-recommends -y docker.io docker-cli >/dev/null 2>&1`;
+  install -d -o deploy /home/deploy/.ssh && echo '${publicKey}' >/home/deploy/.ssh/authorized_keys`;
 
-const machines = new LabMachines(LAB, SUBNET, '22', 1024);
+const machines = LabMachines.withDocker(LAB, SUBNET, '22', 1024);
+const services = new LabServices(LAB, SUBNET);
 const installation = new Installation();
 /** In /tmp, as the user needs access; TMPDIR may be private. */
 const folder = mkdtempSync('/tmp/user-');
 const step = (number: number): Block[] => STEPS[number] ?? [];
 let reader: Reader;
 let s3: ChildProcess;
+let dockerSource: object;
 
-function publishImages(): void {
+async function publishImages(): Promise<void> {
   const repositories = path.join(labCache, 'labs', LAB, 'registry/storage/docker/registry/v2/repositories');
   for (const [name, tag] of Object.entries(PUBLIC_IMAGES)) {
     const copy = path.join(repositories, 'library', name);
     cpSync(path.join(repositories, 'swarm', name), copy, { recursive: true });
     cpSync(path.join(copy, '_manifests/tags/1'), path.join(copy, '_manifests/tags', tag), { recursive: true });
   }
+  await machines.boot(PUBLISHER);
+  await provideBaseImages(machines, PUBLISHER, await packGo('amd64', 'cold'));
+  await machines.shell.run(machines.get(PUBLISHER), PUBLISH_DERIVED, 900);
+  await machines.off(PUBLISHER);
+}
+
+async function rentServer(number: number): Promise<void> {
+  await machines.bootBare(number);
+  const { address, hostKey } = machines.get(number);
+  appendFileSync(path.join(reader.home, '.ssh/known_hosts'), `${address} ${hostKey}\n`);
+  await machines.run(
+    number,
+    prepareMachine(readFileSync(path.join(reader.home, '.ssh/id_ed25519.pub'), 'utf8').trim()),
+  );
 }
 
 const environmentFile = (): string => readFileSync(path.join(reader.place, 'Pulumi.production.yaml'), 'utf8');
@@ -89,25 +120,23 @@ const query = (sql: string): Promise<string> =>
 
 beforeAll(async () => {
   reader = new Reader(folder, providedBy('newest-versions'), LAB);
-  await lab(['prepare'], {});
+  await lab(['prepare', 'docker'], {});
   await machines.start();
-  publishImages();
+  const packages = path.join(folder, 'packages');
+  const key = makeDocker29Repository(packages);
+  dockerSource = sourceOf(await services.serveFolder(packages), key);
   for (const bucket of ['backups', 'state']) mkdirSync(path.join(folder, 's3', bucket), { recursive: true });
   const serve = ['serve', 's3', '--addr', S3, '--auth-key', 'dummy,dummy-secret', path.join(folder, 's3')];
   const rclone = path.join(providedBy('backup-programs'), 'new/bin/rclone');
   s3 = spawn('nsenter', [`--net=/run/netns/lab-${LAB}`, rclone, ...serve], { stdio: 'ignore' });
-  const [{ file }] = await Promise.all([installation.pack(), machines.boot(...NUMBERS)]);
-  const known = NUMBERS.map((number) => `${machines.get(number).address} ${machines.get(number).hostKey}`);
+  const [{ file }] = await Promise.all([installation.pack(), publishImages()]);
   await reader.run(
-    `ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519 && cat >~/.ssh/known_hosts
+    `ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519 && touch ~/.ssh/known_hosts
     git config --global user.name Bob && git config --global user.email bob@localhost
     git init --quiet --bare --initial-branch main ~/origin.git`,
-    `${known.join('\n')}\n`,
   );
   cpSync(file, path.join(reader.home, 'pulumi-swarm.tgz'));
-  const publicKey = readFileSync(path.join(reader.home, '.ssh/id_ed25519.pub'), 'utf8').trim();
-  await Promise.all(NUMBERS.map((number) => machines.run(number, prepareMachine(publicKey))));
-  await machines.run(1, PUBLISH_MARIADB);
+  await rentServer(1);
   const values = {
     PACKAGE: path.join(reader.home, 'pulumi-swarm.tgz'),
     SERVER: machines.get(1).address,
@@ -124,14 +153,20 @@ beforeAll(async () => {
 
 afterAll(async () => {
   s3.kill();
+  await services.end();
   await machines.end();
   installation.remove();
   rmSync(folder, { recursive: true });
 });
 
-it('step 1 creates the project, and no swarm yet', async () => {
+it('step 1 creates the project, and installs nothing yet', async () => {
   await reader.follow(step(1), PASSWORD);
-  expect(await machines.run(1, "docker info --format '{{.Swarm.LocalNodeState}}'")).toEqual(['inactive']);
+  expect(await machines.run(1, 'command -v docker || true')).toEqual([]);
+  reader.set(['engine', 'source'], dockerSource);
+  reader.set(['engine', 'daemon'], {
+    'registry-mirrors': ['http://registry.lab:5000'],
+    'insecure-registries': ['registry.lab:5000'],
+  });
 });
 
 it('step 2 builds and runs the application on one server, without the password of the .env', async () => {
@@ -139,7 +174,8 @@ it('step 2 builds and runs the application on one server, without the password o
   // Only on a terminal does `add` offer to encrypt the values.
   await reader.run(`script --quiet --return --command ${quote(step(2)[2]?.text ?? '')} /dev/null`, '\n');
   expect(environmentFile()).toContain('variablesFrom: []');
-  expect(await reader.follow(step(2).slice(3))).toMatch(/Version 1\n[^]*\bibdata1\b/);
+  expect(await reader.follow(step(2).slice(3))).toMatch(/Version 1\nVisit \d+\n[^]*\bibdata1\b/);
+  expect((await machines.run(1, 'docker info')).join()).toMatch(/Server Version: 29\..*io\.containerd\.snapshotter/);
   expect(await machines.services(1)).toEqual(['shop_db 1/1', 'shop_web 1/1']);
   expect((await machines.run(1, 'docker service inspect shop_db')).join()).toMatch(/"MARIADB_PASSWORD=[\da-f]{48}"/);
 });
@@ -160,8 +196,8 @@ it('step 5 releases a second version, and returns to the first', async () => {
 });
 
 it('step 6 shows the visualizer through a tunnel, and at no node', async () => {
-  await provideBaseImages(machines, 1, await packGo('amd64'));
   await reader.follow(step(6).slice(0, -1));
+  expect(await machines.run(1, 'grep oom_kill /proc/vmstat')).toEqual(['oom_kill 0']);
   const tunnel = reader.start(step(6).at(-1)?.text ?? '');
   try {
     const get = 'curl --silent --fail --retry 60 --retry-delay 1 --retry-connrefused http://127.0.0.1:8080';
@@ -175,12 +211,13 @@ it('step 6 shows the visualizer through a tunnel, and at no node', async () => {
 
 it('step 7 grows to three managers that each serve the site, and the database keeps its rows', async () => {
   await query('CREATE TABLE orders AS SELECT 4711 AS id');
+  await Promise.all(NUMBERS.slice(1).map(rentServer));
   const nodes = parse(step(7)[0]?.text.replaceAll('192.0.2', SUBNET) ?? '') as object[];
   for (const node of nodes) reader.append(['nodes'], node);
   expect(await reader.follow(step(7).slice(1))).toMatch(/shop_data +node1 .*pinned/);
   const managers = await machines.run(1, "docker node ls --filter role=manager --format '{{.Hostname}} {{.Status}}'");
   expect(managers).toEqual(NUMBERS.map((number) => `node${number} Ready`));
-  for (const number of NUMBERS) expect(await siteAt(number)).toBe('Version 2\n');
+  for (const number of NUMBERS) expect(await siteAt(number)).toMatch(/^Version 2\nVisit \d+\n$/);
   expect(await query('SELECT id FROM orders')).toMatch(/^4711$/m);
 });
 

@@ -11,9 +11,9 @@ const HOME = path.join(projectRoot, 'stacks/home');
 /** Long enough for an emulated processor. */
 const IMPORT_SECONDS = 900;
 
-/** Returns the files of a Go image, without a shell, as a tar archive. */
-export async function packGo(architecture: 'amd64' | 'arm64'): Promise<Buffer> {
-  const args = [path.join(__dirname, 'pack-go.sh'), architecture, path.join(HOME, 'visualizer')];
+/** Returns the files of a Go image, without a shell, as a tar archive. @param cache `cold` as in the official image */
+export async function packGo(architecture: 'amd64' | 'arm64', cache: 'warm' | 'cold' = 'warm'): Promise<Buffer> {
+  const args = [path.join(__dirname, 'pack-go.sh'), architecture, path.join(HOME, 'visualizer'), cache];
   return (await promisify(execFile)('bash', args, { encoding: 'buffer', maxBuffer: 2 ** 30 })).stdout;
 }
 

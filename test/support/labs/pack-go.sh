@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# pack-go.sh ARCHITECTURE MODULE: prints a tar archive with as much of this computer's Go as it takes to build the module.
-# The standard library is compiled already, as a lab machine would take many minutes for it.
+# pack-go.sh ARCHITECTURE MODULE [cold]: prints a tar archive with as much of this computer's Go as it takes to build the module.
+# Without `cold`, the standard library is compiled already, as a lab machine takes minutes for it.
 set -euo pipefail
 
 export CGO_ENABLED=0 GOARCH=$1
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
 tools=pkg/tool/linux_$GOARCH
-mkdir -p "$root/go/bin" "$root/go/$tools"
+mkdir -p "$root/cache" "$root/go/bin" "$root/go/$tools"
 install -D /dev/null "$root/etc/ssl/certs/ca-certificates.crt"
 
 mapfile -t packages < <(go -C "$2" list -deps -f '{{if .Standard}}{{.ImportPath}}{{end}}')
-GOCACHE=$root/cache go -C "$2" build -trimpath -buildvcs=false -o /dev/null
+[ "${3:-}" = cold ] || GOCACHE=$root/cache go -C "$2" build -trimpath -buildvcs=false -o /dev/null
 
 cd "$(go env GOROOT)"
 find -L VERSION go.env src/go.mod src/vendor/modules.txt pkg/include "${packages[@]/#/src/}" \
