@@ -137,6 +137,8 @@ beforeAll(async () => {
   );
   cpSync(file, path.join(reader.home, 'pulumi-swarm.tgz'));
   await rentServer(1);
+  // Docker's real repository has the plugin for BuildKit.
+  await machines.run(1, 'dpkg-deb -x /srv/packages/trixie/docker-buildx_*.deb /');
   const values = {
     PACKAGE: path.join(reader.home, 'pulumi-swarm.tgz'),
     SERVER: machines.get(1).address,

@@ -147,7 +147,8 @@ it('a database that is killed during its set-up fails the run, and the printed c
   project.setStack('half', { db: postgres({ volumes, healthcheck, mem_limit: '100M' }) }, { data: {} });
   project.write('init.sh', 'busybox tail /dev/zero');
   const text = await fail(`${UP} --only half`);
-  expect(text).toMatch(/killed during its first start, so the volume half_data may be half set up[^]*memory limit/);
+  expect(text).toMatch(/killed during its first start[^]*memory limit[^]*half_data on node. may be half set up/);
+  expect(await fail(`${UP} --only half`)).toMatch(/no service was changed[^]*may be half set up/);
   await succeed(`${printed(text, /npx pulumi-swarm volumes remove .*/)} --yes`);
   project.write('init.sh', 'psql --command "CREATE TABLE orders AS SELECT 4711"');
   await succeed(`${UP} --only half`);
