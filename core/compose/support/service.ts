@@ -26,7 +26,7 @@ export const SERVICE_KEYS = {
   ),
   configs: honoured<(string | Compose.FileReference)[]>(),
   secrets: honoured<(string | Compose.FileReference)[]>(),
-  healthcheck: honoured<Compose.Healthcheck>(),
+  healthcheck: honoured<Compose.Healthcheck>('jobs run without it, as swarm would stop them midway'),
   logging: honoured<Compose.Logging>(),
   hostname: honoured<string>(),
   user: honoured<Compose.Text>(),
