@@ -66,7 +66,7 @@ export async function diagnose(service: FailingService, investigation: Investiga
       : log.length > 0
         ? 'look for the cause in the log'
         : 'no further cause is known';
-  return { fix: fix ?? fixForErrors(errors) ?? `${unknown}; see: ${command}`, log };
+  return { fix: fix ?? fixForErrors(errors, suspect?.Status.State) ?? `${unknown}; see: ${command}`, log };
 }
 
 /** Reads the log of one task, as that of its service also has tasks that were stopped. Some logs can't be read. */
