@@ -9,12 +9,10 @@ import { lastOf } from '../../../core/swarm/services/tasks';
 
 export class CrashWatch {
   private readonly history = new TaskHistory();
-  /** Ids of the tasks that had crashed in the first snapshot. */
-  private earlierCrashes?: Set<string>;
+  /** The tasks of the first snapshot, by id. */
+  private first?: ReadonlyMap<string, ApiTask>;
   /** When each task that has started during the watch was first seen running, by id. The nodes' clocks may differ. */
   private readonly runningSince = new Map<string, number>();
-  /** Ids of the tasks that were running in the first snapshot. */
-  private older?: Set<string>;
 
   /** @param isWanted by the name of a service */
   constructor(private readonly isWanted: (service: string) => boolean) {}
@@ -22,14 +20,15 @@ export class CrashWatch {
   /** @param now milliseconds since 1970 @returns the verdict for each service, by its name */
   judge(snapshot: SwarmSnapshot, now: number): Map<string, CrashVerdict> {
     const tasks = this.history.add(snapshot.tasks);
-    const running = snapshot.tasks.filter(({ Status }) => Status.State === 'running').map(({ ID }) => ID);
     const { runningSince } = this;
-    this.older ??= new Set(running);
-    for (const id of running) if (!this.older.has(id) && !runningSince.has(id)) runningSince.set(id, now);
-    const earlier = (this.earlierCrashes ??= new Set(tasks.filter(isCrash).map(({ ID }) => ID)));
+    const first = (this.first ??= new Map(tasks.map((task) => [task.ID, task])));
+    const started = tasks.filter(
+      ({ ID, Status }) => Status.State === 'running' && first.get(ID)?.Status.State !== 'running',
+    );
+    for (const { ID } of started) if (!runningSince.has(ID)) runningSince.set(ID, now);
     const watched = snapshot.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
     const verdicts = judgeConvergence(watched, tasks, snapshot.nodes).services.map(({ name, places }) => {
-      const counted = [...places].map(([place, own]) => [place, withoutOldCrashes(own, earlier)] as const);
+      const counted = [...places].map(([place, own]) => [place, withoutOldCrashes(own, first)] as const);
       return [name, judgeCrashes(new Map(counted), now, { tasks: snapshot.tasks, runningSince })] as const;
     });
     return new Map(verdicts);
@@ -41,7 +40,10 @@ export class CrashWatch {
  * longer than that crashed task did. Old and new crashes aren't added up, as the user may have fixed the cause while
  * the next task was already running.
  */
-function withoutOldCrashes(tasks: readonly ApiTask[], earlier: ReadonlySet<string>): ApiTask[] {
+function withoutOldCrashes(tasks: readonly ApiTask[], first: ReadonlyMap<string, ApiTask>): ApiTask[] {
   const last = lastOf(tasks.filter(isCrash));
-  return tasks.filter((task) => task === last || !earlier.has(task.ID));
+  return tasks.filter((task) => {
+    const before = first.get(task.ID);
+    return task === last || !before || !isCrash(before);
+  });
 }
