@@ -226,9 +226,9 @@ export class Rollout<Result> {
   private async removeHalfSetUp(): Promise<string[]> {
     const { firstStarts } = this.begun;
     const released = this.plan.current?.services.map(({ Name }) => Name) ?? [];
-    const killed = [...(firstStarts?.killed ?? [])].filter(([name]) => !released.includes(name));
-    for (const [name] of killed) await this.prune(({ Spec }) => Spec.Name === name);
-    return killed.flatMap(([name, setUp]) => firstStarts?.adviceAfterRemoval(name, setUp) ?? []);
+    const killed = [...(firstStarts?.killed.keys() ?? [])].filter((name) => !released.includes(name));
+    for (const name of killed) await this.prune(({ Spec }) => Spec.Name === name);
+    return [...killed.map((name) => `${name} is removed again`), ...((await firstStarts?.markHalfSetUp()) ?? [])];
   }
 
   /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */

@@ -1,27 +1,24 @@
 /** Follows the services that start for the first time, over all waves of a deployment. */
 import type { ApiTask } from '../../core/docker/types';
+import { messageOf } from '../../core/errors';
 import { failingHealthCheck, type HealthFault, wasKilled } from '../../core/swarm/causes/container';
 import { placeText } from '../../core/swarm/data/describe';
+import { describeHalfSetUp, type HalfSetUp } from '../../core/swarm/data/half-set-up';
+import { halfSetUpMarkers, mayHaveFiles } from '../../core/swarm/data/places';
 import type { SiteRoute } from '../../core/swarm/releases/servers';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import type { Convergence, ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import {
+  describeWait,
   type FirstStarts,
   type KilledSetUp,
   killedSetUp,
   readinessOf,
 } from '../../core/swarm/services/rollout/first-start';
-import {
-  groupTasks,
-  hasContainer,
-  isEnded,
-  isFailed,
-  isWanted,
-  lastOf,
-  nodeNameOf,
-} from '../../core/swarm/services/tasks';
-import { removeCommand } from '../../core/swarm/volumes/advice';
+import { groupTasks, hasContainer, isEnded, isFailed, isWanted, lastOf } from '../../core/swarm/services/tasks';
+import { NodeReader } from '../data/reader';
 import { serversOf, tryServers } from '../health/network/servers';
+import { runOnFiles } from '../volumes/files';
 import { containerOf, type Investigation } from './diagnose';
 
 /** Pause between two looks at the health check of a starting task. */
@@ -80,18 +77,32 @@ export class FirstStartWatch {
     return { ...convergence, services, failed: services.some(({ failed }) => failed) };
   }
 
-  /** Says how to go on after the removal of a service whose set-up was killed. */
-  adviceAfterRemoval(service: string, { task, places }: KilledSetUp): string[] {
-    const node = nodeNameOf(task, new Map(this.starts.inventory.nodes.map((one) => [one.ID, one]))) ?? '';
-    const steps = places.map(({ kind, source, device }) =>
-      kind === 'volume' && device === undefined
-        ? removeCommand(this.investigation.environment, source, node)
-        : `empty the folder ${device ?? source} on ${node}`,
-    );
-    return [
-      `${service} is removed again; the next deployment would start it on these files as they are`,
-      ...steps.map((step) => `to repeat its set-up instead, first: ${step}`),
-    ];
+  /** Marks what the killed tasks have written, so that no later deployment starts on it unasked. @returns lines for the error */
+  async markHalfSetUp(): Promise<string[]> {
+    const { environment, machineOf, signal } = this.investigation;
+    const reader = new NodeReader(machineOf, signal);
+    const found: HalfSetUp[] = [];
+    const failures: string[] = [];
+    for (const { task, places } of this.killed.values()) {
+      const node = this.starts.inventory.nodes.find(({ ID }) => ID === task.NodeID);
+      if (!node) continue;
+      await reader.readDisks([node], places);
+      const disk = reader.disks.get(node.ID);
+      for (const place of places.filter((one) => mayHaveFiles(one, disk))) {
+        const markers = halfSetUpMarkers(place, disk);
+        try {
+          if (markers.length === 0) throw new Error('its files can’t be reached');
+          await runOnFiles((await reader.connect(node)).ssh, 'mark', markers, signal);
+          found.push({ place, node, markers });
+        } catch (error) {
+          failures.push(
+            `empty ${placeText(place)} before the next deployment: it may be half set up, and could not be marked: ${messageOf(error)}`,
+          );
+        }
+      }
+    }
+    const { cause, fixes } = describeHalfSetUp(found, environment);
+    return [...(found.length > 0 ? [cause] : []), ...fixes, ...failures];
   }
 
   private async judgeService(service: ServiceConvergence): Promise<ServiceConvergence> {
@@ -99,12 +110,12 @@ export class FirstStartWatch {
     const killed = killedSetUp(service, this.starts);
     if (killed) {
       this.killed.set(name, killed);
-      const meaning = `it was killed during its first start, so ${killed.places.map(placeText).join(' and ')} may be half set up: a database never finishes that later, and lacks users or tables`;
+      const meaning = 'it was killed during its first start';
       return { ...service, failed: true, early: false, suspect: killed.task, errors: [...errors, meaning] };
     }
     const fault = this.has(name) && suspect?.Status.State === 'starting' ? await this.healthOf(suspect) : undefined;
-    if (!fault) return service;
-    return { ...service, failed: service.failed || fault.lacksProgram, waitsFor: fault.cause };
+    if (!suspect || !fault) return service;
+    return { ...service, failed: service.failed || fault.lacksProgram, waitsFor: describeWait(suspect, fault) };
   }
 
   private async healthOf(task: ApiTask): Promise<HealthFault | undefined> {

@@ -96,8 +96,12 @@ content_of() {
   if [ -n "$file" ]; then echo files; else echo unchanged; fi
 }
 
-# mark FILE...
-mark() { touch -- "$@" && sync -- "$@" "${@%/*}"; }
+# mark FILE...: creates empty files. Writes through no link, as a container may have written to the folder.
+mark() {
+  local file
+  for file in "$@"; do [ -e "$file" ] || (set -o noclobber && : >"$file"); done
+  sync -- "$@" "${@%/*}"
+}
 
 # set_aside FOLDER BESIDE: renames a folder of Docker's disk, leaves an empty one, and prints the new path.
 set_aside() {

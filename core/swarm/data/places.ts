@@ -100,7 +100,7 @@ export function rootsOf({ kind, source, device }: Place, disk: Disk): string[] |
 /** Lists the paths of a node that the functions of this file need for a place. */
 export function pathsToInspect(place: Place, disk: Disk): string[] {
   const folders = (rootsOf(place, disk) ?? []).flatMap((root) => [root, posix.join(root, place.subpath ?? '')]);
-  return [...folders, ...markersOf(place, disk)];
+  return [...folders, ...markersOf(place, disk), ...halfSetUpMarkers(place, disk)];
 }
 
 const BY_WEIGHT: readonly Content[] = ['files', 'unknown', 'unchanged', 'empty', 'other'];
@@ -147,4 +147,12 @@ export function markersOf(place: Place, disk: Disk | undefined): string[] {
 export function isMarkedOn(place: Place, disk: Disk | undefined): boolean | undefined {
   const [content = 'unknown'] = markersOf(place, disk).map((marker) => disk?.paths.get(marker)?.content);
   return content === 'unknown' ? undefined : content !== 'missing';
+}
+
+/**
+ * Returns the files that mark a volume or folder whose first task was killed. They are among its files, so that whatever
+ * removes or replaces those files ends the mark too.
+ */
+export function halfSetUpMarkers(place: Place, disk: Disk | undefined): string[] {
+  return ((disk && rootsOf(place, disk)) ?? []).map((root) => posix.join(root, 'pulumi-swarm.half-set-up'));
 }

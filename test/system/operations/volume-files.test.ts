@@ -159,6 +159,11 @@ describe('the files of an unnamed volume', () => {
     expect(shell('files mark ./a from/b; files mark ./a; ls a from/b')).toBe('a\nfrom/b');
   });
 
+  it('mark creates no file through a link', () => {
+    expect(() => shell('ln -s target marker; files mark ./marker 2>&1')).toThrow('Command failed');
+    expect(shell('ls')).not.toContain('target');
+  });
+
   it('set_aside leaves an empty folder, and keeps the files among the kept copies of a volume', () => {
     const original = list('from');
     const kept = shell('mkdir -p volumes/shop/_data; files set_aside from volumes/shop/_data');

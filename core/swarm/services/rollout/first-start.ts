@@ -1,6 +1,7 @@
 /** Decides which services of a deployment start for the first time, and what the ends of their tasks mean. */
 import type { ApiService, ApiTask, ServiceSpec } from '../../../docker/types';
-import { wasKilled } from '../../causes/container';
+import { type HealthFault, wasKilled } from '../../causes/container';
+import { wholePlaces } from '../../data/half-set-up';
 import { type Inventory, mountedData, serviceNamed } from '../../data/inventory';
 import { runsClient, suggestsDatabase } from '../../data/paths';
 import { contentOf, type Place } from '../../data/places';
@@ -10,7 +11,7 @@ import { isServer, type SiteRoute } from '../../releases/servers';
 import { imageOf } from '../../releases/undo';
 import { isScheduled } from '../../schedules/marks';
 import { isAnyJob, isJob } from '../mode';
-import { hasContainer } from '../tasks';
+import { hasContainer, hasHealthCheck } from '../tasks';
 import { judgeService, type ServiceConvergence } from './convergence';
 import { crashingServices } from './crash-loops';
 
@@ -54,19 +55,19 @@ export interface KilledSetUp {
 export function killedSetUp(service: ServiceConvergence, { specs, inventory }: FirstStarts): KilledSetUp | undefined {
   const spec = specs.find(({ Name }) => Name === service.name);
   if (!spec || isAnyJob(spec)) return undefined;
-  const mounted = mountedData({ spec }, inventory.record.policies);
-  const whole = new Map(mounted.map((place) => [place.source, { ...place, subpath: undefined }]));
   return [...service.places.values()].flatMap((tasks) => {
     const [task] = tasks.filter(hasContainer).sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt));
     if (!task || !wasKilled(task)) return [];
     const disk = inventory.disks.get(task.NodeID ?? '');
-    const places = [...whole.values()].filter((place) => ['missing', 'empty'].includes(contentOf(place, disk)));
+    const places = wholePlaces([spec], inventory).filter((place) =>
+      ['missing', 'empty'].includes(contentOf(place, disk)),
+    );
     return places.length > 0 ? { task, places } : [];
   })[0];
 }
 
 /**
- * Returns what has to happen before another service can no longer be the reason for a crash; undefined if it is none.
+ * Returns when a service counts as ready for a task that has crashed; undefined if the task can't have been waiting for it.
  * Without a health check, a database runs long before it opens its port.
  */
 export function readinessOf(
@@ -84,4 +85,13 @@ export function readinessOf(
   if (isOtherProgram && suggestsDatabase(Spec) && !runsClient([...Command, ...Args])) return 'listens';
   if (!isFirstStart) return undefined;
   return isServer(Spec, routes) ? 'listens' : 'runs';
+}
+
+/** Says why a task is still starting. A worker never passes the check of a web server's image, so its fix can't wait for the time limit. */
+export function describeWait({ Spec }: ApiTask, { cause }: HealthFault): string {
+  const { Command = [], Args = [] } = Spec.ContainerSpec ?? {};
+  const mayBeWorker = !hasHealthCheck(Spec) && Command.length + Args.length > 0;
+  return mayBeWorker
+    ? `${cause}; if the image’s check doesn’t fit its command, set \`healthcheck: { disable: true }\``
+    : cause;
 }

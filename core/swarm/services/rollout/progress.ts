@@ -60,7 +60,9 @@ export class Progress {
       const reason = `no progress for ${this.options.limitSeconds} s (convergeTimeoutSeconds)`;
       return { done: withFailures(convergence, (service) => (pending.includes(service) ? reason : undefined)) };
     }
-    const missing = pending.filter(({ converged }) => !converged).map(({ line }) => line);
+    const missing = pending
+      .filter(({ converged }) => !converged)
+      .map(({ line, waitsFor }) => (waitsFor ? `${line}: ${waitsFor}` : line));
     return { pending: [...missing, ...trials].join('; ') || 'all tasks running, monitoring them for failures' };
   }
 

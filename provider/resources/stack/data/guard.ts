@@ -5,6 +5,7 @@ import { environmentOf } from '../../../../core/state/urn';
 import { type Cause } from '../../../../core/swarm/causes/cause';
 import { upCommand } from '../../../../core/swarm/data/agreement';
 import { placeText } from '../../../../core/swarm/data/describe';
+import { describeHalfSetUp, findHalfSetUp } from '../../../../core/swarm/data/half-set-up';
 import { placeOfMount } from '../../../../core/swarm/data/image-volumes';
 import { type Inventory, serviceNamed } from '../../../../core/swarm/data/inventory';
 import { copiesOf } from '../../../../core/swarm/data/places';
@@ -19,7 +20,7 @@ import { outlineOf, volumesIn } from '../../../../core/swarm/volumes/outline';
 import { nearest } from '../../../../core/text/suggest';
 import { type Logins } from '../../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../../operations/access/services';
-import { DataGuard, type AttemptedChange, refuseLosses } from '../../../../operations/data/guard';
+import { DataGuard, DataRefusal, type AttemptedChange, refuseLosses } from '../../../../operations/data/guard';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { readRecords, storeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
@@ -60,7 +61,7 @@ interface Release {
   forced: readonly string[];
 }
 
-/** @throws DataRefusal if a service would start without its data */
+/** @throws DataRefusal if a service would start without its data, or on half of it */
 export async function checkDeployment(
   deployment: Deployment,
   { specs, before, logins, forced }: Release,
@@ -93,6 +94,11 @@ export async function checkDeployment(
     access,
     context,
   );
+  const halfSetUp = findHalfSetUp(guard.plan.specs, guard.inventory);
+  if (halfSetUp.length > 0) {
+    const { cause, fixes } = describeHalfSetUp(halfSetUp, environment);
+    throw new DataRefusal({ ...attempted, cause, fix: fixes.join('; ') });
+  }
   // Another stack of this run may be about to create the volume.
   const elsewhere = Object.entries(run.stacks.outlinesSoFar).flatMap(([stack, outline]) =>
     stack === name ? [] : volumesIn(outline),

@@ -1,10 +1,12 @@
 /** What docker compose lets new services and jobs do, on a simulated swarm. */
+import { setTimeout } from 'node:timers/promises';
 import { EngineApi } from '../../../../core/docker/engine-api';
 import type { ApiContainer } from '../../../../core/docker/types';
 import { withoutTimeToStart } from '../../../../core/swarm/services/health-checks';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import type { Workload } from '../../../support/simulation/docker/workload';
+import type { SimulatedMachine } from '../../../support/simulation/machines/machine';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -119,15 +121,50 @@ it('a first start doesn’t wait for a check whose program is missing', async ()
   expect(await secondsToFail(data.up({ healthcheck: CHECK }), 'check fails: curl: not found')).toBeLessThan(15);
 });
 
+it.each([
+  [{ healthcheck: CHECK }, /1 starting on n.: its health check fails: no response$/m],
+  [{ command: 'work' }, /its health check fails: no response; .*disable: true/],
+])('a first start with %j says which check it waits for', async (settings, expected) => {
+  data.addImage('postgres:17', [PGDATA], { Healthcheck: { Test: ['CMD', 'ready'], Interval: 5e9 } });
+  workload.setUpTimes.set('postgres:17', 30_000);
+  const Health = { FailingStreak: 0, Log: [{ ExitCode: 1, Output: 'no response' }] };
+  jest.spyOn(EngineApi.prototype, 'container').mockResolvedValue({ State: { Running: true, Health } } as ApiContainer);
+  const status = jest.spyOn(data.app.scene.context, 'status');
+  await data.up(settings);
+  expect(status.mock.calls.join('\n')).toMatch(expected);
+});
+
 describe('a first task that is killed', () => {
   const kill = (): unknown => workload.endings.set('postgres:17', [{ after: 3000, status: 137 }]);
 
-  it('fails the run on a new volume, and gets no successor', async () => {
+  /** Lets a first deployment fail, after its task has written a file. @returns the files of that node */
+  async function killAfterWriting(): Promise<SimulatedMachine['files']> {
     kill();
-    await expect(data.up()).rejects.toThrow(
-      /killed during its first start, so the volume app_data may be half set up.*app_db is removed again.*volumes .*app_data/,
+    const failure = data.up().then(String, String);
+    while (!workload.list().some(({ Status }) => Status.State === 'running')) await setTimeout(100);
+    data.write(PGDATA);
+    const { files } = data.machine();
+    expect(await failure).toMatch(
+      /killed during its first start.*app_db is removed again.*app_data on n. may be half set up/,
     );
     expect(workload.services.size).toBe(0);
+    return files;
+  }
+
+  it('fails the run on a new volume, and each further run until the printed file is gone', async () => {
+    const files = await killAfterWriting();
+    const refusal = await data.up().then(String, String);
+    expect(workload.services.size).toBe(0);
+    expect(refusal).toMatch(/app_data on n. may be half set up[^]*to repeat the set-up, first: .*volumes .*app_data/);
+    files.remove(/ -- rm '?([^\s']+)/.exec(refusal)?.[1] ?? '');
+    await data.up();
+    expect(data.rows(PGDATA)).toBe('rows');
+  });
+
+  it('blocks no further run if it has written nothing', async () => {
+    kill();
+    expect(await data.up().then(String, String)).not.toContain('half set up');
+    await data.up();
   });
 
   it('is only a crash on a volume that has files', async () => {
@@ -146,13 +183,19 @@ describe('a job with the image of a web server', () => {
     workload.setUpTimes.set('web:1', Infinity);
   });
 
-  it.each([{}, { healthcheck: CHECK }])('runs to its end: %j', async (settings) => {
-    await data.up();
-    workload.jobTimes.set('web:1', 40_000);
-    data.others = { migrate: { ...JOB, ...settings } };
-    await data.up();
-    expect(workload.list().map(({ Status }) => Status.State)).toEqual(['running', 'complete']);
-  });
+  it.each([{}, { healthcheck: CHECK }])(
+    'runs to its end without a check, which shows no drift: %j',
+    async (settings) => {
+      await data.up();
+      workload.jobTimes.set('web:1', 40_000);
+      data.others = { migrate: { ...JOB, ...settings } };
+      await data.up();
+      expect(workload.list().map(({ Status }) => Status.State)).toEqual(['running', 'complete']);
+      expect(checkOf('app_migrate')).toHaveProperty('Test.0', 'NONE');
+      await data.app.run.refresh();
+      expect(await data.up()).toEqual([]);
+    },
+  );
 
   it('has no check on a schedule either', async () => {
     data.others = { report: JOB };
