@@ -13,7 +13,7 @@ import { labImage } from '../../support/labs/stack-trial';
 import { lasting } from '../../support/reliability';
 import { providedBy } from '../../support/tools';
 
-const machines = LabMachines.withDocker('apps', '10.218.0', '22', 1024);
+const machines = LabMachines.withDocker('apps', '10.93.0', '22', 1024);
 const project = new PostgresProject(machines);
 const { succeed, fail } = project;
 const applications = Object.entries(APPLICATIONS);
