@@ -106,6 +106,8 @@ async function rollBack(
     print(`${stack} runs release ${to.number} already${reason}; name another one with ${optionName('to')}`);
     return;
   }
+  if (options.to === undefined && to === currentRelease(history))
+    print(`${stack} differs from its last good release; name an earlier one with ${optionName('to')}`);
   await approve(running, stack, to, { ...plan, downgraded }, options);
   const down = view.nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
   if (down.length > 0) printError(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
@@ -118,7 +120,8 @@ async function rollBack(
     });
   });
   print(`${stack} runs release ${to.number}, until the next up deploys what the files say`);
-  await forgetFailure(running, stored.urn);
+  // The newest release isn't marked as a rollback, so `status` goes on reporting the failure, and needs its cause.
+  if (!stored.hasFailed || to !== history.releases[0]) await forgetFailure(running, stored.urn);
 }
 
 function noSuchRelease(environment: string, stack: string, number: number | undefined): Error {

@@ -23,7 +23,11 @@ export function withSubject({ urn, text }: Message): string {
 }
 
 function firstWords(text: string): string[] {
-  return text.split(/:? |, /, 5).flatMap((word) => [word, word.replace(/_.*/, '')]);
+  // In a list of a stack's services, one may have the stack's name.
+  return text
+    .replace(/^(creates|takes over) services? [^]*/, '')
+    .split(/:? |, /, 5)
+    .flatMap((word) => [word, word.replace(/_.*/, '')]);
 }
 
 /** Returns a line for each different message, with all machines that have it: `node1..node9: labels.zone: a => b`. */

@@ -48,6 +48,7 @@ export function addAdd(program: Command): void {
           withFix('add takes one compose file', 'add the first file, then list both files under stacks.<name>.compose'),
         );
       const target = targetOf(environment);
+      requireSettings(target);
       if (!isShipped(name)) {
         if (!/[./]/.test(name) && !existsSync(name))
           throw new UsageError(
@@ -67,6 +68,17 @@ export function addAdd(program: Command): void {
       }
       add(target, name, alarms);
     });
+}
+
+/** @throws UsageError if a program has the settings, which `add` can't edit */
+function requireSettings({ project, environment }: Target): void {
+  if (readEnvironment(project, environment, mergedSettingsIn).own !== undefined) return;
+  throw new UsageError(
+    withFix(
+      `add edits swarm:environment, which Pulumi.${environment}.yaml lacks`,
+      'if your program has the settings, run init and add in an empty folder, and copy the stack’s files and entry from there',
+    ),
+  );
 }
 
 function add({ project, environment }: Target, name: keyof typeof CATALOG, alarms: AddRequest['alarms']): void {

@@ -34,7 +34,12 @@ export function changeLines(changes: readonly StackChange[], context: ChangeCont
   // Routes come first, as a long list is cut off.
   const routes = inOrder.map((change) => (context.isSecret(change.keys) ? undefined : routeLine(change)));
   const others = inOrder.filter((_, index) => routes[index] === undefined);
-  return [...routes.filter((line) => line !== undefined), ...others.map((change) => lineOf(change, context))];
+  const ownerOf = ({ keys }: StackChange): string => keys.slice(0, 2).join('.');
+  const replaced = new Set(
+    changes.filter(({ effect }) => effect === 'restartsTasks' || effect === 'replacesService').map(ownerOf),
+  );
+  const lines = others.map((change) => lineOf(change, context, replaced.has(ownerOf(change))));
+  return [...routes.filter((line) => line !== undefined), ...lines];
 }
 
 /** Returns the line for new content of a config or secret whose content isn't in the compose file. */
@@ -102,7 +107,8 @@ export function driftLines(
   });
 }
 
-function lineOf(change: StackChange, context: ChangeContext): string {
+/** @param isReplaced true if any change replaces the tasks of this service */
+function lineOf(change: StackChange, context: ChangeContext, isReplaced: boolean): string {
   const { keys, effect } = change;
   const [section = '', name = '', ...inside] = keys;
   const path = keys.join('.') || 'its compose file';
@@ -112,8 +118,8 @@ function lineOf(change: StackChange, context: ChangeContext): string {
     return `${path}: ${valuesOf(change, context)} (from its next run on)`;
   const isUnscheduled = inside[0] === 'schedule' && change.kind === 'delete';
   const happens = {
-    inPlace: 'tasks keep running',
-    moves: 'tasks keep running, except on nodes that no longer match',
+    inPlace: isReplaced ? '' : 'tasks keep running',
+    moves: isReplaced ? '' : 'tasks keep running, except on nodes that no longer match',
     restartsTasks: restartOf(section, name, context),
     replacesService: `the service is deleted and created again${isUnscheduled ? ', and runs now' : ''}`,
     notApplied: 'not applied: swarm cannot change an existing network',

@@ -73,7 +73,7 @@ describe('a preview of a stack', () => {
     write('page.html', 'green');
     expect(await previewed()).toEqual([
       'services.cache: created',
-      'services.web.deploy.replicas: 3 => 5 (tasks keep running)',
+      'services.web.deploy.replicas: 3 => 5',
       'services.web.user: none => 1000 (its tasks are replaced)',
       'configs.page: content changes (tasks of web are replaced)',
     ]);

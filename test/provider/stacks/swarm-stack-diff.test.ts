@@ -83,7 +83,7 @@ describe('the diff of a stack names', () => {
     await plugin.update('swarm:index:Stack', old, news, { preview: true });
     expect(plugin.lines.slice(before).map(({ message }) => message)).toEqual([
       'services.db: created',
-      'services.web.deploy.replicas: 3 => 5 (tasks keep running)',
+      'services.web.deploy.replicas: 3 => 5',
       'services.web.image: httpd:1 => [unknown] (its tasks are replaced)',
       'configs.page: content changes',
     ]);

@@ -44,7 +44,7 @@ describe('the preview line of a changed service has its place, its values and th
   it('another mode says that the service is created again', () => {
     expect(said([], ['deploy: {mode: global}'])).toEqual([
       'services.web.deploy.mode: replicated => global (the service is deleted and created again)',
-      'services.web.deploy.replicas: 1 => none (tasks keep running)',
+      'services.web.deploy.replicas: 1 => none',
     ]);
   });
 
