@@ -135,9 +135,9 @@ async function planOf(
         context.warn(`${Spec.Name} ${reason}`);
         waiting.add(Spec.Name);
       }
-      // Plan again, as the holds have changed the specs.
-      const [held, found] = await Promise.all([plan(), readStack(stack, onManager, context)]);
-      const kept = held.specs.map((spec) =>
+      // Plan again, as the pins have changed the specs.
+      const [pinned, found] = await Promise.all([plan(), readStack(stack, onManager, context)]);
+      const kept = pinned.specs.map((spec) =>
         withKeptMounts(spec, keptMounts(guard?.plan.specs.find(({ Name }) => Name === spec.Name) ?? spec)),
       );
       const placed = await placeDuringOutage(

@@ -50,8 +50,8 @@ export async function drain(
   const before = await readSwarm(onManager, context);
   assertQuorumWithout(before.nodes, nodeId, machine, context);
   assertServicesCanReturn(before, nodeId, machine, fullyReplicated);
-  const held = await pinForDrain(onManager, before, nodeId, context);
-  const pausing = servicesOnlyOn(before, nodeId).filter((name) => before.nodes.length > 1 && !held.includes(name));
+  const pinned = await pinForDrain(onManager, before, nodeId, context);
+  const pausing = servicesOnlyOn(before, nodeId).filter((name) => before.nodes.length > 1 && !pinned.includes(name));
   if (pausing.length > 0) {
     context.warn(
       `${machine}: all replicas of ${pausing.join(', ')} run on this node; they are down until other nodes start them`,

@@ -63,17 +63,24 @@ export async function withPendingRun<T extends { status: number }>(
 
 /** True if a deployment of this checkout is running, or was killed, and no complete one has succeeded since. */
 export function hasPendingRun(target: NamedEnvironment): boolean {
-  const begin = changeTime(target.project.pendingRunFile(target.environment));
+  const file = target.project.pendingRunFile(target.environment);
+  const begun = readBegunRun(file);
+  const begin = begun ? Date.parse(begun.since) : changeTime(file);
   return begin !== undefined && !hasSucceededSince(target, begin);
 }
 
 /** Returns the deployment that runs in this checkout now. */
 export function runningDeployment({ project, environment }: NamedEnvironment): RunningChange | undefined {
-  const read = readText(project.pendingRunFile(environment));
-  const line = 'text' in read ? /^\{.*\}\n/.exec(read.text)?.[0] : undefined;
-  if (line === undefined) return undefined;
-  const { holder, since } = JSON.parse(line) as BegunRun;
+  const begun = readBegunRun(project.pendingRunFile(environment));
+  if (!begun) return undefined;
+  const { holder, since } = begun;
   return mayRunHere(holder) ? { what: 'a deployment', by: describeHolder(holder), since, services: [] } : undefined;
+}
+
+function readBegunRun(file: string): BegunRun | undefined {
+  const read = readText(file);
+  const line = 'text' in read ? /^\{.*\}\n/.exec(read.text)?.[0] : undefined;
+  return line === undefined ? undefined : (JSON.parse(line) as BegunRun);
 }
 
 /** Returns a function that puts the record of an unfinished run back as it is now. */

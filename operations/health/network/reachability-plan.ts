@@ -81,7 +81,7 @@ function portsOf(service: ApiService, snapshot: SwarmSnapshot, declared: readonl
   });
   if (tasks.length === 0) return [];
   const rules = declared.find((stack) => stack.rules)?.rules;
-  // In host mode, a port without a number has another one on each node.
+  // If a port in host mode has no fixed number, each node picks its own. Such ports aren't tried.
   const all = runningPorts([service]).filter(({ published }) => published !== undefined);
   const tcp = all.filter(({ protocol }) => protocol === 'tcp');
   // Of consecutive ports, the first two and the last are tried: 8000, 8001 and 8010 of 8000-8010.

@@ -87,6 +87,8 @@ export function describeStack(
   const changes = collapseBelow(diffStacks(inputs.model ?? {}, model), secret);
   const hasFailed = Object.keys(outputs.deployed).length === 0;
   const { rolledBackTo } = outputs;
+  // The state doesn't know which values of an earlier release were secret.
+  const wholeServices = Object.keys(outputs.deployed).map((name) => ['services', name]);
   const lines = [
     ...(rolledBackTo === undefined ? [] : [`is rolled back to release ${rolledBackTo}; up deploys what the files say`]),
     ...(hasFailed ? ['retrying the last deployment, which failed or was interrupted'] : []),
@@ -94,14 +96,14 @@ export function describeStack(
     ...downtimeLines(news, old, changes, isSecret),
     ...changeLines(changes, telling),
     ...(outputs.isLost ? ['its swarm is gone; its services only start again where their data is'] : []),
-    ...(hasFailed || outputs.isLost || rolledBackTo !== undefined
+    ...(hasFailed || outputs.isLost
       ? []
       : driftLines(
           inComposeFile(outputs.deployed, inputs),
           inComposeFile(outputs.observed ?? outputs.deployed, inputs),
           changes,
-          secret,
-          changedBy(),
+          rolledBackTo === undefined ? secret : [...secret, ...wholeServices],
+          rolledBackTo === undefined ? changedBy() : 'by the rollback, or later',
         )),
     ...contentLines('configs', inputs, news, telling),
     ...contentLines('secrets', inputs, news, telling),

@@ -1,18 +1,19 @@
 /** Says in a preview which sites a change will pause, and why. */
 import { isDeepStrictEqual } from 'node:util';
-import { type StackChange } from '../../../core/compose/diff';
+import type { StackChange } from '../../../core/compose/diff';
 import { uses } from '../../../core/compose/diff/describe';
 import { parseDuration } from '../../../core/compose/units';
-import { type ServiceModel, type StackModel } from '../../../core/compose/model';
+import type { ServiceModel, StackModel } from '../../../core/compose/model';
 import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst, writtenOnNode } from '../../../core/compose/start-first';
 import { NANOSECONDS_PER_SECOND } from '../../../core/docker/types';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { mapValues, ownValue } from '../../../core/records';
 import { UNKNOWN } from '../../../core/state/values';
+import { replacesMeshPorts } from '../../../core/swarm/services/mesh-ports';
 import { LONGEST_SAFE_GRACE_SECONDS } from '../../../core/swarm/services/slow-stop';
-import { type Existing, type PreviewInputs } from '../../protocol/resource';
+import type { Existing, PreviewInputs } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
-import { type StackInputs, type StackOutputs } from './state/properties';
+import type { StackInputs, StackOutputs } from './state/properties';
 
 type Before = Existing<StackInputs, StackOutputs>;
 
@@ -87,17 +88,9 @@ function losesRollingUpdate(service: ServiceModel, model: StackModel): boolean {
   return !isAwayDuringUpdate(service) && writtenOnNode(service, model).length > 0;
 }
 
-/**
- * True if a service's ports in the routing mesh change, and it has such ports both before and after; see
- * `breaksMeshPorts`.
- */
 function changesMeshPorts(before: ServiceModel | undefined, after: ServiceModel): boolean {
-  const [old, next] = [before, after].map((service) => {
-    const inMesh = (service?.ports ?? []).filter(({ mode }) => mode === 'ingress');
-    return new Set(inMesh.map(({ published, target, protocol }) => `${published}:${target}/${protocol}`));
-  });
   const hasTasks = after.deploy.replicas !== 0 && !after.deploy.mode.endsWith('-job');
-  return hasTasks && old?.size !== 0 && next?.size !== 0 && !isDeepStrictEqual(old, next);
+  return hasTasks && replacesMeshPorts(before?.ports ?? [], after.ports);
 }
 
 /** Returns the new model, with the deployed values in place of unknown ones, such as an image that is still to be built. */

@@ -7,6 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { type Health } from '../../../operations/health/verdict';
+import { readRecord } from '../../../operations/power/record';
 import { type Environment, succeed } from '../../support/environment';
 import { projectRoot } from '../../support/plugin';
 import { simulatedEnvironment, type SimulatedNode } from '../../support/simulation/environment';
@@ -183,4 +184,10 @@ it('on says first that it ends the rollback', async () => {
   expect(await environment.make('on')).toMatch(
     /^warning: `on` deploys what the files say, also after an edit or a rollback:\n +~ .*shop/m,
   );
+});
+
+it('on wakes the machines although the files can’t be read', async () => {
+  environment.configure({ extends: 'missing.yaml' });
+  expect(await environment.makeOrFail('on')).toMatch(/^failed[^]*the changes are unknown[^]*missing.yaml/);
+  expect(readRecord(projectRoot, NAME).unfinished).toBe('on');
 });

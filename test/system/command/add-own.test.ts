@@ -42,6 +42,12 @@ beforeEach(() => {
   jest.mocked(canAsk).mockReturnValue(false);
 });
 
+it('says so if the settings are in a program', async () => {
+  write('Pulumi.home.yaml', 'config: { "test:domain": example.org }');
+  expect(await run('add', 'visualizer')).toBe(2);
+  expect(said.join()).toContain('add edits swarm:environment, which Pulumi.home.yaml lacks');
+});
+
 it('writes the lines of a stack that a preview accepts without a warning, and changes nothing the second time', async () => {
   write('shop/.env', 'PORT=8000\nGREETING="Hello there"\n');
   write('shop/app.ini', 'a');

@@ -24,7 +24,7 @@ export interface DotenvValues {
 }
 
 export interface Passwords {
-  /** Undefined if `.env` gives no password to a `${NAME}`, or is needed even with its values in the environment file. */
+  /** The values to move from `.env` into the environment file. Absent if none is a password, or if `.env` must stay. */
   dotenv?: DotenvValues;
   /** Other files with passwords, such as an `env_file`, relative to the compose file's folder. */
   files: string[];

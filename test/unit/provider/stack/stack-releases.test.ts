@@ -275,6 +275,7 @@ describe('a rollback', () => {
     await run.refresh();
     expect(await run.up(files(2))).toContain('rolledBackTo');
     expect(run.lines).toContain('is rolled back to release 1; up deploys what the files say');
+    expect(run.lines).toContain('services.web: was changed by the rollback, or later');
     expect(images()).toMatchObject({ web: 'app:2', worker: 'app:2' });
     await run.refresh();
     expect(await run.up(files(2))).toEqual([]);
