@@ -57,7 +57,7 @@ export function describeMissing(
     const cause = `its files are in ${place} on ${nameOf(home)}, but swarm has moved the service to ${nameOf(node)}`;
     return { cause, fix: `take it back to its data: ${moveCommand(environment, source, nameOf(home), nameOf(home))}` };
   }
-  const state = reason === 'missing' ? 'is gone' : entry.isMarked ? 'was removed and created again' : 'is empty';
+  const state = { missing: 'is gone', replaced: 'was removed and created again', empty: 'is empty' }[reason];
   const name = node ? nameOf(node) : former.join(', ');
   const cause = `${place}${name && ` on ${name}`} ${state}`;
   if (kind === 'unnamed')
@@ -65,7 +65,7 @@ export function describeMissing(
       cause: `swarm has deleted ${place}, which had the files of ${path}`,
       fix: 'load a dump after the start, if you have one',
     };
-  if (kind === 'folder' || (device !== undefined && !entry.isMarked))
+  if (kind === 'folder' || (device !== undefined && (reason === 'empty' || !entry.isMarked)))
     return { cause, fix: `mount its disk again, or restore its files (${page('backups.md')})` };
   const target = inventory.nodes.some((one) => nameOf(one) === name) ? name : undefined;
   const copy =

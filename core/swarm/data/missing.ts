@@ -22,8 +22,8 @@ import type { DataEntry } from './record';
 /** Recorded data that isn't where the service would look for it. */
 export interface MissingData {
   entry: DataEntry;
-  /** `replaced`: the node has another volume of that name, or an empty folder. */
-  reason: 'missing' | 'replaced';
+  /** `replaced`: the node has another volume of that name. `empty`: a database's files were deleted. */
+  reason: 'missing' | 'replaced' | 'empty';
   /** Absent if the service has no node. */
   node?: ApiNode;
 }
@@ -69,9 +69,9 @@ function reasonOn(
   const hadFiles = entry.hadFiles ?? former.some(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'files');
   if (!former.includes(node) && !hadFiles) return undefined;
   if (contentOf({ ...entry, subpath: undefined }, disk) === 'missing') return 'missing';
-  if (entry.isMarked) return isMarkedOn(entry, disk) === false ? 'replaced' : undefined;
-  // A folder has no marker. Other programs may empty theirs, but a database doesn't: its disk may not be mounted.
-  return isDatabase && entry.hadFiles && !mayHaveFiles(entry, disk) ? 'replaced' : undefined;
+  if (entry.isMarked && isMarkedOn(entry, disk) === false) return 'replaced';
+  // Other programs may delete all their files, but a database doesn't: somebody else has, or its disk isn't mounted.
+  return isDatabase && entry.hadFiles && !mayHaveFiles(entry, disk) ? 'empty' : undefined;
 }
 
 /** True if the data of a service that has to be created again may be on a node. Old copies don't count. */

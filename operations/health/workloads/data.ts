@@ -66,7 +66,7 @@ function lostData(service: ApiService, inventory: Inventory, environment: string
     const start = homesOf(service, inventory).every(takesTasks) ? restart : `${up} (with its node active)`;
     const agreement = allowingEmptyVolumes(environment, hasTasks ? start : up);
     return {
-      severity: hasTasks || missing.reason === 'replaced' ? 'problem' : 'warning',
+      severity: hasTasks || missing.reason !== 'missing' ? 'problem' : 'warning',
       message: `${Spec.Name}: is without its data: ${cause}`,
       fix: `${fix}; to start empty: ${agreement}`,
     };

@@ -376,3 +376,26 @@ it('a database whose image has named no folder is refused an image that looks in
   await data.up({ image: 'postgres:17' });
   expect(data.rows(PGDATA)).toBe('rows');
 });
+
+describe('a volume whose files were deleted', () => {
+  async function emptyVolumeOf(image: string, folder: string): Promise<void> {
+    await data.release({ image, volumes: [`data:${folder}`] });
+    data.write(folder);
+    await data.release();
+    const { files } = data.machine();
+    for (const path of files.list()) if (path.endsWith('/table')) files.remove(path);
+  }
+
+  it('starts no database, until the user agrees', async () => {
+    await emptyVolumeOf('postgres:17', PGDATA);
+    expect(await data.refusal(() => data.release())).toContain('the volume app_data on n4 is empty');
+    await data.agreeing(() => data.release());
+    expect(await data.status()).toBe('');
+  });
+
+  it('is no problem for another program', async () => {
+    await emptyVolumeOf('spool:1', '/queue');
+    await data.release();
+    expect(await data.status()).toBe('');
+  });
+});
