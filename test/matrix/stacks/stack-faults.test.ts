@@ -95,7 +95,8 @@ describe('stacks on a running swarm', () => {
 
     it.each(FAILURES)('%s: names %s, and the fix', (stack, _fault, message) => {
       const lines = outcome.text.split('\n');
-      const at = lines.findIndex((line) => new RegExp(`stack ${stack}: .* failed: `).test(line));
+      // Pulumi's rows of progress have only the first line of an error; its diagnostics come last.
+      const at = lines.findLastIndex((line) => new RegExp(`stack ${stack}: .* failed: `).test(line));
       expect(lines[at]).toMatch(message);
       expect(lines[at + 1]).toMatch(/^\s+fix: /);
     });
@@ -150,11 +151,10 @@ describe('stacks on a running swarm', () => {
     it('are deployed once the faults are fixed; a second run in one state is refused, one with its own adopts the swarm', async () => {
       environment.configure(config({ ...stacks.web('first', 'two'), ...stacks.others('good') }));
       const runs = [up(), environment.up()];
-      const adopted = await second.up();
       const [done, refused] = (await Promise.all(runs)).sort((one, other) => +other.succeeded - +one.succeeded);
       if (done) succeed(done);
       expect(refused?.text).toMatch(/the stack is currently locked by 1 lock/);
-      expect(succeed(adopted).changes.create).toBeGreaterThan(10);
+      expect(succeed(await second.up()).changes.create).toBeGreaterThan(10);
       expect(await services()).toContain('back_app 2/2');
     });
 
