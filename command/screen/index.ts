@@ -25,7 +25,7 @@ export async function openScreen(target: Target, { verbose }: ScreenChoice, acti
   return createScreen(target, activity, isVerbose);
 }
 
-/** Opens a screen whatever the options say. @param isVerbose true to leave it to Pulumi */
+/** @param isVerbose true to leave the screen to Pulumi */
 export async function createScreen(
   { project, environment }: NamedEnvironment,
   activity?: string,

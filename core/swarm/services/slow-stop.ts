@@ -73,8 +73,8 @@ export function replacesTasks(
 }
 
 /**
- * Lists the services to stop before a node is drained, including those that an interrupted drain has stopped. A pinned or
- * held service needs no stop, as its new task waits for the node.
+ * Lists the services to stop before a node is drained, including those that an interrupted drain has stopped. A pinned
+ * service needs no stop, as its new task waits for the node.
  */
 export function servicesToStopForDrain({ services, tasks, nodes }: SwarmSnapshot, nodeId: string): ApiService[] {
   const slow = unfinished(tasks, nodes).filter(

@@ -29,7 +29,7 @@ export function isStoppedForDrain(spec: ServiceSpec, nodeId: string): boolean {
   return updateStopOf(spec)?.drainedNode === nodeId;
 }
 
-/** Until its tasks have ended, it must not be updated; see {@link stoppedForUpdate}. */
+/** Such a service must not be updated until its tasks have ended; see {@link stoppedForUpdate}. */
 export function isScaledToZeroForUpdate(spec: ServiceSpec): boolean {
   return updateStopOf(spec)?.replicas !== undefined;
 }

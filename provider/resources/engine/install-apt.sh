@@ -112,7 +112,6 @@ case $ACTION in
     ;;
 esac
 
-# If this script is interrupted, the file marks a missing restart, unless the packages have restarted the engine.
 begin_change
 
 keep_holds

@@ -62,7 +62,6 @@ case $ACTION in
     ;;
 esac
 
-# If this script is interrupted, the file marks a missing restart, unless the packages have restarted the engine.
 begin_change
 release_packages
 # Not all packages declare their conflicts. Their dependencies are kept, as other packages may use them.

@@ -177,6 +177,8 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     const inputs = withLogins(found.inputs);
     const nodeId = await this.resolveId(outputs.nodeId ?? id, inputs, context);
     if (nodeId === undefined) return undefined;
+    // The next update has to complete the join.
+    if (outputs.nodeId === UNFINISHED_NODE.nodeId) return { id, ...found, outputs: outputs as NodeOutputs };
     // The managers in the inputs may be new ones that have never been in the swarm.
     const isGone =
       (await this.run.access.hasEnded(inputs, context)) && !(await isMember(this.run.access, nodeId, inputs, context));
