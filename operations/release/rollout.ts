@@ -2,6 +2,7 @@
 import type { ApiService } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { type Inventory, serviceNamed } from '../../core/swarm/data/inventory';
+import { databasesFirst } from '../../core/swarm/releases/databases-first';
 import { excludes } from '../../core/swarm/services/change';
 import { withTimeToStart } from '../../core/swarm/services/health-checks';
 import { type Convergence, judgeService, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
@@ -78,7 +79,7 @@ export class Rollout<Result> {
 
   /** Changes the services wave by wave. Leaves the wait for the last wave to {@link judge}. */
   async apply(): Promise<void> {
-    const { stack, waves, logins, forcedIn, timeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = this.plan;
+    const { stack, logins, forcedIn, timeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = this.plan;
     const { environment, onManager } = this.access;
     const placed = await this.plan.place(this.checked.guard);
     const forced = forcedIn?.(placed.found) ?? new Map<string, number>();
@@ -87,6 +88,7 @@ export class Rollout<Result> {
     const specs = placed.specs.map((spec) => withTimeToStart(spec, firstStarts?.has(spec.Name) ?? false));
     const all = newWave({ environment, stack, logins, limitSeconds, forced, ...placed, specs });
     this.applied = { placed, all, firstStarts };
+    const { waves } = this;
     for (const names of waves) {
       await this.start(this.waveOf(names));
       if (names !== waves.at(-1)) await this.awaitWave(names, (wait) => waitForServices(wait, onManager, this.context));
@@ -100,7 +102,7 @@ export class Rollout<Result> {
     // An unchanged server may fail on its changed database.
     for (const name of this.checked.baseline.working) if (this.staysUntouched(name)) this.awaited.add(name);
     await this.awaitWave(
-      this.plan.waves.at(-1) ?? [],
+      this.waves.at(-1) ?? [],
       async (wait) => (this.verdict = await judgeTasks({ ...wait, lasting: true }, demands, access, context)),
     );
     await access.onManager((manager) => assertUnchanged(manager, this.begun.all, context));
@@ -140,6 +142,12 @@ export class Rollout<Result> {
   private get begun(): Applied {
     if (!this.applied) throw new Error('the release has not been applied');
     return this.applied;
+  }
+
+  private get waves(): ReleasePlan['waves'] {
+    const { guard, touched } = this.checked;
+    const specs = this.begun.all.specs.filter(({ Name }) => touched.has(Name));
+    return this.plan.waves.flatMap((wave) => (guard ? databasesFirst(wave, specs, guard.inventory) : [wave]));
   }
 
   private get investigation(): Investigation {

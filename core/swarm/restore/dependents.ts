@@ -50,7 +50,8 @@ function isDeclaredOn(spec: ServiceSpec, needed: ServiceSpec, stacks: readonly S
   return Object.keys(needs).some((key) => `${name}_${key}` === needed.Name);
 }
 
-function namesHost(spec: ServiceSpec, needed: ServiceSpec): boolean {
+/** True if the variables, command or health check of a service have a host name of `needed`. */
+export function namesHost(spec: ServiceSpec, needed: ServiceSpec): boolean {
   const { Env = [], Command = [], Args = [], Healthcheck } = spec.TaskTemplate.ContainerSpec ?? {};
   const words = [...Env, ...Command, ...Args, ...(Healthcheck?.Test ?? [])].flatMap((text) => text.split(/[^\w.-]+/));
   return hostNames(needed, spec).some((name) => words.includes(name));

@@ -1,7 +1,7 @@
 /** Real applications, with compose files as people write them for docker compose. */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { parse } from 'yaml';
+import { parseDocument } from 'yaml';
 import { projectRoot } from '../plugin';
 import { labImage } from './stack-trial';
 
@@ -17,12 +17,14 @@ export interface Application {
   read: [string, RegExp];
 }
 
-/** Returns the services in the section on Traefik of docs/https.md, with the lab's images. */
+/** Returns the services in the section on Traefik of docs/https.md, with the lab's images, and on two nodes. */
 function traefikRecipe(): Application['services'] {
   const page = readFileSync(path.join(projectRoot, 'docs/https.md'), 'utf8');
   const [, text = ''] = /## Traefik[^]*?```yaml\n([^]*?)```/.exec(page) ?? [];
   const onLab = text.replaceAll(/(?<=image: )(\w+):\S+/g, (_, name: string) => labImage(`${name}:1`));
-  return (parse(onLab) as Pick<Application, 'services'>).services;
+  const file = parseDocument(onLab);
+  file.setIn(['services', 'web', 'deploy', 'placement'], { constraints: ['node.role == worker'] });
+  return (file.toJS() as Pick<Application, 'services'>).services;
 }
 
 const CATEGORIES = '--user admin:of-a-test 127.0.0.1:8081/v1/categories';

@@ -107,6 +107,17 @@ describe('a database that takes a minute to set itself up', () => {
   });
 });
 
+it('a release of a database and its client replaces the database first, without depends_on', async () => {
+  const environment = { DATABASE_URL: 'postgres://db/shop' };
+  data.others = { web: { image: 'web:1', environment } };
+  await data.up({ healthcheck: CHECK });
+  data.others = { web: { image: 'web:2', environment } };
+  workload.setUpTimes.set('postgres:17', 10_000);
+  crashFor(10);
+  await data.release();
+  expect(data.app.scene.warnings).toEqual([]);
+});
+
 it('broken services don’t excuse each other', async () => {
   data.others = { web: { image: 'web:1', ports: ['80:80'] }, api: { image: 'web:2', ports: ['81:80'] } };
   workload.servers.set('web:1', 'deaf').set('web:2', 'deaf');
