@@ -21,7 +21,7 @@ it('status --watch shows a failed read of the state, and goes on', async () => {
   jest.mocked(exportForVerdict).mockImplementation(() => {
     if (++reads === 2) throw new Error('the bucket is away');
     if (reads === 3) user.abort();
-    return {} as ReturnType<typeof exportForVerdict>;
+    return {};
   });
   const log = jest.spyOn(console, 'log').mockReturnValue();
   const program = new Command();
