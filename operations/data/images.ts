@@ -12,6 +12,7 @@ import { matchesConstraints } from '../../core/swarm/services/constraints';
 import { loadIn, rankNodes } from '../../core/swarm/volumes/choose-nodes';
 import { mayBeRescheduled } from '../../core/swarm/volumes/location';
 import { ownConstraints } from '../../core/swarm/volumes/marks';
+import { folderMounts } from '../../core/swarm/volumes/owners';
 import { type ConnectedMachine, type RunOnManager } from '../access/access';
 import { withDefaultLimits } from '../access/limits';
 import { authenticationFor, type Logins } from '../access/registry-logins';
@@ -31,7 +32,9 @@ export async function readNextImage(
   context: StepContext,
 ): Promise<Cause | undefined> {
   const image = imageOf(spec);
-  if (image === '' || reader.images.has(image) || !mayBeRescheduled(spec)) return undefined;
+  if (image === '' || reader.images.has(image)) return undefined;
+  // For jobs and global services, the image only decides who owns their folders.
+  if (!mayBeRescheduled(spec) && folderMounts(spec).length === 0) return undefined;
   const running = serviceNamed(spec.Name, inventory);
   const homes = running ? homesOf(running, inventory).filter(isReady) : [];
   if (isBuiltOnNodes(image)) {

@@ -231,7 +231,8 @@ describe('a job with the image of a web server', () => {
 });
 
 describe('a folder that becomes a volume', () => {
-  const owner = (): unknown => data.machine().files.folder('/var/lib/docker/volumes/app_folder-files/_data')?.owner;
+  const owner = (node?: string): unknown =>
+    data.machine(node).files.folder('/var/lib/docker/volumes/app_folder-files/_data')?.owner;
 
   beforeEach(() => {
     data.db = { image: 'store:1', volumes: ['./files:/files'] };
@@ -251,6 +252,12 @@ describe('a folder that becomes a volume', () => {
     await data.restart();
     await data.app.run.refresh();
     expect([owner(), await data.up()]).toEqual([expected, []]);
+  });
+
+  it.each(['replicated-job', 'global'])('belongs to the USER of the image in the mode %s', async (mode) => {
+    data.addImage('store:1', [], { User: 'node' });
+    await data.up({ deploy: { mode, placement: { constraints: ['node.hostname == n4'] } } });
+    expect(owner('n4')).toBe('node');
   });
 
   it('keeps its owner once it has files', async () => {
