@@ -1,7 +1,6 @@
 /** Removes an unused volume, or the old files that a restore or move has set aside. Asks first. */
 import { isDeepStrictEqual } from 'node:util';
 import { type Command } from 'commander';
-import { type DataEntry } from '../../core/swarm/data/record';
 import { align } from '../../core/text/columns';
 import { type StoredResource } from '../../core/state/exported';
 import { refusal } from '../../core/swarm/volumes/handover';
@@ -32,11 +31,7 @@ export function addRemove(volumes: Command): void {
     .action(async (name: string, volume: string, { yes, ...choice }: RemoveOptions) => {
       const target = targetOf(name);
       const plan = (swarm: VolumeSwarm, { resources }: RunningEnvironment): Promise<Removal[]> =>
-        planRemoval(swarm, {
-          volume,
-          ...choice,
-          declared: declaredUsers(resources, volume).filter((service) => !hasNeverWorked(service, resources)),
-        });
+        planRemoval(swarm, { volume, ...choice, declared: declaredUsers(resources, volume) });
       let agreed: Removal[] | undefined;
       if (!yes) {
         const text = await withVolumes(target, console.error, async (swarm, running) => {
@@ -66,19 +61,6 @@ function declaredUsers(resources: readonly StoredResource[], volume: string): st
       .filter(([, service]) => model && declaredMounts(stack, model, service).some((one) => one.volume === volume))
       .map(([service]) => `${stack}_${service}`),
   );
-}
-
-/** True for a service that has failed before any of its data was recorded. It may have left a half-made database. */
-function hasNeverWorked(service: string, resources: readonly StoredResource[]): boolean {
-  return resources.some(({ outputs = {} }) => {
-    const {
-      name = '',
-      failedServices = [],
-      data,
-    } = outputs as { name?: string; failedServices?: string[]; data?: string };
-    if (data === undefined || !failedServices.some((failed) => `${name}_${failed}` === service)) return false;
-    return (JSON.parse(data) as DataEntry[]).every((entry) => entry.service !== service);
-  });
 }
 
 /** Returns the text of the question: which copies are deleted, and which stay. @param list only has `volume` */

@@ -1,5 +1,6 @@
 /** Removes an unused volume, or the previous contents that restores and moves have kept. */
 import { type ApiNode } from '../../core/docker/types';
+import { halfSetUpMarkers } from '../../core/swarm/data/places';
 import { nearest } from '../../core/text/suggest';
 import { refusal } from '../../core/swarm/volumes/handover';
 import { isLocal } from '../../core/swarm/volumes/local';
@@ -7,7 +8,7 @@ import { isLabelOfVolume } from '../../core/swarm/volumes/marks';
 import { assertSettled, assertUnused, isEndedTask } from '../../core/swarm/volumes/removal';
 import { changeNode } from '../access/nodes';
 import { endHandovers } from '../stacks/data-images';
-import { keptFolders, runOnFiles } from './files';
+import { inspectPaths, keptFolders, runOnFiles } from './files';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 export interface RemovalRequest {
@@ -33,7 +34,7 @@ export interface Removal {
 
 /** Changes nothing. @throws StepError if there is nothing to remove, or it is in use */
 export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): Promise<Removal[]> {
-  const { volume, kept = false, declared } = request;
+  const { volume, kept = false } = request;
   const snapshot = await swarm.snapshot();
   const named = request.node === undefined ? undefined : swarm.nodeNamed(request.node, snapshot);
   const found = await swarm.volumesOn(snapshot.nodes);
@@ -44,9 +45,14 @@ export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): 
     throw refusal(volume, cause, 'bring the node back, or name another node');
   }
   const copies = found.filter((one) => has(one, volume)).map(({ node }) => node);
+  const holders = chosen.filter((one) => has(one, volume));
   if (kept) assertSettled(volume, snapshot);
-  else if (chosen.some((one) => has(one, volume))) assertUnused({ volume, copies, named, declared }, snapshot);
-  const planned = chosen.filter((one) => kept || has(one, volume)).map((one) => planOn(swarm, one, request));
+  else if (holders.length > 0) {
+    // A declared service is waiting for the removal of its half-made files.
+    const marks = await Promise.all(holders.map((one) => isHalfSetUp(swarm, one, volume)));
+    assertUnused({ volume, copies, named, declared: marks.every(Boolean) ? [] : request.declared }, snapshot);
+  }
+  const planned = (kept ? chosen : holders).map((one) => planOn(swarm, one, request));
   const removals = (await Promise.all(planned)).filter((one) => one.includesVolume || one.folders.length > 0);
   if (removals.length > 0) return removals.sort((one, other) => one.node.localeCompare(other.node));
   const names = found.flatMap(({ volumes }) => volumes.map(({ Name }) => Name));
@@ -57,6 +63,13 @@ export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): 
 
 function has({ volumes }: NodeVolumes, volume: string): boolean {
   return volumes.some(({ Name }) => Name === volume);
+}
+
+async function isHalfSetUp(swarm: VolumeSwarm, { node, volumes }: NodeVolumes, source: string): Promise<boolean> {
+  const markers = halfSetUpMarkers({ kind: 'volume', source }, { volumes, containers: [], paths: new Map() });
+  const { ssh } = await swarm.connect(node);
+  const states = await inspectPaths(ssh, new Map(markers.map((marker) => [marker, ''])), swarm.context.signal);
+  return [...states.values()].some(({ content }) => content === 'other');
 }
 
 async function planOn(

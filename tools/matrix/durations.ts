@@ -8,7 +8,7 @@ export const DURATIONS: Durations = {
   add: 250,
   alarms: 200,
   'application-care': 1500,
-  applications: 900,
+  applications: 1500,
   'aws-cloud-init': 480,
   'aws-example': 150,
   'aws-life': 900,

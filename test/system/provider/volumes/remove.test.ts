@@ -116,3 +116,14 @@ it.each([true, false])('the record of the image only ends with the last copy; an
 it('a mistyped name gets the nearest one', async () => {
   await expect(plan({ volume: 'app_date' })).rejects.toThrow('the nearest name is app_data');
 });
+
+it('a volume that is only declared goes if it is half set up', async () => {
+  const { simulation } = app.scene;
+  simulation.swarm.workload.remove(app.scene.service('app_db').ID);
+  const request = { declared: ['app_db'] };
+  await expect(plan(request)).rejects.toThrow('it is declared for app_db');
+  const { files } = simulation.machine(app.copies()[0] ?? '');
+  files.write(`/var/lib/docker/volumes/${volume}/_data/pulumi-swarm.half-set-up`);
+  await removeCopies(swarm, volume, await plan(request));
+  expect(app.copies()).toEqual([]);
+});
