@@ -42,6 +42,11 @@ function set(keys: Keys, value: unknown): void {
   installation.write(FILE, withValue(installation.read(FILE), ['config', 'swarm:environment', ...keys], value));
 }
 
+async function introduceMachines(): Promise<void> {
+  await onAll(`ip route add ${PUBLIC}.0/24 via ${SUBNET}.1`);
+  for (const number of NODES) set(['nodes', number - 1, 'hostKey'], machines.get(number).hostKey);
+}
+
 async function formByHand(): Promise<void> {
   const [token = ''] = await machines.run(
     1,
@@ -61,10 +66,9 @@ beforeAll(async () => {
   await machines.start();
   await Promise.all([machines.boot(...NODES), installation.pack().then(({ file }) => installation.install(file))]);
   execFileSync('nsenter', [IN_LAB, 'sh', '-c', ROUTER]);
-  await onAll(`ip route add ${PUBLIC}.0/24 via ${SUBNET}.1`);
   await command('init', '--managers', publicOf(1), '--workers', publicOf(2));
   set(['ssh'], { privateKeyFile: labKeyFile });
-  for (const number of NODES) set(['nodes', number - 1, 'hostKey'], machines.get(number).hostKey);
+  await introduceMachines();
   installation.write(
     'stacks/web/compose.yaml',
     `services: { web: { image: '${labImage('httpd:1')}', ports: ['80:80'] } }`,
@@ -112,6 +116,10 @@ it('the file of init gives an encrypted swarm, whose only task answers at both p
 
 it('a swarm that advertises the public addresses is only taken over with the printed lines, and answers', async () => {
   expect(await command('down', '--yes')).toMatchObject({ status: 0 });
+  // The old machines keep their firewall, which shuts the public addresses out.
+  for (const number of NODES) await machines.delete(number);
+  await machines.boot(...NODES);
+  await introduceMachines();
   await formByHand();
   const { status, text } = await command('up');
   expect(status).not.toBe(0);
