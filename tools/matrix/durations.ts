@@ -92,7 +92,7 @@ export const DURATIONS: Durations = {
   stacks: 700,
   storage: 430,
   swarm: 260,
-  tutorial: 1200,
+  tutorial: 2100,
   ubuntu: 1200,
   'unnamed-upgrade': 680,
   update: 430,

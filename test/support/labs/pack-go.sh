@@ -14,7 +14,7 @@ mapfile -t packages < <(go -C "$2" list -deps -f '{{if .Standard}}{{.ImportPath}
 [ "${3:-}" = cold ] || GOCACHE=$root/cache go -C "$2" build -trimpath -buildvcs=false -o /dev/null
 
 cd "$(go env GOROOT)"
-find -L VERSION go.env src/go.mod src/vendor/modules.txt pkg/include "${packages[@]/#/src/}" \
+find -L VERSION go.env src/go.mod src/vendor/modules.txt src/runtime/cgo/abi_*.h pkg/include "${packages[@]/#/src/}" \
   -maxdepth 1 -type f ! -name '*_test.go' -exec cp --parents -t "$root/go" {} +
 if [ "$GOARCH" = "$(go env GOHOSTARCH)" ]; then
   cp --parents -t "$root/go" bin/go "$tools"/{asm,compile,link}
