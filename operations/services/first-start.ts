@@ -111,7 +111,9 @@ export class FirstStartWatch {
     if (killed) {
       this.killed.set(name, killed);
       const meaning = 'it was killed during its first start';
-      return { ...service, failed: true, early: false, suspect: killed.task, errors: [...errors, meaning] };
+      // The usual advice names the service's log, which goes with the service.
+      const fix = '`journalctl` on its node may say what has killed it; prevent that, then deploy again';
+      return { ...service, failed: true, early: false, suspect: killed.task, errors: [...errors, meaning], fix };
     }
     const fault = this.has(name) && suspect?.Status.State === 'starting' ? await this.healthOf(suspect) : undefined;
     if (!suspect || !fault) return service;

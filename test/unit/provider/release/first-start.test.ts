@@ -156,7 +156,7 @@ describe('a first task that is killed', () => {
     data.write(PGDATA);
     const { files } = data.machine();
     expect(await failure).toMatch(
-      /killed during its first start.*app_db is removed again.*app_data on n. may be half set up/,
+      /killed during its first start.*app_db is removed again.*app_data on n. may be half set up.*\n +fix: `journalctl`/,
     );
     expect(workload.services.size).toBe(0);
     return files;
