@@ -132,7 +132,9 @@ export async function requireLogins(
     context.info(`restarting ${names.join(', ')}, to test the login`);
     await restartServices({ stack, names, timeoutSeconds, registries }, access, context).catch((error: unknown) => {
       if (!(error instanceof StepError) || error instanceof ReleaseRefusal || error instanceof DataRefusal) throw error;
-      const fix = `set the new password in the database again: ${page('backups.md#after-a-restore')}`;
+      // Swarm leaves the failed update paused.
+      const restarts = names.map((name) => subcommandLine('restart', access.environment, name)).join(' && ');
+      const fix = `set the new password in the database again (${page('backups.md#after-a-restore')}), then run: ${restarts}`;
       throw new StepError({ ...error.parts, step: 'starting with the restored data', fix });
     });
   }

@@ -47,6 +47,7 @@ export async function restoreVolume(
   const { target, handover: planned } = await plan(swarm, await swarm.snapshot(), request);
   const node = swarm.nameOf(target);
   const backups = planned.volumes.map((volume) => chooseBackup(snapshots, { ...request, node }, volume));
+  const withOldPasswords = (await Promise.all(backups.map((backup) => warnOfPasswords(swarm, backup, planned)))).flat();
   const { ssh } = await swarm.connect(target);
   const id = new Date().toISOString();
   for (const backup of backups) {
@@ -80,7 +81,7 @@ export async function restoreVolume(
   }
   await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover, relocation);
-  return (await Promise.all(backups.map((backup) => warnOfPasswords(swarm, backup, handover)))).flat();
+  return withOldPasswords;
 }
 
 /** @returns the names of the services that it has warned of */
@@ -94,8 +95,13 @@ async function warnOfPasswords(
     const { releases } = await onManager((manager) => readHistory(manager, stackOf(Spec) ?? '', context));
     const changed = passwordsChangedSince(time, Spec, releases);
     if (changed.length === 0) continue;
-    const cause = `warning: ${Spec.Name} has the passwords of its backup again, but ${changed.join(', ')} changed since, so its clients may be locked out`;
-    context.warn(withFix(cause, `set the new password in the database again: ${page('backups.md#after-a-restore')}`));
+    const cause = `warning: ${Spec.Name} gets the passwords of its backup again, but ${changed.join(', ')} changed since, so its clients may be locked out`;
+    context.warn(
+      withFix(
+        cause,
+        `after the restore, set the new password in the database again: ${page('backups.md#after-a-restore')}`,
+      ),
+    );
     names.push(Spec.Name);
   }
   return names;

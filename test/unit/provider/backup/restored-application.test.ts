@@ -151,7 +151,7 @@ it('a password that has changed since a backup is named, without its value', asy
 
 it.each([
   [false, /^passed$/],
-  [true, /starting with the restored data failed: [^]*app_web[^]*#after-a-restore/],
+  [true, /starting with the restored data failed: [^]*app_web[^]*#after-a-restore\), then run: .*restart.*app_web/],
 ])(
   'after a restore of old passwords, only the clients restart; one is locked out: %s',
   async (isLockedOut, outcome) => {
