@@ -136,7 +136,7 @@ export function planRollback(
   // A site that was added together with its service may lose that service. But if the service was only renamed, the
   // site has to keep working, and only `up` can change its route.
   const hasFormerService = recorded.some(({ Name }) => !ruled.some((spec) => spec.Name === Name));
-  const renamed = orphaned.filter((route) => hasFormerService && (release.workingUrls?.includes(urlOf(route)) ?? true));
+  const renamed = hasFormerService ? orphaned : [];
   return {
     specs,
     removed,

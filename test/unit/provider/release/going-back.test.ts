@@ -91,20 +91,17 @@ it.each([
   expect(old.exposed).toHaveLength(after === '9090:80' ? 1 : 0);
 });
 
-it.each([
-  ['had the site', ['https://shop.test'], 1],
-  ['may have had the site', undefined, 1],
-  ['had no such site', [], 0],
-])(
-  'a rollback takes a missing service for the former name of a site’s, if the release %s',
-  async (_, urls, refusals) => {
-    for (const name of ['old', 'web']) {
-      app.services = { [name]: { image: 'web:1' } };
-      await app.up();
-    }
-    const now = await app.onManager((manager) => readRunningStack(manager, 'app', app.scene.context.signal));
-    const to = { ...required((await app.scene.history()).releases[1]), workingUrls: urls };
-    const routes = [{ name: 'shop.test', path: '', service: 'app_web', port: 80, hasLogin: false, description: '' }];
-    expect(planRollback(to, { ...now, routes }).refusals).toHaveLength(refusals);
-  },
-);
+it('a rollback takes a missing service for the former name of a site’s, unless it was removed by hand', async () => {
+  for (const name of ['old', 'web']) {
+    app.services = { [name]: { image: 'web:1' } };
+    await app.up();
+  }
+  const running = await app.onManager((manager) => readRunningStack(manager, 'app', app.scene.context.signal));
+  const routes = [{ name: 'shop.test', path: '', service: 'app_web', port: 80, hasLogin: false, description: '' }];
+  const now = { ...running, routes };
+  const to = required((await app.scene.history()).releases[1]);
+  // A release doesn't know of a site that was added later.
+  for (const workingUrls of [['https://shop.test'], [], undefined])
+    expect(planRollback({ ...to, workingUrls }, now).refusals).toHaveLength(1);
+  expect(planRollback(to, { ...now, released: [...now.released, ...to.services] }).refusals).toEqual([]);
+});
