@@ -7,7 +7,6 @@ import { failingHealthCheck } from '../../core/swarm/causes/container';
 import { dependentsOf, timesOf } from '../../core/swarm/restore/dependents';
 import { isAnyJob } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
-import { startsNoTasks } from '../../core/swarm/services/stop-for-update';
 import { readSwarm } from '../access/services';
 import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
@@ -118,14 +117,15 @@ export async function requireLogins(
   context: StepContext,
 ): Promise<void> {
   if (databases.length === 0) return;
-  const specs = (await readSwarm(access.onManager, context)).services.map(({ Spec }) => Spec);
-  const clients = dependentsOf(
-    specs.filter(({ Name }) => databases.includes(Name)),
-    specs,
-    stacks,
-  )
-    // With another restart policy, the service may be a migration, which would run again.
-    .filter((spec) => !startsNoTasks(spec) && (spec.TaskTemplate.RestartPolicy?.Condition ?? 'any') === 'any');
+  const { services, tasks } = await readSwarm(access.onManager, context);
+  const specs = services.map(({ Spec }) => Spec);
+  const restored = specs.filter(({ Name }) => databases.includes(Name));
+  const dependents = dependentsOf(restored, specs, stacks);
+  // A service without a running task may be a finished migration, which would run again.
+  const running = new Set(tasks.filter(({ Status }) => Status.State === 'running').map(({ ServiceID }) => ServiceID));
+  const clients = services
+    .filter(({ ID, Spec }) => running.has(ID) && dependents.includes(Spec))
+    .map(({ Spec }) => Spec);
   for (const { name: stack, convergeTimeoutSeconds: timeoutSeconds, registries } of stacks) {
     const names = clients.filter((spec) => stackOf(spec) === stack).map(({ Name }) => Name);
     if (names.length === 0) continue;

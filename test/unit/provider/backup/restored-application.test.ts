@@ -165,3 +165,12 @@ it.each([
     expect(others()).toBe(before);
   },
 );
+
+it('a client that only restarts on failure has to log in too', async () => {
+  const policy = { restart_policy: { condition: 'on-failure' } };
+  await deploy({ db: database(), web: { image: 'web:1', environment: { HOST: 'db' }, deploy: policy } });
+  scene.simulation.swarm.workload.brokenImages.add('web:1');
+  await expect(requireLogins(['app_db'], [{ name: 'app' }], scene.access, scene.context)).rejects.toThrow(
+    'starting with the restored data failed',
+  );
+});
