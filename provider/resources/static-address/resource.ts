@@ -205,7 +205,7 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
       INTERFACE: inputs.interface ?? '',
       REACHED_AT: reachedAt,
       SECTION: networkSection(inputs).trimEnd(),
-      CRASH_WATCH_SECONDS: String(this.trialSeconds),
+      TRIAL_SECONDS: String(this.trialSeconds),
     };
     const { command, stdin } = scriptCall({ shell: 'sh', text: script, variables });
     const { code, stdout, stderr } = await ssh.exec(command, { stdin, signal, timeoutSeconds: EXEC_SECONDS });
