@@ -80,7 +80,14 @@ export function checkAddress(address: string, path: string): Problem[] {
   if (isIP(address) === 0) return [{ path, message: `${shown} is not an IPv4 or IPv6 address` }];
   const canonical = canonicalAddress(address);
   const unusable = UNUSABLE_ADDRESSES.find(({ pattern }) => pattern.test(canonical));
-  return unusable ? [{ path, message: `${shown} is ${unusable.what}: other nodes cannot reach it` }] : [];
+  return unusable
+    ? [
+        {
+          path,
+          message: `${shown} is ${unusable.what}: other nodes cannot reach it; an address that is only for SSH belongs in \`host\``,
+        },
+      ]
+    : [];
 }
 
 const UNUSABLE_ADDRESSES = [

@@ -80,6 +80,8 @@ export interface DeclaredService {
   ports?: readonly PortModel[];
   /** Its spec in the release that should run. Default: unknown. */
   released?: ServiceSpec;
+  /** Ids of tasks whose crashes a release has excused. Default: none. */
+  excusedTasks?: readonly string[];
 }
 
 /** Lists the services that a stack should have: after a rollback or a failed deployment, those of the release that runs. */
@@ -92,13 +94,21 @@ export function declaredServices(
   // After a failure, some services may have kept their new version.
   const releasedAs = (name: string): ServiceSpec | undefined =>
     hasFailed ? undefined : specs?.find((spec) => spec.Name === name && !mayHaveStayed(spec, history));
+  const excusedTasks = history.releases.flatMap((release) => release.excusedTasks ?? []);
   if (specs && (hasFailed || history.rolledBackTo !== undefined)) {
     return specs.map(({ Name: name, Mode }) => {
-      return { name, stack, replicas: Mode.Replicated?.Replicas, released: releasedAs(name) };
+      return { name, stack, replicas: Mode.Replicated?.Replicas, released: releasedAs(name), excusedTasks };
     });
   }
   return Object.entries(model?.services ?? {}).map(([service, { deploy, ports }]) => {
     const name = `${stack}_${service}`;
-    return { name, stack, replicas: deploy.replicas, ports: hasFailed ? undefined : ports, released: releasedAs(name) };
+    return {
+      name,
+      stack,
+      replicas: deploy.replicas,
+      ports: hasFailed ? undefined : ports,
+      released: releasedAs(name),
+      excusedTasks,
+    };
   });
 }

@@ -68,4 +68,6 @@ export interface Passed extends Placed {
   inventory?: Inventory;
   /** The URLs of the stack's sites that work, or have worked at an earlier release. */
   workingUrls: string[];
+  /** Ids of the tasks that have crashed while they were waiting for another service. */
+  excusedTasks: string[];
 }

@@ -135,6 +135,7 @@ export class Rollout<Result> {
       ...this.begun.placed,
       services,
       inventory,
+      excusedTasks: [...(this.begun.firstStarts?.excused ?? [])],
       workingUrls: urlsToRecord(plan, checked, readings, context),
     });
   }
@@ -145,9 +146,13 @@ export class Rollout<Result> {
   }
 
   private get waves(): ReleasePlan['waves'] {
+    return this.plan.waves.flatMap((wave) => this.withDatabasesFirst(wave));
+  }
+
+  private withDatabasesFirst(names: readonly string[]): (readonly string[])[] {
     const { guard, touched } = this.checked;
     const specs = this.begun.all.specs.filter(({ Name }) => touched.has(Name));
-    return this.plan.waves.flatMap((wave) => (guard ? databasesFirst(wave, specs, guard.inventory) : [wave]));
+    return guard ? databasesFirst(names, specs, guard.inventory) : [names];
   }
 
   private get investigation(): Investigation {
@@ -219,7 +224,14 @@ export class Rollout<Result> {
     const demands = asBefore(this.checked.baseline, plan.timeoutSeconds);
     context.report?.({ state: 'running', label });
     const outcome = await undoDeployment(
-      { wave, found: placed.found, failed: new Set(failed.map(({ id }) => id)), unproven: this.unproven, demands },
+      {
+        wave,
+        found: placed.found,
+        failed: new Set(failed.map(({ id }) => id)),
+        unproven: this.unproven,
+        databasesAmong: (names) => this.withDatabasesFirst(names).slice(0, -1).flat(),
+        demands,
+      },
       access,
       context,
     );
@@ -230,13 +242,14 @@ export class Rollout<Result> {
     return outcome;
   }
 
-  /** Removes the new services whose set-up was killed, so that nothing is stored in a half-made database. */
+  /** Removes the new services whose set-up was cut short, so that nothing is stored in a half-made database. */
   private async removeHalfSetUp(): Promise<string[]> {
-    const { firstStarts } = this.begun;
+    const setUps = this.begun.firstStarts?.setUps;
+    if (!setUps) return [];
     const released = this.plan.current?.services.map(({ Name }) => Name) ?? [];
-    const killed = [...(firstStarts?.killed.keys() ?? [])].filter((name) => !released.includes(name));
-    for (const name of killed) await this.prune(({ Spec }) => Spec.Name === name);
-    return [...killed.map((name) => `${name} is removed again`), ...((await firstStarts?.markHalfSetUp()) ?? [])];
+    const added = [...setUps.cutShort.keys()].filter((name) => !released.includes(name));
+    for (const name of added) await this.prune(({ Spec }) => Spec.Name === name);
+    return [...added.map((name) => `${name} is removed again`), ...(await setUps.markHalfSetUp())];
   }
 
   /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */

@@ -4,6 +4,7 @@ import { messageOf } from '../../core/errors';
 import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
 import { type FailedDeployment, planUndo, sharesStorage, type UndoPlan } from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
+import { excludes } from '../../core/swarm/services/change';
 import { judgeConvergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { isJob } from '../../core/swarm/services/mode';
@@ -36,13 +37,15 @@ interface FailedRelease extends Pick<FailedDeployment, 'unproven'> {
   found: StackView;
   /** Ids of services. */
   failed: ReadonlySet<string>;
+  /** Returns those of these services that the others need as their databases. */
+  databasesAmong: (names: readonly string[]) => readonly string[];
   /** For the previous version. */
   demands: ServerDemands;
 }
 
 /** @returns what has become of the services, as parts of the error; empty if nothing was changed */
 export async function undoDeployment(
-  { wave, found, failed, unproven, demands }: FailedRelease,
+  { wave, found, failed, unproven, databasesAmong, demands }: FailedRelease,
   access: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
@@ -73,7 +76,36 @@ export async function undoDeployment(
     const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven }, services);
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
     const slow = slowToRevert(plan, services);
-    await revert(plan, slow, wave, onManager, context);
+    const before = new Set(tasks.map(({ ID }) => ID));
+    const databases = databasesAmong(plan.reverted.map(({ Spec }) => Spec.Name));
+    const first = plan.reverted.filter((one) => databases.includes(one.Spec.Name) && canReturnAlone(one, services));
+    const isFirst = ({ Name }: ServiceSpec): boolean => first.some(({ Spec }) => Spec.Name === Name);
+    try {
+      await revert(
+        { ...plan, reverted: first, discarded: [], restored: [] },
+        slow.filter(isFirst),
+        wave,
+        onManager,
+        context,
+      );
+      await waitForPrevious(
+        wave,
+        first.map(({ Spec }) => Spec.Name),
+        before,
+        demands,
+        access,
+        context,
+      );
+    } finally {
+      const reverted = plan.reverted.filter(({ Spec }) => !isFirst(Spec));
+      await revert(
+        { ...plan, reverted },
+        slow.filter((spec) => !isFirst(spec)),
+        wave,
+        onManager,
+        context,
+      );
+    }
     if (scheduled.length > 0)
       await onManager((manager) => applyServices(manager, newWave({ ...wave, specs: scheduled }), context));
     const selfReverted = services.filter(
@@ -87,7 +119,6 @@ export async function undoDeployment(
     const awaited = judgeConvergence(found.services, found.tasks, found.nodes)
       .services.filter(({ converged, id, name }) => (converged || wasStopped(id)) && returning.has(name))
       .map(({ name }) => name);
-    const before = new Set(tasks.map(({ ID }) => ID));
     const missing = await waitForPrevious(wave, awaited, before, demands, access, context);
     const predecessors = plan.restored.filter((spec) => stackOf(spec) !== wave.stack).map(({ Name }) => Name);
     missing.push(
@@ -129,6 +160,11 @@ function slowToRevert({ reverted }: UndoPlan, services: readonly ApiService[]): 
       ? [withoutUpdateStop(PreviousSpec)]
       : [];
   });
+}
+
+/** False if another service has a port or a volume of the previous version. */
+function canReturnAlone({ ID, Spec, PreviousSpec = Spec }: ApiService, services: readonly ApiService[]): boolean {
+  return !services.some((other) => other.ID !== ID && excludes(PreviousSpec, other.Spec));
 }
 
 function isAmong(specs: readonly ServiceSpec[], { Spec }: ApiService): boolean {

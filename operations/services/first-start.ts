@@ -1,32 +1,20 @@
 /** Follows the services that start for the first time, over all waves of a deployment. */
 import type { ApiTask } from '../../core/docker/types';
-import { messageOf } from '../../core/errors';
 import { failingHealthCheck, type HealthFault, wasKilled } from '../../core/swarm/causes/container';
-import { placeText } from '../../core/swarm/data/describe';
-import { describeHalfSetUp, type HalfSetUp } from '../../core/swarm/data/half-set-up';
-import { halfSetUpMarkers, mayHaveFiles } from '../../core/swarm/data/places';
-import type { SiteRoute } from '../../core/swarm/releases/servers';
+import { listensForOthers, type SiteRoute } from '../../core/swarm/releases/servers';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import type { Convergence, ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
-import {
-  describeWait,
-  type FirstStarts,
-  type KilledSetUp,
-  killedSetUp,
-  readinessOf,
-} from '../../core/swarm/services/rollout/first-start';
+import { describeWait, type FirstStarts, readinessOf } from '../../core/swarm/services/rollout/first-start';
 import { groupTasks, hasContainer, isEnded, isFailed, isWanted, lastOf } from '../../core/swarm/services/tasks';
-import { NodeReader } from '../data/reader';
 import { serversOf, tryServers } from '../health/network/servers';
-import { runOnFiles } from '../volumes/files';
 import { containerOf, type Investigation } from './diagnose';
+import { SetUpWatch } from './set-up';
 
 /** Pause between two looks at the health check of a starting task. */
 const LOOK_MS = 10_000;
 
 export class FirstStartWatch {
-  /** By the name of the service. */
-  readonly killed = new Map<string, KilledSetUp>();
+  readonly setUps: SetUpWatch;
   /** Ids of the crashed tasks that were only waiting for another service. */
   readonly excused = new Set<string>();
   /** Ids of the tasks that weren't ready when a task crashed, by the id of that task. */
@@ -39,7 +27,9 @@ export class FirstStartWatch {
     private readonly starts: FirstStarts,
     private readonly terms: { routes: readonly SiteRoute[]; limitSeconds: number },
     private readonly investigation: Investigation,
-  ) {}
+  ) {
+    this.setUps = new SetUpWatch(starts, terms.limitSeconds, investigation);
+  }
 
   has(service: string): boolean {
     return this.starts.specs.some(({ Name }) => Name === service);
@@ -71,50 +61,18 @@ export class FirstStartWatch {
     return tasks.filter((task) => !this.excused.has(task.ID) || last.includes(task));
   }
 
-  /** Fails the services whose set-up was killed, or whose health check can never pass. */
-  async judge(convergence: Convergence): Promise<Convergence> {
-    const services = await Promise.all(convergence.services.map((service) => this.judgeService(service)));
+  /** Fails the services whose set-up was cut short, or whose health check can never pass. */
+  async judge(convergence: Convergence, tasks: readonly ApiTask[]): Promise<Convergence> {
+    const services = await Promise.all(convergence.services.map((service) => this.judgeService(service, tasks)));
     return { ...convergence, services, failed: services.some(({ failed }) => failed) };
   }
 
-  /** Marks what the killed tasks have written, so that no later deployment starts on it unasked. @returns lines for the error */
-  async markHalfSetUp(): Promise<string[]> {
-    const { environment, machineOf, signal } = this.investigation;
-    const reader = new NodeReader(machineOf, signal);
-    const found: HalfSetUp[] = [];
-    const failures: string[] = [];
-    for (const { task, places } of this.killed.values()) {
-      const node = this.starts.inventory.nodes.find(({ ID }) => ID === task.NodeID);
-      if (!node) continue;
-      await reader.readDisks([node], places);
-      const disk = reader.disks.get(node.ID);
-      for (const place of places.filter((one) => mayHaveFiles(one, disk))) {
-        const markers = halfSetUpMarkers(place, disk);
-        try {
-          if (markers.length === 0) throw new Error('its files can’t be reached');
-          await runOnFiles((await reader.connect(node)).ssh, 'mark', markers, signal);
-          found.push({ place, node, markers });
-        } catch (error) {
-          failures.push(
-            `empty ${placeText(place)} before the next deployment: it may be half set up, and could not be marked: ${messageOf(error)}`,
-          );
-        }
-      }
-    }
-    const { cause, fixes } = describeHalfSetUp(found, environment);
-    return [...(found.length > 0 ? [cause] : []), ...fixes, ...failures];
-  }
-
-  private async judgeService(service: ServiceConvergence): Promise<ServiceConvergence> {
-    const { name, errors, suspect } = service;
-    const killed = killedSetUp(service, this.starts);
-    if (killed) {
-      this.killed.set(name, killed);
-      const meaning = 'it was killed during its first start';
-      // The usual advice names the service's log, which goes with the service.
-      const fix = '`journalctl` on its node may say what has killed it; prevent that, then deploy again';
-      return { ...service, failed: true, early: false, suspect: killed.task, errors: [...errors, meaning], fix };
-    }
+  private async judgeService(service: ServiceConvergence, tasks: readonly ApiTask[]): Promise<ServiceConvergence> {
+    const { name, suspect } = service;
+    const failure = await this.setUps.findFailure(service, tasks);
+    if (failure) return failure;
+    if (service.converged && this.setUps.unfinished.includes(name))
+      return { ...service, waitsFor: 'setting up its data' };
     const fault = this.has(name) && suspect?.Status.State === 'starting' ? await this.healthOf(suspect) : undefined;
     if (!suspect || !fault) return service;
     return { ...service, failed: service.failed || fault.lacksProgram, waitsFor: describeWait(suspect, fault) };
@@ -144,7 +102,7 @@ export class FirstStartWatch {
       const tried = await tryServers(servers, [], this.investigation);
       return [
         ...tasks.filter(({ Status }) => Status.State !== 'running' || readiness === 'completes'),
-        ...tried.flatMap(({ task, reading }) => (reading?.listeners.some(({ isLoopback }) => !isLoopback) ? [] : task)),
+        ...tried.flatMap(({ task, reading }) => (listensForOthers(reading) ? [] : task)),
       ];
     });
     return (await Promise.all(unready)).flat().map(({ ID }) => ID);

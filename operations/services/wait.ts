@@ -67,6 +67,7 @@ export async function waitForServices(
   const { before } = terms;
   const statuses = new Map<string, ApiTask['Status']>();
   const excused = firstStarts?.excused ?? new Set<string>();
+  const setUps = terms.lasting ? firstStarts?.setUps : undefined;
   let hasCrashed = false;
   const outcome = await pollUntilDone({ step: 'its services', intervalMs: POLL_INTERVAL_MS }, context, async () => {
     // A crashed service may be waiting for the database of another stack.
@@ -83,16 +84,25 @@ export async function waitForServices(
     const excusedSoFar = excused.size;
     const counted = (await firstStarts?.withoutExcusedCrashes(marked, view)) ?? marked;
     if (excused.size > excusedSoFar) servers?.restartClock();
-    const tasks = [...own.filter(({ ID }) => before.has(ID)), ...counted];
-    const ofSwarm = judgeConvergence(wanted, tasks, view.nodes, { before, touched });
-    const convergence = (await firstStarts?.judge(ofSwarm)) ?? ofSwarm;
+    const earlier = own.filter(({ ID }) => before.has(ID));
+    const ofSwarm = judgeConvergence(wanted, [...earlier, ...counted], view.nodes, { before, touched });
+    const convergence = (await firstStarts?.judge(ofSwarm, [...earlier, ...marked])) ?? ofSwarm;
     servers?.follow(convergence, { ...view, services: wanted });
     onRead?.(servers?.withFaults(convergence) ?? convergence);
     const ofTasks = progress.judge(convergence, Date.now(), view.tasks);
-    return servers && 'done' in ofTasks && !ofTasks.done.failed ? servers.judge(ofTasks.done) : ofTasks;
+    if (!('done' in ofTasks) || ofTasks.done.failed) return ofTasks;
+    if (setUps && (await setUps.isUnderWay(view))) {
+      servers?.restartClock();
+      return { pending: `${setUps.unfinished.join(', ')}: a new database, which doesn’t listen yet` };
+    }
+    return servers ? servers.judge(ofTasks.done) : ofTasks;
   });
-  if (terms.lasting && !outcome.failed)
-    await Promise.all(outcome.services.map((service) => warnOfCrashes(service, excused, investigation, context)));
+  if (!terms.lasting || outcome.failed) return outcome;
+  for (const name of setUps?.unfinished ?? []) {
+    const text = `${name} doesn’t listen after ${terms.limitSeconds} s, and may still be setting up its data`;
+    context.warn(withFix(text, 'check in its log that the set-up ends without an error'));
+  }
+  await Promise.all(outcome.services.map((service) => warnOfCrashes(service, excused, investigation, context)));
   return outcome;
 }
 

@@ -3,6 +3,7 @@ import type { ApiSwarmFile } from '../../core/docker/types';
 import { ApiError } from '../../core/docker/engine-api';
 import {
   begunConfig,
+  hasSetUps,
   type History,
   type HistoryConfig,
   historyOf,
@@ -11,6 +12,8 @@ import {
   releaseConfig,
   ROLLBACK_LABEL,
   rollbackConfig,
+  type SetUp,
+  setUpsConfig,
   withRelease,
 } from '../../core/swarm/releases/history';
 import { withoutRuns } from '../../core/swarm/schedules/marks';
@@ -53,6 +56,18 @@ export async function beginHistory(
   });
   const time = new Date(Math.max(...services.map(({ UpdatedAt }) => Date.parse(UpdatedAt)))).toISOString();
   await store(manager, stack, { number: 1, time, waves: [specs.map(({ Name }) => Name)], services: specs }, context);
+}
+
+/** Lets the next deployment judge these set-ups, in case this one doesn't see their end. A release removes the record. */
+export async function recordSetUps(
+  manager: ConnectedMachine,
+  stack: string,
+  setUps: readonly SetUp[],
+  context: Context,
+): Promise<void> {
+  const old = (await historyConfigs(manager, stack, context)).filter(hasSetUps);
+  if (setUps.length > 0) await create(manager, setUpsConfig(stack, setUps), context);
+  await removeAll(manager, old, context);
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Finds the volumes and folders whose first task was killed, and says how to go on. */
+/** Finds the volumes and folders whose set-up was cut short, and says how to go on. */
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { subcommandLine } from '../../command-line';
 import { quote } from '../../ssh/shell';
@@ -49,7 +49,7 @@ export function describeHalfSetUp(
     ];
   });
   return {
-    cause: `${places} may be half set up, as the first task there was killed: a database would start without its users or tables`,
+    cause: `${places} may be half set up, as the first task there has ended early: a database would start without its users or tables`,
     fixes,
   };
 }

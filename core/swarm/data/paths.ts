@@ -53,11 +53,20 @@ export function isDatabaseFolder(path: string, image: string, variables: readonl
 
 /** True if a command uses the image of a database only for its tools, as a service for dumps does. */
 export function runsClient(command: readonly string[]): boolean {
-  const text = command.join(' ');
   const client = /\b(psql|pg_dump(all)?|(mysql|mariadb-|mongo)dump|mongosh|(redis|valkey)-cli|sleep infinity)\b/;
+  return client.test(command.join(' ')) && !runsServer(command);
+}
+
+/** True if a command is known to start the server in the image of a database. */
+export function runsServer(command: readonly string[]): boolean {
   const server =
     /\b(entrypoint|pg_ctl|exec postgres|mysqld|mariadbd|mongod|(redis|valkey)-server)\b|^-|(^|[;&\n] *)postgres\b/;
-  return client.test(text) && !server.test(text);
+  return command.length === 0 || server.test(command.join(' '));
+}
+
+/** True for the folder of a database whose image creates users and runs scripts only while that folder is empty. */
+export function isSetUpByEntrypoint(path: string): boolean {
+  return /^\/((var\/lib|bitnami)\/(postgresql|mysql|mariadb|mongodb|clickhouse)|data\/db)(\/|$)/.test(path);
 }
 
 /** True if a service may be a database, by its name, its image or its variables. Only its image can tell for sure. */

@@ -150,7 +150,7 @@ export function isMarkedOn(place: Place, disk: Disk | undefined): boolean | unde
 }
 
 /**
- * Returns the files that mark a volume or folder whose first task was killed. They are among its files, so that whatever
+ * Returns the files that mark a volume or folder whose set-up was cut short. They are among its files, so that whatever
  * removes or replaces those files ends the mark too.
  */
 export function halfSetUpMarkers(place: Place, disk: Disk | undefined): string[] {

@@ -16,7 +16,7 @@ export interface NewEngine {
 }
 
 /** Systems for which Docker's repository has its current version. */
-const SUPPORTED = /^(debian 1[2-9]|ubuntu 2[2-9])\b/;
+const GETS_NEWEST = /^(debian 1[2-9]|ubuntu 2[2-9])\b/;
 
 export function engineVersionFindings(machines: readonly NewEngine[], { source, version }: DeclaredEngine): Finding[] {
   // A pin or a binding source gives all machines the same Docker.
@@ -24,7 +24,7 @@ export function engineVersionFindings(machines: readonly NewEngine[], { source, 
   const installsNewest = source?.kind === 'docker' && source.url === undefined;
   const [first, ...others] = machines.flatMap(({ name, distribution, hasDocker, info }) => {
     if (info) return { name, version: info.ServerVersion, text: `keeps Docker ${info.ServerVersion}` };
-    const isKnown = !hasDocker && installsNewest && SUPPORTED.test(distribution);
+    const isKnown = !hasDocker && installsNewest && GETS_NEWEST.test(distribution);
     return isKnown ? { name, version: GOOD_RELEASE.join('.'), text: 'gets the newest Docker' } : [];
   });
   if (!first) return [];

@@ -3,11 +3,12 @@
  * history. The config holds the specs of the services, but no contents of secrets. That exposes nothing new: anyone who
  * can read configs can also inspect the services.
  */
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { STACK_LABEL, type SwarmObject } from '../../compose/objects';
 import type { ApiSwarmFile, ServiceSpec } from '../../docker/types';
 import { grouped } from '../../records';
+import type { Place } from '../data/places';
 import { type Fingerprint, fingerprintService, isSame } from '../services/fingerprint';
 import { runningOnce } from '../services/jobs';
 import { withoutMarks } from '../volumes/marks';
@@ -23,6 +24,9 @@ export const ROLLBACK_LABEL = 'pulumi-swarm.rolled-back-to';
 
 /** Label of the config that marks a stack whose first deployment has begun, until its first release. */
 const BEGUN_LABEL = 'pulumi-swarm.begun';
+
+/** Label of the record of the set-ups that no release has completed; its value is the version of the format. */
+const SET_UPS_LABEL = 'pulumi-swarm.set-ups';
 
 /** A deployment that has succeeded. */
 export interface Release {
@@ -42,6 +46,19 @@ export interface Release {
   workingUrls?: string[];
   /** The ports that weren't open to all, such as `8080/tcp`. Absent up to 0.3.0. */
   privatePorts?: string[];
+  /** Ids of the tasks that have crashed in a first start, while they were waiting for another service. Default: none. */
+  excusedTasks?: string[];
+}
+
+/** A service that starts on empty volumes or folders. */
+export interface SetUp {
+  service: string;
+  /** True if its image sets up a database there before it opens a port. */
+  isDatabase: boolean;
+  /** Those that were empty, by the id of the node. */
+  places: Record<string, Place[]>;
+  /** Ids of the tasks that it had before. */
+  earlierTasks: string[];
 }
 
 export interface History {
@@ -49,6 +66,8 @@ export interface History {
   releases: Release[];
   /** Number of the release that `rollback` has returned to since the last deployment. */
   rolledBackTo?: number;
+  /** Those of the last deployment, if it has failed or was interrupted. */
+  setUps?: SetUp[];
 }
 
 /** A config to create. */
@@ -83,6 +102,18 @@ export function begunConfig(stack: string): HistoryConfig {
   };
 }
 
+export function setUpsConfig(stack: string, setUps: readonly SetUp[]): HistoryConfig {
+  return {
+    name: configName(stack, `set-ups.${randomUUID().slice(0, 8)}`),
+    data: gzipSync(JSON.stringify(setUps)),
+    labels: { [STACK_LABEL]: stack, [SET_UPS_LABEL]: FORMAT },
+  };
+}
+
+export function hasSetUps({ Spec }: Pick<ApiSwarmFile, 'Spec'>): boolean {
+  return Spec.Labels?.[SET_UPS_LABEL] === FORMAT;
+}
+
 /** A name has at most 64 characters (swarmkit controlapi). */
 const LONGEST_STACK = 40;
 
@@ -94,7 +125,7 @@ function configName(stack: string, suffix: string): string {
 
 /** True for the configs that hold a history. */
 export function isOfHistory({ Spec: { Labels = {} } }: Pick<ApiSwarmFile, 'Spec'>): boolean {
-  return [RELEASE_LABEL, ROLLBACK_LABEL, BEGUN_LABEL].some((label) => label in Labels);
+  return [RELEASE_LABEL, ROLLBACK_LABEL, BEGUN_LABEL, SET_UPS_LABEL].some((label) => label in Labels);
 }
 
 /** Returns the history of each stack, by its name. */
@@ -106,16 +137,23 @@ export function historiesAmong(configs: readonly ApiSwarmFile[]): Map<string, Hi
 /** @param configs those of one stack */
 export function historyOf(configs: readonly ApiSwarmFile[]): History {
   const releases = configs.flatMap((config) => releaseIn(config) ?? []).sort((one, other) => other.number - one.number);
-  const [mark] = configs
-    .filter(({ Spec }) => Spec.Labels?.[ROLLBACK_LABEL] !== undefined)
-    .sort((one, other) => other.Version.Index - one.Version.Index);
-  return { releases, ...(mark && { rolledBackTo: Number(mark.Spec.Labels?.[ROLLBACK_LABEL]) }) };
+  const newestFirst = configs.toSorted((one, other) => other.Version.Index - one.Version.Index);
+  const mark = newestFirst.find(({ Spec }) => Spec.Labels?.[ROLLBACK_LABEL] !== undefined);
+  const setUps = newestFirst.find(hasSetUps);
+  return {
+    releases,
+    ...(mark && { rolledBackTo: Number(mark.Spec.Labels?.[ROLLBACK_LABEL]) }),
+    ...(setUps && { setUps: unpack(setUps) as SetUp[] }),
+  };
 }
 
 /** Returns undefined for another config, and for a release in a later format. */
-export function releaseIn({ Spec: { Labels, Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): Release | undefined {
-  if (Labels?.[RELEASE_LABEL] !== FORMAT) return undefined;
-  return JSON.parse(gunzipSync(Buffer.from(Data, 'base64')).toString()) as Release;
+export function releaseIn(config: Pick<ApiSwarmFile, 'Spec'>): Release | undefined {
+  return config.Spec.Labels?.[RELEASE_LABEL] === FORMAT ? (unpack(config) as Release) : undefined;
+}
+
+function unpack({ Spec: { Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): unknown {
+  return JSON.parse(gunzipSync(Buffer.from(Data, 'base64')).toString());
 }
 
 /** Returns the release that should run now. */

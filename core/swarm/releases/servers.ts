@@ -45,6 +45,10 @@ export function isServer(spec: ServiceSpec, routes: readonly SiteRoute[]): boole
   return !isAnyJob(spec) && (hasPort || routes.some(({ service }) => service === spec.Name));
 }
 
+export function listensForOthers(reading: ServerReading | undefined): boolean {
+  return reading?.listeners.some(({ isLoopback }) => !isLoopback) ?? false;
+}
+
 /** Lists the URLs that have answered without a server error. 401 and 404 are answers of a working server. */
 export function workingUrls({ answers }: ServerReading): string[] {
   return [...answers].flatMap(([url, answer]) => (typeof answer === 'number' && answer < 500 ? url : []));

@@ -71,7 +71,8 @@ export function judgeServices(declared: readonly DeclaredService[], surroundings
   const found = snapshot.services.flatMap((service) => {
     const own = byName.get(service.Spec.Name);
     if (isScheduled(service.Spec)) return stoppedSchedule(service, own);
-    const health = judgeTasks(service, tasks.get(service.ID) ?? [], stateful.get(service), surroundings);
+    const counted = tasks.get(service.ID)?.filter(({ ID }) => !own?.excusedTasks?.includes(ID)) ?? [];
+    const health = judgeTasks(service, counted, stateful.get(service), surroundings);
     return own ? comparedWith(own, service, health) : health;
   });
   const present = new Set(snapshot.services.map(({ Spec }) => Spec.Name));

@@ -27,7 +27,7 @@ import type { DataAccess } from '../../../operations/data/reader';
 import { release, type ReleaseAccess } from '../../../operations/release';
 import type { Passed, Placed, ReleasePlan } from '../../../operations/release/plan';
 import { endHandovers } from '../../../operations/stacks/data-images';
-import { beginHistory, readHistory, recordRelease } from '../../../operations/stacks/history';
+import { beginHistory, readHistory, recordRelease, recordSetUps } from '../../../operations/stacks/history';
 import { placeDuringOutage } from '../../../operations/stacks/outage';
 import { nameInStack, readStack } from '../../../operations/stacks/view';
 import type { OperationContext } from '../../protocol/resource';
@@ -131,7 +131,11 @@ async function planOf(
       const placed = await place(deployment, { guard, before }, run, access, context);
       placements = placed.placements;
       // The health check of the proxies waits by itself.
-      return { ...placed, firstStarts: name === HTTPS_STACK ? undefined : findFirstStarts(guard, current, Date.now()) };
+      if (name === HTTPS_STACK) return placed;
+      const firstStarts = findFirstStarts(guard, history, Date.now());
+      if (firstStarts.setUps.length > 0 || history.setUps)
+        await onManager((manager) => recordSetUps(manager, name, firstStarts.setUps, context));
+      return { ...placed, firstStarts };
     },
     takePorts: (specs) => others.take(name, specs),
     returnPorts: (created) => others.giveBack(name, created),
@@ -186,7 +190,7 @@ async function record(
   context: OperationContext,
 ): Promise<Record<string, Fingerprint>> {
   const { name, model, portRules } = deployment;
-  const { found: before, waves, placements, objects, inventory, workingUrls } = passed;
+  const { found: before, waves, placements, objects, inventory, workingUrls, excusedTasks } = passed;
   const { signal } = context;
   const specs = [...passed.specs];
   const privatePorts = servicePorts(name, model)
@@ -199,6 +203,7 @@ async function record(
     services: specs.map(withoutInterimPorts),
     workingUrls,
     privatePorts,
+    ...(excusedTasks.length > 0 && { excusedTasks }),
   };
   const { deployed, kept, dropped } = await onManager(async (manager) => {
     const history = await recordRelease(manager, name, released, context);

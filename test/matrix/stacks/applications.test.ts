@@ -141,7 +141,7 @@ it('a job outlasts the HEALTHCHECK of its image, and writes to a folder as its U
   expect([...(await machines.run(1, read)), ...(await machines.run(2, read))]).toEqual(['done']);
 });
 
-it('a database that is killed during its set-up fails the run, and the printed command leads to a whole one', async () => {
+it('a database that is killed during its set-up, or whose script fails, fails the run, and the printed command leads to a whole one', async () => {
   const volumes = [`data:${DATA}`, './init.sh:/docker-entrypoint-initdb.d/init.sh:ro'];
   const healthcheck = { test: 'pg_isready --host 127.0.0.1', interval: '5s' };
   project.setStack('half', { db: postgres({ volumes, healthcheck, mem_limit: '100M' }) }, { data: {} });
@@ -150,6 +150,12 @@ it('a database that is killed during its set-up fails the run, and the printed c
   expect(text).toMatch(/killed during its first start[^]*memory limit[^]*half_data on node. may be half set up/);
   expect(await fail(`${UP} --only half`)).toMatch(/no service was changed[^]*may be half set up/);
   await succeed(`${printed(text, /npx pulumi-swarm volumes remove .*/)} --yes`);
+  // Without a health check or a client, its task counts as running at once.
+  project.setStack('half', { db: postgres({ volumes, healthcheck: undefined }) }, { data: {} });
+  project.write('init.sh', 'sleep 20; psql --command "CREAT TABLE orders ()"');
+  const ofScript = await fail(`${UP} --only half`);
+  expect(ofScript).toMatch(/has ended during its first start[^]*CREAT TABLE[^]*may be half set up/);
+  await succeed(`${printed(ofScript, /npx pulumi-swarm volumes remove .*/)} --yes`);
   project.write('init.sh', 'psql --command "CREATE TABLE orders AS SELECT 4711"');
   await succeed(`${UP} --only half`);
   expect(await succeed('npx pulumi-swarm exec half_db -- psql -U postgres -c "TABLE orders"')).toContain('4711');

@@ -1,22 +1,22 @@
 /** Decides which services of a deployment start for the first time, and what the ends of their tasks mean. */
 import type { ApiService, ApiTask, ServiceSpec } from '../../../docker/types';
-import { type HealthFault, wasKilled } from '../../causes/container';
-import { wholePlaces } from '../../data/half-set-up';
+import type { HealthFault } from '../../causes/container';
 import { type Inventory, mountedData, serviceNamed } from '../../data/inventory';
 import { runsClient, suggestsDatabase } from '../../data/paths';
-import { contentOf, type Place } from '../../data/places';
 import type { DataPlan } from '../../data/plan';
-import type { Release } from '../../releases/history';
+import { currentRelease, type History, type SetUp } from '../../releases/history';
 import { isServer, type SiteRoute } from '../../releases/servers';
 import { imageOf } from '../../releases/undo';
 import { isScheduled } from '../../schedules/marks';
-import { isAnyJob, isJob } from '../mode';
-import { hasContainer, hasHealthCheck } from '../tasks';
-import { judgeService, type ServiceConvergence } from './convergence';
+import { isJob } from '../mode';
+import { hasHealthCheck } from '../tasks';
+import { judgeService } from './convergence';
 import { crashingServices } from './crash-loops';
+import { findSetUps } from './set-up';
 
 export interface FirstStarts {
   specs: readonly ServiceSpec[];
+  setUps: readonly SetUp[];
   /** The stack and its disks before the deployment. */
   inventory: Inventory;
 }
@@ -28,9 +28,10 @@ export interface FirstStarts {
  */
 export function findFirstStarts(
   { plan, inventory }: { plan: DataPlan; inventory: Inventory },
-  current: Release | undefined,
+  history: History,
   now: number,
 ): FirstStarts {
+  const current = currentRelease(history);
   const crashing = crashingServices(inventory, now).map(({ name }) => name);
   const hasWorked = ({ Name }: ServiceSpec): boolean => {
     const service = serviceNamed(Name, inventory);
@@ -42,28 +43,8 @@ export function findFirstStarts(
   const isSetUp = !current || added.some((spec) => mountedData({ spec }).length > 0);
   const isEmptied = ({ Name }: ServiceSpec): boolean =>
     plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
-  return { specs: plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec)), inventory };
-}
-
-/** The first task on new volumes or folders, which was killed. */
-export interface KilledSetUp {
-  task: ApiTask;
-  places: Place[];
-}
-
-/** A database only sets up an empty folder, so its next task would be healthy with half of its tables. */
-export function killedSetUp(service: ServiceConvergence, { specs, inventory }: FirstStarts): KilledSetUp | undefined {
-  const spec = specs.find(({ Name }) => Name === service.name);
-  if (!spec || isAnyJob(spec)) return undefined;
-  return [...service.places.values()].flatMap((tasks) => {
-    const [task] = tasks.filter(hasContainer).sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt));
-    if (!task || !wasKilled(task)) return [];
-    const disk = inventory.disks.get(task.NodeID ?? '');
-    const places = wholePlaces([spec], inventory).filter((place) =>
-      ['missing', 'empty'].includes(contentOf(place, disk)),
-    );
-    return places.length > 0 ? { task, places } : [];
-  })[0];
+  const specs = plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec));
+  return { specs, setUps: findSetUps(specs, inventory, history), inventory };
 }
 
 /**

@@ -3,6 +3,9 @@ import { setTimeout } from 'node:timers/promises';
 import { EngineApi } from '../../../../core/docker/engine-api';
 import type { ApiContainer } from '../../../../core/docker/types';
 import { withoutTimeToStart } from '../../../../core/swarm/services/health-checks';
+import { declaredServices } from '../../../../operations/health/declared';
+import { judgeServices } from '../../../../operations/health/workloads/services';
+import { readHistory } from '../../../../operations/stacks/history';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import type { Workload } from '../../../support/simulation/docker/workload';
@@ -82,6 +85,10 @@ describe('a database that takes a minute to set itself up', () => {
     crashFor(60);
     await data.up(settings);
     expect(taskIds().length).toBeGreaterThan(15);
+    const history = await data.access.onManager((manager) => readHistory(manager, 'app', data.access));
+    const services = declaredServices({ name: 'app', hasFailed: true }, history);
+    const judged = judgeServices(services, { snapshot: await data.app.look(), nodes: [], now: Date.now() });
+    expect(judged.map(({ restarts }) => restarts)).toEqual([undefined, undefined, undefined]);
     expect(data.app.scene.warnings).toEqual([]);
   });
 
@@ -116,6 +123,24 @@ it('a release of a database and its client replaces the database first, without 
   crashFor(10);
   await data.release();
   expect(data.app.scene.warnings).toEqual([]);
+});
+
+it('a failed release takes the database back before its client', async () => {
+  const environment = { DATABASE_URL: 'postgres://db/shop' };
+  data.others = { web: { image: 'web:1', environment }, other: { image: 'other:1' } };
+  await data.up({ healthcheck: CHECK });
+  data.others = { web: { image: 'web:2', environment }, other: { image: 'other:2', depends_on: ['web'] } };
+  workload.setUpTimes.set('postgres:17', 10_000);
+  workload.crashes.set('other:2', 1000);
+  await expect(data.release()).rejects.toThrow(/rolled back to the previous version: app_db, app_other, app_web$/m);
+  const startOf = (service: string): number =>
+    Math.max(
+      ...workload
+        .list()
+        .filter(({ ServiceID }) => ServiceID === data.app.scene.service(service).ID)
+        .map(({ CreatedAt }) => Date.parse(CreatedAt)),
+    );
+  expect(startOf('app_web') - startOf('app_db')).toBeGreaterThanOrEqual(10_000);
 });
 
 it('broken services don’t excuse each other', async () => {
@@ -186,6 +211,74 @@ describe('a first task that is killed', () => {
     await data.release();
     expect(data.app.scene.warnings.join()).toContain('app_db crashed once');
   });
+});
+
+describe('a database whose script fails after 40 s', () => {
+  const HALF = /has ended during its first start.*app_db is removed again.*app_data on n. may be half set up/;
+
+  beforeEach(() => {
+    workload.setUpTimes.set('postgres:17', 60_000);
+    workload.endings.set('postgres:17', [{ after: 40_000, status: 3 }]);
+  });
+
+  /** @returns the end of the deployment */
+  async function startAndWrite(): Promise<{ ending: Promise<string> }> {
+    const ending = data.up().then(String, String);
+    while (!workload.list().some(({ Status }) => Status.State === 'running')) await setTimeout(100);
+    data.write(PGDATA);
+    return { ending };
+  }
+
+  /** Lets the first deployment end early, by a service that can't work. */
+  async function leaveUnwatched(seconds: number): Promise<void> {
+    data.others = { web: { image: 'web:1', deploy: { restart_policy: { condition: 'none' } } } };
+    workload.crashes.set('web:1', 3000);
+    expect(await (await startAndWrite()).ending).toMatch(/app_web/);
+    expect(data.app.tasks()).toHaveLength(1);
+    data.others = {};
+    workload.remove(data.app.scene.service('app_web').ID);
+for (let passed = 0; passed < seconds; passed += 10) { await setTimeout(10_000);
+    data.app.scene.simulation.swarm.settle(); }
+  }
+
+  it('fails the run, although nothing waits for it', async () => {
+    expect(await (await startAndWrite()).ending).toMatch(HALF);
+    await expect(data.up()).rejects.toThrow(/no service was changed.*may be half set up/);
+  });
+
+  it.each([10, 3600])('fails the next run, %d s after a run that didn’t see it', async (seconds) => {
+    await leaveUnwatched(seconds);
+    const failure = await data.up().then(String, String);
+    expect(failure).toMatch(HALF);
+    for (const { files } of data.app.scene.simulation.machines)
+      files.remove(/ -- rm '?([^\s']+)/.exec(failure)?.[1] ?? '');
+    await data.up();
+  });
+
+  it('is not suspected if it has worked for long', async () => {
+    workload.endings.set('postgres:17', [{ after: 3000_000, status: 137 }]);
+    await leaveUnwatched(3600);
+    await data.up();
+    expect(data.rows(PGDATA)).toBe('rows');
+  });
+
+  it('may try again if it has written nothing', async () => {
+    await data.up();
+    expect(data.app.scene.warnings.join()).toContain('app_db crashed once');
+  });
+});
+
+it.each([
+  [{}, 'app_db doesn’t listen after 100 s', 120],
+  [{ command: ['-c', 'listen_addresses='] }, /^$/, 30],
+  [{ command: 'tail -f /dev/null' }, /^$/, 30],
+])('a new database with %j that never listens is released', async (settings, warning, seconds) => {
+  workload.servers.set('postgres:17', 'deaf');
+  data.inputs = { convergeTimeoutSeconds: 100 };
+  const start = Date.now();
+  await data.up(settings);
+  expect(data.app.scene.warnings.join()).toMatch(warning);
+  expect(Date.now() - start).toBeLessThan(seconds * 1000);
 });
 
 describe('a job with the image of a web server', () => {
