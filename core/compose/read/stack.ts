@@ -1,3 +1,4 @@
+import { boundFolder } from '../../swarm/data/places';
 import type { FileObjectModel, NetworkModel, StackModel, VolumeModel } from '../model';
 import {
   CONFIG_KEYS,
@@ -22,10 +23,11 @@ export function readModel(root: Cursor): StackModel {
   const networks = usesDefault
     ? { default: readNetwork(new Cursor(root.source, ['networks', 'default'], null)), ...declared }
     : declared;
+  const mounted = Object.values(services).flatMap(({ volumes }) => volumes.map(({ source }) => source));
   return {
     services,
     networks: sorted({ ...hostNetworkOf(root, declared), ...networks }),
-    volumes: section(root, 'volumes', readVolume),
+    volumes: section(root, 'volumes', (volume, key) => readVolume(volume, mounted.includes(key))),
     configs: section(root, 'configs', (config) => readFileObject(config.support(CONFIG_KEYS))),
     secrets: section(root, 'secrets', (secret) => readFileObject(secret.support(SECRET_KEYS))),
   };
@@ -86,12 +88,19 @@ function readNetwork(network: Cursor): NetworkModel {
   });
 }
 
-function readVolume(volume: Cursor): VolumeModel {
+function readVolume(volume: Cursor, isMounted: boolean): VolumeModel {
   volume.support(VOLUME_KEYS);
+  const options = volume.at('driver_opts').textMap();
+  // docker compose makes such a path absolute. A node would take it as it is, and keep a volume that can't be mounted.
+  if (isMounted && /^[.~]/.test(options.device ?? '') && boundFolder({ Options: options }) !== undefined) {
+    const fix =
+      'in place of this volume, mount the folder in the service, as in `./data:/data`; or name an absolute path of the nodes';
+    volume.at('driver_opts').at('device').report(`the nodes don’t have this folder of your computer; ${fix}`);
+  }
   return compact<VolumeModel>({
     ...readNaming(volume, ['driver', 'driver_opts', 'labels']),
     driver: volume.at('driver').text(),
-    driver_opts: volume.at('driver_opts').textMap(),
+    driver_opts: options,
     labels: volume.at('labels').textMap(),
   });
 }

@@ -64,7 +64,7 @@ it('writes the lines of a stack that a preview accepts without a warning, and ch
   });
   expect(said.join()).toContain('port 8000/tcp of shop_web: open to anybody');
   expect(said.join()).toMatch(
-    /without a backup.*\n {2}shop_folder-uploads\n\nPaths that must exist.*\n.*\n {2}\/srv\/x\n/,
+    /without a backup.*\n {2}shop_folder-uploads\n\nPaths that must exist.*\n.*\n.*\n {2}\/srv\/x\n/,
   );
   const environment = readYaml(JSON.stringify(settings()).replaceAll('"shop/', '"HOME/shop/'), folder());
   expect([environment.warnings, environment.volumes]).toEqual([[], { 'shop_folder-uploads': 'pinned' }]);
@@ -74,7 +74,30 @@ it('writes the lines of a stack that a preview accepts without a warning, and ch
 it('names the folders of the system that no server has', async () => {
   web('volumes: [/etc/ntfy:/a, /var/log/web:/b, /etc/localtime:/c:ro, /proc:/d:ro, /:/e:ro]');
   await add();
-  expect(said.join()).toMatch(/Paths that must exist.*\n.*\n {2}\/etc\/ntfy\n {2}\/var\/log\/web\n\n/);
+  expect(said.join()).toMatch(/Paths that must exist.*\nTo send files.*\n.*\n {2}\/etc\/ntfy\n {2}\/var\/log\/web\n\n/);
+});
+
+it.each([
+  ['"80:80"', true],
+  ['{ target: 80, published: 80, mode: host }', false],
+])('says whether the port %s hides its clients', async (port, isHidden) => {
+  web(`ports: [${port}]`);
+  await add();
+  expect(said.join().includes('hides the addresses')).toBe(isHidden);
+});
+
+it('names a service that may be meant to run once', async () => {
+  const step = { image: 'app:1', command: 'work', depends_on: ['store'] };
+  const services = {
+    store: { image: 'store:1', command: 'serve' },
+    buckets: step,
+    worker: { ...step, restart: 'always' },
+    migrate: step,
+    web: { ...step, ports: ['80:80'], depends_on: { migrate: { condition: 'service_completed_successfully' } } },
+  };
+  write('shop/compose.yaml', JSON.stringify({ services }));
+  await add();
+  expect(/replicated-job }`:((\n {2}\w+)+)/.exec(said.join())?.[1]).toBe('\n  shop_buckets');
 });
 
 it('names the ports that another stack or the proxies have', async () => {

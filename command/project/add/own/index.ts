@@ -29,7 +29,7 @@ import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
 import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
-import { dataNotes, downtimeNotes, portNotes, section } from './notes';
+import { dataNotes, downtimeNotes, oneShotNotes, portNotes, section } from './notes';
 import { type DotenvValues, findPasswords, passwordNotes, type Passwords } from './passwords';
 import { takenPortNotes } from './taken-ports';
 import { variablesFor } from './variables';
@@ -142,6 +142,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       'On several nodes, this works differently than under docker compose:',
       socketWarnings(parsed, [valueAt(settings, ['nodes'])].flat().length).map(formatProblem),
     ),
+    ...oneShotNotes(stack, parsed.model),
     ...dataNotes(settings, stack, parsed.model),
     ...downtimeNotes(
       stack,

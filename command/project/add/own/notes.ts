@@ -43,7 +43,26 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
       ([name]) =>
         `every port of ${stack}_${name}, which is on its node's network: open to ${isDropped ? `the sources in ${keys.join('.')}` : 'anybody'}`,
     );
-  return section('Ports:', [...published, ...onHost]);
+  const hidesClients = ports.some((port) => port.mode !== 'host' && !port.loopback);
+  return [...section('Ports:', [...published, ...onHost]), ...(hidesClients ? HIDDEN_CLIENTS : [])];
+}
+
+const HIDDEN_CLIENTS = [
+  'Swarm hides the addresses of clients. If a service needs them, give it a site,',
+  'or write its port like this: { target: 80, published: 8000, mode: host }',
+];
+
+/** Names the services that look like a step of a set-up, which docker compose runs once. Only the user can tell. */
+export function oneShotNotes(stack: string, { services }: StackModel): string[] {
+  const names = Object.entries(services).flatMap(([name, { command, entrypoint, depends_on = {}, ports, deploy }]) => {
+    const isStep = (command ?? entrypoint) !== undefined && Object.keys(depends_on).length > 0;
+    const isMeantToLast = ports.length > 0 || deploy.restart_policy?.condition === 'any';
+    return isStep && !isMeantToLast && deploy.mode === 'replicated' ? `${stack}_${name}` : [];
+  });
+  return section(
+    'These services have to keep running. If one is meant to run once and end,\ngive it `deploy: { mode: replicated-job }`:',
+    names,
+  );
 }
 
 /** Reads the rules without validating them. The preview reports invalid rules. */

@@ -125,6 +125,19 @@ describe('a network, volume, config or secret that a service refers to', () => {
     expect(problemsOf(serviceWith(line))).toEqual([`compose.yaml:4: services.web.${message}`]);
   });
 
+  it.each([
+    ['./data', ['data:/data'], 1],
+    ['~/data', ['data:/data'], 1],
+    ['/srv/data', ['data:/data'], 0],
+    ['./data', [], 0],
+  ])('that stands for the folder %s, with the mounts %j, has %d problems', (device, volumes, count) => {
+    const data = { driver_opts: { type: 'none', o: 'bind', device } };
+    const text = JSON.stringify({ services: { web: { image: 'web', volumes } }, volumes: { data } });
+    expect(problemsOf(text)).toEqual(
+      Array(count).fill(expect.stringMatching(/device: the nodes don’t have this folder/)),
+    );
+  });
+
   it('may have no settings if it is external; for a network, that is only a warning', () => {
     const external = '{external: true, driver: local}';
     expect(problemsOf(`${serviceWith()}volumes: {data: ${external}}\n`)).toEqual([

@@ -237,8 +237,10 @@ describe('a database whose script fails after 40 s', () => {
     expect(data.app.tasks()).toHaveLength(1);
     data.others = {};
     workload.remove(data.app.scene.service('app_web').ID);
-for (let passed = 0; passed < seconds; passed += 10) { await setTimeout(10_000);
-    data.app.scene.simulation.swarm.settle(); }
+    for (let passed = 0; passed < seconds; passed += 10) {
+      await setTimeout(10_000);
+      data.app.scene.simulation.swarm.settle();
+    }
   }
 
   it('fails the run, although nothing waits for it', async () => {
