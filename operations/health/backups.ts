@@ -92,6 +92,7 @@ export function backupFindings(environment: string, backups: readonly BackupHeal
   const fixes: Partial<Record<BackupHealth['state'], string>> = {
     stopped: commandLine('up', environment, '--refresh'),
     outdated: commandLine('up', environment),
+    unknown: `check that the node answers and isn’t overloaded, then run: ${commandLine('status', environment)}`,
   };
   const failures = backups
     .filter(({ problems }) => problems.length > 0)
