@@ -1,11 +1,11 @@
 /** Judges the last backup of each machine, for `status`. */
-import { type Cause } from '../../core/swarm/causes/cause';
+import type { Cause } from '../../core/swarm/causes/cause';
 import { unfinishedRestore } from '../../core/swarm/restore/loss';
 import { align } from '../../core/text/columns';
-import { commandLine } from '../../core/command-line';
+import { commandLine, subcommandLine } from '../../core/command-line';
 import { type BackupResult, parseResult, warningsIn, withoutWarnings } from '../backup/result';
 import { formatTime } from '../backup/snapshots';
-import { type Finding } from './findings';
+import type { Finding } from './findings';
 
 export interface BackupHealth {
   node: string;
@@ -92,7 +92,7 @@ export function backupFindings(environment: string, backups: readonly BackupHeal
   const fixes: Partial<Record<BackupHealth['state'], string>> = {
     stopped: commandLine('up', environment, '--refresh'),
     outdated: commandLine('up', environment),
-    unknown: `check that the node answers and isn’t overloaded, then run: ${commandLine('status', environment)}`,
+    unknown: `check that the node answers and isn’t overloaded, then run: ${subcommandLine('status', environment)}`,
   };
   const failures = backups
     .filter(({ problems }) => problems.length > 0)

@@ -77,34 +77,16 @@ export async function undoDeployment(
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
     const slow = slowToRevert(plan, services);
     const before = new Set(tasks.map(({ ID }) => ID));
-    const databases = databasesAmong(plan.reverted.map(({ Spec }) => Spec.Name));
-    const first = plan.reverted.filter((one) => databases.includes(one.Spec.Name) && canReturnAlone(one, services));
-    const isFirst = ({ Name }: ServiceSpec): boolean => first.some(({ Spec }) => Spec.Name === Name);
+    // Only wait for services that ran before the deployment: the rollback won't repair the others.
+    const working = workingIn(found);
+    const alone = plan.reverted.filter((one) => canReturnAlone(one, services)).map(({ Spec }) => Spec.Name);
+    const databases = databasesAmong(alone).filter((name) => working.includes(name));
+    const [first, rest] = splitOff(databases, { ...plan, slow });
     try {
-      await revert(
-        { ...plan, reverted: first, discarded: [], restored: [] },
-        slow.filter(isFirst),
-        wave,
-        onManager,
-        context,
-      );
-      await waitForPrevious(
-        wave,
-        first.map(({ Spec }) => Spec.Name),
-        before,
-        demands,
-        access,
-        context,
-      );
+      await revert(first, wave, onManager, context);
+      await waitForPrevious(wave, databases, before, demands, access, context);
     } finally {
-      const reverted = plan.reverted.filter(({ Spec }) => !isFirst(Spec));
-      await revert(
-        { ...plan, reverted },
-        slow.filter((spec) => !isFirst(spec)),
-        wave,
-        onManager,
-        context,
-      );
+      await revert(rest, wave, onManager, context);
     }
     if (scheduled.length > 0)
       await onManager((manager) => applyServices(manager, newWave({ ...wave, specs: scheduled }), context));
@@ -113,12 +95,7 @@ export async function undoDeployment(
     );
     const back = [...plan.reverted.map(({ Spec }) => Spec.Name), ...plan.restored.map(({ Name }) => Name)];
     const returning = new Set([...back, ...selfReverted.map(({ Spec }) => Spec.Name), ...slow.map(({ Name }) => Name)]);
-    const wasStopped = (id: string): boolean =>
-      found.services.some(({ ID, Spec }) => ID === id && isStoppedForUpdate(Spec));
-    // Only wait for services that ran before the deployment: the rollback won't repair the others.
-    const awaited = judgeConvergence(found.services, found.tasks, found.nodes)
-      .services.filter(({ converged, id, name }) => (converged || wasStopped(id)) && returning.has(name))
-      .map(({ name }) => name);
+    const awaited = working.filter((name) => returning.has(name));
     const missing = await waitForPrevious(wave, awaited, before, demands, access, context);
     const predecessors = plan.restored.filter((spec) => stackOf(spec) !== wave.stack).map(({ Name }) => Name);
     missing.push(
@@ -171,10 +148,32 @@ function isAmong(specs: readonly ServiceSpec[], { Spec }: ApiService): boolean {
   return specs.some(({ Name }) => Name === Spec.Name);
 }
 
-/** @param slow see {@link slowToRevert} */
+function workingIn({ services, tasks, nodes }: StackView): string[] {
+  const stopped = services.filter(({ Spec }) => isStoppedForUpdate(Spec)).map(({ ID }) => ID);
+  return judgeConvergence(services, tasks, nodes)
+    .services.filter(({ converged, id }) => converged || stopped.includes(id))
+    .map(({ name }) => name);
+}
+
+interface Reversal extends Omit<UndoPlan, 'upgraded'> {
+  /** See {@link slowToRevert}. */
+  slow: readonly ServiceSpec[];
+}
+
+/** Returns the reversal of the services with these names, and the rest. */
+function splitOff(names: readonly string[], all: Reversal): [Reversal, Reversal] {
+  const part = (isNamed: boolean): Pick<Reversal, 'reverted' | 'slow'> => ({
+    reverted: all.reverted.filter(({ Spec }) => names.includes(Spec.Name) === isNamed),
+    slow: all.slow.filter(({ Name }) => names.includes(Name) === isNamed),
+  });
+  return [
+    { ...part(true), discarded: [], restored: [] },
+    { ...all, ...part(false) },
+  ];
+}
+
 async function revert(
-  { reverted, discarded, restored }: UndoPlan,
-  slow: readonly ServiceSpec[],
+  { reverted, discarded, restored, slow }: Reversal,
   wave: Wave,
   onManager: RunOnManager,
   context: StepContext,

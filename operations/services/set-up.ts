@@ -31,7 +31,7 @@ export class SetUpWatch {
   /** By the name of the service. */
   readonly cutShort = new Map<string, FirstTask>();
   /** Names of the databases that didn't listen at the last look. */
-  unfinished: string[];
+  unfinished: string[] = [];
   /** Ids of the tasks that have crashed without writing a file. The next task is the first one then. */
   private readonly harmless = new Set<string>();
   private firstLook?: number;
@@ -42,9 +42,7 @@ export class SetUpWatch {
     private readonly starts: FirstStarts,
     private readonly limitSeconds: number,
     private readonly investigation: Investigation,
-  ) {
-    this.unfinished = starts.setUps.filter(({ isDatabase }) => isDatabase).map(({ service }) => service);
-  }
+  ) {}
 
   /** @param tasks may include those of other services @returns the service as failed; undefined unless its set-up was cut short */
   async findFailure(service: ServiceConvergence, tasks: readonly ApiTask[]): Promise<ServiceConvergence | undefined> {
@@ -68,9 +66,11 @@ export class SetUpWatch {
    * with a health check such as `pg_isready`, which asks the temporary server.
    */
   async isUnderWay(swarm: SwarmSnapshot): Promise<boolean> {
+    const databases = this.starts.setUps.filter(({ isDatabase }) => isDatabase).map(({ service }) => service);
+    const open = this.firstLook === undefined ? databases : this.unfinished;
     this.firstLook ??= Date.now();
     if (Date.now() - this.lastLook >= LOOK_MS) {
-      const services = this.unfinished.flatMap((name) => serviceNamed(name, swarm) ?? []);
+      const services = open.flatMap((name) => serviceNamed(name, swarm) ?? []);
       const servers = services.flatMap((service) => (hasOnlySocket(service.Spec) ? [] : serversOf(service, swarm)));
       const tried = await tryServers(servers, [], this.investigation);
       const silent = tried.filter(({ reading, error }) => error === undefined && !listensForOthers(reading));
