@@ -21,6 +21,9 @@ function hasNeededSecret({ type, inputs, outputs }: StoredResource, withLogins: 
   const { name, model, portRules, convergeTimeoutSeconds, registries, volumes }: Record<string, unknown> = {
     ...inputs,
   };
+  // `deployed` is one secret after a failure or a rollback, and only its value tells these apart.
+  const { deployed }: Record<string, unknown> = { ...outputs };
+  if (type === 'swarm:index:Stack' && isRecord(deployed) && SIGNATURE_KEY in deployed) return true;
   const read: Record<string, unknown> = {
     'pulumi:providers:swarm': inputs,
     'swarm:index:Node': inputs,

@@ -22,7 +22,7 @@ export interface FailureParts {
   cause: string;
   /** Lines to show below the cause, such as the last output of a command. */
   details?: readonly string[];
-  /** Machine, step and cause as a heading and further lines, for the command's screen. Default: they fit on one line. */
+  /** Machine, step and cause as a heading and further lines. Default: they fit on one line. */
   report?: readonly string[];
   /** What the user can do about it. */
   fix?: string;

@@ -74,8 +74,9 @@ export function deploymentFindings(
   return findings;
 }
 
-function problem(message: string, fix: string, details: readonly string[] = []): Finding {
-  return { severity: 'problem', kind: 'deployment', message, details: [...new Set(details)].slice(0, MOST_NAMED), fix };
+function problem(message: string, fix: string, errors: readonly string[] = []): Finding {
+  const details = [...new Set(errors)].slice(0, MOST_NAMED).flatMap((error) => error.split('\n'));
+  return { severity: 'problem', kind: 'deployment', message, details, fix };
 }
 
 function listOf(steps: readonly UnfinishedStep[]): string {

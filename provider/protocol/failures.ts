@@ -4,7 +4,6 @@ import { Any } from 'google-protobuf/google/protobuf/any_pb';
 import { ErrorResourceInitFailed } from '@pulumi/pulumi/proto/provider_pb';
 import { Status } from '@pulumi/pulumi/proto/status_pb';
 import { StepError } from '../../core/errors';
-import { SCREEN_VARIABLE } from '../../core/progress';
 import { type PropertyMap } from '../../core/state/values';
 import { writeInputs, writeOutputs } from './properties';
 import { type AnyResource, IncompleteError } from './resource';
@@ -47,7 +46,7 @@ export function operationError(error: unknown, failed?: Failed): grpc.ServiceErr
 function textOf(error: Error): string {
   if (process.env.SWARM_DEBUG && error.stack !== undefined) return error.stack;
   const failure = error instanceof IncompleteError ? error.cause : error;
-  return process.env[SCREEN_VARIABLE] && failure instanceof StepError ? failure.inLines : error.message;
+  return failure instanceof StepError ? failure.inLines : error.message;
 }
 
 /** Rejects a method of the protocol that this provider does not need. */

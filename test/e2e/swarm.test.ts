@@ -111,7 +111,7 @@ describe('an application under load (the long form: matrix/stacks/releases)', ()
 
   it('keeps its version if the migration fails', async () => {
     const { text } = await underLoad(() => release({ VERSION: 'v4', MIGRATION: 'echo no such table; exit 1' }));
-    expect(text).toMatch(/shop_migrate .*no such table/);
+    expect(text).toMatch(/shop_migrate has failed\n[^]*last log lines:\n +no such table/);
     expect(await versions()).toEqual(['v2', 'VERSION=v2']);
   });
 

@@ -83,21 +83,23 @@ export function stillUnfinished(
   return steps.length === 0 && repaired.length > 0 ? undefined : { ...stored, steps };
 }
 
-const LONGEST_ERROR = 400;
+const LONGEST_LINE = 400;
+const MOST_LINES = 20;
 
-/** Returns an error on one line, without its fix. Its details, such as the output of a build, are left out. */
+/** Returns an error without its fix. Its details, such as the output of a build, are left out. */
 export function causeIn(error: string): string {
   const [heading = '', ...rest] = stripVTControlCharacters(error)
     .trim()
     .replace(/\n {2}fix: [^]*/, '')
     .split('\n');
   // The heading of a failed release has no cause.
-  const lines = heading.includes(': ') || rest.length === 0 ? [heading] : [heading, ...rest];
-  const cause = printable(
-    lines
-      .map((line) => line.trim())
-      .join('; ')
-      .replaceAll(':; ', ': '),
-  );
-  return cause.length > LONGEST_ERROR ? `${cause.slice(0, LONGEST_ERROR)}…` : cause;
+  const lines = heading.includes(': ') || rest.length === 0 ? [heading] : rest.map((line) => line.replace(/^ {2}/, ''));
+  // The last lines say what has become of the services.
+  const kept =
+    lines.length > MOST_LINES ? [...lines.slice(0, MOST_LINES / 2), '…', ...lines.slice(-MOST_LINES / 2)] : lines;
+  return kept
+    .filter((line) => line.trim() !== '')
+    .map((line) => printable(line))
+    .map((line) => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}…` : line))
+    .join('\n');
 }

@@ -51,7 +51,7 @@ export class FailureRecord {
     if (error instanceof WaitAbandoned) return;
     const { context } = change;
     const message = error instanceof StepError ? error.inLines : messageOf(error);
-    // Masked first, as a secret is no longer recognised once its lines are joined or cut.
+    // Masked first, as a secret is no longer recognised once its lines are cut.
     const step = { urn: context.urn, error: causeIn(context.mask?.(message) ?? message) };
     await this.inSwarm(change, (access) =>
       changeUnfinishedDeployment(access, (stored) => withSteps(stored, [step])),

@@ -56,7 +56,7 @@ it('a release that keeps being killed at its memory limit goes back, and names t
   const limit = { deploy: { resources: { limits: { memory: '24M' } } } };
   declare({ web: service('hungry', hungry, limit), db, migrate: job('migrate') });
   const { text } = await environment.up();
-  expect(text).toMatch(/replica 1 failed \d times.*killed at its memory limit of 24M/);
+  expect(text).toMatch(/replica 1 failed \d times[^]*killed at its memory limit of 24M/);
   expect(text).toContain('rolled back to the previous version: app_web');
   expect((await machines.run(1, 'docker service inspect -f "{{json .Spec}}" app_web')).join()).toContain('first');
 });

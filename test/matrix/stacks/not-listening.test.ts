@@ -106,7 +106,7 @@ it('Automation API gets the same failure as an exception', async () => {
   );
   setWeb('deaf');
   const text = await project.fail('eval "$(npx pulumi-swarm env)" && node deploy.js');
-  expect(text).toMatch(/nothing answers at port 8081\/tcp.*rolled back to the previous version/);
+  expect(text).toMatch(/nothing answers at port 8081\/tcp[^]*rolled back to the previous version/);
   expect(await answers()).toEqual(['good', 'good']);
 });
 

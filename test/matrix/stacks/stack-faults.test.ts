@@ -96,9 +96,12 @@ describe('stacks on a running swarm', () => {
     it.each(FAILURES)('%s: names %s, and the fix', (stack, _fault, message) => {
       const lines = outcome.text.split('\n');
       // Pulumi's rows of progress have only the first line of an error; its diagnostics come last.
-      const at = lines.findLastIndex((line) => new RegExp(`stack ${stack}: .* failed: `).test(line));
-      expect(lines[at]).toMatch(message);
-      expect(lines[at + 1]).toMatch(/^\s+fix: /);
+      const at = lines.findLastIndex((line) =>
+        new RegExp(`stack ${stack}: .* failed: |the release of ${stack} has failed`).test(line),
+      );
+      const [error = ''] = lines.slice(at).join('\n').split('\n\n');
+      expect(error).toMatch(message);
+      expect(error).toMatch(/^\s+fix: /m);
     });
 
     it.each(['image', 'silent', 'bind'])('%s: is refused before any change', (stack) => {

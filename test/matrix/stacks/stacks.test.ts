@@ -140,7 +140,7 @@ describe('stacks that ship', () => {
       const before = await trial.running('redis_redis');
       const outcome = await trial.tryUp({ redis: redis('9', 11) });
       expect(outcome.succeeded).toBe(false);
-      expect(outcome.text).toMatch(/stack redis: waiting for its services failed: .*rolled back/);
+      expect(outcome.text).toMatch(/the release of redis has failed[^]*rolled back/);
       expect(outcome.text).toMatch(/no-such-setting/);
       const after = await trial.runningAgain('redis_redis', 11);
       expect(after.map((task) => task.image)).toEqual(Array(11).fill(image('redis:8')));

@@ -124,9 +124,13 @@ it('status names the cause of a failure under plain Pulumi, without a secret, un
   writeShop(3);
   simulation.faults.add({ request: UPDATE, refusal: new Refusal(400, `no good: ${PASSWORD}`) });
   await expectEnd(plainUp(), false);
-  expect(await expectEnd(inSecond('status'), false, 'its last deployment has failed.*\n.*no good')).not.toContain(
-    PASSWORD,
-  );
+  expect(
+    await expectEnd(
+      inSecond('status'),
+      false,
+      'its last deployment has failed; the last good deployment is release .*\n.*no good',
+    ),
+  ).not.toContain(PASSWORD);
   await expectEnd(plainUp(), true);
   expect(records()).toEqual([]);
   await expectEnd(inSecond('status'), true, 'home: healthy');

@@ -102,7 +102,7 @@ export const FAILURES: [string, string, RegExp][] = [
   [
     'silent',
     'a registry that does not answer',
-    /silent\.yaml:2: services\.app: .*cannot pull 10\.94\.0\.99:5000\/silent:1.*10\.94\.0\.99:5000/,
+    /silent\.yaml:2: services\.app: .*cannot pull 10\.94\.0\.99:5000\/silent:1.*10\.94\.0\.99:5000/s,
   ],
   [
     'bind',
@@ -112,12 +112,12 @@ export const FAILURES: [string, string, RegExp][] = [
   [
     'loop',
     'a new service that crashes again and again',
-    /loop\.yaml:2: services\.app: .*replica 1 failed \d+ times.*last log lines: .*it looks around \| .*it can not go on/,
+    /loop\.yaml:2: services\.app: .*replica 1 failed \d+ times.*last log lines:\n.*it looks around\n.*it can not go on/s,
   ],
   [
     'back',
     'an update that swarm has taken back',
-    /back\.yaml:2: services\.app: (?=.*rolled back).*task: non-zero exit \(3\)/,
+    /back\.yaml:2: services\.app: (?=.*rolled back).*task: non-zero exit \(3\)/s,
   ],
 ];
 

@@ -45,3 +45,10 @@ it('the cause of a failure is one printable line', () => {
   );
   expect(causeIn('x'.repeat(5000))).toHaveLength(401);
 });
+
+it('the cause of a failed release keeps its lines, and its end however long it is', () => {
+  const error = (log: string): string =>
+    `the release of shop has failed\n  shop_db has failed\n${log}  rolled back\n  fix: x`;
+  expect(causeIn(error('    no table\n    \n'))).toBe('shop_db has failed\n  no table\nrolled back');
+  expect(causeIn(error('    x\n'.repeat(99)))).toMatch(/^shop_db has failed\n(.*\n){19}rolled back$/);
+});
