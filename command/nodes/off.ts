@@ -71,6 +71,7 @@ function consequences(target: Target, resources: StoredResource[]): string {
     ...(services.length > 0 ? [`  stop        ${services.join(', ')}`] : []),
     `  switch off  ${machines.join(', ')}`,
     "Volumes stay. Machines that can't be woken have to be switched on by hand.",
+    '`on` will deploy what the files say, also after an edit or a rollback.',
   ].join('\n');
 }
 
@@ -111,8 +112,9 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   if (failures.length > 0) throw new Error(failures.join('\n'));
   writeRecord(project.folder, environment, record);
   const note = lastManager === undefined ? '' : `; ${lastManager}, the last manager, has the newest state of the swarm`;
-  console.log(`\nAll ${machines.length} machines are off${note}`);
-  console.log(`To switch them on: ${commandLine('on', environment)}`);
+  const isAlone = machines.length === 1;
+  console.log(isAlone ? '\nThe machine is off' : `\nAll ${machines.length} machines are off${note}`);
+  console.log(`To switch ${isAlone ? 'it' : 'them'} on: ${commandLine('on', environment)}`);
 }
 
 /**

@@ -15,9 +15,9 @@ import { showSummary } from '../deploy/summary/show-summary';
 import { prepareState, up } from '../deploy/up';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { readEnvironment, settingsIn } from '../project/environment-file';
-import { previewRun } from '../project/pulumi/preview';
+import { messagesIn } from '../project/pulumi/messages';
+import { type Preview, previewWithNotes } from '../project/pulumi/preview';
 import { resourcesOf } from '../project/pulumi/state';
-import type { Planned } from '../project/pulumi/steps';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { planLines } from '../screen/plan';
 import type { Screen } from '../screen/screen';
@@ -63,16 +63,21 @@ export function addOn(program: Command): void {
 
 /** Names what the files would change. Asks only on a terminal, as a start after a power cut must need nobody. */
 async function announceChanges(target: Target, screen: Screen, yes?: true): Promise<void> {
-  const planned = await tryPreview(target, screen);
-  const changes = planned ? planLines(planned, []) : ['  the changes are unknown, as their preview has failed'];
+  const preview = await tryPreview(target, screen);
+  const changes = preview ? changeLines(preview) : ['  the changes are unknown, as their preview has failed'];
   if (changes.length === 0) return;
   const text = ['`on` deploys what the files say, also after an edit or a rollback:', ...changes].join('\n');
   if (yes ?? !canAsk()) print(`warning: ${text}`);
   else await confirm(target.environment, text);
 }
 
+function changeLines({ resources, diagnostics }: Preview): string[] {
+  const notes = diagnostics.flatMap(messagesIn).filter(({ severity }) => severity === 'info');
+  return planLines(resources, []).length > 0 ? planLines(resources, notes) : [];
+}
+
 /** Returns undefined after an error in the files. It must not keep the machines off, and the run reports it. */
-async function tryPreview(target: Target, screen: Screen): Promise<Planned[] | undefined> {
+async function tryPreview(target: Target, screen: Screen): Promise<Preview | undefined> {
   const { project, environment } = target;
   try {
     await project.setUp();
@@ -80,7 +85,7 @@ async function tryPreview(target: Target, screen: Screen): Promise<Planned[] | u
   } catch {
     return undefined;
   }
-  return screen.during('comparing the files with the state', () => previewRun(target, () => undefined));
+  return screen.during('comparing the files with the state', () => previewWithNotes(target, () => undefined));
 }
 
 /** Wakes the machines, and waits for them. */

@@ -34,7 +34,7 @@ export async function confirm(
   printError(`${consequences}\n`);
   if (!canAsk()) throw new Error(withFix(`${reason}, and there is no terminal to ask on`, ...fixes));
   process.stderr.write(`To continue, type the name of the environment (${environment}): `);
-  if ((await readLine())?.trim() !== environment) throw new Error('not confirmed, so nothing was removed or stopped');
+  if ((await readLine())?.trim() !== environment) throw new Error('not confirmed, so nothing was changed');
 }
 
 export function canAsk(): boolean {

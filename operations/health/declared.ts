@@ -94,7 +94,8 @@ export function declaredServices(
   // After a failure, some services may have kept their new version.
   const releasedAs = (name: string): ServiceSpec | undefined =>
     hasFailed ? undefined : specs?.find((spec) => spec.Name === name && !mayHaveStayed(spec, history));
-  const excusedTasks = history.releases.flatMap((release) => release.excusedTasks ?? []);
+  const excused = history.releases.flatMap((release) => release.excusedTasks ?? []);
+  const excusedTasks = excused.length > 0 ? excused : undefined;
   if (specs && (hasFailed || history.rolledBackTo !== undefined)) {
     return specs.map(({ Name: name, Mode }) => {
       return { name, stack, replicas: Mode.Replicated?.Replicas, released: releasedAs(name), excusedTasks };

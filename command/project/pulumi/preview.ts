@@ -28,11 +28,16 @@ export function readPreview(output: string): Preview {
  * Returns all resources, with what the run does to each; undefined if the preview fails, after telling at least one error.
  * @throws ProgramFailure if the user interrupts it
  */
-export async function previewRun(
+export async function previewRun(...parameters: Parameters<typeof previewWithNotes>): Promise<Planned[] | undefined> {
+  return (await previewWithNotes(...parameters))?.resources;
+}
+
+/** As {@link previewRun}, with the diagnostics in which the resources describe their changes. */
+export async function previewWithNotes(
   { project, environment, options }: Target,
   tell: (error: Message) => void,
   operation: 'up' | 'destroy' = 'up',
-): Promise<Planned[] | undefined> {
+): Promise<Preview | undefined> {
   const command = operation === 'up' ? ['preview'] : ['destroy', '--preview-only'];
   const passed = options.filter((option) => !NOT_FOR_PREVIEW.test(option));
   const { status, stdout, stderr } = await project.awaitPulumi([
@@ -43,7 +48,7 @@ export async function previewRun(
     ...PREVIEW_OPTIONS,
   ]);
   const preview = tryReadPreview(stdout);
-  if (status === 0 && preview) return preview.resources;
+  if (status === 0 && preview) return preview;
   const diagnostics = [
     ...(preview?.diagnostics ?? []),
     { severity: 'error', message: explainLock(environment, stderr) },

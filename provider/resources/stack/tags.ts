@@ -102,7 +102,7 @@ export function tagLines(
     if (hasFailed(users, before)) {
       return withData.length === 0
         ? lines(services, 'its tag is looked up again, as a newer image may fix the failure')
-        : lines(withData, 'has data, so its tag is not looked up again; to get a newer image, change `pull`');
+        : lines(withData, 'may have data, so its tag is not looked up again; to get a newer image, change `pull`');
     }
     const joining = services.filter(
       (service) => kept.has(service) && kept.get(service) !== deployedImage(before.outputs.deployed, service),

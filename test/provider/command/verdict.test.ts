@@ -182,7 +182,7 @@ it('after off, status says that the environment is off on purpose', async () => 
 it('on says first that it ends the rollback', async () => {
   for (const machine of simulation.machines) machine.setPower('on');
   expect(await environment.make('on')).toMatch(
-    /^warning: `on` deploys what the files say, also after an edit or a rollback:\n +~ .*shop/m,
+    /^warning: `on` deploys what the files say, also after an edit or a rollback:\n +~ .*shop\n +is rolled back to release \d+; /m,
   );
 });
 

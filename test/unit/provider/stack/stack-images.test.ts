@@ -164,7 +164,9 @@ describe('a tag that points to a newer image', () => {
       await fail('db:1@sha256:old', shop({}, { command: 'fail' }));
       await run.up(shop());
       expect(Object.values(images())).toEqual(['old', 'old', 'old', 'old']);
-      expect(run.lines).toContainEqual(expect.stringMatching(/^services\.db\.image: has data, so .* change `pull`/));
+      expect(run.lines).toContainEqual(
+        expect.stringMatching(/^services\.db\.image: may have data, so .* change `pull`/),
+      );
       await run.up(shop(), { pull: 'now' });
       expect(images()).toMatchObject({ app_db: 'new' });
       expect(run.lines).toContain('services.db.image: has data, and is upgraded if its tag has a newer image');
