@@ -128,11 +128,13 @@ wait_for_ssh() {
 # verify_login: logs in through the forward, and checks the host key that was created before the first boot.
 verify_login() {
   local answer tries=0
-  until answer=$(ssh -F none -i "$CLIENT_KEY" -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=yes \
+  # ConnectTimeout ends with the greeting, and a machine can hang after that.
+  until answer=$(timeout --foreground $((20 * SSH_TIMEOUT)) \
+    ssh -F none -i "$CLIENT_KEY" -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=yes \
     -o UserKnownHostsFile="$MACHINE_DIR/known_hosts" -o ConnectTimeout=$((5 * SSH_TIMEOUT)) -o LogLevel=ERROR \
     "root@$MACHINE_FORWARD" true 2>&1); do
     tries=$((tries + 1))
-    [ "$tries" -lt 5 ] || fail 'log in over SSH' "$(tail -n 1 <<<"$answer")" \
+    [ "$tries" -lt 5 ] || fail 'log in over SSH' "$(tail -n 1 <<<"${answer:-no answer}")" \
       "delete the machine ($LAB_HOME/lab machine down) and create it again"
     sleep 0.5
   done
