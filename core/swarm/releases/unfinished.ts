@@ -92,8 +92,9 @@ export function causeIn(error: string): string {
     .trim()
     .replace(/\n {2}fix: [^]*/, '')
     .split('\n');
-  // The heading of a failed release has no cause.
-  const lines = heading.includes(': ') || rest.length === 0 ? [heading] : rest.map((line) => line.replace(/^ {2}/, ''));
+  const causes = heading.includes(': ') ? [] : rest.map((line) => line.replace(/^ {2}/, ''));
+  // The heading of a failed release would only repeat that of `status`.
+  const lines = causes.length > 0 && heading.endsWith(' has failed') ? causes : [heading, ...causes];
   // The last lines say what has become of the services.
   const kept =
     lines.length > MOST_LINES ? [...lines.slice(0, MOST_LINES / 2), '…', ...lines.slice(-MOST_LINES / 2)] : lines;

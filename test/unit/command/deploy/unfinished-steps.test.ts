@@ -44,6 +44,7 @@ it('the cause of a failure is one printable line', () => {
     'node2: building failed: \\u0007exit code 2',
   );
   expect(causeIn('x'.repeat(5000))).toHaveLength(401);
+  expect(causeIn('this run would change services\n  stack app')).toBe('this run would change services\nstack app');
 });
 
 it('the cause of a failed release keeps its lines, and its end however long it is', () => {
