@@ -15,6 +15,7 @@ import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
 import type { Investigation } from '../services/diagnose';
 import { FirstStartWatch } from '../services/first-start';
+import { SetUpWatch } from '../services/set-up';
 import { overwriteStoppedPreviousSpec } from '../services/stop-for-update';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
 import { explainFailures } from '../stacks/failures';
@@ -33,6 +34,7 @@ import { demandsOf, urlsToRecord } from './demands';
 import { asBefore, judgeTasks, type Verdict } from './judge';
 import type { Placed, ReleasePlan } from './plan';
 import type { Checked } from './refusals';
+import { discardHalfSetUp, settleEarlierSetUps } from './set-ups';
 import { undoDeployment } from './undo';
 
 /** A failure that a second attempt may fix. */
@@ -65,6 +67,8 @@ interface Applied {
 
 export class Rollout<Result> {
   private applied?: Applied;
+  /** Absent for a service that belongs to no stack. */
+  private setUps?: SetUpWatch;
   private verdict?: Verdict;
   /** Names of the services of the waves so far. */
   private readonly awaited = new Set<string>();
@@ -81,10 +85,16 @@ export class Rollout<Result> {
   async apply(): Promise<void> {
     const { stack, logins, forcedIn, timeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = this.plan;
     const { environment, onManager } = this.access;
+    const setUps = stack === undefined ? undefined : new SetUpWatch(stack, limitSeconds, this.access, this.context);
+    this.setUps = setUps;
+    if (setUps)
+      await settleEarlierSetUps(setUps, { plan: this.plan, checked: this.checked }, this.access, this.context);
     const placed = await this.plan.place(this.checked.guard);
+    if (placed.firstStarts) await setUps?.begin(placed.firstStarts);
     const forced = forcedIn?.(placed.found) ?? new Map<string, number>();
     const terms = { routes: this.plan.routes ?? this.checked.baseline.routes, limitSeconds };
-    const firstStarts = placed.firstStarts && new FirstStartWatch(placed.firstStarts, terms, this.investigation);
+    const firstStarts =
+      setUps && placed.firstStarts && new FirstStartWatch(placed.firstStarts, setUps, terms, this.investigation);
     const specs = placed.specs.map((spec) => withTimeToStart(spec, firstStarts?.has(spec.Name) ?? false));
     const all = newWave({ environment, stack, logins, limitSeconds, forced, ...placed, specs });
     this.applied = { placed, all, firstStarts };
@@ -114,7 +124,7 @@ export class Rollout<Result> {
     const mayUndo = error instanceof StepError && ['failed', 'time-limit'].includes(error.kind);
     if (!mayUndo || error instanceof ConcurrentChangeError) return error;
     const failed = error instanceof ServicesFailed ? error.services : [];
-    const outcome = this.applied ? await this.goBack(failed) : [];
+    const outcome = this.applied ? await this.goBack(failed) : await this.removeHalfSetUp();
     // A database may run although the release has failed.
     if (!(error instanceof NoManager)) await this.recordData();
     const { cause, report = [`${error.parts.machine}: ${error.parts.step} failed: ${cause}`] } = error.parts;
@@ -242,14 +252,8 @@ export class Rollout<Result> {
     return outcome;
   }
 
-  /** Removes the new services whose set-up was cut short, so that nothing is stored in a half-made database. */
   private async removeHalfSetUp(): Promise<string[]> {
-    const setUps = this.begun.firstStarts?.setUps;
-    if (!setUps) return [];
-    const released = this.plan.current?.services.map(({ Name }) => Name) ?? [];
-    const added = [...setUps.cutShort.keys()].filter((name) => !released.includes(name));
-    for (const name of added) await this.prune(({ Spec }) => Spec.Name === name);
-    return [...added.map((name) => `${name} is removed again`), ...(await setUps.markHalfSetUp())];
+    return this.setUps ? discardHalfSetUp(this.setUps, this.access, this.context) : [];
   }
 
   /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */

@@ -70,11 +70,15 @@ export async function diagnose(service: FailingService, investigation: Investiga
 }
 
 /** Reads the log of one task, as that of its service also has tasks that were stopped. Some logs can't be read. */
-export async function lastLogLines(task: string, ways: Pick<Investigation, 'onManager' | 'signal'>): Promise<string[]> {
+export async function lastLogLines(
+  task: string,
+  ways: Pick<Investigation, 'onManager' | 'signal'>,
+  count = LOG_LINES,
+): Promise<string[]> {
   const text = await attempt(ways, (signal) =>
-    ways.onManager(({ api }) => api.taskLogs(task, { tail: LOG_LINES, signal })),
+    ways.onManager(({ api }) => api.taskLogs(task, { tail: count, signal })),
   );
-  return text?.trim() ? text.trim().split('\n').slice(-LOG_LINES) : [];
+  return text?.trim() ? text.trim().split('\n').slice(-count) : [];
 }
 
 async function attempt<T>(

@@ -5,16 +5,24 @@ import { listensForOthers, type SiteRoute } from '../../core/swarm/releases/serv
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import type { Convergence, ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { describeWait, type FirstStarts, readinessOf } from '../../core/swarm/services/rollout/first-start';
-import { groupTasks, hasContainer, isEnded, isFailed, isWanted, lastOf } from '../../core/swarm/services/tasks';
+import { describeEarlyEnd } from '../../core/swarm/services/rollout/set-up';
+import {
+  groupTasks,
+  hasContainer,
+  isEnded,
+  isFailed,
+  isWanted,
+  lastOf,
+  reasonOf,
+} from '../../core/swarm/services/tasks';
 import { serversOf, tryServers } from '../health/network/servers';
 import { containerOf, type Investigation } from './diagnose';
-import { SetUpWatch } from './set-up';
+import type { SetUpWatch } from './set-up';
 
 /** Pause between two looks at the health check of a starting task. */
 const LOOK_MS = 10_000;
 
 export class FirstStartWatch {
-  readonly setUps: SetUpWatch;
   /** Ids of the crashed tasks that were only waiting for another service. */
   readonly excused = new Set<string>();
   /** Ids of the tasks that weren't ready when a task crashed, by the id of that task. */
@@ -25,11 +33,10 @@ export class FirstStartWatch {
   /** @param terms `limitSeconds` is how long a starting task excuses the crashes of others */
   constructor(
     private readonly starts: FirstStarts,
+    readonly setUps: SetUpWatch,
     private readonly terms: { routes: readonly SiteRoute[]; limitSeconds: number },
     private readonly investigation: Investigation,
-  ) {
-    this.setUps = new SetUpWatch(starts, terms.limitSeconds, investigation);
-  }
+  ) {}
 
   has(service: string): boolean {
     return this.starts.specs.some(({ Name }) => Name === service);
@@ -62,16 +69,22 @@ export class FirstStartWatch {
   }
 
   /** Fails the services whose set-up was cut short, or whose health check can never pass. */
-  async judge(convergence: Convergence, tasks: readonly ApiTask[]): Promise<Convergence> {
-    const services = await Promise.all(convergence.services.map((service) => this.judgeService(service, tasks)));
+  async judge(convergence: Convergence, swarm: SwarmSnapshot): Promise<Convergence> {
+    await this.setUps.look(swarm);
+    const services = await Promise.all(convergence.services.map((service) => this.judgeService(service)));
     return { ...convergence, services, failed: services.some(({ failed }) => failed) };
   }
 
-  private async judgeService(service: ServiceConvergence, tasks: readonly ApiTask[]): Promise<ServiceConvergence> {
+  private async judgeService(service: ServiceConvergence): Promise<ServiceConvergence> {
     const { name, suspect } = service;
-    const failure = await this.setUps.findFailure(service, tasks);
-    if (failure) return failure;
-    if (service.converged && this.setUps.unfinished.includes(name))
+    const broken = this.setUps.cutShort.find((open) => open.service === name);
+    if (broken) {
+      const { task } = broken;
+      const { cause, fix } = describeEarlyEnd(task);
+      const known = service.errors.length > 0 || !task ? service.errors : [reasonOf(task) ?? []].flat();
+      return { ...service, failed: true, early: false, suspect: task, errors: [...known, cause], fix };
+    }
+    if (service.converged && this.setUps.underWay.some((open) => open.service === name))
       return { ...service, waitsFor: 'setting up its data' };
     const fault = this.has(name) && suspect?.Status.State === 'starting' ? await this.healthOf(suspect) : undefined;
     if (!suspect || !fault) return service;

@@ -1,130 +1,198 @@
-/** Follows the services that start on empty volumes or folders, and marks what they leave half set up. */
+/** Follows the services that start on empty volumes or folders, and keeps their record in the swarm up to date. */
+import { inspectCommand } from '../../core/command-line';
 import type { ApiNode, ApiTask } from '../../core/docker/types';
-import { messageOf } from '../../core/errors';
-import { wasKilled } from '../../core/swarm/causes/container';
-import { placeText } from '../../core/swarm/data/describe';
-import { describeHalfSetUp, type HalfSetUp } from '../../core/swarm/data/half-set-up';
+import { StepError, withFix } from '../../core/errors';
+import { allowingEmptyVolumes, allowsEmptyVolumes, upCommand } from '../../core/swarm/data/agreement';
 import { serviceNamed } from '../../core/swarm/data/inventory';
-import { halfSetUpMarkers, mayHaveFiles, type Place } from '../../core/swarm/data/places';
-import type { SetUp } from '../../core/swarm/releases/history';
+import { mayHaveFiles, type Place } from '../../core/swarm/data/places';
+import { isReady, nameOf } from '../../core/swarm/membership/nodes';
+import type { FirstTask, SetUp } from '../../core/swarm/releases/history';
 import { listensForOthers } from '../../core/swarm/releases/servers';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
-import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import type { FirstStarts } from '../../core/swarm/services/rollout/first-start';
-import { hasOnlySocket, tasksCutShort } from '../../core/swarm/services/rollout/set-up';
-import { lifeOf, reasonOf } from '../../core/swarm/services/tasks';
-import { NodeReader } from '../data/reader';
-import { serversOf, tryServers } from '../health/network/servers';
-import { runOnFiles } from '../volumes/files';
-import type { Investigation } from './diagnose';
+import {
+  findSetUps,
+  firstTasksOf,
+  judgeDatabase,
+  judgeOtherService,
+  reportsEndOfSetUp,
+  type SetUpState,
+  withSharedEnds,
+} from '../../core/swarm/services/rollout/set-up';
+import { runningTasks } from '../../core/swarm/services/running-tasks';
+import { canonical, isEnded } from '../../core/swarm/services/tasks';
+import type { StepContext } from '../context';
+import { type DataAccess, NodeReader } from '../data/reader';
+import { tryServers } from '../health/network/servers';
+import { readHistory, recordSetUps } from '../stacks/history';
+import { readStack } from '../stacks/view';
+import { lastLogLines } from './diagnose';
 
-/** Pause between two looks at the ports of the databases, each of which starts processes on their nodes. */
+/** Pause between two looks at a running database, each of which starts processes on its node. */
 const LOOK_MS = 2000;
 
-/** The first task of a service, with the places that were empty on its node. */
-interface FirstTask {
-  task: ApiTask;
+/** A database that nobody uses yet logs a few lines an hour. */
+const LOG_LINES = 1000;
+
+/** A first task whose set-up isn't finished. */
+export interface OpenSetUp {
+  service: string;
+  isDatabase: boolean;
+  /** Undefined if swarm has forgotten it. */
+  task: ApiTask | undefined;
+  node: ApiNode;
+  /** Those that were empty on the node. */
   places: readonly Place[];
 }
 
 export class SetUpWatch {
-  /** By the name of the service. */
-  readonly cutShort = new Map<string, FirstTask>();
-  /** Names of the databases that didn't listen at the last look. */
-  unfinished: string[] = [];
-  /** Ids of the tasks that have crashed without writing a file. The next task is the first one then. */
-  private readonly harmless = new Set<string>();
-  private firstLook?: number;
-  private lastLook = -Infinity;
+  private setUps: SetUp[] = [];
+  private recorded = canonical([]);
+  /** Ids of the tasks that the stack had before this run. */
+  private earlier = new Set<string>();
+  /** By the id of the first task. */
+  private readonly looks = new Map<string, { open: OpenSetUp; state: SetUpState; at: number; since: number }>();
 
-  /** @param limitSeconds how long a set-up is expected to take at most */
   constructor(
-    private readonly starts: FirstStarts,
-    private readonly limitSeconds: number,
-    private readonly investigation: Investigation,
+    readonly stack: string,
+    readonly limitSeconds: number,
+    private readonly access: DataAccess,
+    private readonly context: StepContext,
   ) {}
 
-  /** @param tasks may include those of other services @returns the service as failed; undefined unless its set-up was cut short */
-  async findFailure(service: ServiceConvergence, tasks: readonly ApiTask[]): Promise<ServiceConvergence | undefined> {
-    const setUp = this.starts.setUps.find((one) => one.service === service.name);
-    const own = tasks.filter(({ ServiceID }) => ServiceID === service.id);
-    const first = setUp && (await this.findCutShort(setUp, own));
-    if (!first) return undefined;
-    this.cutShort.set(service.name, first);
-    const { task } = first;
-    // The usual advice names the service's log, which goes with the service.
-    const [ending, fix] = wasKilled(task)
-      ? ['was killed', '`journalctl` on its node may say what has killed it; prevent that, then deploy again']
-      : ['has ended', 'correct its settings or its scripts for the set-up, then deploy again'];
-    const known = service.errors.length > 0 ? service.errors : [reasonOf(task) ?? []].flat();
-    const errors = [...known, `it ${ending} during its first start`];
-    return { ...service, failed: true, early: false, suspect: task, errors, fix };
+  get cutShort(): OpenSetUp[] {
+    return this.inState('cut short');
   }
 
-  /**
-   * True while a new database doesn't listen, up to the time limit. Its task counts as running during the set-up, also
-   * with a health check such as `pg_isready`, which asks the temporary server.
-   */
-  async isUnderWay(swarm: SwarmSnapshot): Promise<boolean> {
-    const databases = this.starts.setUps.filter(({ isDatabase }) => isDatabase).map(({ service }) => service);
-    const open = this.firstLook === undefined ? databases : this.unfinished;
-    this.firstLook ??= Date.now();
-    if (Date.now() - this.lastLook >= LOOK_MS) {
-      const services = open.flatMap((name) => serviceNamed(name, swarm) ?? []);
-      const servers = services.flatMap((service) => (hasOnlySocket(service.Spec) ? [] : serversOf(service, swarm)));
-      const tried = await tryServers(servers, [], this.investigation);
-      const silent = tried.filter(({ reading, error }) => error === undefined && !listensForOthers(reading));
-      this.unfinished = [...new Set(silent.map(({ service }) => service.Spec.Name))];
-      this.lastLook = Date.now();
+  /** A database counts as running during its set-up, also with a check such as `pg_isready`, which asks the temporary server. */
+  get underWay(): OpenSetUp[] {
+    return this.inState('under way').filter(({ isDatabase }) => isDatabase);
+  }
+
+  /** Takes up the set-ups of a run that has failed or was interrupted. */
+  async resume(swarm: SwarmSnapshot): Promise<void> {
+    const { setUps = [] } = await this.access.onManager((manager) => readHistory(manager, this.stack, this.context));
+    this.setUps = setUps;
+    this.recorded = canonical(setUps);
+    this.earlier = new Set(swarm.tasks.map(({ ID }) => ID));
+    await this.refresh();
+  }
+
+  /** Records the new set-ups before their services start. */
+  async begin({ specs, inventory }: FirstStarts): Promise<void> {
+    this.setUps = findSetUps(specs, inventory, this.setUps);
+    await this.record();
+  }
+
+  /** Reads the stack, and looks at all open set-ups without a pause. */
+  async refresh(): Promise<void> {
+    if (this.setUps.length > 0) await this.look(await readStack(this.stack, this.access.onManager, this.context), 0);
+  }
+
+  /** @param swarm has all tasks of the stack, and the services whose new tasks count */
+  async look(swarm: SwarmSnapshot, pauseMs = LOOK_MS): Promise<void> {
+    this.setUps = withSharedEnds(await Promise.all(this.setUps.map((setUp) => this.follow(setUp, swarm, pauseMs))));
+    await this.record();
+  }
+
+  /** @throws StepError after the deadline, or if the node of a set-up is down */
+  describeWait(awaited: readonly OpenSetUp[], deadline: number): string {
+    const overdue = awaited.find(({ node }) => !isReady(node) || Date.now() > deadline);
+    if (overdue) throw this.unfinishedError(overdue);
+    return `${awaited.map(({ service }) => service).join(', ')}: a new database, which doesn’t listen yet`;
+  }
+
+  async forget(services: readonly string[]): Promise<void> {
+    this.setUps = this.setUps.filter(({ service }) => !services.includes(service));
+    await this.record();
+  }
+
+  private unfinishedError({ service, node }: OpenSetUp): StepError {
+    const { environment } = this.access;
+    const subject = { machine: `stack ${this.stack}`, step: `waiting for ${service} to set up its data` };
+    if (!isReady(node)) {
+      const agreement = allowingEmptyVolumes(environment, upCommand(environment));
+      const fix = `bring ${nameOf(node)} back; to start empty: ${agreement}`;
+      return new StepError({ ...subject, cause: `its node ${nameOf(node)} is down`, fix });
     }
-    return this.unfinished.length > 0 && Date.now() - this.firstLook < this.limitSeconds * 1000;
+    return new StepError({
+      ...subject,
+      cause: `it was not seen to listen within ${this.limitSeconds} s`,
+      details: [
+        `to follow the set-up: ${inspectCommand('logs', environment, service)}`,
+        `to give it up, on a manager: docker service rm ${service}`,
+      ],
+      fix: 'run this again to wait longer, or raise convergeTimeoutSeconds',
+    });
   }
 
-  /** Marks what the ended tasks have written, so that no later deployment starts on it unasked. @returns lines for the error */
-  async markHalfSetUp(): Promise<string[]> {
-    const { environment, machineOf, signal } = this.investigation;
-    const reader = new NodeReader(machineOf, signal);
-    const found: HalfSetUp[] = [];
-    const failures: string[] = [];
-    for (const first of this.cutShort.values()) {
-      for (const { place, node } of await this.writtenBy(first, reader)) {
-        const markers = halfSetUpMarkers(place, reader.disks.get(node.ID));
-        try {
-          if (markers.length === 0) throw new Error('its files can’t be reached');
-          await runOnFiles((await reader.connect(node)).ssh, 'mark', markers, signal);
-          found.push({ place, node, markers });
-        } catch (error) {
-          failures.push(
-            `empty ${placeText(place)} before the next deployment: it may be half set up, and could not be marked: ${messageOf(error)}`,
-          );
-        }
-      }
+  private inState(wanted: SetUpState): OpenSetUp[] {
+    return this.setUps
+      .flatMap(({ firstTasks = [] }) => firstTasks.filter(({ isFinished }) => !isFinished))
+      .flatMap(({ id }) => this.looks.get(id) ?? [])
+      .flatMap(({ open, state }) => (state === wanted ? open : []));
+  }
+
+  private async record(): Promise<void> {
+    const { setUps, stack, context } = this;
+    if (canonical(setUps) === this.recorded) return;
+    await this.access.onManager((manager) => recordSetUps(manager, stack, setUps, context));
+    this.recorded = canonical(setUps);
+  }
+
+  private async follow(setUp: SetUp, swarm: SwarmSnapshot, pauseMs: number): Promise<SetUp> {
+    const firstTasks: FirstTask[] = [];
+    const earlierTasks = [...setUp.earlierTasks];
+    for (const first of firstTasksOf(setUp, swarm)) {
+      const state = first.isFinished ? 'finished' : await this.stateOf(first, setUp, swarm, pauseMs);
+      if (state === 'wrote nothing') earlierTasks.push(first.id);
+      else firstTasks.push({ ...first, isFinished: state === 'finished' || state === 'unproven' });
     }
-    const { cause, fixes } = describeHalfSetUp(found, environment);
-    return [...(found.length > 0 ? [cause] : []), ...fixes, ...failures];
+    const next = { ...setUp, firstTasks, earlierTasks };
+    return earlierTasks.length > setUp.earlierTasks.length ? this.follow(next, swarm, pauseMs) : next;
   }
 
-  private async findCutShort(setUp: SetUp, tasks: readonly ApiTask[]): Promise<FirstTask | undefined> {
-    const { machineOf, signal } = this.investigation;
-    const open = tasks.filter(({ ID }) => !this.harmless.has(ID));
-    for (const task of tasksCutShort(setUp, open).filter((one) => !this.hadTimeToFinish(one))) {
-      const first = { task, places: setUp.places[task.NodeID ?? ''] ?? [] };
-      if (wasKilled(task) || (await this.writtenBy(first, new NodeReader(machineOf, signal))).length > 0) return first;
-      this.harmless.add(task.ID);
+  private async stateOf(first: FirstTask, setUp: SetUp, swarm: SwarmSnapshot, pauseMs: number): Promise<SetUpState> {
+    const { service, isDatabase } = setUp;
+    const task = swarm.tasks.find(({ ID }) => ID === first.id);
+    const node = swarm.nodes.find(({ ID }) => ID === first.nodeId);
+    if (!node || (!isReady(node) && allowsEmptyVolumes(this.access.environment))) return 'wrote nothing';
+    const last = this.looks.get(first.id);
+    const isRecent = last && Date.now() - last.at < pauseMs && last.open.task?.Status.State === task?.Status.State;
+    if (last && (isRecent === true || last.state === 'cut short')) return last.state;
+
+    const open = { service, isDatabase, task, node, places: setUp.places[node.ID] ?? [] };
+    const showsEnd = isDatabase && (await this.showsEnd(open, swarm));
+    const needsFiles = isDatabase ? !showsEnd : task !== undefined && isEnded(task);
+    const hasFiles = needsFiles ? await this.hasFiles(open) : undefined;
+    const since = last?.since ?? Date.now();
+    const evidence = { task, isEarlier: this.earlier.has(first.id), showsEnd, hasFiles, watchedMs: Date.now() - since };
+    const state = isDatabase
+      ? judgeDatabase(evidence, this.limitSeconds, Date.now())
+      : judgeOtherService(evidence, this.limitSeconds);
+    if (state === 'unproven') {
+      const text = `nothing shows that ${service} has finished setting up its data`;
+      this.context.warn(withFix(text, 'check that its users and tables are there'));
     }
-    return undefined;
+    this.looks.set(first.id, { open, state, at: Date.now(), since });
+    return state;
   }
 
-  /** A task of an earlier run may have worked for days. */
-  private hadTimeToFinish(task: ApiTask): boolean {
-    const isEarlier = this.starts.inventory.tasks.some(({ ID }) => ID === task.ID);
-    return isEarlier && lifeOf(task) > this.limitSeconds * 1000;
+  private async showsEnd({ service: name, task, node }: OpenSetUp, swarm: SwarmSnapshot): Promise<boolean> {
+    if (!task || !isReady(node)) return false;
+    const { onManager, machineOf } = this.access;
+    const { signal } = this.context;
+    const service = serviceNamed(name, swarm);
+    const servers = service ? runningTasks([task], [node]).map((running) => ({ ...running, service, task })) : [];
+    const [server] = await tryServers(servers, [], { machineOf, signal });
+    if (listensForOthers(server?.reading)) return true;
+    return (await lastLogLines(task.ID, { onManager, signal }, LOG_LINES)).some(reportsEndOfSetUp);
   }
 
-  private async writtenBy({ task, places }: FirstTask, reader: NodeReader): Promise<{ place: Place; node: ApiNode }[]> {
-    const node = this.starts.inventory.nodes.find(({ ID }) => ID === task.NodeID);
-    if (!node) return [];
+  private async hasFiles({ node, places }: OpenSetUp): Promise<boolean | undefined> {
+    const reader = new NodeReader(this.access.machineOf, this.context.signal);
     await reader.readDisks([node], places);
-    return places.filter((place) => mayHaveFiles(place, reader.disks.get(node.ID))).map((place) => ({ place, node }));
+    const disk = reader.disks.get(node.ID);
+    return disk && places.some((place) => mayHaveFiles(place, disk));
   }
 }

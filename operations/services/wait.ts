@@ -69,12 +69,14 @@ export async function waitForServices(
   const excused = firstStarts?.excused ?? new Set<string>();
   const setUps = terms.lasting ? firstStarts?.setUps : undefined;
   let hasCrashed = false;
+  let setUpDeadline: number | undefined;
   const outcome = await pollUntilDone({ step: 'its services', intervalMs: POLL_INTERVAL_MS }, context, async () => {
     // A crashed service may be waiting for the database of another stack.
     const view = await readStack(hasCrashed ? undefined : stack, onManager, context);
     const wanted = view.services.filter(({ Spec }) => services.has(Spec.Name));
     const ids = new Set(wanted.filter(({ Spec }) => !isScheduled(Spec)).map(({ ID }) => ID));
-    const own = history.add(view.tasks).filter(({ ServiceID }) => ids.has(ServiceID));
+    const all = history.add(view.tasks);
+    const own = all.filter(({ ServiceID }) => ids.has(ServiceID));
     const started = own.filter(({ ID }) => !before.has(ID));
     const marked = investigation ? await markUnhealthy(started, investigation, statuses) : started;
     if (!hasCrashed && marked.some(isCrash)) {
@@ -86,22 +88,20 @@ export async function waitForServices(
     if (excused.size > excusedSoFar) servers?.restartClock();
     const earlier = own.filter(({ ID }) => before.has(ID));
     const ofSwarm = judgeConvergence(wanted, [...earlier, ...counted], view.nodes, { before, touched });
-    const convergence = (await firstStarts?.judge(ofSwarm, [...earlier, ...marked])) ?? ofSwarm;
+    const tasks = [...earlier, ...marked, ...all.filter(({ ServiceID }) => !ids.has(ServiceID))];
+    const convergence = (await firstStarts?.judge(ofSwarm, { ...view, services: wanted, tasks })) ?? ofSwarm;
     servers?.follow(convergence, { ...view, services: wanted });
     onRead?.(servers?.withFaults(convergence) ?? convergence);
     const ofTasks = progress.judge(convergence, Date.now(), view.tasks);
     if (!('done' in ofTasks) || ofTasks.done.failed) return ofTasks;
-    if (setUps && (await setUps.isUnderWay(view))) {
+    if (setUps && setUps.underWay.length > 0) {
+      setUpDeadline ??= Date.now() + terms.limitSeconds * 1000;
       servers?.restartClock();
-      return { pending: `${setUps.unfinished.join(', ')}: a new database, which doesn’t listen yet` };
+      return { pending: setUps.describeWait(setUps.underWay, setUpDeadline) };
     }
     return servers ? servers.judge(ofTasks.done) : ofTasks;
   });
   if (!terms.lasting || outcome.failed) return outcome;
-  for (const name of setUps?.unfinished ?? []) {
-    const text = `${name} doesn’t listen after ${terms.limitSeconds} s, and may still be setting up its data`;
-    context.warn(withFix(text, 'check in its log that the set-up ends without an error'));
-  }
   await Promise.all(outcome.services.map((service) => warnOfCrashes(service, excused, investigation, context)));
   return outcome;
 }

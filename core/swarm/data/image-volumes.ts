@@ -13,6 +13,7 @@ import { imageOf } from '../releases/undo';
 import { withoutUpdateStop } from '../services/stop-for-update';
 import { isAnyJob, isGlobal } from '../services/mode';
 import { stackOf } from '../services/refusals';
+import { commandOf } from '../services/tasks';
 import { replicasOf } from '../volumes/choose-nodes';
 import { keptMounts, withKeptMounts, withoutKeptMounts } from '../volumes/kept-mounts';
 import { mountsIn, policyOf, type VolumePolicies } from '../volumes/local';
@@ -117,8 +118,7 @@ export function useOf(workload: Workload, path: string, policies: VolumePolicies
 function seemsUnused(workload: Workload, path: string): boolean {
   const folder = postgresFolder(workload);
   if (folder !== undefined && unnamedAbove(workload, folder) !== path) return true;
-  const { Command = [], Args = [] } = workload.spec.TaskTemplate.ContainerSpec ?? {};
-  return !placeAbove(workload.spec, path) && runsClient([...Command, ...Args]);
+  return !placeAbove(workload.spec, path) && runsClient(commandOf(workload.spec.TaskTemplate));
 }
 
 /** True if a service has an unnamed volume whose files may have to last, unless a setting says otherwise. */

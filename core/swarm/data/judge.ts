@@ -4,7 +4,7 @@ import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { imageOf } from '../releases/undo';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob } from '../services/mode';
-import { canonical } from '../services/tasks';
+import { canonical, commandOf } from '../services/tasks';
 import { isFolder, mountsIn } from '../volumes/local';
 import { dataVolumes, liveNodes } from '../volumes/location';
 import { ownConstraints } from '../volumes/marks';
@@ -171,7 +171,7 @@ function movedTarget(loss: LeftData, next: ServiceSpec, running: ServiceSpec | u
   const settingsOf = ({ TaskTemplate: { ContainerSpec: container } }: ServiceSpec): string =>
     canonical([
       container?.Env?.toSorted().join() ?? '',
-      [...(container?.Command ?? []), ...(container?.Args ?? [])],
+      commandOf({ ContainerSpec: container }),
       container?.Dir ?? '',
       container?.Configs?.map(({ ConfigName }) => ConfigName).join() ?? '',
       container?.Secrets?.map(({ SecretName }) => SecretName).join() ?? '',

@@ -3,9 +3,9 @@
  * copy, which outlives the swarm.
  */
 import { randomUUID } from 'node:crypto';
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
 import type { ApiSwarmFile } from '../../docker/types';
-import type { HistoryConfig } from '../releases/history';
+import { type HistoryConfig, unpack } from '../releases/history';
 import type { VolumePolicies } from '../volumes/local';
 import type { Place } from './places';
 
@@ -46,9 +46,8 @@ export function recordConfig(record: DataRecord): HistoryConfig {
 }
 
 /** Returns undefined for another config, and for a later format. */
-export function recordIn({ Spec: { Labels, Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): DataRecord | undefined {
-  if (Labels?.[DATA_LABEL] !== FORMAT) return undefined;
-  return JSON.parse(gunzipSync(Buffer.from(Data, 'base64')).toString()) as DataRecord;
+export function recordIn(config: Pick<ApiSwarmFile, 'Spec'>): DataRecord | undefined {
+  return config.Spec.Labels?.[DATA_LABEL] === FORMAT ? (unpack(config) as DataRecord) : undefined;
 }
 
 /** Returns the newest record of each stack. */

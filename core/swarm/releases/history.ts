@@ -57,8 +57,20 @@ export interface SetUp {
   isDatabase: boolean;
   /** Those that were empty, by the id of the node. */
   places: Record<string, Place[]>;
-  /** Ids of the tasks that it had before. */
+  /** Ids of the tasks that it had before, or that have ended without writing a file. */
   earlierTasks: string[];
+  /** Default: none has started yet. */
+  firstTasks?: FirstTask[];
+}
+
+/** The task that sets up the data of a replica on a node. It is recorded because swarm forgets tasks. */
+export interface FirstTask {
+  id: string;
+  nodeId: string;
+  /** Absent for a global service. */
+  slot?: number;
+  /** Default: false. */
+  isFinished?: boolean;
 }
 
 export interface History {
@@ -152,7 +164,8 @@ export function releaseIn(config: Pick<ApiSwarmFile, 'Spec'>): Release | undefin
   return config.Spec.Labels?.[RELEASE_LABEL] === FORMAT ? (unpack(config) as Release) : undefined;
 }
 
-function unpack({ Spec: { Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): unknown {
+/** Reads a config that holds compressed JSON. */
+export function unpack({ Spec: { Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): unknown {
   return JSON.parse(gunzipSync(Buffer.from(Data, 'base64')).toString());
 }
 

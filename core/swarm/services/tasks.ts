@@ -31,6 +31,11 @@ export function hasHealthCheck({ ContainerSpec }: TaskSpec): boolean {
   return (ContainerSpec?.Healthcheck?.Test ?? ['NONE'])[0] !== 'NONE';
 }
 
+/** Returns the entrypoint and the command that the spec sets, without those of the image. */
+export function commandOf({ ContainerSpec }: TaskSpec): string[] {
+  return [...(ContainerSpec?.Command ?? []), ...(ContainerSpec?.Args ?? [])];
+}
+
 /** True if a task has no addresses yet, or its node has none. Swarm only tells the leader's journal why. */
 export function lacksAddresses({ Status }: ApiTask): boolean {
   return Status.State === 'new' || (Status.Err?.includes('missing network attachments') ?? false);

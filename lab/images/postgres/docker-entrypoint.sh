@@ -56,5 +56,7 @@ fi
 if [ ! -s "$PGDATA/PG_VERSION" ]; then
   create_files
   fill_database
+  # The line by which programs recognize the end of the official image's set-up.
+  echo 'PostgreSQL init process complete; ready for start up.'
 fi
 exec "$@"

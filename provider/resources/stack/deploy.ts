@@ -27,7 +27,7 @@ import type { DataAccess } from '../../../operations/data/reader';
 import { release, type ReleaseAccess } from '../../../operations/release';
 import type { Passed, Placed, ReleasePlan } from '../../../operations/release/plan';
 import { endHandovers } from '../../../operations/stacks/data-images';
-import { beginHistory, readHistory, recordRelease, recordSetUps } from '../../../operations/stacks/history';
+import { beginHistory, readHistory, recordRelease } from '../../../operations/stacks/history';
 import { placeDuringOutage } from '../../../operations/stacks/outage';
 import { nameInStack, readStack } from '../../../operations/stacks/view';
 import type { OperationContext } from '../../protocol/resource';
@@ -132,10 +132,7 @@ async function planOf(
       placements = placed.placements;
       // The health check of the proxies waits by itself.
       if (name === HTTPS_STACK) return placed;
-      const firstStarts = findFirstStarts(guard, history, Date.now());
-      if (firstStarts.setUps.length > 0 || history.setUps)
-        await onManager((manager) => recordSetUps(manager, name, firstStarts.setUps, context));
-      return { ...placed, firstStarts };
+      return { ...placed, firstStarts: findFirstStarts(guard, history, Date.now()) };
     },
     takePorts: (specs) => others.take(name, specs),
     returnPorts: (created) => others.giveBack(name, created),

@@ -160,3 +160,18 @@ it('a database that is killed during its set-up, or whose script fails, fails th
   await succeed(`${UP} --only half`);
   expect(await succeed('npx pulumi-swarm exec half_db -- psql -U postgres -c "TABLE orders"')).toContain('4711');
 });
+
+it('a set-up outlasts the time limit, and finishes before the next release replaces its task, also without a port', async () => {
+  const volumes = [`data:${DATA}`, './slow.sh:/docker-entrypoint-initdb.d/slow.sh:ro'];
+  const declare = (hostname: string, seconds: number): void => {
+    const db = postgres({ volumes, hostname, healthcheck: undefined, command: '-c listen_addresses=localhost' });
+    project.setStack('slow', { db }, { data: {} });
+    project.set(['stacks', 'slow', 'convergeTimeoutSeconds'], seconds);
+  };
+  project.write('slow.sh', 'sleep 150; psql --command "CREATE TABLE orders AS SELECT 4711"');
+  declare('first', 30);
+  expect(await fail(`${UP} --only slow`)).toContain('it was not seen to listen within 30 s');
+  declare('second', 300);
+  await succeed(`${UP} --only slow`);
+  expect(await succeed('npx pulumi-swarm exec slow_db -- psql -U postgres -c "TABLE orders"')).toContain('4711');
+});

@@ -54,6 +54,7 @@ describe('the backups of a node', () => {
     ]);
     expect(text).toMatch(/^node1 +9 h ago +failed\nnode2 +unknown +unknown$/m);
     expect(text).toContain('node1: backup failed\n  volume b: failed: no node has it\n  fix: ');
+    expect(text).toMatch(/it is off\n +fix: check that the node answers/);
   });
 
   it('are outdated if release 1764206 has set them up, until up does it again', () => {

@@ -4,19 +4,17 @@ import type { HealthFault } from '../../causes/container';
 import { type Inventory, mountedData, serviceNamed } from '../../data/inventory';
 import { runsClient, suggestsDatabase } from '../../data/paths';
 import type { DataPlan } from '../../data/plan';
-import { currentRelease, type History, type SetUp } from '../../releases/history';
+import { currentRelease, type History } from '../../releases/history';
 import { isServer, type SiteRoute } from '../../releases/servers';
 import { imageOf } from '../../releases/undo';
 import { isScheduled } from '../../schedules/marks';
 import { isJob } from '../mode';
-import { hasHealthCheck } from '../tasks';
+import { commandOf, hasHealthCheck } from '../tasks';
 import { judgeService } from './convergence';
 import { crashingServices } from './crash-loops';
-import { findSetUps } from './set-up';
 
 export interface FirstStarts {
   specs: readonly ServiceSpec[];
-  setUps: readonly SetUp[];
   /** The stack and its disks before the deployment. */
   inventory: Inventory;
 }
@@ -44,7 +42,7 @@ export function findFirstStarts(
   const isEmptied = ({ Name }: ServiceSpec): boolean =>
     plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
   const specs = plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec));
-  return { specs, setUps: findSetUps(specs, inventory, history), inventory };
+  return { specs, inventory };
 }
 
 /**
@@ -60,18 +58,16 @@ export function readinessOf(
   if (ID === crash.ServiceID || isScheduled(Spec)) return undefined;
   const isFirstStart = specs.some(({ Name }) => Name === Spec.Name);
   if (isJob(Spec.Mode)) return isFirstStart ? 'completes' : undefined;
-  const { Command = [], Args = [] } = Spec.TaskTemplate.ContainerSpec ?? {};
   // A worker has the variables of the database, but the image of the application.
   const isOtherProgram = imageOf(Spec) !== crash.Spec.ContainerSpec?.Image;
-  if (isOtherProgram && suggestsDatabase(Spec) && !runsClient([...Command, ...Args])) return 'listens';
+  if (isOtherProgram && suggestsDatabase(Spec) && !runsClient(commandOf(Spec.TaskTemplate))) return 'listens';
   if (!isFirstStart) return undefined;
   return isServer(Spec, routes) ? 'listens' : 'runs';
 }
 
 /** Says why a task is still starting. A worker never passes the check of a web server's image, so its fix can't wait for the time limit. */
 export function describeWait({ Spec }: ApiTask, { cause }: HealthFault): string {
-  const { Command = [], Args = [] } = Spec.ContainerSpec ?? {};
-  const mayBeWorker = !hasHealthCheck(Spec) && Command.length + Args.length > 0;
+  const mayBeWorker = !hasHealthCheck(Spec) && commandOf(Spec).length > 0;
   return mayBeWorker
     ? `${cause}; if the image’s check doesn’t fit its command, set \`healthcheck: { disable: true }\``
     : cause;

@@ -1,85 +1,161 @@
 /**
- * Decides whether the first task on a new volume has ended before its set-up. A database only sets up an empty folder,
- * so its next task would be healthy with half of its tables.
+ * Decides whether the first task on a new volume has finished its set-up. A database only sets up an empty folder, so
+ * after an early end its next task would be healthy with half of its tables.
  */
 import type { ApiTask, ServiceSpec } from '../../../docker/types';
+import type { Cause } from '../../causes/cause';
 import { wasKilled } from '../../causes/container';
 import { wholePlaces } from '../../data/half-set-up';
 import { type Inventory, mountedData, serviceNamed, workloadOf } from '../../data/inventory';
 import { isSetUpByEntrypoint, runsServer } from '../../data/paths';
-import { contentOf, type Place } from '../../data/places';
-import { currentRelease, type History, type SetUp } from '../../releases/history';
+import { contentOf, isTemplate, type Place } from '../../data/places';
+import type { FirstTask, SetUp } from '../../releases/history';
 import { isAnyJob } from '../mode';
-import { endedWithItsNode, groupTasks, hasContainer } from '../tasks';
-import { isCrash } from './crashes';
+import type { SwarmSnapshot } from '../replicas';
+import { commandOf, hasContainer, isCurrent, isEnded, lifeOf } from '../tasks';
 
 /**
- * Lists the services that start on empty volumes or folders, and those that did so in a run that hasn't released them.
+ * Lists the services that start on empty volumes or folders, and the earlier set-ups that still matter.
  * @param starting the services that start for the first time
  */
-export function findSetUps(starting: readonly ServiceSpec[], inventory: Inventory, history: History): SetUp[] {
-  const released = currentRelease(history)?.services.map(({ Name }) => Name) ?? [];
-  const open = (history.setUps ?? []).filter(
-    (setUp) => !released.includes(setUp.service) && hasWrittenFiles(setUp, inventory),
-  );
-  const others = starting.filter((spec) => !isAnyJob(spec) && !open.some(({ service }) => service === spec.Name));
-  return [...open, ...others.flatMap((spec) => setUpOf(spec, inventory) ?? [])];
+export function findSetUps(starting: readonly ServiceSpec[], inventory: Inventory, earlier: readonly SetUp[]): SetUp[] {
+  const added = starting
+    .filter((spec) => !isAnyJob(spec))
+    .filter(({ Name }) => !earlier.some((setUp) => setUp.service === Name && setUp.isDatabase && isOpen(setUp)))
+    .flatMap((spec) => setUpOf(spec, inventory) ?? []);
+  const kept = earlier.filter((setUp) => isOpen(setUp) || isYetToStart(setUp, inventory));
+  return [...kept.filter((setUp) => !added.some(({ service }) => service === setUp.service)), ...added];
 }
 
-function hasWrittenFiles({ service, places }: SetUp, inventory: Inventory): boolean {
-  return (
-    serviceNamed(service, inventory) !== undefined &&
-    Object.entries(places).some(([node, own]) =>
-      own.some((place) => contentOf(place, inventory.disks.get(node)) === 'files'),
-    )
-  );
+function isOpen({ firstTasks = [] }: SetUp): boolean {
+  return firstTasks.some(({ isFinished }) => !isFinished);
+}
+
+/** Files that no first task has written are the user's. */
+function isYetToStart({ places, firstTasks = [] }: SetUp, { disks }: Inventory): boolean {
+  if (firstTasks.length > 0) return false;
+  return Object.entries(places).every(([node, own]) => own.every((one) => contentOf(one, disks.get(node)) !== 'files'));
 }
 
 function setUpOf(spec: ServiceSpec, inventory: Inventory): SetUp | undefined {
-  const all = wholePlaces([spec], inventory);
+  const ofDatabase = databasePlaces(spec, inventory);
+  const isDatabase = ofDatabase.length > 0;
+  // The other volumes of a database are for dumps or logs. A remote volume may have files before a node has mounted it.
+  const all = wholePlaces([spec], inventory).filter(
+    ({ source, isRemote }) => !isRemote && (!isDatabase || ofDatabase.some((place) => place.source === source)),
+  );
   const byNode = [...inventory.disks].flatMap(([node, disk]) => {
     const isEmpty = (place: Place): boolean => ['missing', 'empty'].includes(contentOf(place, disk));
-    // Beside a database that has its files, an empty volume is for dumps or logs.
-    return all.some(isEmpty) && databasePlaces(spec, inventory).every(isEmpty)
-      ? [[node, all.filter(isEmpty)] as const]
-      : [];
+    return all.some(isEmpty) && ofDatabase.every(isEmpty) ? [[node, all.filter(isEmpty)] as const] : [];
   });
   if (byNode.length === 0) return undefined;
   const id = serviceNamed(spec.Name, inventory)?.ID;
-  return {
-    service: spec.Name,
-    isDatabase: databasePlaces(spec, inventory).length > 0,
-    places: Object.fromEntries(byNode),
-    earlierTasks: inventory.tasks.filter(({ ServiceID }) => ServiceID === id).map(({ ID }) => ID),
-  };
+  const earlierTasks = inventory.tasks.filter((task) => task.ServiceID === id && hasStarted(task)).map(({ ID }) => ID);
+  return { service: spec.Name, isDatabase, places: Object.fromEntries(byNode), earlierTasks };
 }
 
 function databasePlaces(spec: ServiceSpec, inventory: Inventory): Place[] {
-  if (!runsServer(commandOf(spec))) return [];
+  if (!runsServer(commandOf(spec.TaskTemplate))) return [];
   return mountedData(workloadOf(spec, inventory), inventory.record.policies).filter(
     ({ path, isOfImage }) => isOfImage && isSetUpByEntrypoint(path),
   );
 }
 
-function commandOf({ TaskTemplate: { ContainerSpec } }: ServiceSpec): string[] {
-  return [...(ContainerSpec?.Command ?? []), ...(ContainerSpec?.Args ?? [])];
+/** A task that waits for its restart delay has a container too. */
+function hasStarted(task: ApiTask): boolean {
+  return hasContainer(task) && (isEnded(task) || ['starting', 'running'].includes(task.Status.State));
 }
 
-/** True for a database that never opens a port for others, so that nothing shows the end of its set-up. */
-export function hasOnlySocket(spec: ServiceSpec): boolean {
-  return /--skip[-_]networking|listen_addresses=(''|""|localhost)?( |$)/.test(commandOf(spec).join(' '));
+/** Returns the recorded first tasks, and those of the replicas that have started since. */
+export function firstTasksOf(setUp: SetUp, swarm: SwarmSnapshot): FirstTask[] {
+  const service = serviceNamed(setUp.service, swarm);
+  const firstTasks = [...(setUp.firstTasks ?? [])];
+  const started = swarm.tasks
+    .filter((task) => task.ServiceID === service?.ID && isCurrent(task, service))
+    .filter((task) => hasStarted(task) && !setUp.earlierTasks.includes(task.ID))
+    .sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt));
+  for (const { ID: id, Slot: slot, NodeID: nodeId = '' } of started)
+    if (setUp.places[nodeId] && !firstTasks.some((first) => first.slot === slot && first.nodeId === nodeId))
+      firstTasks.push({ id, slot, nodeId });
+  return firstTasks;
+}
+
+/** A helper with the image of a database may share its volume, and never listen. It is finished with that database. */
+export function withSharedEnds(setUps: readonly SetUp[]): SetUp[] {
+  const keysOf = ({ places }: SetUp, { nodeId }: FirstTask): string[] =>
+    (places[nodeId] ?? []).flatMap((place) => (isTemplate(place) ? [] : `${nodeId} ${place.source}`));
+  const finished = setUps
+    .filter(({ isDatabase }) => isDatabase)
+    .flatMap((setUp) => (setUp.firstTasks ?? []).flatMap((first) => (first.isFinished ? keysOf(setUp, first) : [])));
+  return setUps.map((setUp) => ({
+    ...setUp,
+    firstTasks: setUp.firstTasks?.map((first) =>
+      keysOf(setUp, first).some((key) => finished.includes(key)) ? { ...first, isFinished: true } : first,
+    ),
+  }));
+}
+
+/** Source: the entrypoints of the official images of PostgreSQL, MySQL, MariaDB and MongoDB, and of Bitnami's. */
+export function reportsEndOfSetUp(log: string): boolean {
+  return /init process (complete|done)[.;] ready for start up|\*\* \w+ setup finished! \*\*/i.test(log);
+}
+
+/** What was seen of a first task. */
+export interface SetUpEvidence {
+  /** Undefined if swarm has forgotten it, as after the removal of its service. */
+  task: ApiTask | undefined;
+  /** True if it has started before this run. */
+  isEarlier: boolean;
+  /** True if it listens for others, or its log reports the end of the set-up. */
+  showsEnd: boolean;
+  /** Milliseconds for which this run has seen it. */
+  watchedMs: number;
+  /** Undefined if its node doesn't answer. */
+  hasFiles: boolean | undefined;
 }
 
 /**
- * Lists the first tasks on the new places that were killed. Those of a database also count if they have crashed, as at an
- * error in a script. An application that exits has usually been waiting for another service.
- * @param tasks of the service
+ * - `wrote nothing`: the task has ended, and the next one is the first.
+ * - `unproven`: nothing shows the end of the set-up, but the task is old enough to have data of users.
  */
-export function tasksCutShort({ isDatabase, places, earlierTasks }: SetUp, tasks: readonly ApiTask[]): ApiTask[] {
-  const started = tasks
-    .filter((task) => hasContainer(task) && !earlierTasks.includes(task.ID) && places[task.NodeID ?? ''])
-    .sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt));
-  return [...groupTasks(started, ({ Slot, NodeID = '' }) => String(Slot ?? NodeID)).values()]
-    .flatMap((own) => own.slice(0, 1))
-    .filter((task) => wasKilled(task) || (isDatabase && (isCrash(task) || endedWithItsNode(task))));
+export type SetUpState = 'finished' | 'under way' | 'cut short' | 'wrote nothing' | 'unproven';
+
+/** A database writes its first file within seconds. Other programs only use its image, as for dumps. */
+const FIRST_FILE_MS = 60_000;
+
+/** As long as a health check waits at a first start. */
+const LONGEST_SET_UP_MS = 3_600_000;
+
+/** @param now milliseconds since 1970 */
+export function judgeDatabase(
+  { task, isEarlier, showsEnd, watchedMs, hasFiles }: SetUpEvidence,
+  limitSeconds: number,
+  now: number,
+): SetUpState {
+  if (showsEnd) return 'finished';
+  if (hasFiles === undefined) return 'under way';
+  if (!task) return hasFiles ? 'cut short' : 'wrote nothing';
+  const life = isEnded(task) ? lifeOf(task) : now - Date.parse(task.CreatedAt);
+  if (hasFiles && isEarlier && life > Math.max(LONGEST_SET_UP_MS, limitSeconds * 1000)) return 'unproven';
+  if (isEnded(task)) return hasFiles || (wasKilled(task) && !isEarlier) ? 'cut short' : 'wrote nothing';
+  return !hasFiles && watchedMs > Math.min(FIRST_FILE_MS, (limitSeconds * 1000) / 2) ? 'finished' : 'under way';
+}
+
+/** Only a kill counts for a service that is no database: if it exits, it has usually been waiting for another service. */
+export function judgeOtherService({ task, isEarlier, hasFiles }: SetUpEvidence, limitSeconds: number): SetUpState {
+  if (task && !isEnded(task)) return 'under way';
+  if (!task || !wasKilled(task)) return 'finished';
+  if (!isEarlier) return 'cut short';
+  if (lifeOf(task) > limitSeconds * 1000) return 'finished';
+  return hasFiles === false ? 'wrote nothing' : 'cut short';
+}
+
+/** The usual advice for a crash names the service's log, which goes with the service. */
+export function describeEarlyEnd(task: ApiTask | undefined): Cause {
+  if (!task || task.Status.State === 'shutdown')
+    return { cause: 'it was stopped during its first start', fix: 'run one of these commands, then deploy again' };
+  const [ending, fix] = wasKilled(task)
+    ? ['was killed', '`journalctl` on its node may say what has killed it; prevent that, then deploy again']
+    : ['has ended', 'correct its settings or its scripts for the set-up, then deploy again'];
+  return { cause: `it ${ending} during its first start`, fix };
 }

@@ -1,8 +1,8 @@
 /** Applies the guard for data (operations/data/guard.ts) to the deployment and the removal of a stack. */
-import { type ServiceSpec } from '../../../../core/docker/types';
+import type { ServiceSpec } from '../../../../core/docker/types';
 import { withFix } from '../../../../core/errors';
 import { environmentOf } from '../../../../core/state/urn';
-import { type Cause } from '../../../../core/swarm/causes/cause';
+import type { Cause } from '../../../../core/swarm/causes/cause';
 import { upCommand } from '../../../../core/swarm/data/agreement';
 import { placeText } from '../../../../core/swarm/data/describe';
 import { describeHalfSetUp, findHalfSetUp } from '../../../../core/swarm/data/half-set-up';
@@ -10,7 +10,7 @@ import { placeOfMount } from '../../../../core/swarm/data/image-volumes';
 import { type Inventory, serviceNamed } from '../../../../core/swarm/data/inventory';
 import { copiesOf } from '../../../../core/swarm/data/places';
 import { touchesTasks } from '../../../../core/swarm/data/plan';
-import { type DataRecord } from '../../../../core/swarm/data/record';
+import type { DataRecord } from '../../../../core/swarm/data/record';
 import { isUnnamed } from '../../../../core/swarm/data/unnamed';
 import { isReady, isStaleJoin } from '../../../../core/swarm/membership/nodes';
 import { keptMounts } from '../../../../core/swarm/volumes/kept-mounts';
@@ -18,16 +18,19 @@ import { mounts, policyOf } from '../../../../core/swarm/volumes/local';
 import { nodesText } from '../../../../core/swarm/volumes/location';
 import { outlineOf, volumesIn } from '../../../../core/swarm/volumes/outline';
 import { nearest } from '../../../../core/text/suggest';
-import { type Logins } from '../../../../operations/access/registry-logins';
+import { DEFAULT_CONVERGE_SECONDS } from '../../../../operations/access/limits';
+import type { Logins } from '../../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../../operations/access/services';
 import { DataGuard, DataRefusal, type AttemptedChange, refuseLosses } from '../../../../operations/data/guard';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { readRecords, storeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
+import { abandonSetUps } from '../../../../operations/release/set-ups';
+import { SetUpWatch } from '../../../../operations/services/set-up';
 import { viewServices } from '../../../../operations/stacks/view';
-import { type OperationContext } from '../../../protocol/resource';
-import { type RunParts } from '../../../run/run';
-import { type Deployment } from '../deployment';
+import type { OperationContext } from '../../../protocol/resource';
+import type { RunParts } from '../../../run/run';
+import type { Deployment } from '../deployment';
 import { isChanged, isConnected } from '../networks';
 
 export function attemptedChange(stack: string, step: string, environment: string): AttemptedChange {
@@ -168,7 +171,7 @@ export function reportData(inventory: Inventory, context: OperationContext): voi
     context[severity === 'advice' ? 'info' : 'warn'](withFix(message, fix));
 }
 
-/** Moves the files of unnamed volumes to named ones, which outlast the stack, and removes its record. */
+/** Moves the files of unnamed volumes to named ones, which outlast the stack, marks unfinished set-ups, and removes its record. */
 export async function secureBeforeRemoval(
   stored: DataRecord,
   access: DataAccess,
@@ -185,6 +188,9 @@ export async function secureBeforeRemoval(
   const touched = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
   const attempted = isDestroy ? undefined : attemptedChange(stack, 'removing it (it keeps running)', environment);
   const guard = await DataGuard.check({ record, snapshot, specs: [], touched, attempted }, access, context);
+  const setUps = new SetUpWatch(stack, DEFAULT_CONVERGE_SECONDS, access, context);
+  await setUps.resume(snapshot);
+  await abandonSetUps([...setUps.cutShort, ...setUps.underWay], setUps, access, context);
   if (await guard.secure({ leavesStopped: true })) await guard.writeRecord();
   await storeRecord(stack, undefined, onManager, signal);
 }

@@ -163,6 +163,7 @@ export class Task {
     }
     if (this.endsAt !== undefined && this.endsAt <= now && !this.hasEnded) {
       this.state = 'shutdown';
+      this.changedAt = timestamp();
     }
     if (!this.isRunning) return;
     if (this.isSettingUp && now - this.startedAt >= (this.patience ?? Infinity))

@@ -1,5 +1,4 @@
 /** What docker compose lets new services and jobs do, on a simulated swarm. */
-import { setTimeout } from 'node:timers/promises';
 import { EngineApi } from '../../../../core/docker/engine-api';
 import type { ApiContainer } from '../../../../core/docker/types';
 import { withoutTimeToStart } from '../../../../core/swarm/services/health-checks';
@@ -9,7 +8,6 @@ import { readHistory } from '../../../../operations/stacks/history';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import type { Workload } from '../../../support/simulation/docker/workload';
-import type { SimulatedMachine } from '../../../support/simulation/machines/machine';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -168,119 +166,6 @@ it.each([
   const status = jest.spyOn(data.app.scene.context, 'status');
   await data.up(settings);
   expect(status.mock.calls.join('\n')).toMatch(expected);
-});
-
-describe('a first task that is killed', () => {
-  const kill = (): unknown => workload.endings.set('postgres:17', [{ after: 3000, status: 137 }]);
-
-  /** Lets a first deployment fail, after its task has written a file. @returns the files of that node */
-  async function killAfterWriting(): Promise<SimulatedMachine['files']> {
-    kill();
-    const failure = data.up().then(String, String);
-    while (!workload.list().some(({ Status }) => Status.State === 'running')) await setTimeout(100);
-    data.write(PGDATA);
-    const { files } = data.machine();
-    expect(await failure).toMatch(
-      /killed during its first start.*app_db is removed again.*app_data on n. may be half set up.*\n +fix: `journalctl`/,
-    );
-    expect(workload.services.size).toBe(0);
-    return files;
-  }
-
-  it('fails the run on a new volume, and each further run until the printed file is gone', async () => {
-    const files = await killAfterWriting();
-    const refusal = await data.up().then(String, String);
-    expect(workload.services.size).toBe(0);
-    expect(refusal).toMatch(/app_data on n. may be half set up[^]*to repeat the set-up, first: .*volumes .*app_data/);
-    files.remove(/ -- rm '?([^\s']+)/.exec(refusal)?.[1] ?? '');
-    await data.up();
-    expect(data.rows(PGDATA)).toBe('rows');
-  });
-
-  it('blocks no further run if it has written nothing', async () => {
-    kill();
-    expect(await data.up().then(String, String)).not.toContain('half set up');
-    await data.up();
-  });
-
-  it('is only a crash on a volume that has files', async () => {
-    await data.up();
-    data.write(PGDATA);
-    workload.remove(data.app.scene.service('app_db').ID);
-    kill();
-    await data.release();
-    expect(data.app.scene.warnings.join()).toContain('app_db crashed once');
-  });
-});
-
-describe('a database whose script fails after 40 s', () => {
-  const HALF = /has ended during its first start.*app_db is removed again.*app_data on n. may be half set up/;
-
-  beforeEach(() => {
-    workload.setUpTimes.set('postgres:17', 60_000);
-    workload.endings.set('postgres:17', [{ after: 40_000, status: 3 }]);
-  });
-
-  /** @returns the end of the deployment */
-  async function startAndWrite(): Promise<{ ending: Promise<string> }> {
-    const ending = data.up().then(String, String);
-    while (!workload.list().some(({ Status }) => Status.State === 'running')) await setTimeout(100);
-    data.write(PGDATA);
-    return { ending };
-  }
-
-  /** Lets the first deployment end early, by a service that can't work. */
-  async function leaveUnwatched(seconds: number): Promise<void> {
-    data.others = { web: { image: 'web:1', deploy: { restart_policy: { condition: 'none' } } } };
-    workload.crashes.set('web:1', 3000);
-    expect(await (await startAndWrite()).ending).toMatch(/app_web/);
-    expect(data.app.tasks()).toHaveLength(1);
-    data.others = {};
-    workload.remove(data.app.scene.service('app_web').ID);
-    for (let passed = 0; passed < seconds; passed += 10) {
-      await setTimeout(10_000);
-      data.app.scene.simulation.swarm.settle();
-    }
-  }
-
-  it('fails the run, although nothing waits for it', async () => {
-    expect(await (await startAndWrite()).ending).toMatch(HALF);
-    await expect(data.up()).rejects.toThrow(/no service was changed.*may be half set up/);
-  });
-
-  it.each([10, 3600])('fails the next run, %d s after a run that didn’t see it', async (seconds) => {
-    await leaveUnwatched(seconds);
-    const failure = await data.up().then(String, String);
-    expect(failure).toMatch(HALF);
-    for (const { files } of data.app.scene.simulation.machines)
-      files.remove(/ -- rm '?([^\s']+)/.exec(failure)?.[1] ?? '');
-    await data.up();
-  });
-
-  it('is not suspected if it has worked for long', async () => {
-    workload.endings.set('postgres:17', [{ after: 3000_000, status: 137 }]);
-    await leaveUnwatched(3600);
-    await data.up();
-    expect(data.rows(PGDATA)).toBe('rows');
-  });
-
-  it('may try again if it has written nothing', async () => {
-    await data.up();
-    expect(data.app.scene.warnings.join()).toContain('app_db crashed once');
-  });
-});
-
-it.each([
-  [{}, 'app_db doesn’t listen after 100 s', 120],
-  [{ command: ['-c', 'listen_addresses='] }, /^$/, 30],
-  [{ command: 'tail -f /dev/null' }, /^$/, 30],
-])('a new database with %j that never listens is released', async (settings, warning, seconds) => {
-  workload.servers.set('postgres:17', 'deaf');
-  data.inputs = { convergeTimeoutSeconds: 100 };
-  const start = Date.now();
-  await data.up(settings);
-  expect(data.app.scene.warnings.join()).toMatch(warning);
-  expect(Date.now() - start).toBeLessThan(seconds * 1000);
 });
 
 describe('a job with the image of a web server', () => {

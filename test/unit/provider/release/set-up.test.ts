@@ -1,0 +1,304 @@
+/** No release passes on a database whose set-up has ended early, on a simulated swarm. */
+import { setTimeout } from 'node:timers/promises';
+import { EngineApi } from '../../../../core/docker/engine-api';
+import type * as simulatedTime from '../../../support/simulated-time';
+import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
+import type { Workload } from '../../../support/simulation/docker/workload';
+import type { SimulatedMachine } from '../../../support/simulation/machines/machine';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
+);
+
+const HALF = /during its first start.*app_db is removed again.*app_data on n. may be half set up/;
+
+let data: DataScene;
+let workload: Workload;
+
+beforeEach(async () => {
+  data = await DataScene.start();
+  data.db = { image: 'postgres:17', volumes: [`data:${PGDATA}`] };
+  ({ workload } = data.app.scene.simulation.swarm);
+});
+
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+
+const outcomeOf = (work: Promise<unknown>): Promise<string> => work.then(() => 'passed', String);
+
+async function pass(seconds: number): Promise<void> {
+  for (let passed = 0; passed < seconds; passed += 10) {
+    await setTimeout(10_000);
+    data.app.scene.simulation.swarm.settle();
+  }
+}
+
+/** Starts a deployment whose new task writes a file. */
+async function startAndWrite(deploy: () => Promise<unknown> = () => data.up()): Promise<{ ending: Promise<string> }> {
+  const before = workload.list().map(({ ID }) => ID);
+  const ending = outcomeOf(deploy());
+  while (!workload.list().some(({ ID, Status }) => !before.includes(ID) && Status.State === 'running'))
+    await setTimeout(100);
+  data.write(PGDATA);
+  return { ending };
+}
+
+/** Lets a deployment of the database end after 3 s, by a service that can't work. */
+async function leaveUnwatched(): Promise<void> {
+  data.app.services = { other: { image: 'other:1' } };
+  await data.app.up(data.policies);
+  data.others = { ...data.app.services, web: { image: 'web:1', deploy: { restart_policy: { condition: 'none' } } } };
+  workload.crashes.set('web:1', 3000);
+  expect(await (await startAndWrite()).ending).toMatch(/app_web/);
+  expect(data.app.tasks()).toHaveLength(1);
+  delete data.others.web;
+}
+
+function logEndOfSetUp(): void {
+  jest
+    .spyOn(EngineApi.prototype, 'taskLogs')
+    .mockResolvedValue('PostgreSQL init process complete; ready for start up.\n');
+}
+
+describe.each(['postgres:17', 'store:1'])('a first task of %s that is killed', (image) => {
+  const kill = (): unknown => workload.endings.set(image, [{ after: 3000, status: 137 }]);
+
+  beforeEach(() => {
+    data.db = { ...data.db, image };
+    workload.setUpTimes.set(image, 10_000);
+  });
+
+  /** Lets a first deployment fail, after its task has written a file. @returns the files of that node */
+  async function killAfterWriting(): Promise<SimulatedMachine['files']> {
+    kill();
+    const { ending } = await startAndWrite();
+    const { files } = data.machine();
+    expect(await ending).toMatch(
+      /killed during its first start.*app_db is removed again.*app_data on n. may be half set up.*\n +fix: `journalctl`/,
+    );
+    expect(workload.services.size).toBe(0);
+    return files;
+  }
+
+  it('fails the run on a new volume, and each further run until the printed file is gone', async () => {
+    const files = await killAfterWriting();
+    const refusal = await outcomeOf(data.up());
+    expect(workload.services.size).toBe(0);
+    expect(refusal).toMatch(/app_data on n. may be half set up[^]*to repeat the set-up, first: .*volumes .*app_data/);
+    files.remove(/ -- rm '?([^\s']+)/.exec(refusal)?.[1] ?? '');
+    await data.up();
+    expect(data.rows(PGDATA)).toBe('rows');
+  });
+
+  it('blocks no further run if it has written nothing', async () => {
+    kill();
+    expect(await outcomeOf(data.up())).not.toContain('half set up');
+    await data.up();
+  });
+
+  it('is only a crash on a volume that has files', async () => {
+    await data.up();
+    data.write(PGDATA);
+    workload.remove(data.app.scene.service('app_db').ID);
+    kill();
+    await data.release();
+    expect(data.app.scene.warnings.join()).toContain('app_db crashed once');
+  });
+});
+
+describe('a set-up of a minute whose script fails after 40 s', () => {
+  beforeEach(() => {
+    workload.setUpTimes.set('postgres:17', 60_000);
+    workload.endings.set('postgres:17', [{ after: 40_000, status: 3 }]);
+  });
+
+  it('fails the run, although nothing waits for it', async () => {
+    expect(await (await startAndWrite()).ending).toMatch(HALF);
+    await expect(data.up()).rejects.toThrow(/no service was changed.*may be half set up/);
+  });
+
+  it('fails the run although the database can’t be asked', async () => {
+    jest.spyOn(EngineApi.prototype, 'container').mockRejectedValue(new Error('busy'));
+    expect(await (await startAndWrite()).ending).toMatch(HALF);
+  });
+
+  it.each([
+    ['up', 10],
+    ['up', 7200],
+    ['release', 10],
+    ['restart', 10],
+    ['restart', 100],
+  ] as const)('fails the next %s, %d s after a run that didn’t see it', async (change, seconds) => {
+    await leaveUnwatched();
+    await pass(seconds);
+    const failure = await outcomeOf(data[change]());
+    expect(failure).toMatch(HALF);
+    for (const { files } of data.app.scene.simulation.machines)
+      files.remove(/ -- rm '?([^\s']+)/.exec(failure)?.[1] ?? '');
+    await data.up();
+  });
+
+  it('is not forgotten by a run while its node is down', async () => {
+    await leaveUnwatched();
+    const machine = data.machine();
+    await pass(50);
+    machine.setPower('off');
+    await pass(60);
+    expect(await outcomeOf(data.up())).toContain(`its node ${machine.name} is down`);
+    machine.setPower('on');
+    await pass(60);
+    expect(await outcomeOf(data.up())).toMatch(HALF);
+  });
+
+  it('blocks no restart of another service', async () => {
+    await leaveUnwatched();
+    await pass(50);
+    await data.app.scene.restart('app_other');
+    expect(await outcomeOf(data.up())).toMatch(HALF);
+  });
+
+  it('may try again if it has written nothing', async () => {
+    await data.up();
+    expect(data.app.scene.warnings.join()).toContain('app_db crashed once');
+  });
+});
+
+describe('a set-up that an earlier run has left', () => {
+  beforeEach(async () => {
+    workload.setUpTimes.set('postgres:17', 60_000);
+    await leaveUnwatched();
+    workload.setUpTimes.clear();
+  });
+
+  it.each(['release', 'restart'] as const)('may finish before a %s replaces its task', async (change) => {
+    const start = (): number => Date.parse(data.app.tasks()[0]?.CreatedAt ?? '');
+    const first = start();
+    await data[change]();
+    expect(start() - first).toBeGreaterThanOrEqual(60_000);
+    expect(data.app.scene.warnings).toEqual([]);
+  });
+
+  it('is not interrupted at the time limit', async () => {
+    data.inputs = { convergeTimeoutSeconds: 20 };
+    const tasks = data.app.tasks();
+    expect(await outcomeOf(data.release())).toMatch(/listen within 20 s[^]*docker service rm app_db/);
+    expect(data.app.tasks()).toEqual(tasks);
+  });
+
+  it('is cut short by an update by hand', async () => {
+    await data.crash();
+    expect(await outcomeOf(data.up())).toMatch(HALF);
+  });
+
+  it('is cut short by the removal of its service', async () => {
+    workload.remove(data.app.scene.service('app_db').ID);
+    await pass(20);
+    expect(await outcomeOf(data.up())).toMatch(/was stopped during its first start.*may be half set up/);
+  });
+
+  it.each(['service', 'stack'])('is marked if its %s leaves the program', async (part) => {
+    data.app.services = data.others;
+    await (part === 'service' ? data.app.up(data.policies) : data.app.run.down());
+    expect(data.app.scene.warnings.join()).toContain('may be half set up');
+    expect(await outcomeOf(data.up())).toMatch(/no service was changed.*may be half set up/);
+  });
+
+  it('is finished if the log of its ended task says so', async () => {
+    await pass(70);
+    await data.crash();
+    logEndOfSetUp();
+    await data.up();
+    expect([data.rows(PGDATA), data.app.scene.warnings]).toEqual(['rows', []]);
+  });
+
+  it('only gets a warning if its task has run for hours', async () => {
+    await pass(7200);
+    await data.crash();
+    await data.up();
+    expect(data.rows(PGDATA)).toBe('rows');
+    expect(data.app.scene.warnings.join()).toContain('nothing shows that app_db has finished');
+  });
+});
+
+it('a set-up that a failed run has seen finish stays finished', async () => {
+  workload.endings.set('postgres:17', [{ after: 40_000, status: 137 }]);
+  await leaveUnwatched();
+  await pass(60);
+  await data.up();
+  expect(data.rows(PGDATA)).toBe('rows');
+});
+
+describe('a set-up that takes longer than the time limit', () => {
+  const OVERDUE = 'it was not seen to listen within 100 s';
+
+  beforeEach(() => {
+    data.inputs = { convergeTimeoutSeconds: 100 };
+    workload.setUpTimes.set('postgres:17', 180_000);
+  });
+
+  it('fails the run, and goes on until the next one passes', async () => {
+    expect(await (await startAndWrite()).ending).toContain(OVERDUE);
+    await data.up();
+    expect([workload.list().length, data.app.scene.warnings]).toEqual([1, []]);
+  });
+
+  it('fails the next run too if its script fails later', async () => {
+    workload.endings.set('postgres:17', [{ after: 170_000, status: 3 }]);
+    expect(await (await startAndWrite()).ending).toContain(OVERDUE);
+    await pass(600);
+    expect(await outcomeOf(data.up())).toMatch(HALF);
+  });
+
+  it('is followed for a released service that starts empty', async () => {
+    workload.setUpTimes.clear();
+    await (
+      await startAndWrite()
+    ).ending;
+    const { volumes } = data.machine();
+    workload.remove(data.app.scene.service('app_db').ID);
+    await pass(20);
+    volumes.delete('app_data');
+    workload.setUpTimes.set('postgres:17', 180_000);
+    workload.endings.set('postgres:17', [{ after: 170_000, status: 3 }]);
+    expect(await (await startAndWrite(() => data.agreeing(() => data.release()))).ending).toContain(OVERDUE);
+    await pass(600);
+    expect(await outcomeOf(data.up())).toMatch(HALF);
+  });
+});
+
+describe('a service with the image of a database that never listens', () => {
+  beforeEach(() => {
+    workload.servers.set('postgres:17', 'deaf');
+  });
+
+  async function secondsToPass(deploy: () => Promise<unknown>): Promise<number> {
+    const start = Date.now();
+    await deploy();
+    expect(data.app.scene.warnings).toEqual([]);
+    return (Date.now() - start) / 1000;
+  }
+
+  async function upWithFiles(): Promise<void> {
+    expect(await (await startAndWrite()).ending).toBe('passed');
+  }
+
+  it('is released once its log reports the end of the set-up', async () => {
+    logEndOfSetUp();
+    expect(await secondsToPass(upWithFiles)).toBeLessThan(30);
+  });
+
+  it('is released at once with another command', async () => {
+    expect(await secondsToPass(() => data.up({ command: 'tail -f /dev/null' }))).toBeLessThan(30);
+  });
+
+  it('is released after a minute without a file', async () => {
+    expect(await secondsToPass(() => data.up())).toBeLessThan(70);
+  });
+
+  it('is released with the database whose volume it shares', async () => {
+    data.addImage('postgres:16', [PGDATA]);
+    data.others = { maindb: { ...data.db, image: 'postgres:16' } };
+    expect(await secondsToPass(upWithFiles)).toBeLessThan(30);
+  });
+});
