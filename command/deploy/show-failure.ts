@@ -44,7 +44,10 @@ export async function showFailure(target: Target, screen: Screen, outcome: Outco
         withEnvironment(target, { resources, signal }, async (running) => {
           if (running.storedNodes.length === 0) now = screen.hasChanged ? [`${environment} has no nodes yet`] : now;
           else {
-            if (needsRecord) await screen.during(ASKING, () => recordFailure(running, target.options, outcome));
+            if (needsRecord)
+              await screen.during(ASKING, () =>
+                recordFailure(running, target.options, outcome, new Set(screen.changed.keys())),
+              );
             needsRecord = false;
             if (screen.hasChanged && !outcome.isInterrupted) now = await askSwarm(running, screen, outcome);
           }

@@ -15,14 +15,17 @@ function isLeftOut(urn: string, options: readonly string[]): boolean {
  * Returns the record after a run.
  * @param options of the run, for Pulumi
  * @param failure absent if the run has succeeded
+ * @param changed URNs of the resources that a failed run has tried again, so that their earlier errors are outdated
  */
 export function recordAfter(
   stored: UnfinishedDeployment | undefined,
   options: readonly string[],
   failure?: Pick<Outcome, 'unfinishedSteps' | 'hasFinishedOtherSteps'>,
+  changed: ReadonlySet<string> = new Set(),
 ): UnfinishedDeployment | undefined {
   const { unfinishedSteps = [], hasFinishedOtherSteps = true } = failure ?? {};
-  const isKept = ({ urn }: UnfinishedStep): boolean => !hasFinishedOtherSteps || isLeftOut(urn, options);
+  const isKept = ({ urn }: UnfinishedStep): boolean =>
+    !changed.has(urn) && (!hasFinishedOtherSteps || isLeftOut(urn, options));
   const kept = stored?.steps.filter(isKept) ?? [];
   if (failure) return withSteps(stored && { ...stored, steps: kept }, unfinishedSteps);
   const isLimited = options.some(isSelectionOption);
@@ -39,6 +42,11 @@ export function hasLeftWork({ unfinishedSteps, isInterrupted, hasBegun }: Outcom
   return unfinishedSteps.length > 0 || (isInterrupted && hasBegun);
 }
 
-export function recordFailure(access: SwarmAccess, options: readonly string[], outcome: Outcome): Promise<void> {
-  return changeUnfinishedDeployment(access, (stored) => recordAfter(stored, options, outcome));
+export function recordFailure(
+  access: SwarmAccess,
+  options: readonly string[],
+  outcome: Outcome,
+  changed: ReadonlySet<string>,
+): Promise<void> {
+  return changeUnfinishedDeployment(access, (stored) => recordAfter(stored, options, outcome, changed));
 }

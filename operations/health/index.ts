@@ -2,9 +2,9 @@
 import { STACK_LABEL } from '../../core/compose/objects';
 import { historiesAmong, type History } from '../../core/swarm/releases/history';
 import { type UnfinishedDeployment, stillUnfinished } from '../../core/swarm/releases/unfinished';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { type SwarmAccess } from '../access/access';
-import { type Investigation } from '../services/diagnose';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
+import type { SwarmAccess } from '../access/access';
+import type { Investigation } from '../services/diagnose';
 import { readUnfinishedDeployment } from '../stacks/unfinished';
 import { adviceOn } from './advice';
 import { restoreFinding } from './backups';
@@ -27,6 +27,7 @@ import { readRoutes } from './network/routes';
 import { judgeServices } from './workloads/services';
 import { readSplitFindings } from './network/split-encryption';
 import { type Health, type Observations, verdictOn } from './verdict';
+import { setUpFindings } from './workloads/set-ups';
 
 export type HealthAccess = SwarmAccess & Investigation;
 
@@ -155,6 +156,7 @@ export async function examine(
   return verdictOn(declared, { ...swarm, nodes, services, unfinished, running, splits, ...present }, [
     ...(declared.isRestoring ? [restoreFinding(declared.name)] : []),
     ...data,
+    ...(running ? [] : setUpFindings(declared.name, histories.values(), snapshot)),
     ...pauses,
     ...advice,
   ]);

@@ -31,7 +31,7 @@ export async function readHistory(manager: ConnectedMachine, stack: string, cont
 
 /** True if the stack's services are those of a first deployment that has failed or was killed. */
 export async function isOnlyBegun(manager: ConnectedMachine, stack: string, context: Context): Promise<boolean> {
-  const [first, ...others] = await historyConfigs(manager, stack, context);
+  const [first, ...others] = (await historyConfigs(manager, stack, context)).filter((config) => !hasSetUps(config));
   return first?.Spec.Name === begunConfig(stack).name && others.length === 0;
 }
 

@@ -26,7 +26,8 @@ export function progressOfWave(
     const count = isScheduled(spec)
       ? 'scheduled'
       : `${running} of ${desired} ${desired === 1 ? 'task' : 'tasks'} ${verb}`;
-    if (isFinal) return [{ state: convergence.failed ? 'abandoned' : 'done', label, detail: count }];
+    const result = [count, service.waitsFor ?? []].flat().join('; ');
+    if (isFinal) return [{ state: convergence.failed ? 'abandoned' : 'done', label, detail: result }];
     const waiting = Object.entries(service.states).map(([state, number]) => `${number} ${state}`);
     const watching = converged && !isJob(spec.Mode) ? ['watching for crashes'] : [];
     const detail = [[count, ...waiting, ...watching].join(', '), service.errors[0] ?? service.waitsFor ?? []]

@@ -20,9 +20,10 @@ export interface StackNow {
 /** Returns a line such as `shop: release 7 (3f2a90c) is live at https://shop.example.org/`. */
 export function describeStackNow({ name, release, isOld, differing = [], urls }: StackNow, health: Health): string {
   if (!release) {
-    const up = health.services.filter(
-      ({ stack, running, state }) => stack === name && running > 0 && state !== 'complete',
-    );
+    // The services of a stack that isn't in the state yet are only known by their names.
+    const up = health.services
+      .filter((service) => (service.stack === undefined ? service.name.startsWith(`${name}_`) : service.stack === name))
+      .filter(({ running, state }) => running > 0 && state !== 'complete');
     const running =
       up.length > 0 ? `running: ${listNames(up.map((service) => service.name))}` : 'none of its services runs';
     return `${name}: has no release yet; ${running}`;

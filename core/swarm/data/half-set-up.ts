@@ -32,6 +32,9 @@ export function findHalfSetUp(specs: readonly ServiceSpec[], inventory: Inventor
   );
 }
 
+/** Follows the `fixes` of {@link describeHalfSetUp}. */
+export const HALF_SET_UP_FIX = 'do one of these, then deploy again';
+
 export function describeHalfSetUp(
   found: readonly HalfSetUp[],
   environment: string,

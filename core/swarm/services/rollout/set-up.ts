@@ -5,14 +5,15 @@
 import type { ApiTask, ServiceSpec } from '../../../docker/types';
 import type { Cause } from '../../causes/cause';
 import { wasKilled } from '../../causes/container';
-import { wholePlaces } from '../../data/half-set-up';
+import { HALF_SET_UP_FIX, wholePlaces } from '../../data/half-set-up';
 import { type Inventory, mountedData, serviceNamed, workloadOf } from '../../data/inventory';
 import { isSetUpByEntrypoint, runsServer } from '../../data/paths';
 import { contentOf, isTemplate, type Place } from '../../data/places';
 import type { FirstTask, SetUp } from '../../releases/history';
 import { isAnyJob } from '../mode';
 import type { SwarmSnapshot } from '../replicas';
-import { commandOf, hasContainer, isCurrent, isEnded, lifeOf } from '../tasks';
+import { commandOf, hasContainer, isComplete, isCurrent, isEnded, lifeOf } from '../tasks';
+import { isCrash } from './crashes';
 
 /**
  * Lists the services that start on empty volumes or folders, and the earlier set-ups that still matter.
@@ -152,8 +153,9 @@ export function judgeOtherService({ task, isEarlier, hasFiles }: SetUpEvidence, 
 
 /** The usual advice for a crash names the service's log, which goes with the service. */
 export function describeEarlyEnd(task: ApiTask | undefined): Cause {
-  if (!task || task.Status.State === 'shutdown')
-    return { cause: 'it was stopped during its first start', fix: 'run one of these commands, then deploy again' };
+  // A restart of Docker or of the node also ends a task as failed.
+  if (!task || !(isCrash(task) || isComplete(task)))
+    return { cause: 'it was stopped during its first start', fix: HALF_SET_UP_FIX };
   const [ending, fix] = wasKilled(task)
     ? ['was killed', '`journalctl` on its node may say what has killed it; prevent that, then deploy again']
     : ['has ended', 'correct its settings or its scripts for the set-up, then deploy again'];

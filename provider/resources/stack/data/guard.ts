@@ -5,7 +5,7 @@ import { environmentOf } from '../../../../core/state/urn';
 import type { Cause } from '../../../../core/swarm/causes/cause';
 import { upCommand } from '../../../../core/swarm/data/agreement';
 import { placeText } from '../../../../core/swarm/data/describe';
-import { describeHalfSetUp, findHalfSetUp } from '../../../../core/swarm/data/half-set-up';
+import { describeHalfSetUp, findHalfSetUp, HALF_SET_UP_FIX } from '../../../../core/swarm/data/half-set-up';
 import { placeOfMount } from '../../../../core/swarm/data/image-volumes';
 import { type Inventory, serviceNamed } from '../../../../core/swarm/data/inventory';
 import { copiesOf } from '../../../../core/swarm/data/places';
@@ -100,7 +100,7 @@ export async function checkDeployment(
   const halfSetUp = findHalfSetUp(guard.plan.specs, guard.inventory);
   if (halfSetUp.length > 0) {
     const { cause, fixes } = describeHalfSetUp(halfSetUp, environment);
-    throw new DataRefusal({ ...attempted, cause, fix: fixes.join('; ') });
+    throw new DataRefusal({ ...attempted, cause, details: fixes, fix: HALF_SET_UP_FIX });
   }
   // Another stack of this run may be about to create the volume.
   const elsewhere = Object.entries(run.stacks.outlinesSoFar).flatMap(([stack, outline]) =>

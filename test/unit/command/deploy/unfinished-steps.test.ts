@@ -53,3 +53,8 @@ it('the cause of a failed release keeps its lines, and its end however long it i
   expect(causeIn(error('    no table\n    \n'))).toBe('shop_db has failed\n  no table\nrolled back');
   expect(causeIn(error('    x\n'.repeat(99)))).toMatch(/^shop_db has failed\n(.*\n){19}rolled back$/);
 });
+
+it('an interrupted run forgets the earlier failure of a stack that it has released', () => {
+  const record = recordAfter(stored, [], { ...failure, hasFinishedOtherSteps: false }, new Set([urn('blog')]));
+  expect(record?.steps).toEqual(failure.unfinishedSteps);
+});

@@ -30,3 +30,13 @@ it('a stack whose first deployment has failed lists what runs', () => {
   expect(line({ release: undefined })).toBe('shop: has no release yet; running: shop_web');
   expect(line({ release: undefined }, 0)).toBe('shop: has no release yet; none of its services runs');
 });
+
+it('a stack that isn’t in the state lists what runs too', () => {
+  const health = {
+    services: [
+      { name: 'shop_db', running: 1 },
+      { name: 'shopping_db', running: 1 },
+    ],
+  } as Health;
+  expect(describeStackNow({ name: 'shop', urls: [] }, health)).toBe('shop: has no release yet; running: shop_db');
+});

@@ -1,6 +1,11 @@
 /** No release passes on a database whose set-up has ended early, on a simulated swarm. */
 import { setTimeout } from 'node:timers/promises';
 import { EngineApi } from '../../../../core/docker/engine-api';
+import type { ApiTask } from '../../../../core/docker/types';
+import { describeEarlyEnd } from '../../../../core/swarm/services/rollout/set-up';
+import { findingText } from '../../../../operations/health/findings';
+import { setUpFindings } from '../../../../operations/health/workloads/set-ups';
+import { readHistory } from '../../../../operations/stacks/history';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import type { Workload } from '../../../support/simulation/docker/workload';
@@ -186,8 +191,27 @@ describe('a set-up that an earlier run has left', () => {
     expect(data.app.tasks()).toEqual(tasks);
   });
 
+  async function status(): Promise<string> {
+    const history = await data.access.onManager((manager) => readHistory(manager, 'app', data.access));
+    return setUpFindings('test', [history], await data.app.look())
+      .map(findingText)
+      .join();
+  }
+
+  it('is named by status, until a run has seen its end', async () => {
+    expect(await status()).toMatch(/^warning: app_db: may still be setting up/);
+    await data.up();
+    expect(await status()).toBe('');
+  });
+
+  it('is cut short by a restart of Docker, for which no script is blamed', () => {
+    const task = { ...data.app.tasks()[0], Status: { State: 'failed', Err: 'No such container: app_db.1' } };
+    expect(describeEarlyEnd(task as ApiTask).cause).toContain('was stopped');
+  });
+
   it('is cut short by an update by hand', async () => {
     await data.crash();
+    expect(await status()).toMatch(/^app_db: may be half set up/);
     expect(await outcomeOf(data.up())).toMatch(HALF);
   });
 
@@ -241,6 +265,29 @@ describe('a set-up that takes longer than the time limit', () => {
     expect(await (await startAndWrite()).ending).toContain(OVERDUE);
     await data.up();
     expect([workload.list().length, data.app.scene.warnings]).toEqual([1, []]);
+  });
+
+  it('is no takeover for a next run that has no state of it, and changes it', async () => {
+    await (
+      await startAndWrite()
+    ).ending;
+    workload.setUpTimes.clear();
+    await data.release();
+    expect([workload.list().length, data.rows(PGDATA)]).toEqual([2, 'rows']);
+  });
+
+  it('is named when the next wave begins', async () => {
+    const report = jest.fn();
+    Object.assign(data.app.scene.context, { report });
+    data.others = { web: { image: 'web:1', depends_on: ['db'] } };
+    await (
+      await startAndWrite()
+    ).ending;
+    expect(report).toHaveBeenCalledWith({
+      state: 'done',
+      label: 'app_db',
+      detail: '1 of 1 task running; setting up its data',
+    });
   });
 
   it('fails the next run too if its script fails later', async () => {

@@ -1,0 +1,30 @@
+/** Names the databases whose set-up no run has seen finish. Their tasks run, and may pass their health checks. */
+import { commandLine } from '../../../core/command-line';
+import { serviceNamed } from '../../../core/swarm/data/inventory';
+import type { History } from '../../../core/swarm/releases/history';
+import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { firstTasksOf } from '../../../core/swarm/services/rollout/set-up';
+import { isEnded } from '../../../core/swarm/services/tasks';
+import type { Finding } from '../findings';
+
+export function setUpFindings(environment: string, histories: Iterable<History>, snapshot: SwarmSnapshot): Finding[] {
+  const setUps = [...histories].flatMap((history) => history.setUps ?? []);
+  return setUps.flatMap((setUp): Finding[] => {
+    const { service, isDatabase } = setUp;
+    const running = serviceNamed(service, snapshot);
+    const tasks = snapshot.tasks.filter((task) => task.ServiceID === running?.ID && task.Status.State === 'running');
+    const open = firstTasksOf(setUp, snapshot).filter(({ isFinished }) => !isFinished);
+    if (!isDatabase || tasks.length === 0 || open.length === 0) return [];
+    const hasEnded = open.some(({ id }) => !snapshot.tasks.some((task) => task.ID === id && !isEnded(task)));
+    const cause = hasEnded ? 'may be half set up, as its first task has ended' : 'may still be setting up its data';
+    return [
+      {
+        severity: hasEnded ? 'problem' : 'warning',
+        kind: 'data',
+        services: [service],
+        message: `${service}: ${cause}`,
+        fix: `to check that: ${commandLine('up', environment, '--refresh')}`,
+      },
+    ];
+  });
+}
