@@ -156,7 +156,7 @@ export async function examine(
   return verdictOn(declared, { ...swarm, nodes, services, unfinished, running, splits, ...present }, [
     ...(declared.isRestoring ? [restoreFinding(declared.name)] : []),
     ...data,
-    ...(running ? [] : setUpFindings(declared.name, histories.values(), snapshot)),
+    ...(running ? [] : setUpFindings(declared, histories, snapshot)),
     ...pauses,
     ...advice,
   ]);

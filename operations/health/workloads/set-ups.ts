@@ -5,10 +5,17 @@ import type { History } from '../../../core/swarm/releases/history';
 import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { firstTasksOf } from '../../../core/swarm/services/rollout/set-up';
 import { isEnded } from '../../../core/swarm/services/tasks';
+import type { DeclaredEnvironment } from '../declared';
 import type { Finding } from '../findings';
 
-export function setUpFindings(environment: string, histories: Iterable<History>, snapshot: SwarmSnapshot): Finding[] {
-  const setUps = [...histories].flatMap((history) => history.setUps ?? []);
+export function setUpFindings(
+  { name: environment, stacks, hasPendingRun }: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'hasPendingRun'>,
+  histories: ReadonlyMap<string, History>,
+  snapshot: SwarmSnapshot,
+): Finding[] {
+  // Other programs may deploy to this swarm. The new stacks of a killed run aren't in the state.
+  const names = hasPendingRun ? [...histories.keys()] : stacks.map(({ name }) => name);
+  const setUps = names.flatMap((name) => histories.get(name)?.setUps ?? []);
   return setUps.flatMap((setUp): Finding[] => {
     const { service, isDatabase } = setUp;
     const running = serviceNamed(service, snapshot);

@@ -134,6 +134,7 @@ export function judgeDatabase(
   now: number,
 ): SetUpState {
   if (showsEnd) return 'finished';
+  if (task?.Status.Err?.includes('starting container failed')) return 'wrote nothing';
   if (hasFiles === undefined) return 'under way';
   if (!task) return hasFiles ? 'cut short' : 'wrote nothing';
   const life = isEnded(task) ? lifeOf(task) : now - Date.parse(task.CreatedAt);

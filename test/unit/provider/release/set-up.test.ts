@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { EngineApi } from '../../../../core/docker/engine-api';
 import type { ApiTask } from '../../../../core/docker/types';
-import { describeEarlyEnd } from '../../../../core/swarm/services/rollout/set-up';
+import { describeEarlyEnd, judgeDatabase } from '../../../../core/swarm/services/rollout/set-up';
 import { findingText } from '../../../../operations/health/findings';
 import { setUpFindings } from '../../../../operations/health/workloads/set-ups';
 import { readHistory } from '../../../../operations/stacks/history';
@@ -191,15 +191,17 @@ describe('a set-up that an earlier run has left', () => {
     expect(data.app.tasks()).toEqual(tasks);
   });
 
-  async function status(): Promise<string> {
+  async function status(name = 'app', hasPendingRun = false): Promise<string> {
     const history = await data.access.onManager((manager) => readHistory(manager, 'app', data.access));
-    return setUpFindings('test', [history], await data.app.look())
+    const declared = { name: 'test', stacks: [{ name, urn: '', hasFailed: true }], hasPendingRun };
+    return setUpFindings(declared, new Map([['app', history]]), await data.app.look())
       .map(findingText)
       .join();
   }
 
   it('is named by status, until a run has seen its end', async () => {
     expect(await status()).toMatch(/^warning: app_db: may still be setting up/);
+    expect([await status('other'), await status('other', true)]).toEqual(['', await status()]);
     await data.up();
     expect(await status()).toBe('');
   });
@@ -207,6 +209,12 @@ describe('a set-up that an earlier run has left', () => {
   it('is cut short by a restart of Docker, for which no script is blamed', () => {
     const task = { ...data.app.tasks()[0], Status: { State: 'failed', Err: 'No such container: app_db.1' } };
     expect(describeEarlyEnd(task as ApiTask).cause).toContain('was stopped');
+  });
+
+  it('is not cut short by a task whose container could not start', () => {
+    const task = { ...data.app.tasks()[0], Status: { State: 'failed', Err: 'starting container failed: no network' } };
+    const evidence = { task: task as ApiTask, isEarlier: true, showsEnd: false, watchedMs: 0, hasFiles: true };
+    expect(judgeDatabase(evidence, 300, Date.now())).toBe('wrote nothing');
   });
 
   it('is cut short by an update by hand', async () => {
