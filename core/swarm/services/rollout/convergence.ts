@@ -67,6 +67,8 @@ export interface ServiceConvergence {
   fix?: string;
   /** Why a task is still starting. */
   waitsFor?: string;
+  /** True if swarm has old tasks to replace, and no new task is on its way. Default: false. */
+  isUpdateIdle?: true;
   converged: boolean;
   /**
    * True if it will not converge by itself: a crash loop, a task that isn't restarted, or an update that was paused or
@@ -173,8 +175,7 @@ function judge(
   const desired =
     service.Spec.Mode.GlobalJob && current.length > 0 ? begunBy(current, onReady) : desiredOf(service, nodes);
   // If a task crashes during its start-first update, both the update and the restart policy give its replica a new task.
-  const running =
-    service.Spec.Mode.Replicated && done.length > desired ? placesOf(service, done, byId).size : done.length;
+  const running = service.Spec.Mode.Replicated ? placesOf(service, done, byId).size : done.length;
   const update = updateOf(service, touched.get(service.ID));
   const recent = tasks.filter((task) => onReady(task) && !before.has(task.ID));
   const troubled = recent.filter((task) => current.includes(task));
@@ -207,6 +208,7 @@ function judge(
     unaddressed: [...waiting, ...failures].find(lacksAddresses),
     failedPull: failedPullOf(failures),
     fix: meantToRunOnce(service, tried),
+    ...(update.inProgress && old > 0 && waiting.length === 0 && { isUpdateIdle: true }),
     converged:
       running === desired && old === 0 && !update.inProgress && update.errors.length === 0 && portsApplied(service),
     failed: problems.length > 0,

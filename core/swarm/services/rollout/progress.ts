@@ -58,7 +58,8 @@ export class Progress {
     const allowedSeconds = this.options.limitSeconds + Math.max(...pauses, 0);
     if (pending.length > 0 && now - this.furtherAt > allowedSeconds * 1000) {
       const reason = `no progress for ${this.options.limitSeconds} s (convergeTimeoutSeconds)`;
-      return { done: withFailures(convergence, (service) => (pending.includes(service) ? reason : undefined)) };
+      const stuck = withFailures(convergence, (service) => (pending.includes(service) ? reason : undefined));
+      return { done: { ...stuck, services: stuck.services.map(withFixForIdleUpdate) } };
     }
     const missing = pending
       .filter(({ converged }) => !converged)
@@ -81,6 +82,15 @@ export class Progress {
     const isYoung = (id: string): boolean => now - (this.runningSince.get(id) ?? now) < monitor * 1000;
     return lasting && tasks.some((id) => !before.has(id) && isYoung(id));
   }
+}
+
+/** Swarm waits without a limit for the task that it has created, even if another one has its place (swarmkit updater.go, updateTask). */
+function withFixForIdleUpdate(service: ServiceConvergence): ServiceConvergence {
+  if (!service.isUpdateIdle) return service;
+  return {
+    ...service,
+    fix: service.fix ?? 'swarm has stopped replacing its tasks; check that all nodes are ready, then run this again',
+  };
 }
 
 /** Marks each service as failed for which `reasonFor` returns a reason. */

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import type { ApiService, ApiTask } from '../../../../../core/docker/types';
 import { judgeConvergence } from '../../../../../core/swarm/services/rollout/convergence';
+import { Progress } from '../../../../../core/swarm/services/rollout/progress';
 import { aNode, aService, aTask } from '../builders';
 import { judge, nodes, running } from '../judge';
 
@@ -244,4 +245,21 @@ it('a replica to which swarm has given two tasks counts once, but a surplus repl
       [aNode({ name: 'node1' })],
     ).converged;
   expect([judged(1, 1), judged(1, 2)]).toEqual([true, false]);
+});
+
+it('an update that has given one replica two tasks, and never reaches the other, is reported as stopped', () => {
+  const old = aService({ mode: { Replicated: { Replicas: 2 } } });
+  const service = { ...structuredClone(old), UpdateStatus: { State: 'updating' } } as ApiService;
+  service.Spec.TaskTemplate.ForceUpdate = 1;
+  const taskOf = (version: ApiService, Slot: number): ApiTask => ({
+    ...aTask(version, { node: 'node1', state: 'running' }),
+    Slot,
+  });
+  const tasks = [taskOf(service, 1), taskOf(service, 1), taskOf(old, 2)];
+  const convergence = judgeConvergence([service], tasks, [aNode({ name: 'node1' })]);
+  const progress = new Progress({ before: new Set(), limitSeconds: 300, lasting: true });
+  expect(progress.judge(convergence, 0)).toHaveProperty('pending');
+  const outcome = progress.judge(convergence, 400_000);
+  expect(outcome).toMatchObject({ done: { services: [{ running: 1, failed: true }] } });
+  expect(JSON.stringify(outcome)).toContain('swarm has stopped replacing its tasks');
 });
