@@ -68,15 +68,16 @@ export function testUpgradeFrom(version: string, commit: string, machines: LabMa
     expect(await page()).toBe('v1');
   });
 
+  // Before the next release, after which a node keeps only two ended containers of each replica.
+  it('the log has the lines of all releases in the order of time', async () => {
+    const versions = (await command('logs', 'site_web')).match(/(?<=^node\d \d {2}serving )v\d$/gm);
+    expect(versions).toEqual(['v1', 'v1', 'v2', 'v2', 'v1', 'v1']);
+  });
+
   it('a new release restarts only its service', async () => {
     project.write('site/index.html', 'v3');
     expect(await project.restartedBy('up')).toEqual(['site_web']);
     expect(await page()).toBe('v3');
-  });
-
-  it('the log has the lines of all releases in the order of time', async () => {
-    const versions = (await command('logs', 'site_web')).match(/(?<=^node\d \d {2}serving )v\d$/gm);
-    expect(versions).toEqual(['v1', 'v1', 'v2', 'v2', 'v1', 'v1', 'v3', 'v3']);
   });
 
   it('the backup of the old version restores, and so does a new one', async () => {
