@@ -3,6 +3,7 @@ import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { routesAmong, targetOf } from '../../core/https/route-labels';
 import { scriptCall } from '../../core/ssh/script';
+import { describeHalfSetUp, findHalfSetUp, HALF_SET_UP_FIX } from '../../core/swarm/data/half-set-up';
 import { mountedData, serviceNamed } from '../../core/swarm/data/inventory';
 import { routeFault, routesTo } from '../../core/swarm/releases/servers';
 import {
@@ -19,7 +20,7 @@ import { pinOf } from '../../core/swarm/volumes/marks';
 import { readSwarm } from '../access/services';
 import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
-import { type DataGuard } from '../data/guard';
+import { type DataGuard, DataRefusal } from '../data/guard';
 import type { DataAccess } from '../data/reader';
 import { onNode } from '../health/network/routes';
 import { serversBehind, tryServers } from '../health/network/servers';
@@ -54,6 +55,7 @@ export async function checkOrRefuse(plan: ReleasePlan, access: DataAccess, conte
     plan.checkData(),
     readBaseline([...names, ...predecessors], swarm, nodeAccess),
   ]);
+  if (guard) refuseHalfSetUp(plan, guard, access.environment);
   const touched = guard?.change.touched ?? new Set(specs.map(({ Name }) => Name));
   const starts = (guard?.plan.specs ?? specs).flatMap((spec) =>
     touched.has(spec.Name) ? startOf(spec, swarm, guard !== undefined && staysWithData(spec, guard)) : [],
@@ -64,6 +66,18 @@ export async function checkOrRefuse(plan: ReleasePlan, access: DataAccess, conte
   // The running versions too, as a failed release returns to them.
   const spare = [...specs, ...running.map(({ Spec }) => Spec)];
   return { guard, baseline, touched, starts, spare, swarm, logins, mayLack, rebuild };
+}
+
+function refuseHalfSetUp(plan: ReleasePlan, guard: DataGuard, environment: string): void {
+  const found = findHalfSetUp(guardedSpecs(plan, guard), guard.inventory);
+  if (found.length === 0) return;
+  const { cause, fixes } = describeHalfSetUp(found, environment);
+  throw new DataRefusal({ ...plan.attempted, cause, details: fixes, fix: HALF_SET_UP_FIX });
+}
+
+/** Returns the services of a release with the mounts that the guard has added. */
+export function guardedSpecs({ specs }: ReleasePlan, guard: DataGuard): ServiceSpec[] {
+  return guard.plan.specs.filter(({ Name }) => specs.some((spec) => spec.Name === Name));
 }
 
 function staysWithData(spec: ServiceSpec, { inventory, placement }: DataGuard): boolean {

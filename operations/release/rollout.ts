@@ -239,6 +239,7 @@ export class Rollout<Result> {
         found: placed.found,
         failed: new Set(failed.map(({ id }) => id)),
         unproven: this.unproven,
+        setUps: this.setUps?.underWay ?? [],
         databasesAmong: (names) => this.withDatabasesFirst(names).slice(0, -1).flat(),
         demands,
       },

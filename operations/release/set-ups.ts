@@ -1,10 +1,10 @@
 /** Keeps a release from interrupting the set-up of a database, and from starting on what an interrupted one has left. */
 import type { ApiService } from '../../core/docker/types';
 import { firstLineOf, messageOf, StepError } from '../../core/errors';
-import { describeHalfSetUp, type HalfSetUp, wholePlaces } from '../../core/swarm/data/half-set-up';
+import { describeHalfSetUp, type HalfSetUp, halfSetUpOn, writtenPlaces } from '../../core/swarm/data/half-set-up';
 import { placeText } from '../../core/swarm/data/describe';
 import { mountedData, serviceNamed } from '../../core/swarm/data/inventory';
-import { halfSetUpMarkers, isSamePlace, mayHaveFiles } from '../../core/swarm/data/places';
+import { mayHaveFiles, shareFiles } from '../../core/swarm/data/places';
 import { nameOf } from '../../core/swarm/membership/nodes';
 import { currentRelease } from '../../core/swarm/releases/history';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
@@ -14,13 +14,13 @@ import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
 import { type DataAccess, NodeReader } from '../data/reader';
 import { diagnosisLines, lastLogLines } from '../services/diagnose';
-import type { OpenSetUp, SetUpWatch } from '../services/set-up';
+import { describeSetUps, type OpenSetUp, type SetUpWatch } from '../services/set-up';
 import { readHistory } from '../stacks/history';
 import { removeService } from '../stacks/services';
 import { readStack } from '../stacks/view';
 import { runOnFiles } from '../volumes/files';
 import type { ReleasePlan } from './plan';
-import type { Checked } from './refusals';
+import { type Checked, guardedSpecs } from './refusals';
 
 const WAIT = { step: 'a set-up of an earlier run', intervalMs: 2000 };
 
@@ -36,10 +36,8 @@ export async function settleEarlierSetUps(
 ): Promise<void> {
   if (!guard) return;
   await watch.resume(swarm);
-  const specs = guard.plan.specs.filter(({ Name }) => plan.specs.some((spec) => spec.Name === Name));
-  const mounted = wholePlaces(specs, guard.inventory);
-  const isNeeded = ({ places }: OpenSetUp): boolean =>
-    places.some((place) => mounted.some((one) => isSamePlace(place, one)));
+  const mounted = writtenPlaces(guardedSpecs(plan, guard), guard.inventory);
+  const isNeeded = ({ places }: OpenSetUp): boolean => shareFiles(places, mounted);
   const isTouched = ({ service }: OpenSetUp): boolean => touched.has(service) || !serviceNamed(service, swarm);
   const deadline = Date.now() + watch.limitSeconds * 1000;
   await pollUntilDone(WAIT, context, async (): Promise<Observation<true>> => {
@@ -47,11 +45,11 @@ export async function settleEarlierSetUps(
     if (broken) throw await cutShortError(watch.stack, broken, access, context);
     const awaited = watch.underWay.filter((open) => isNeeded(open) && isTouched(open));
     if (awaited.length === 0) return { done: true };
-    const pending = watch.describeWait(awaited, deadline);
+    watch.assertCanFinish(awaited, deadline);
     await watch.refresh();
-    return { pending };
+    return { pending: describeSetUps(awaited) };
   });
-  const left = [...watch.cutShort, ...watch.underWay].filter((open) => !isNeeded(open) && isTouched(open));
+  const left = watch.unfinished.filter((open) => !isNeeded(open) && isTouched(open));
   await abandonSetUps(left, watch, access, context);
 }
 
@@ -116,7 +114,7 @@ export async function discardHalfSetUp(watch: SetUpWatch, access: DataAccess, co
 /** The undoing of the release may have taken a service back to its old volume or node. */
 function hasNoOtherData({ ID, Spec }: ApiService, { node, places }: OpenSetUp, { tasks }: SwarmSnapshot): boolean {
   return (
-    mountedData({ spec: Spec }).some(({ source }) => places.some((place) => place.source === source)) &&
+    shareFiles(places, mountedData({ spec: Spec })) &&
     tasks.every((task) => task.ServiceID !== ID || !isWanted(task) || (task.NodeID ?? node.ID) === node.ID)
   );
 }
@@ -135,11 +133,11 @@ async function markHalfSetUp(
     await reader.readDisks([node], places);
     const disk = reader.disks.get(node.ID);
     for (const place of places.filter((one) => mayHaveFiles(one, disk))) {
-      const markers = halfSetUpMarkers(place, disk);
+      const half = halfSetUpOn(node, place, disk);
       try {
-        if (markers.length === 0) throw new Error('its files can’t be reached');
-        await runOnFiles((await reader.connect(node)).ssh, 'mark', markers, signal);
-        found.push({ place, node, markers });
+        if (half.markers.length === 0) throw new Error('its files can’t be reached');
+        await runOnFiles((await reader.connect(node)).ssh, 'mark', half.markers, signal);
+        found.push(half);
       } catch (error) {
         const where = `${placeText(place)} on ${nameOf(node)}`;
         failures.push(

@@ -31,7 +31,7 @@ import { readStack } from '../stacks/view';
 import { findDowngrades } from './downgrades';
 import { judgeTasks } from './judge';
 
-interface FailedRelease extends Pick<FailedDeployment, 'unproven'> {
+interface FailedRelease extends Pick<FailedDeployment, 'unproven' | 'setUps'> {
   wave: Wave;
   /** The stack before the release. */
   found: StackView;
@@ -45,7 +45,7 @@ interface FailedRelease extends Pick<FailedDeployment, 'unproven'> {
 
 /** @returns what has become of the services, as parts of the error; empty if nothing was changed */
 export async function undoDeployment(
-  { wave, found, failed, unproven, databasesAmong, demands }: FailedRelease,
+  { wave, found, failed, unproven, setUps, databasesAmong, demands }: FailedRelease,
   access: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
@@ -73,7 +73,7 @@ export async function undoDeployment(
       machineOf,
       signal: context.signal,
     });
-    const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven }, services);
+    const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven, setUps }, services);
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
     const slow = slowToRevert(plan, services);
     const before = new Set(tasks.map(({ ID }) => ID));
@@ -155,7 +155,7 @@ function workingIn({ services, tasks, nodes }: StackView): string[] {
     .map(({ name }) => name);
 }
 
-interface Reversal extends Omit<UndoPlan, 'upgraded'> {
+interface Reversal extends Omit<UndoPlan, 'upgraded' | 'settingUp'> {
   /** See {@link slowToRevert}. */
   slow: readonly ServiceSpec[];
 }
@@ -236,11 +236,12 @@ function describePrevious({ line, errors, states, isServerFault }: ServiceConver
   return `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`;
 }
 
-function outcomeOf(back: readonly string[], { discarded, upgraded }: UndoPlan): string[] {
+function outcomeOf(back: readonly string[], { discarded, upgraded, settingUp }: UndoPlan): string[] {
   const gone = discarded.map(({ Spec }) => Spec.Name).filter((name) => !back.includes(name));
   return [
     ...(back.length > 0 ? [`rolled back to the previous version: ${back.toSorted().join(', ')}`] : []),
     ...(gone.length > 0 ? [`removed again: ${gone.sort().join(', ')}`] : []),
     ...upgraded.map(({ Spec }) => keepsImageNotice(Spec.Name)),
+    ...settingUp.map(({ Spec }) => `${Spec.Name} keeps its new version, as it is setting up its data`),
   ];
 }

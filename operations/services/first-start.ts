@@ -17,7 +17,7 @@ import {
 } from '../../core/swarm/services/tasks';
 import { serversOf, tryServers } from '../health/network/servers';
 import { containerOf, type Investigation } from './diagnose';
-import type { SetUpWatch } from './set-up';
+import { OVERDUE_FIX, type SetUpWatch } from './set-up';
 
 /** Pause between two looks at the health check of a starting task. */
 const LOOK_MS = 10_000;
@@ -76,7 +76,7 @@ export class FirstStartWatch {
   }
 
   private async judgeService(service: ServiceConvergence): Promise<ServiceConvergence> {
-    const { name, suspect } = service;
+    const { name } = service;
     const broken = this.setUps.cutShort.find((open) => open.service === name);
     if (broken) {
       const { task } = broken;
@@ -84,8 +84,13 @@ export class FirstStartWatch {
       const known = service.errors.length > 0 || !task ? service.errors : [reasonOf(task) ?? []].flat();
       return { ...service, failed: true, early: false, suspect: task, errors: [...known, cause], fix };
     }
-    if (service.converged && this.setUps.underWay.some((open) => open.service === name))
-      return { ...service, waitsFor: 'setting up its data' };
+    const checked = await this.withHealthFault(service);
+    if (checked.failed || !this.setUps.underWay.some((open) => open.service === name)) return checked;
+    return { ...checked, waitsFor: checked.waitsFor ?? 'setting up its data', fix: OVERDUE_FIX };
+  }
+
+  private async withHealthFault(service: ServiceConvergence): Promise<ServiceConvergence> {
+    const { name, suspect } = service;
     const fault = this.has(name) && suspect?.Status.State === 'starting' ? await this.healthOf(suspect) : undefined;
     if (!suspect || !fault) return service;
     return { ...service, failed: service.failed || fault.lacksProgram, waitsFor: describeWait(suspect, fault) };

@@ -15,6 +15,7 @@ import {
   firstTasksOf,
   judgeDatabase,
   judgeOtherService,
+  listensAsDatabase,
   reportsEndOfSetUp,
   type SetUpState,
   withSharedEnds,
@@ -34,6 +35,8 @@ const LOOK_MS = 2000;
 /** A database that nobody uses yet logs a few lines an hour. */
 const LOG_LINES = 1000;
 
+export const OVERDUE_FIX = 'run this again to wait longer, or raise convergeTimeoutSeconds';
+
 /** A first task whose set-up isn't finished. */
 export interface OpenSetUp {
   service: string;
@@ -45,13 +48,27 @@ export interface OpenSetUp {
   places: readonly Place[];
 }
 
+export function describeSetUps(awaited: readonly OpenSetUp[]): string {
+  return `${awaited.map(({ service }) => service).join(', ')}: a new database, which doesn’t listen yet`;
+}
+
+interface Look {
+  open: OpenSetUp;
+  state: SetUpState;
+  /** See {@link FirstTask}. */
+  isServer: boolean;
+  /** Times of this look and of the first one, in milliseconds since 1970. */
+  at: number;
+  since: number;
+}
+
 export class SetUpWatch {
   private setUps: SetUp[] = [];
   private recorded = canonical([]);
   /** Ids of the tasks that the stack had before this run. */
   private earlier = new Set<string>();
   /** By the id of the first task. */
-  private readonly looks = new Map<string, { open: OpenSetUp; state: SetUpState; at: number; since: number }>();
+  private readonly looks = new Map<string, Look>();
 
   constructor(
     readonly stack: string,
@@ -67,6 +84,10 @@ export class SetUpWatch {
   /** A database counts as running during its set-up, also with a check such as `pg_isready`, which asks the temporary server. */
   get underWay(): OpenSetUp[] {
     return this.inState('under way').filter(({ isDatabase }) => isDatabase);
+  }
+
+  get unfinished(): OpenSetUp[] {
+    return [...this.cutShort, ...this.underWay];
   }
 
   /** Takes up the set-ups of a run that has failed or was interrupted. */
@@ -96,10 +117,9 @@ export class SetUpWatch {
   }
 
   /** @throws StepError after the deadline, or if the node of a set-up is down */
-  describeWait(awaited: readonly OpenSetUp[], deadline: number): string {
+  assertCanFinish(awaited: readonly OpenSetUp[], deadline: number): void {
     const overdue = awaited.find(({ node }) => !isReady(node) || Date.now() > deadline);
     if (overdue) throw this.unfinishedError(overdue);
-    return `${awaited.map(({ service }) => service).join(', ')}: a new database, which doesn’t listen yet`;
   }
 
   async forget(services: readonly string[]): Promise<void> {
@@ -122,7 +142,7 @@ export class SetUpWatch {
         `to follow the set-up: ${inspectCommand('logs', environment, service)}`,
         `to give it up, on a manager: docker service rm ${service}`,
       ],
-      fix: 'run this again to wait longer, or raise convergeTimeoutSeconds',
+      fix: OVERDUE_FIX,
     });
   }
 
@@ -145,8 +165,9 @@ export class SetUpWatch {
     const earlierTasks = [...setUp.earlierTasks];
     for (const first of firstTasksOf(setUp, swarm)) {
       const state = first.isFinished ? 'finished' : await this.stateOf(first, setUp, swarm, pauseMs);
+      const { isServer } = this.looks.get(first.id) ?? first;
       if (state === 'wrote nothing') earlierTasks.push(first.id);
-      else firstTasks.push({ ...first, isFinished: state === 'finished' || state === 'unproven' });
+      else firstTasks.push({ ...first, isServer, isFinished: state === 'finished' || state === 'unproven' });
     }
     const next = { ...setUp, firstTasks, earlierTasks };
     return earlierTasks.length > setUp.earlierTasks.length ? this.follow(next, swarm, pauseMs) : next;
@@ -162,9 +183,9 @@ export class SetUpWatch {
     if (last && (isRecent === true || last.state === 'cut short')) return last.state;
 
     const open = { service, isDatabase, task, node, places: setUp.places[node.ID] ?? [] };
-    const showsEnd = isDatabase && (await this.showsEnd(open, swarm));
+    const { showsEnd, isServer } = await this.readEnd(open, swarm);
     const needsFiles = isDatabase ? !showsEnd : task !== undefined && isEnded(task);
-    const hasFiles = needsFiles ? await this.hasFiles(open) : undefined;
+    const hasFiles = needsFiles ? await this.hasFiles(node, setUp.folders ?? open.places) : undefined;
     const since = last?.since ?? Date.now();
     const evidence = { task, isEarlier: this.earlier.has(first.id), showsEnd, hasFiles, watchedMs: Date.now() - since };
     const state = isDatabase
@@ -174,25 +195,42 @@ export class SetUpWatch {
       const text = `nothing shows that ${service} has finished setting up its data`;
       this.context.warn(withFix(text, 'check that its users and tables are there'));
     }
-    this.looks.set(first.id, { open, state, at: Date.now(), since });
+    this.looks.set(first.id, { open, state, isServer, at: Date.now(), since });
     return state;
   }
 
-  private async showsEnd({ service: name, task, node }: OpenSetUp, swarm: SwarmSnapshot): Promise<boolean> {
-    if (!task || !isReady(node)) return false;
+  private async readEnd(
+    { service: name, isDatabase, task, node }: OpenSetUp,
+    swarm: SwarmSnapshot,
+  ): Promise<{ showsEnd: boolean; isServer: boolean }> {
+    if (!isDatabase || !task || !isReady(node)) return { showsEnd: false, isServer: false };
     const { onManager, machineOf } = this.access;
     const { signal } = this.context;
     const service = serviceNamed(name, swarm);
     const servers = service ? runningTasks([task], [node]).map((running) => ({ ...running, service, task })) : [];
     const [server] = await tryServers(servers, [], { machineOf, signal });
-    if (listensForOthers(server?.reading)) return true;
-    return (await lastLogLines(task.ID, { onManager, signal }, LOG_LINES)).some(reportsEndOfSetUp);
+    const isServer =
+      listensAsDatabase(server?.reading) ||
+      (await lastLogLines(task.ID, { onManager, signal }, LOG_LINES)).some(reportsEndOfSetUp);
+    return { showsEnd: isServer || listensForOthers(server?.reading), isServer };
   }
 
-  private async hasFiles({ node, places }: OpenSetUp): Promise<boolean | undefined> {
+  private async hasFiles(node: ApiNode, places: readonly Place[]): Promise<boolean | undefined> {
     const reader = new NodeReader(this.access.machineOf, this.context.signal);
     await reader.readDisks([node], places);
     const disk = reader.disks.get(node.ID);
     return disk && places.some((place) => mayHaveFiles(place, disk));
   }
+}
+
+/** Records the set-ups of a stack that have finished unwatched, for work that is no release and has no time limit. */
+export async function lookAtSetUps(
+  stack: string,
+  swarm: SwarmSnapshot,
+  access: DataAccess,
+  context: StepContext,
+): Promise<SetUpWatch> {
+  const watch = new SetUpWatch(stack, Infinity, access, context);
+  await watch.resume(swarm);
+  return watch;
 }

@@ -20,6 +20,7 @@ import { readStack } from '../stacks/view';
 import { diagnose, type Investigation } from './diagnose';
 import type { FirstStartWatch } from './first-start';
 import type { ServerWatch } from './server-watch';
+import { describeSetUps } from './set-up';
 import { markUnhealthy } from './unhealthy';
 
 export interface ServicesToWaitFor extends ProgressOptions {
@@ -97,7 +98,8 @@ export async function waitForServices(
     if (setUps && setUps.underWay.length > 0) {
       setUpDeadline ??= Date.now() + terms.limitSeconds * 1000;
       servers?.restartClock();
-      return { pending: setUps.describeWait(setUps.underWay, setUpDeadline) };
+      setUps.assertCanFinish(setUps.underWay, setUpDeadline);
+      return { pending: describeSetUps(setUps.underWay) };
     }
     return servers ? servers.judge(ofTasks.done) : ofTasks;
   });

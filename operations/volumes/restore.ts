@@ -19,6 +19,7 @@ import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, 
 import { formatAge } from '../health/backups';
 import { readHistory } from '../stacks/history';
 import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
+import { forgetSetUps } from './set-ups';
 import { type VolumeSwarm } from './swarm';
 
 export interface VolumeRestore {
@@ -79,6 +80,7 @@ export async function restoreVolume(
       `to delete the previous content: ${removeCommand(swarm.environment, backup.name, node, { kept: true })}`,
     );
   }
+  await forgetSetUps(swarm, handover);
   await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover, relocation);
   return withOldPasswords;

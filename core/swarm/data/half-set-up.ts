@@ -1,33 +1,42 @@
 /** Finds the volumes and folders whose set-up was cut short, and says how to go on. */
+import { posix } from 'node:path';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { subcommandLine } from '../../command-line';
 import { quote } from '../../ssh/shell';
 import { nameOf } from '../membership/nodes';
 import { removeCommand } from '../volumes/advice';
 import { placeText } from './describe';
-import { type Inventory, mountedData } from './inventory';
-import { halfSetUpMarkers, type Place } from './places';
+import { type Inventory, mountedData, workloadOf } from './inventory';
+import { type Disk, halfSetUpMarkers, isOutOfReach, nameOfPlace, type Place } from './places';
 
 export interface HalfSetUp {
   place: Place;
   node: ApiNode;
   /** Paths on the node. */
   markers: string[];
+  /** True if only a container can mount its files. */
+  isOutOfReach: boolean;
 }
 
-/** Lists the volumes and folders that these services write to, each once and as a whole. */
-export function wholePlaces(specs: readonly ServiceSpec[], { record }: Inventory): Place[] {
-  const mounted = specs.flatMap((spec) => mountedData({ spec }, record.policies));
-  return [...new Map(mounted.map((place) => [place.source, { ...place, subpath: undefined }])).values()];
+export function halfSetUpOn(node: ApiNode, place: Place, disk: Disk | undefined): HalfSetUp {
+  const markers = halfSetUpMarkers(place, disk);
+  return { place, node, markers, isOutOfReach: disk !== undefined && isOutOfReach(place, disk) };
+}
+
+/** Lists what these services mount for writing, and the folders in there that their images name, each once. */
+export function writtenPlaces(specs: readonly ServiceSpec[], inventory: Inventory): Place[] {
+  const mounted = specs.flatMap((spec) => mountedData(workloadOf(spec, inventory), inventory.record.policies));
+  return [...new Map(mounted.map((place) => [nameOfPlace(place), place])).values()];
 }
 
 /** Lists the places of these services that an earlier deployment has marked. */
 export function findHalfSetUp(specs: readonly ServiceSpec[], inventory: Inventory): HalfSetUp[] {
-  return wholePlaces(specs, inventory).flatMap((place) =>
+  return writtenPlaces(specs, inventory).flatMap((place) =>
     inventory.nodes.flatMap((node) => {
       const disk = inventory.disks.get(node.ID);
-      const markers = halfSetUpMarkers(place, disk).filter((path) => disk?.paths.get(path)?.content === 'other');
-      return markers.length > 0 ? { place, node, markers } : [];
+      const candidate = halfSetUpOn(node, place, disk);
+      const markers = candidate.markers.filter((path) => disk?.paths.get(path)?.content === 'other');
+      return markers.length > 0 ? { ...candidate, markers } : [];
     }),
   );
 }
@@ -40,19 +49,27 @@ export function describeHalfSetUp(
   environment: string,
 ): { cause: string; fixes: string[] } {
   const places = found.map(({ place, node }) => `${placeText(place)} on ${nameOf(node)}`).join(' and ');
-  const fixes = found.flatMap(({ place: { kind, source, device }, node, markers }) => {
-    const name = nameOf(node);
-    const removal =
-      kind === 'volume' && device === undefined
-        ? removeCommand(environment, source, name)
-        : `empty the folder ${device ?? source} on ${name}`;
-    return [
-      `to repeat the set-up, first: ${removal}`,
-      `to use the files as they are, first: ${subcommandLine('ssh', environment, name, '--', 'rm', ...markers.map(quote))}`,
-    ];
-  });
   return {
     cause: `${places} may be half set up, as the first task there has ended early: a database would start without its users or tables`,
-    fixes,
+    fixes: found.flatMap((one) => fixesFor(one, environment)),
   };
+}
+
+function fixesFor(found: HalfSetUp, environment: string): string[] {
+  const unmark = subcommandLine('ssh', environment, nameOf(found.node), '--', 'rm', ...found.markers.map(quote));
+  return [
+    found.isOutOfReach
+      ? `if its storage was empty before, to repeat the set-up: empty that storage again, and run: ${unmark}`
+      : `to repeat the set-up, first: ${describeRemoval(found, environment)}`,
+    `to use the files as they are, first: ${unmark}`,
+  ];
+}
+
+function describeRemoval(
+  { place: { kind, source, device, subpath }, node, markers }: HalfSetUp,
+  environment: string,
+): string {
+  if (kind === 'volume' && device === undefined && subpath === undefined)
+    return removeCommand(environment, source, nameOf(node));
+  return `empty the folder ${markers.map((marker) => posix.dirname(marker)).join(' and ')} on ${nameOf(node)}`;
 }

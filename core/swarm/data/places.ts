@@ -75,6 +75,16 @@ export function isSamePlace(one: Place, other: Place | undefined): boolean {
   return other !== undefined && nameOfPlace(one) === nameOfPlace(other);
 }
 
+/** True if `place` is `outer`, or a folder in it. */
+export function isWithinPlace(place: Place, outer: Place): boolean {
+  return isWithin(nameOfPlace(place), nameOfPlace(outer));
+}
+
+/** True if any files are in places of both lists. */
+export function shareFiles(some: readonly Place[], others: readonly Place[]): boolean {
+  return some.some((one) => others.some((other) => isWithinPlace(one, other) || isWithinPlace(other, one)));
+}
+
 export function isTemplate({ source }: Place): boolean {
   return source.includes('{{');
 }
@@ -95,6 +105,12 @@ export function rootsOf({ kind, source, device }: Place, disk: Disk): string[] |
   const roots = copiesOf(source, disk).map((copy) => (isLocal(copy) ? copy.Mountpoint : boundFolder(copy)));
   if (roots.length === 0) return device === undefined ? [] : [device];
   return roots.every((root) => root !== undefined) ? roots : undefined;
+}
+
+/** True if only a container can mount the files of a place, as on NFS. They may be there before the node has the volume. */
+export function isOutOfReach(place: Place, disk: Disk): boolean {
+  const roots = rootsOf(place, disk);
+  return !roots || (roots.length === 0 && place.isRemote === true);
 }
 
 /** Lists the paths of a node that the functions of this file need for a place. */
@@ -151,8 +167,11 @@ export function isMarkedOn(place: Place, disk: Disk | undefined): boolean | unde
 
 /**
  * Returns the files that mark a volume or folder whose set-up was cut short. They are among its files, so that whatever
- * removes or replaces those files ends the mark too.
+ * removes or replaces those files ends the mark too. Files that are out of reach get their mark on the node's own disk.
  */
 export function halfSetUpMarkers(place: Place, disk: Disk | undefined): string[] {
-  return ((disk && rootsOf(place, disk)) ?? []).map((root) => posix.join(root, 'pulumi-swarm.half-set-up'));
+  const name = 'pulumi-swarm.half-set-up';
+  if (!disk) return [];
+  if (isOutOfReach(place, disk)) return [`/var/lib/${name}.${encodeURIComponent(nameOfPlace(place))}`];
+  return (rootsOf(place, disk) ?? []).map((root) => posix.join(root, place.subpath ?? '', name));
 }

@@ -55,7 +55,9 @@ export interface SetUp {
   service: string;
   /** True if its image sets up a database there before it opens a port. */
   isDatabase: boolean;
-  /** Those that were empty, by the id of the node. */
+  /** The folders of that database within `places`. Absent for other services. */
+  folders?: Place[];
+  /** Those that were empty, or may have been, by the id of the node. */
   places: Record<string, Place[]>;
   /** Ids of the tasks that it had before, or that have ended without writing a file. */
   earlierTasks: string[];
@@ -71,6 +73,8 @@ export interface FirstTask {
   slot?: number;
   /** Default: false. */
   isFinished?: boolean;
+  /** True if it has proved to be the database itself, and no helper with its image. Default: false. */
+  isServer?: boolean;
 }
 
 export interface History {

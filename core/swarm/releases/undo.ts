@@ -1,8 +1,10 @@
 /** Decides which services go back after a failed deployment, so that the stack is left with one version. */
 import type { ApiService, ServiceSpec } from '../../docker/types';
+import { type Place, placeIn, shareFiles } from '../data/places';
 import { excludes, storageOf } from '../services/change';
 import { fingerprintService, isSame } from '../services/fingerprint';
 import { isAnyJob, isJob } from '../services/mode';
+import { mountsIn } from '../volumes/local';
 import { withoutMarks } from '../volumes/marks';
 
 /** What a deployment has done until it failed. */
@@ -21,6 +23,8 @@ export interface FailedDeployment {
   downgrades: readonly string[];
   /** Names of the services whose previous version is in no release, and didn't work. */
   unproven: readonly string[];
+  /** The databases that are setting up their data, and where. */
+  setUps: readonly { service: string; places: readonly Place[] }[];
 }
 
 export interface UndoPlan {
@@ -34,6 +38,8 @@ export interface UndoPlan {
    * Services that keep their new image because it has already run on their data: a database can't always be downgraded.
    */
   upgraded: ApiService[];
+  /** Databases that stay to finish their set-up, because their previous version would start on the half-made files. */
+  settingUp: ApiService[];
 }
 
 /**
@@ -52,7 +58,7 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
     (specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback') !== 'rollback';
   // If the `failure_action` of every failed service keeps the new version, the other services keep it too.
   if (failing.length > 0 && failing.every(wantsToStay))
-    return { reverted: [], discarded: [], restored: [], upgraded: [] };
+    return { reverted: [], discarded: [], restored: [], upgraded: [], settingUp: [] };
 
   const hasNoWayBack = ({ Spec }: ApiService): boolean =>
     unproven.includes(Spec.Name) &&
@@ -65,11 +71,17 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
       ? !wantsToStay(service) && !hasNoWayBack(service)
       : !isSameVersion(previous, service.Spec);
   });
+  const settingUp = services.filter(
+    (service) => (changed.includes(service) || created.has(service.Spec.Name)) && setsUpOldPlace(service, deployment),
+  );
   const upgraded = changed.filter(({ ID, Spec }) => downgrades.includes(Spec.Name) && !failed.has(ID));
-  const reverted = changed.filter((service) => !upgraded.includes(service));
+  const reverted = changed.filter((service) => !upgraded.includes(service) && !settingUp.includes(service));
 
   const fresh = services.filter(
-    (service) => created.has(service.Spec.Name) && !(failed.has(service.ID) && wantsToStay(service)),
+    (service) =>
+      created.has(service.Spec.Name) &&
+      !settingUp.includes(service) &&
+      !(failed.has(service.ID) && wantsToStay(service)),
   );
   // A new service with data only goes if its predecessor can take the data back.
   const canHandBack = (spec: ServiceSpec): boolean =>
@@ -86,7 +98,14 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
   const discarded = removable.filter(
     (service) => isNewVersion(service) || returning.some((old) => excludes(service.Spec, old)),
   );
-  return { reverted, discarded, restored, upgraded };
+  return { reverted, discarded, restored, upgraded, settingUp };
+}
+
+function setsUpOldPlace({ ID, Spec }: ApiService, { updated, removed, setUps }: FailedDeployment): boolean {
+  const old = [updated.get(ID) ?? [], removed]
+    .flat()
+    .flatMap((spec) => mountsIn(spec).flatMap((mount) => placeIn(mount) ?? []));
+  return setUps.some(({ service, places }) => service === Spec.Name && shareFiles(places, old));
 }
 
 export function sharesStorage(one: ServiceSpec, other: ServiceSpec): boolean {

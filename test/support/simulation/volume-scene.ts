@@ -6,6 +6,7 @@ import { type VolumePolicies } from '../../../core/swarm/volumes/local';
 import { type RunOnManager } from '../../../operations/access/access';
 import { readSwarm } from '../../../operations/access/services';
 import { healthText } from '../../../operations/health/text';
+import { VolumeSwarm } from '../../../operations/volumes/swarm';
 import { healthOf } from '../provider/health';
 import { type SimulatedNode } from './environment';
 import { Scene } from './scene';
@@ -41,6 +42,12 @@ export class VolumeScene {
 
   readonly onManager: RunOnManager = (work) =>
     this.scene.run.access.onManager(this.scene.swarm, this.scene.context, work);
+
+  get volumeSwarm(): VolumeSwarm {
+    const { run, swarm, context } = this.scene;
+    const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
+    return new VolumeSwarm(run.access, machines, swarm.managers, context, 'test');
+  }
 
   up(volumes?: VolumePolicies, more: PropertyMap = {}): Promise<string[]> {
     return this.run.up(JSON.stringify({ services: this.services, volumes: this.volumes }), { volumes, ...more });

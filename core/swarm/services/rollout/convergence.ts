@@ -201,7 +201,7 @@ function judge(
     tasks: done.filter(isRunning).map(({ ID }) => ID),
     nodes: [...new Set(done.flatMap((task) => nodeNameOf(task, byId) ?? []))].sort(),
     ...updateTimingOf(service),
-    line: lineOf(service, { desired, done, waiting, old, byId, updating: update.inProgress }),
+    line: lineOf(service, { desired, running, waiting, old, byId, updating: update.inProgress }),
     errors: [...new Set([...problems, ...taskErrors([...failures, ...waiting], byId)])],
     places,
     suspect: suspectAmong(service, tried, waiting),
@@ -253,21 +253,21 @@ function taskErrors(tasks: readonly ApiTask[], byId: NodesById): string[] {
 
 interface TaskCounts {
   desired: number;
-  done: readonly ApiTask[];
+  running: number;
   waiting: readonly ApiTask[];
   old: number;
   byId: NodesById;
   updating: boolean;
 }
 
-function lineOf(service: ApiService, { desired, done, waiting, old, byId, updating }: TaskCounts): string {
+function lineOf(service: ApiService, { desired, running, waiting, old, byId, updating }: TaskCounts): string {
   const groups = groupTasks(waiting, (task) => {
     const node = nodeNameOf(task, byId);
     const reason = node === undefined && task.Status.Err ? ` (${task.Status.Err})` : '';
     return `${task.Status.State}${node === undefined ? reason : ` on ${node}`}`;
   });
   const parts = [
-    `${service.Spec.Name} ${done.length}/${desired} ${isJob(service.Spec.Mode) ? 'complete' : 'running'}`,
+    `${service.Spec.Name} ${running}/${desired} ${isJob(service.Spec.Mode) ? 'complete' : 'running'}`,
     ...[...groups].map(([state, inState]) => `${inState.length} ${state}`),
     ...(old > 0 ? [`${old} of the old version`] : []),
     ...(updating ? ['updating'] : []),

@@ -5,11 +5,12 @@
 import type { ApiTask, ServiceSpec } from '../../../docker/types';
 import type { Cause } from '../../causes/cause';
 import { wasKilled } from '../../causes/container';
-import { HALF_SET_UP_FIX, wholePlaces } from '../../data/half-set-up';
+import { HALF_SET_UP_FIX, writtenPlaces } from '../../data/half-set-up';
 import { type Inventory, mountedData, serviceNamed, workloadOf } from '../../data/inventory';
 import { isSetUpByEntrypoint, runsServer } from '../../data/paths';
-import { contentOf, isTemplate, type Place } from '../../data/places';
+import { contentOf, isOutOfReach, isTemplate, isWithinPlace, type Place, shareFiles } from '../../data/places';
 import type { FirstTask, SetUp } from '../../releases/history';
+import type { ServerReading } from '../../releases/servers';
 import { isAnyJob } from '../mode';
 import type { SwarmSnapshot } from '../replicas';
 import { commandOf, hasContainer, isComplete, isCurrent, isEnded, lifeOf } from '../tasks';
@@ -39,20 +40,37 @@ function isYetToStart({ places, firstTasks = [] }: SetUp, { disks }: Inventory):
 }
 
 function setUpOf(spec: ServiceSpec, inventory: Inventory): SetUp | undefined {
-  const ofDatabase = databasePlaces(spec, inventory);
-  const isDatabase = ofDatabase.length > 0;
-  // The other volumes of a database are for dumps or logs. A remote volume may have files before a node has mounted it.
-  const all = wholePlaces([spec], inventory).filter(
-    ({ source, isRemote }) => !isRemote && (!isDatabase || ofDatabase.some((place) => place.source === source)),
+  // An external volume is remote without a declaration.
+  const folders = databasePlaces(spec, inventory).map((folder): Place =>
+    [...inventory.disks.values()].some((disk) => isOutOfReach(folder, disk)) ? { ...folder, isRemote: true } : folder,
   );
+  const isDatabase = folders.length > 0;
+  // The other volumes of a database are for dumps or logs.
+  const written = writtenPlaces([spec], inventory).filter(
+    (place) => !isDatabase || folders.some((folder) => folder.source === place.source && isWithinPlace(folder, place)),
+  );
+  const mayBeNew =
+    isDatabase && !inventory.services.some(({ Spec }) => shareFiles(folders, databasePlaces(Spec, inventory)));
   const byNode = [...inventory.disks].flatMap(([node, disk]) => {
-    const isEmpty = (place: Place): boolean => ['missing', 'empty'].includes(contentOf(place, disk));
-    return all.some(isEmpty) && ofDatabase.every(isEmpty) ? [[node, all.filter(isEmpty)] as const] : [];
+    const mayBeEmpty = (place: Place): boolean =>
+      isOutOfReach(place, disk) ? mayBeNew : ['missing', 'empty'].includes(contentOf(place, disk));
+    const empty = written.filter(mayBeEmpty);
+    return empty.length > 0 && folders.every(mayBeEmpty) ? [[node, outermost(empty)] as const] : [];
   });
   if (byNode.length === 0) return undefined;
   const id = serviceNamed(spec.Name, inventory)?.ID;
   const earlierTasks = inventory.tasks.filter((task) => task.ServiceID === id && hasStarted(task)).map(({ ID }) => ID);
-  return { service: spec.Name, isDatabase, places: Object.fromEntries(byNode), earlierTasks };
+  return {
+    service: spec.Name,
+    isDatabase,
+    ...(isDatabase && { folders }),
+    places: Object.fromEntries(byNode),
+    earlierTasks,
+  };
+}
+
+function outermost(places: readonly Place[]): Place[] {
+  return places.filter((place) => !places.some((other) => other !== place && isWithinPlace(place, other)));
 }
 
 function databasePlaces(spec: ServiceSpec, inventory: Inventory): Place[] {
@@ -81,24 +99,33 @@ export function firstTasksOf(setUp: SetUp, swarm: SwarmSnapshot): FirstTask[] {
   return firstTasks;
 }
 
-/** A helper with the image of a database may share its volume, and never listen. It is finished with that database. */
+/** A helper with the image of a database may mount its folder, and never listen. It is finished with that database. */
 export function withSharedEnds(setUps: readonly SetUp[]): SetUp[] {
-  const keysOf = ({ places }: SetUp, { nodeId }: FirstTask): string[] =>
-    (places[nodeId] ?? []).flatMap((place) => (isTemplate(place) ? [] : `${nodeId} ${place.source}`));
-  const finished = setUps
-    .filter(({ isDatabase }) => isDatabase)
-    .flatMap((setUp) => (setUp.firstTasks ?? []).flatMap((first) => (first.isFinished ? keysOf(setUp, first) : [])));
+  const served = setUps.flatMap(({ service, folders = [], firstTasks = [] }) =>
+    firstTasks.flatMap(({ isServer, nodeId }) =>
+      isServer ? folders.map((folder) => ({ service, folder, nodeId })) : [],
+    ),
+  );
+  const isHelper = ({ service, folders = [] }: SetUp, { nodeId }: FirstTask): boolean =>
+    served
+      .filter((one) => one.service !== service && (one.nodeId === nodeId || one.folder.isRemote))
+      .some(({ folder }) => !isTemplate(folder) && folders.some((own) => isWithinPlace(folder, own)));
   return setUps.map((setUp) => ({
     ...setUp,
-    firstTasks: setUp.firstTasks?.map((first) =>
-      keysOf(setUp, first).some((key) => finished.includes(key)) ? { ...first, isFinished: true } : first,
-    ),
+    firstTasks: setUp.firstTasks?.map((first) => (isHelper(setUp, first) ? { ...first, isFinished: true } : first)),
   }));
 }
 
 /** Source: the entrypoints of the official images of PostgreSQL, MySQL, MariaDB and MongoDB, and of Bitnami's. */
 export function reportsEndOfSetUp(log: string): boolean {
   return /init process (complete|done)[.;] ready for start up|\*\* \w+ setup finished! \*\*/i.test(log);
+}
+
+/** The default ports of PostgreSQL, MySQL and MariaDB, MongoDB, and ClickHouse. */
+const DATABASE_PORTS = new Set([5432, 3306, 27_017, 8123]);
+
+export function listensAsDatabase(reading: ServerReading | undefined): boolean {
+  return reading?.listeners.some(({ port, isLoopback }) => !isLoopback && DATABASE_PORTS.has(port)) ?? false;
 }
 
 /** What was seen of a first task. */

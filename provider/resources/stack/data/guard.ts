@@ -5,7 +5,6 @@ import { environmentOf } from '../../../../core/state/urn';
 import type { Cause } from '../../../../core/swarm/causes/cause';
 import { upCommand } from '../../../../core/swarm/data/agreement';
 import { placeText } from '../../../../core/swarm/data/describe';
-import { describeHalfSetUp, findHalfSetUp, HALF_SET_UP_FIX } from '../../../../core/swarm/data/half-set-up';
 import { placeOfMount } from '../../../../core/swarm/data/image-volumes';
 import { type Inventory, serviceNamed } from '../../../../core/swarm/data/inventory';
 import { copiesOf } from '../../../../core/swarm/data/places';
@@ -21,7 +20,7 @@ import { nearest } from '../../../../core/text/suggest';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../../operations/access/limits';
 import type { Logins } from '../../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../../operations/access/services';
-import { DataGuard, DataRefusal, type AttemptedChange, refuseLosses } from '../../../../operations/data/guard';
+import { DataGuard, type AttemptedChange, refuseLosses } from '../../../../operations/data/guard';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { readRecords, storeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
@@ -64,7 +63,7 @@ interface Release {
   forced: readonly string[];
 }
 
-/** @throws DataRefusal if a service would start without its data, or on half of it */
+/** @throws DataRefusal if a service would start without its data */
 export async function checkDeployment(
   deployment: Deployment,
   { specs, before, logins, forced }: Release,
@@ -97,11 +96,6 @@ export async function checkDeployment(
     access,
     context,
   );
-  const halfSetUp = findHalfSetUp(guard.plan.specs, guard.inventory);
-  if (halfSetUp.length > 0) {
-    const { cause, fixes } = describeHalfSetUp(halfSetUp, environment);
-    throw new DataRefusal({ ...attempted, cause, details: fixes, fix: HALF_SET_UP_FIX });
-  }
   // Another stack of this run may be about to create the volume.
   const elsewhere = Object.entries(run.stacks.outlinesSoFar).flatMap(([stack, outline]) =>
     stack === name ? [] : volumesIn(outline),
@@ -190,7 +184,7 @@ export async function secureBeforeRemoval(
   const guard = await DataGuard.check({ record, snapshot, specs: [], touched, attempted }, access, context);
   const setUps = new SetUpWatch(stack, DEFAULT_CONVERGE_SECONDS, access, context);
   await setUps.resume(snapshot);
-  await abandonSetUps([...setUps.cutShort, ...setUps.underWay], setUps, access, context);
+  await abandonSetUps(setUps.unfinished, setUps, access, context);
   if (await guard.secure({ leavesStopped: true })) await guard.writeRecord();
   await storeRecord(stack, undefined, onManager, signal);
 }

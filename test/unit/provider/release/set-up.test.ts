@@ -1,5 +1,4 @@
 /** No release passes on a database whose set-up has ended early, on a simulated swarm. */
-import { setTimeout } from 'node:timers/promises';
 import { EngineApi } from '../../../../core/docker/engine-api';
 import type { ApiTask } from '../../../../core/docker/types';
 import { describeEarlyEnd, judgeDatabase } from '../../../../core/swarm/services/rollout/set-up';
@@ -7,7 +6,8 @@ import { findingText } from '../../../../operations/health/findings';
 import { setUpFindings } from '../../../../operations/health/workloads/set-ups';
 import { readHistory } from '../../../../operations/stacks/history';
 import type * as simulatedTime from '../../../support/simulated-time';
-import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
+import { type DataScene, PGDATA } from '../../../support/simulation/data/scene';
+import { HALF, outcomeOf, SetUpScene } from '../../../support/simulation/data/set-up-scene';
 import type { Workload } from '../../../support/simulation/docker/workload';
 import type { SimulatedMachine } from '../../../support/simulation/machines/machine';
 
@@ -15,50 +15,18 @@ jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
 );
 
-const HALF = /during its first start.*app_db is removed again.*app_data on n. may be half set up/;
-
+let scene: SetUpScene;
 let data: DataScene;
 let workload: Workload;
 
 beforeEach(async () => {
-  data = await DataScene.start();
-  data.db = { image: 'postgres:17', volumes: [`data:${PGDATA}`] };
-  ({ workload } = data.app.scene.simulation.swarm);
+  scene = await SetUpScene.start();
+  ({ data, workload } = scene);
 });
 
 afterEach(() => {
   jest.restoreAllMocks();
 });
-
-const outcomeOf = (work: Promise<unknown>): Promise<string> => work.then(() => 'passed', String);
-
-async function pass(seconds: number): Promise<void> {
-  for (let passed = 0; passed < seconds; passed += 10) {
-    await setTimeout(10_000);
-    data.app.scene.simulation.swarm.settle();
-  }
-}
-
-/** Starts a deployment whose new task writes a file. */
-async function startAndWrite(deploy: () => Promise<unknown> = () => data.up()): Promise<{ ending: Promise<string> }> {
-  const before = workload.list().map(({ ID }) => ID);
-  const ending = outcomeOf(deploy());
-  while (!workload.list().some(({ ID, Status }) => !before.includes(ID) && Status.State === 'running'))
-    await setTimeout(100);
-  data.write(PGDATA);
-  return { ending };
-}
-
-/** Lets a deployment of the database end after 3 s, by a service that can't work. */
-async function leaveUnwatched(): Promise<void> {
-  data.app.services = { other: { image: 'other:1' } };
-  await data.app.up(data.policies);
-  data.others = { ...data.app.services, web: { image: 'web:1', deploy: { restart_policy: { condition: 'none' } } } };
-  workload.crashes.set('web:1', 3000);
-  expect(await (await startAndWrite()).ending).toMatch(/app_web/);
-  expect(data.app.tasks()).toHaveLength(1);
-  delete data.others.web;
-}
 
 function logEndOfSetUp(): void {
   jest
@@ -77,7 +45,7 @@ describe.each(['postgres:17', 'store:1'])('a first task of %s that is killed', (
   /** Lets a first deployment fail, after its task has written a file. @returns the files of that node */
   async function killAfterWriting(): Promise<SimulatedMachine['files']> {
     kill();
-    const { ending } = await startAndWrite();
+    const { ending } = await scene.startAndWrite();
     const { files } = data.machine();
     expect(await ending).toMatch(
       /killed during its first start.*app_db is removed again.*app_data on n. may be half set up.*\n +fix: `journalctl`/,
@@ -114,18 +82,17 @@ describe.each(['postgres:17', 'store:1'])('a first task of %s that is killed', (
 
 describe('a set-up of a minute whose script fails after 40 s', () => {
   beforeEach(() => {
-    workload.setUpTimes.set('postgres:17', 60_000);
-    workload.endings.set('postgres:17', [{ after: 40_000, status: 3 }]);
+    scene.breakScript();
   });
 
   it('fails the run, although nothing waits for it', async () => {
-    expect(await (await startAndWrite()).ending).toMatch(HALF);
+    expect(await scene.upAndWrite()).toMatch(HALF);
     await expect(data.up()).rejects.toThrow(/no service was changed.*may be half set up/);
   });
 
   it('fails the run although the database can’t be asked', async () => {
     jest.spyOn(EngineApi.prototype, 'container').mockRejectedValue(new Error('busy'));
-    expect(await (await startAndWrite()).ending).toMatch(HALF);
+    expect(await scene.upAndWrite()).toMatch(HALF);
   });
 
   it.each([
@@ -135,30 +102,29 @@ describe('a set-up of a minute whose script fails after 40 s', () => {
     ['restart', 10],
     ['restart', 100],
   ] as const)('fails the next %s, %d s after a run that didn’t see it', async (change, seconds) => {
-    await leaveUnwatched();
-    await pass(seconds);
+    await scene.leaveUnwatched();
+    await scene.pass(seconds);
     const failure = await outcomeOf(data[change]());
     expect(failure).toMatch(HALF);
-    for (const { files } of data.app.scene.simulation.machines)
-      files.remove(/ -- rm '?([^\s']+)/.exec(failure)?.[1] ?? '');
+    scene.removeMark(failure);
     await data.up();
   });
 
   it('is not forgotten by a run while its node is down', async () => {
-    await leaveUnwatched();
+    await scene.leaveUnwatched();
     const machine = data.machine();
-    await pass(50);
+    await scene.pass(50);
     machine.setPower('off');
-    await pass(60);
+    await scene.pass(60);
     expect(await outcomeOf(data.up())).toContain(`its node ${machine.name} is down`);
     machine.setPower('on');
-    await pass(60);
+    await scene.pass(60);
     expect(await outcomeOf(data.up())).toMatch(HALF);
   });
 
   it('blocks no restart of another service', async () => {
-    await leaveUnwatched();
-    await pass(50);
+    await scene.leaveUnwatched();
+    await scene.pass(50);
     await data.app.scene.restart('app_other');
     expect(await outcomeOf(data.up())).toMatch(HALF);
   });
@@ -172,7 +138,7 @@ describe('a set-up of a minute whose script fails after 40 s', () => {
 describe('a set-up that an earlier run has left', () => {
   beforeEach(async () => {
     workload.setUpTimes.set('postgres:17', 60_000);
-    await leaveUnwatched();
+    await scene.leaveUnwatched();
     workload.setUpTimes.clear();
   });
 
@@ -225,7 +191,7 @@ describe('a set-up that an earlier run has left', () => {
 
   it('is cut short by the removal of its service', async () => {
     workload.remove(data.app.scene.service('app_db').ID);
-    await pass(20);
+    await scene.pass(20);
     expect(await outcomeOf(data.up())).toMatch(/was stopped during its first start.*may be half set up/);
   });
 
@@ -237,7 +203,7 @@ describe('a set-up that an earlier run has left', () => {
   });
 
   it('is finished if the log of its ended task says so', async () => {
-    await pass(70);
+    await scene.pass(70);
     await data.crash();
     logEndOfSetUp();
     await data.up();
@@ -245,7 +211,7 @@ describe('a set-up that an earlier run has left', () => {
   });
 
   it('only gets a warning if its task has run for hours', async () => {
-    await pass(7200);
+    await scene.pass(7200);
     await data.crash();
     await data.up();
     expect(data.rows(PGDATA)).toBe('rows');
@@ -255,8 +221,8 @@ describe('a set-up that an earlier run has left', () => {
 
 it('a set-up that a failed run has seen finish stays finished', async () => {
   workload.endings.set('postgres:17', [{ after: 40_000, status: 137 }]);
-  await leaveUnwatched();
-  await pass(60);
+  await scene.leaveUnwatched();
+  await scene.pass(60);
   await data.up();
   expect(data.rows(PGDATA)).toBe('rows');
 });
@@ -270,15 +236,13 @@ describe('a set-up that takes longer than the time limit', () => {
   });
 
   it('fails the run, and goes on until the next one passes', async () => {
-    expect(await (await startAndWrite()).ending).toContain(OVERDUE);
+    expect(await scene.upAndWrite()).toContain(OVERDUE);
     await data.up();
     expect([workload.list().length, data.app.scene.warnings]).toEqual([1, []]);
   });
 
   it('is no takeover for a next run that has no state of it, and changes it', async () => {
-    await (
-      await startAndWrite()
-    ).ending;
+    await scene.upAndWrite();
     workload.setUpTimes.clear();
     await data.release();
     expect([workload.list().length, data.rows(PGDATA)]).toEqual([2, 'rows']);
@@ -288,9 +252,7 @@ describe('a set-up that takes longer than the time limit', () => {
     const report = jest.fn();
     Object.assign(data.app.scene.context, { report });
     data.others = { web: { image: 'web:1', depends_on: ['db'] } };
-    await (
-      await startAndWrite()
-    ).ending;
+    await scene.upAndWrite();
     expect(report).toHaveBeenCalledWith({
       state: 'done',
       label: 'app_db',
@@ -300,24 +262,22 @@ describe('a set-up that takes longer than the time limit', () => {
 
   it('fails the next run too if its script fails later', async () => {
     workload.endings.set('postgres:17', [{ after: 170_000, status: 3 }]);
-    expect(await (await startAndWrite()).ending).toContain(OVERDUE);
-    await pass(600);
+    expect(await scene.upAndWrite()).toContain(OVERDUE);
+    await scene.pass(600);
     expect(await outcomeOf(data.up())).toMatch(HALF);
   });
 
   it('is followed for a released service that starts empty', async () => {
     workload.setUpTimes.clear();
-    await (
-      await startAndWrite()
-    ).ending;
+    await scene.upAndWrite();
     const { volumes } = data.machine();
     workload.remove(data.app.scene.service('app_db').ID);
-    await pass(20);
+    await scene.pass(20);
     volumes.delete('app_data');
     workload.setUpTimes.set('postgres:17', 180_000);
     workload.endings.set('postgres:17', [{ after: 170_000, status: 3 }]);
-    expect(await (await startAndWrite(() => data.agreeing(() => data.release()))).ending).toContain(OVERDUE);
-    await pass(600);
+    expect(await scene.upAndWrite(() => data.agreeing(() => data.release()))).toContain(OVERDUE);
+    await scene.pass(600);
     expect(await outcomeOf(data.up())).toMatch(HALF);
   });
 });
@@ -335,7 +295,7 @@ describe('a service with the image of a database that never listens', () => {
   }
 
   async function upWithFiles(): Promise<void> {
-    expect(await (await startAndWrite()).ending).toBe('passed');
+    expect(await scene.upAndWrite()).toBe('passed');
   }
 
   it('is released once its log reports the end of the set-up', async () => {

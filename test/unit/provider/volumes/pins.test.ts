@@ -2,7 +2,6 @@
 import { withoutPin } from '../../../../core/swarm/volumes/marks';
 import { waitDown } from '../../../../operations/access/nodes';
 import { moveVolume } from '../../../../operations/volumes/move';
-import { VolumeSwarm } from '../../../../operations/volumes/swarm';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { changeByHand } from '../../../support/simulation/stack-run';
@@ -27,13 +26,7 @@ function plant(machine: string, volume = volumeNamed('app_data')): void {
 }
 
 function useCopyOn(node: string, volume = 'app_data'): Promise<void> {
-  const { run, swarm, context } = app.scene;
-  const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
-  return moveVolume(new VolumeSwarm(run.access, machines, swarm.managers, context, 'test'), {
-    volume,
-    from: node,
-    to: node,
-  });
+  return moveVolume(app.volumeSwarm, { volume, from: node, to: node });
 }
 
 describe('a service with a local volume', () => {

@@ -1,0 +1,99 @@
+/** The set-up of a database on storage that is remote, or that others use too, on a simulated swarm. */
+import type * as simulatedTime from '../../../support/simulated-time';
+import { type DataScene, PGDATA } from '../../../support/simulation/data/scene';
+import { HALF, outcomeOf, SetUpScene } from '../../../support/simulation/data/set-up-scene';
+import { volumeNamed } from '../../../support/simulation/data/volumes';
+import type { Workload } from '../../../support/simulation/docker/workload';
+import { on } from '../../../support/simulation/volume-scene';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
+);
+
+let scene: SetUpScene;
+let data: DataScene;
+let workload: Workload;
+
+beforeEach(async () => {
+  scene = await SetUpScene.start();
+  ({ data, workload } = scene);
+});
+
+/** Adds a service with another image of PostgreSQL, and the same volume. */
+function addNeighbour(settings: object = {}): void {
+  data.addImage('postgres:16', [PGDATA], { Env: [`PGDATA=${PGDATA}`] });
+  data.others = { neighbour: { ...data.db, image: 'postgres:16', ...settings } };
+}
+
+const NFS = { type: 'nfs', device: ':/srv' };
+
+describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on the NFS volume %j', (volume) => {
+  beforeEach(() => {
+    data.app.volumes = { data: volume };
+    for (const name of volume.external ? ['n4', 'n5'] : [])
+      data.machine(name).volumes.set('app_data', volumeNamed('app_data', NFS));
+  });
+
+  it('a failed script fails each run until the printed file is gone', async () => {
+    scene.breakScript();
+    expect(await outcomeOf(data.up())).toMatch(HALF);
+    const refusal = await outcomeOf(data.up());
+    expect(refusal).toContain('if its storage was empty before');
+    scene.removeMark(refusal);
+    workload.setUpTimes.clear();
+    await data.up();
+  });
+
+  it.each(['with', 'after'])('a helper that starts %s the database, on another node, needn’t listen', async (time) => {
+    data.db = { ...data.db, deploy: on('node.hostname == n4') };
+    if (time === 'after') await data.up();
+    addNeighbour({ deploy: on('node.hostname == n5') });
+    workload.servers.set('postgres:16', 'deaf');
+    expect(await outcomeOf(data.up())).toBe('passed');
+  });
+});
+
+describe('a failed script fails the run', () => {
+  const inFolder = (subpath: string): object => ({
+    volumes: [{ type: 'volume', source: 'data', target: PGDATA, volume: { subpath } }],
+  });
+
+  beforeEach(() => {
+    scene.breakScript();
+  });
+
+  it('beside a finished database in another subpath, whose files aren’t blamed', async () => {
+    const { volumes, files } = data.machine('n4');
+    volumes.set('app_data', volumeNamed('app_data'));
+    for (const name of ['own', 'other']) files.makeFolder(`${volumeNamed('app_data').Mountpoint}/${name}`);
+    addNeighbour(inFolder('other'));
+    const failure = await scene.upAndWrite(() => data.up(inFolder('own')));
+    expect(failure).toMatch(HALF);
+    expect(failure).toContain('empty the folder /var/lib/docker/volumes/app_data/_data/own on');
+    expect(await outcomeOf(data.up())).toContain('the folder own of the volume app_data');
+  });
+
+  it('in a new folder of a volume that has another database', async () => {
+    addNeighbour({ environment: { PGDATA: `${PGDATA}/16` }, deploy: on('node.role == worker') });
+    data.app.services = data.others;
+    await data.app.up(data.policies);
+    data.app.scene.simulation.containerOf('app_neighbour').write(`${PGDATA}/16/table`, 'rows');
+    const folder = `${PGDATA}/17`;
+    expect(await scene.upAndWrite(() => data.up({ environment: { PGDATA: folder } }), folder)).toMatch(HALF);
+    expect(await outcomeOf(data.up())).toContain('the folder 17 of the volume app_data');
+  });
+
+  it('beside a helper that listens on a port of its own', async () => {
+    addNeighbour({ ports: ['8080:8080'] });
+    expect(await scene.upAndWrite()).toMatch(HALF);
+  });
+
+  it('beside a helper that has been idle for hours since', async () => {
+    addNeighbour();
+    workload.servers.set('postgres:16', 'deaf');
+    data.inputs = { convergeTimeoutSeconds: 10 };
+    expect(await scene.upAndWrite()).toContain('not seen to listen');
+    await scene.pass(7200);
+    expect(await outcomeOf(data.up())).toMatch(HALF);
+  });
+});
