@@ -29,7 +29,7 @@ import {
   reasonOf,
   type NodesById,
 } from '../tasks';
-import { updateTimingOf, portsApplied, updateOf } from './updates';
+import { updateTimingOf, portsApplied, updateOf, lostNodeOf } from './updates';
 
 /**
  * The state of a service's deployment. Only counts tasks of the current version that should run, on nodes that are
@@ -177,7 +177,9 @@ function judge(
   // If a task crashes during its start-first update, both the update and the restart policy give its replica a new task.
   const running = service.Spec.Mode.Replicated ? placesOf(service, done, byId).size : done.length;
   const update = updateOf(service, touched.get(service.ID));
-  const recent = tasks.filter((task) => onReady(task) && !before.has(task.ID));
+  const started = tasks.filter(({ ID }) => !before.has(ID));
+  const lostNode = touched.has(service.ID) ? lostNodeOf(update, started, byId) : undefined;
+  const recent = started.filter(onReady);
   const troubled = recent.filter((task) => current.includes(task));
   // After a rollback, the failed tasks aren't current any more, but their errors are the cause.
   const tried = update.isRolledBack ? recent : troubled;
@@ -202,12 +204,12 @@ function judge(
     nodes: [...new Set(done.flatMap((task) => nodeNameOf(task, byId) ?? []))].sort(),
     ...updateTimingOf(service),
     line: lineOf(service, { desired, running, waiting, old, byId, updating: update.inProgress }),
-    errors: [...new Set([...problems, ...taskErrors([...failures, ...waiting], byId)])],
+    errors: [...new Set([problems, lostNode?.cause ?? [], taskErrors([...failures, ...waiting], byId)].flat())],
     places,
     suspect: suspectAmong(service, tried, waiting),
     unaddressed: [...waiting, ...failures].find(lacksAddresses),
     failedPull: failedPullOf(failures),
-    fix: meantToRunOnce(service, tried),
+    fix: meantToRunOnce(service, tried) ?? (failures.length === 0 ? lostNode?.fix : undefined),
     ...(update.inProgress && old > 0 && waiting.length === 0 && { isUpdateIdle: true }),
     converged:
       running === desired && old === 0 && !update.inProgress && update.errors.length === 0 && portsApplied(service),

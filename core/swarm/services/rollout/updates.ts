@@ -1,5 +1,8 @@
 /** The progress of a service's rolling update, as swarm reports it. */
-import { type ApiService, NANOSECONDS_PER_SECOND } from '../../../docker/types';
+import { type ApiService, type ApiTask, NANOSECONDS_PER_SECOND } from '../../../docker/types';
+import type { Cause } from '../../causes/cause';
+import { isReady } from '../../membership/nodes';
+import { isEnded, nodeNameOf, type NodesById } from '../tasks';
 
 /** Returns the pauses during an update, in seconds. Source of the default: swarmkit api/defaults/service.go. */
 export function updateTimingOf({ Spec }: ApiService): { delay: number; monitor: number } {
@@ -30,6 +33,30 @@ export function updateOf({ UpdateStatus, Version }: ApiService, from?: number): 
     return { inProgress: false, isRolledBack: true, errors: [`rolled back: ${message || state}`] };
   }
   return { inProgress: state === 'updating', errors: [] };
+}
+
+/**
+ * Names the node that has held up an update. Swarm waits for a new task on a node that is down, even after it has replaced
+ * that task. Once the node is back and has stopped the task, the update counts as failed (swarmkit updater.go, updateTask).
+ * @param started the tasks that the update has created
+ */
+export function lostNodeOf(
+  { inProgress, errors }: ServiceUpdateState,
+  started: readonly ApiTask[],
+  nodes: NodesById,
+): Cause | undefined {
+  const lost = started.find((task) => {
+    const { State } = task.Status;
+    if (State === 'shutdown') return errors.some((error) => error.includes(task.ID));
+    const node = nodes.get(task.NodeID ?? '');
+    return inProgress && node !== undefined && !isReady(node) && State !== 'running' && !isEnded(task);
+  });
+  const name = lost && nodeNameOf(lost, nodes);
+  if (name === undefined) return undefined;
+  return {
+    cause: `${name} was down or drained while a new task started there`,
+    fix: `check ${name}, then run this again`,
+  };
 }
 
 /**

@@ -263,3 +263,25 @@ it('an update that has given one replica two tasks, and never reaches the other,
   expect(outcome).toMatchObject({ done: { services: [{ running: 1, failed: true }] } });
   expect(JSON.stringify(outcome)).toContain('swarm has stopped replacing its tasks');
 });
+
+it.each([
+  ['updating', 'assigned', 'down', true],
+  ['paused', 'shutdown', 'ready', true],
+  ['updating', 'running', 'down', false],
+  ['paused', 'failed', 'ready', false],
+] as const)(
+  'an update that is %s, with a task %s on a node that is %s, blames the node: %s',
+  (State, state, ofNode, isBlamed) => {
+    const service = aService({});
+    const lost: ApiTask = { ...aTask(service, { node: 'node2', state }), DesiredState: 'shutdown' };
+    const Message = `update paused due to failure or early termination of task ${lost.ID}`;
+    const [judged] = judgeConvergence(
+      [{ ...service, UpdateStatus: { State, Message } }],
+      [lost, aTask(service, { node: 'node1', state: 'running' })],
+      [aNode({ name: 'node1' }), aNode({ name: 'node2', state: ofNode })],
+      { touched: new Map([[service.ID, 0]]) },
+    ).services;
+    expect(judged?.errors.includes('node2 was down or drained while a new task started there')).toBe(isBlamed);
+    expect(judged?.fix).toBe(isBlamed ? 'check node2, then run this again' : undefined);
+  },
+);
