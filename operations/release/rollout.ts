@@ -1,6 +1,7 @@
 /** Brings the services of a stack to new specs in the order of their dependencies, and back if one fails. */
-import type { ApiService } from '../../core/docker/types';
+import type { ApiService, ServiceSpec } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
+import { writesWithin } from '../../core/swarm/data/half-set-up';
 import { type Inventory, serviceNamed } from '../../core/swarm/data/inventory';
 import { databasesFirst } from '../../core/swarm/releases/databases-first';
 import { excludes } from '../../core/swarm/services/change';
@@ -239,7 +240,7 @@ export class Rollout<Result> {
         found: placed.found,
         failed: new Set(failed.map(({ id }) => id)),
         unproven: this.unproven,
-        setUps: this.setUps?.underWay ?? [],
+        isSettingUpFor: (service, old) => this.isSettingUpFor(service, old),
         databasesAmong: (names) => this.withDatabasesFirst(names).slice(0, -1).flat(),
         demands,
       },
@@ -253,8 +254,15 @@ export class Rollout<Result> {
     return outcome;
   }
 
+  private isSettingUpFor(service: string, old: readonly ServiceSpec[]): boolean {
+    const { guard } = this.checked;
+    const places = this.setUps?.underWay.flatMap((open) => (open.service === service ? open.places : [])) ?? [];
+    return guard !== undefined && writesWithin(old, places, guard.inventory);
+  }
+
   private async removeHalfSetUp(): Promise<string[]> {
-    return this.setUps ? discardHalfSetUp(this.setUps, this.access, this.context) : [];
+    const { guard } = this.checked;
+    return this.setUps && guard ? discardHalfSetUp(this.setUps, guard.inventory, this.access, this.context) : [];
   }
 
   /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */

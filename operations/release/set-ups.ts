@@ -1,13 +1,12 @@
 /** Keeps a release from interrupting the set-up of a database, and from starting on what an interrupted one has left. */
 import type { ApiService } from '../../core/docker/types';
 import { firstLineOf, messageOf, StepError } from '../../core/errors';
-import { describeHalfSetUp, type HalfSetUp, halfSetUpOn, writtenPlaces } from '../../core/swarm/data/half-set-up';
+import { describeHalfSetUp, type HalfSetUp, halfSetUpOn, writesWithin } from '../../core/swarm/data/half-set-up';
 import { placeText } from '../../core/swarm/data/describe';
-import { mountedData, serviceNamed } from '../../core/swarm/data/inventory';
-import { mayHaveFiles, shareFiles } from '../../core/swarm/data/places';
+import { type Inventory, serviceNamed } from '../../core/swarm/data/inventory';
+import { mayHaveFiles } from '../../core/swarm/data/places';
 import { nameOf } from '../../core/swarm/membership/nodes';
 import { currentRelease } from '../../core/swarm/releases/history';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { describeEarlyEnd } from '../../core/swarm/services/rollout/set-up';
 import { isWanted, reasonOf } from '../../core/swarm/services/tasks';
 import { type Observation, pollUntilDone } from '../access/wait';
@@ -36,8 +35,7 @@ export async function settleEarlierSetUps(
 ): Promise<void> {
   if (!guard) return;
   await watch.resume(swarm);
-  const mounted = writtenPlaces(guardedSpecs(plan, guard), guard.inventory);
-  const isNeeded = ({ places }: OpenSetUp): boolean => shareFiles(places, mounted);
+  const isNeeded = ({ places }: OpenSetUp): boolean => writesWithin(guardedSpecs(plan, guard), places, guard.inventory);
   const isTouched = ({ service }: OpenSetUp): boolean => touched.has(service) || !serviceNamed(service, swarm);
   const deadline = Date.now() + watch.limitSeconds * 1000;
   await pollUntilDone(WAIT, context, async (): Promise<Observation<true>> => {
@@ -88,7 +86,12 @@ export async function abandonSetUps(
  * database, and marks their files. What can't be done stays in the record for the next run.
  * @returns lines for the error
  */
-export async function discardHalfSetUp(watch: SetUpWatch, access: DataAccess, context: StepContext): Promise<string[]> {
+export async function discardHalfSetUp(
+  watch: SetUpWatch,
+  inventory: Inventory,
+  access: DataAccess,
+  context: StepContext,
+): Promise<string[]> {
   const lines: string[] = [];
   try {
     await watch.refresh();
@@ -100,7 +103,12 @@ export async function discardHalfSetUp(watch: SetUpWatch, access: DataAccess, co
       const { Name } = service.Spec;
       const isReleased = release?.services.some((spec) => spec.Name === Name) ?? false;
       const own = cutShort.filter((open) => open.service === Name);
-      if (!own.some((open) => !isReleased || (open.isDatabase && hasNoOtherData(service, open, swarm)))) continue;
+      if (
+        !own.some(
+          (open) => !isReleased || (open.isDatabase && hasNoOtherData(service, open, { ...inventory, ...swarm })),
+        )
+      )
+        continue;
       await access.onManager((manager) => removeService(manager, service, context));
       lines.push(`${Name} is removed again`);
     }
@@ -111,11 +119,11 @@ export async function discardHalfSetUp(watch: SetUpWatch, access: DataAccess, co
   }
 }
 
-/** The undoing of the release may have taken a service back to its old volume or node. */
-function hasNoOtherData({ ID, Spec }: ApiService, { node, places }: OpenSetUp, { tasks }: SwarmSnapshot): boolean {
+/** The undoing of the release may have taken a service back to its old volume, folder or node. */
+function hasNoOtherData({ ID, Spec }: ApiService, { node, places }: OpenSetUp, inventory: Inventory): boolean {
   return (
-    shareFiles(places, mountedData({ spec: Spec })) &&
-    tasks.every((task) => task.ServiceID !== ID || !isWanted(task) || (task.NodeID ?? node.ID) === node.ID)
+    writesWithin([Spec], places, inventory) &&
+    inventory.tasks.every((task) => task.ServiceID !== ID || !isWanted(task) || (task.NodeID ?? node.ID) === node.ID)
   );
 }
 

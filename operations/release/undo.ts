@@ -31,7 +31,7 @@ import { readStack } from '../stacks/view';
 import { findDowngrades } from './downgrades';
 import { judgeTasks } from './judge';
 
-interface FailedRelease extends Pick<FailedDeployment, 'unproven' | 'setUps'> {
+interface FailedRelease extends Pick<FailedDeployment, 'unproven' | 'isSettingUpFor'> {
   wave: Wave;
   /** The stack before the release. */
   found: StackView;
@@ -45,7 +45,7 @@ interface FailedRelease extends Pick<FailedDeployment, 'unproven' | 'setUps'> {
 
 /** @returns what has become of the services, as parts of the error; empty if nothing was changed */
 export async function undoDeployment(
-  { wave, found, failed, unproven, setUps, databasesAmong, demands }: FailedRelease,
+  { wave, found, failed, unproven, isSettingUpFor, databasesAmong, demands }: FailedRelease,
   access: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
@@ -73,7 +73,7 @@ export async function undoDeployment(
       machineOf,
       signal: context.signal,
     });
-    const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven, setUps }, services);
+    const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven, isSettingUpFor }, services);
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
     const slow = slowToRevert(plan, services);
     const before = new Set(tasks.map(({ ID }) => ID));

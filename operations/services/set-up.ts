@@ -100,8 +100,8 @@ export class SetUpWatch {
   }
 
   /** Records the new set-ups before their services start. */
-  async begin({ specs, inventory }: FirstStarts): Promise<void> {
-    this.setUps = findSetUps(specs, inventory, this.setUps);
+  async begin(starts: FirstStarts): Promise<void> {
+    this.setUps = findSetUps(starts, this.setUps);
     await this.record();
   }
 

@@ -7,7 +7,7 @@ import { nameOf } from '../membership/nodes';
 import { removeCommand } from '../volumes/advice';
 import { placeText } from './describe';
 import { type Inventory, mountedData, workloadOf } from './inventory';
-import { type Disk, halfSetUpMarkers, isOutOfReach, nameOfPlace, type Place } from './places';
+import { type Disk, halfSetUpMarkers, isOutOfReach, isWithinPlace, nameOfPlace, type Place } from './places';
 
 export interface HalfSetUp {
   place: Place;
@@ -27,6 +27,11 @@ export function halfSetUpOn(node: ApiNode, place: Place, disk: Disk | undefined)
 export function writtenPlaces(specs: readonly ServiceSpec[], inventory: Inventory): Place[] {
   const mounted = specs.flatMap((spec) => mountedData(workloadOf(spec, inventory), inventory.record.policies));
   return [...new Map(mounted.map((place) => [nameOfPlace(place), place])).values()];
+}
+
+/** True if these services keep files in one of the places. A mount of the folder above doesn't count. */
+export function writesWithin(specs: readonly ServiceSpec[], places: readonly Place[], inventory: Inventory): boolean {
+  return writtenPlaces(specs, inventory).some((written) => places.some((place) => isWithinPlace(written, place)));
 }
 
 /** Lists the places of these services that an earlier deployment has marked. */

@@ -1,10 +1,8 @@
 /** Decides which services go back after a failed deployment, so that the stack is left with one version. */
 import type { ApiService, ServiceSpec } from '../../docker/types';
-import { type Place, placeIn, shareFiles } from '../data/places';
 import { excludes, storageOf } from '../services/change';
 import { fingerprintService, isSame } from '../services/fingerprint';
 import { isAnyJob, isJob } from '../services/mode';
-import { mountsIn } from '../volumes/local';
 import { withoutMarks } from '../volumes/marks';
 
 /** What a deployment has done until it failed. */
@@ -23,8 +21,8 @@ export interface FailedDeployment {
   downgrades: readonly string[];
   /** Names of the services whose previous version is in no release, and didn't work. */
   unproven: readonly string[];
-  /** The databases that are setting up their data, and where. */
-  setUps: readonly { service: string; places: readonly Place[] }[];
+  /** Returns true if this service is setting up a database on which one of these old specs would start. */
+  isSettingUpFor: (service: string, old: readonly ServiceSpec[]) => boolean;
 }
 
 export interface UndoPlan {
@@ -52,7 +50,7 @@ export interface UndoPlan {
  * @param services the current services of the stack
  */
 export function planUndo(deployment: FailedDeployment, services: readonly ApiService[]): UndoPlan {
-  const { specs, updated, created, removed, failed, downgrades, unproven } = deployment;
+  const { specs, updated, created, removed, failed, downgrades, unproven, isSettingUpFor } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
   const wantsToStay = ({ Spec }: ApiService): boolean =>
     (specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback') !== 'rollback';
@@ -71,9 +69,9 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
       ? !wantsToStay(service) && !hasNoWayBack(service)
       : !isSameVersion(previous, service.Spec);
   });
-  const settingUp = services.filter(
-    (service) => (changed.includes(service) || created.has(service.Spec.Name)) && setsUpOldPlace(service, deployment),
-  );
+  const settingUp = services
+    .filter((service) => changed.includes(service) || created.has(service.Spec.Name))
+    .filter(({ ID, Spec }) => isSettingUpFor(Spec.Name, [updated.get(ID) ?? [], removed].flat()));
   const upgraded = changed.filter(({ ID, Spec }) => downgrades.includes(Spec.Name) && !failed.has(ID));
   const reverted = changed.filter((service) => !upgraded.includes(service) && !settingUp.includes(service));
 
@@ -99,13 +97,6 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
     (service) => isNewVersion(service) || returning.some((old) => excludes(service.Spec, old)),
   );
   return { reverted, discarded, restored, upgraded, settingUp };
-}
-
-function setsUpOldPlace({ ID, Spec }: ApiService, { updated, removed, setUps }: FailedDeployment): boolean {
-  const old = [updated.get(ID) ?? [], removed]
-    .flat()
-    .flatMap((spec) => mountsIn(spec).flatMap((mount) => placeIn(mount) ?? []));
-  return setUps.some(({ service, places }) => service === Spec.Name && shareFiles(places, old));
 }
 
 export function sharesStorage(one: ServiceSpec, other: ServiceSpec): boolean {

@@ -17,6 +17,8 @@ export interface FirstStarts {
   specs: readonly ServiceSpec[];
   /** The stack and its disks before the deployment. */
   inventory: Inventory;
+  /** The services of the current release. */
+  released: readonly ServiceSpec[];
 }
 
 /**
@@ -42,7 +44,7 @@ export function findFirstStarts(
   const isEmptied = ({ Name }: ServiceSpec): boolean =>
     plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
   const specs = plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec));
-  return { specs, inventory };
+  return { specs, inventory, released: current?.services ?? [] };
 }
 
 /**

@@ -15,16 +15,17 @@ import { isAnyJob } from '../mode';
 import type { SwarmSnapshot } from '../replicas';
 import { commandOf, hasContainer, isComplete, isCurrent, isEnded, lifeOf } from '../tasks';
 import { isCrash } from './crashes';
+import type { FirstStarts } from './first-start';
 
-/**
- * Lists the services that start on empty volumes or folders, and the earlier set-ups that still matter.
- * @param starting the services that start for the first time
- */
-export function findSetUps(starting: readonly ServiceSpec[], inventory: Inventory, earlier: readonly SetUp[]): SetUp[] {
-  const added = starting
+/** Lists the services that start on empty volumes or folders, and the earlier set-ups that still matter. */
+export function findSetUps({ specs, inventory, released }: FirstStarts, earlier: readonly SetUp[]): SetUp[] {
+  const inUse = inventory.services
+    .filter(({ Spec }) => released.some(({ Name }) => Name === Spec.Name))
+    .flatMap(({ Spec }) => databasePlaces(Spec, inventory));
+  const added = specs
     .filter((spec) => !isAnyJob(spec))
     .filter(({ Name }) => !earlier.some((setUp) => setUp.service === Name && setUp.isDatabase && isOpen(setUp)))
-    .flatMap((spec) => setUpOf(spec, inventory) ?? []);
+    .flatMap((spec) => setUpOf(spec, inventory, inUse) ?? []);
   const kept = earlier.filter((setUp) => isOpen(setUp) || isYetToStart(setUp, inventory));
   return [...kept.filter((setUp) => !added.some(({ service }) => service === setUp.service)), ...added];
 }
@@ -39,7 +40,8 @@ function isYetToStart({ places, firstTasks = [] }: SetUp, { disks }: Inventory):
   return Object.entries(places).every(([node, own]) => own.every((one) => contentOf(one, disks.get(node)) !== 'files'));
 }
 
-function setUpOf(spec: ServiceSpec, inventory: Inventory): SetUp | undefined {
+/** @param inUse the folders of released databases. Other folders that are out of reach may be empty */
+function setUpOf(spec: ServiceSpec, inventory: Inventory, inUse: readonly Place[]): SetUp | undefined {
   // An external volume is remote without a declaration.
   const folders = databasePlaces(spec, inventory).map((folder): Place =>
     [...inventory.disks.values()].some((disk) => isOutOfReach(folder, disk)) ? { ...folder, isRemote: true } : folder,
@@ -49,8 +51,7 @@ function setUpOf(spec: ServiceSpec, inventory: Inventory): SetUp | undefined {
   const written = writtenPlaces([spec], inventory).filter(
     (place) => !isDatabase || folders.some((folder) => folder.source === place.source && isWithinPlace(folder, place)),
   );
-  const mayBeNew =
-    isDatabase && !inventory.services.some(({ Spec }) => shareFiles(folders, databasePlaces(Spec, inventory)));
+  const mayBeNew = isDatabase && !shareFiles(folders, inUse);
   const byNode = [...inventory.disks].flatMap(([node, disk]) => {
     const mayBeEmpty = (place: Place): boolean =>
       isOutOfReach(place, disk) ? mayBeNew : ['missing', 'empty'].includes(contentOf(place, disk));

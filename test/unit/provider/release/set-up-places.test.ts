@@ -44,6 +44,14 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     await data.up();
   });
 
+  it('a repeated set-up is followed although a helper has stayed', async () => {
+    addNeighbour({ ports: ['8080:8080'] });
+    scene.breakScript();
+    scene.removeMark(await outcomeOf(data.up()));
+    scene.breakScript();
+    expect(await outcomeOf(data.up())).toMatch(HALF);
+  });
+
   it.each(['with', 'after'])('a helper that starts %s the database, on another node, needn’t listen', async (time) => {
     data.db = { ...data.db, deploy: on('node.hostname == n4') };
     if (time === 'after') await data.up();

@@ -97,6 +97,18 @@ describe('a released database that starts empty', () => {
     expect(data.rows(PGDATA)).toBe('old rows');
   });
 
+  it.each([
+    ['at the time limit', []],
+    ['after a failed script', [{ after: 20_000, status: 3 }]],
+  ])('goes back to its old folder of the same volume %s', async (_, endings) => {
+    const folder = `${PGDATA}/next`;
+    workload.endings.set('postgres:17', endings);
+    const deploy = (): Promise<void> => data.agreeing(() => data.up({ environment: { PGDATA: folder } }));
+    expect(await scene.upAndWrite(deploy, folder)).toMatch(/rolled back[^]*the folder next of .* may be half set up/);
+    expect(data.rows(PGDATA)).toBe('rows');
+    await data.release();
+  });
+
   it('may finish before a rollback replaces its task', async () => {
     emptyVolume();
     await startEmpty();
