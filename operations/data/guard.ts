@@ -168,8 +168,8 @@ export class DataGuard {
     const { change, access, context } = this;
     const { record, snapshot, touched } = change;
     try {
-      const { underWay } = await lookAtSetUps(record.stack, snapshot, access, context);
-      return [...touched].filter((name) => underWay.some(({ service }) => service === name));
+      const { begun } = await lookAtSetUps(record.stack, snapshot, access, context);
+      return [...touched].filter((name) => begun.some(({ service }) => service === name));
     } catch (error) {
       context.signal.throwIfAborted();
       context.warn(`could not check whether ${record.stack} is setting up a database: ${messageOf(error)}`);

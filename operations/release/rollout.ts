@@ -256,7 +256,7 @@ export class Rollout<Result> {
 
   private isSettingUpFor(service: string, old: readonly ServiceSpec[]): boolean {
     const { guard } = this.checked;
-    const places = this.setUps?.underWay.flatMap((open) => (open.service === service ? open.places : [])) ?? [];
+    const places = this.setUps?.begun.flatMap((open) => (open.service === service ? open.places : [])) ?? [];
     return guard !== undefined && writesWithin(old, places, guard.inventory);
   }
 

@@ -121,10 +121,10 @@ export async function discardHalfSetUp(
 
 /** The undoing of the release may have taken a service back to its old volume, folder or node. */
 function hasNoOtherData({ ID, Spec }: ApiService, { node, places }: OpenSetUp, inventory: Inventory): boolean {
-  return (
-    writesWithin([Spec], places, inventory) &&
-    inventory.tasks.every((task) => task.ServiceID !== ID || !isWanted(task) || (task.NodeID ?? node.ID) === node.ID)
+  const isElsewhere = inventory.tasks.some(
+    (task) => task.ServiceID === ID && isWanted(task) && (task.NodeID ?? node.ID) !== node.ID,
   );
+  return writesWithin([Spec], places, inventory) && (!isElsewhere || places.every(({ isRemote }) => isRemote));
 }
 
 /** No deployment starts on a marked place, so its set-up needs no record any more. @returns lines for the user */

@@ -3,6 +3,7 @@ import { inspectCommand } from '../../core/command-line';
 import type { ApiNode, ApiTask } from '../../core/docker/types';
 import { StepError, withFix } from '../../core/errors';
 import { allowingEmptyVolumes, allowsEmptyVolumes, upCommand } from '../../core/swarm/data/agreement';
+import { placeText } from '../../core/swarm/data/describe';
 import { serviceNamed } from '../../core/swarm/data/inventory';
 import { mayHaveFiles, type Place } from '../../core/swarm/data/places';
 import { isReady, nameOf } from '../../core/swarm/membership/nodes';
@@ -16,7 +17,9 @@ import {
   judgeDatabase,
   judgeOtherService,
   listensAsDatabase,
+  mayHaveBegun,
   reportsEndOfSetUp,
+  reportsStartOfSetUp,
   type SetUpState,
   withSharedEnds,
 } from '../../core/swarm/services/rollout/set-up';
@@ -57,6 +60,7 @@ interface Look {
   state: SetUpState;
   /** See {@link FirstTask}. */
   isServer: boolean;
+  hasBegun?: boolean;
   /** Times of this look and of the first one, in milliseconds since 1970. */
   at: number;
   since: number;
@@ -86,8 +90,13 @@ export class SetUpWatch {
     return this.inState('under way').filter(({ isDatabase }) => isDatabase);
   }
 
+  /** Those under way, without the released databases that show no sign of a new set-up. */
+  get begun(): OpenSetUp[] {
+    return this.underWay.filter(({ task }) => this.looks.get(task?.ID ?? '')?.hasBegun !== false);
+  }
+
   get unfinished(): OpenSetUp[] {
-    return [...this.cutShort, ...this.underWay];
+    return [...this.cutShort, ...this.begun];
   }
 
   /** Takes up the set-ups of a run that has failed or was interrupted. */
@@ -165,19 +174,20 @@ export class SetUpWatch {
     const earlierTasks = [...setUp.earlierTasks];
     for (const first of firstTasksOf(setUp, swarm)) {
       const state = first.isFinished ? 'finished' : await this.stateOf(first, setUp, swarm, pauseMs);
-      const { isServer } = this.looks.get(first.id) ?? first;
+      const { isServer, hasBegun } = this.looks.get(first.id) ?? first;
       if (state === 'wrote nothing') earlierTasks.push(first.id);
-      else firstTasks.push({ ...first, isServer, isFinished: state === 'finished' || state === 'unproven' });
+      else firstTasks.push({ ...first, isServer, hasBegun, isFinished: state === 'finished' || state === 'unproven' });
     }
     const next = { ...setUp, firstTasks, earlierTasks };
     return earlierTasks.length > setUp.earlierTasks.length ? this.follow(next, swarm, pauseMs) : next;
   }
 
   private async stateOf(first: FirstTask, setUp: SetUp, swarm: SwarmSnapshot, pauseMs: number): Promise<SetUpState> {
-    const { service, isDatabase } = setUp;
+    const { service, isDatabase, expectsData } = setUp;
     const task = swarm.tasks.find(({ ID }) => ID === first.id);
     const node = swarm.nodes.find(({ ID }) => ID === first.nodeId);
-    if (!node || (!isReady(node) && allowsEmptyVolumes(this.access.environment))) return 'wrote nothing';
+    const needsNode = mayHaveBegun(first, setUp) && !allowsEmptyVolumes(this.access.environment);
+    if (!node || (!isReady(node) && !needsNode)) return 'wrote nothing';
     const last = this.looks.get(first.id);
     const isRecent = last && Date.now() - last.at < pauseMs && last.open.task?.Status.State === task?.Status.State;
     if (last && (isRecent === true || last.state === 'cut short')) return last.state;
@@ -185,9 +195,12 @@ export class SetUpWatch {
     const open = { service, isDatabase, task, node, places: setUp.places[node.ID] ?? [] };
     const { showsEnd, isServer } = await this.readEnd(open, swarm);
     const needsFiles = isDatabase ? !showsEnd : task !== undefined && isEnded(task);
-    const hasFiles = needsFiles ? await this.hasFiles(node, setUp.folders ?? open.places) : undefined;
+    const hasBegun = expectsData ? first.hasBegun === true || (await this.beginsAgain(open)) : undefined;
+    const hasFiles =
+      needsFiles && isReady(node) ? (hasBegun ?? (await this.hasFiles(node, setUp.folders ?? open.places))) : undefined;
     const since = last?.since ?? Date.now();
-    const evidence = { task, isEarlier: this.earlier.has(first.id), showsEnd, hasFiles, watchedMs: Date.now() - since };
+    const isEarlier = this.earlier.has(first.id);
+    const evidence = { task, isEarlier, showsEnd, hasFiles, expectsData, watchedMs: Date.now() - since };
     const state = isDatabase
       ? judgeDatabase(evidence, this.limitSeconds, Date.now())
       : judgeOtherService(evidence, this.limitSeconds);
@@ -195,7 +208,7 @@ export class SetUpWatch {
       const text = `nothing shows that ${service} has finished setting up its data`;
       this.context.warn(withFix(text, 'check that its users and tables are there'));
     }
-    this.looks.set(first.id, { open, state, isServer, at: Date.now(), since });
+    this.looks.set(first.id, { open, state, isServer, hasBegun, at: Date.now(), since });
     return state;
   }
 
@@ -204,15 +217,25 @@ export class SetUpWatch {
     swarm: SwarmSnapshot,
   ): Promise<{ showsEnd: boolean; isServer: boolean }> {
     if (!isDatabase || !task || !isReady(node)) return { showsEnd: false, isServer: false };
-    const { onManager, machineOf } = this.access;
+    const { machineOf } = this.access;
     const { signal } = this.context;
     const service = serviceNamed(name, swarm);
     const servers = service ? runningTasks([task], [node]).map((running) => ({ ...running, service, task })) : [];
     const [server] = await tryServers(servers, [], { machineOf, signal });
-    const isServer =
-      listensAsDatabase(server?.reading) ||
-      (await lastLogLines(task.ID, { onManager, signal }, LOG_LINES)).some(reportsEndOfSetUp);
+    const isServer = listensAsDatabase(server?.reading) || (await this.logOf(task)).some(reportsEndOfSetUp);
     return { showsEnd: isServer || listensForOthers(server?.reading), isServer };
+  }
+
+  /** Warns if a database that was to find its data sets up new files. */
+  private async beginsAgain({ service, task, places }: OpenSetUp): Promise<boolean> {
+    if (!task || !(await this.logOf(task)).some(reportsStartOfSetUp)) return false;
+    const text = `${service} has found ${places.map(placeText).join(' and ')} empty, and sets up a new database`;
+    this.context.warn(withFix(text, 'unless you want that, check the storage of that volume, or restore its backup'));
+    return true;
+  }
+
+  private logOf({ ID }: ApiTask): Promise<string[]> {
+    return lastLogLines(ID, { onManager: this.access.onManager, signal: this.context.signal }, LOG_LINES);
   }
 
   private async hasFiles(node: ApiNode, places: readonly Place[]): Promise<boolean | undefined> {

@@ -7,20 +7,27 @@ import { nameOf } from '../membership/nodes';
 import { removeCommand } from '../volumes/advice';
 import { placeText } from './describe';
 import { type Inventory, mountedData, workloadOf } from './inventory';
-import { type Disk, halfSetUpMarkers, isOutOfReach, isWithinPlace, nameOfPlace, type Place } from './places';
+import { copiesOf, type Disk, halfSetUpMarkers, isOutOfReach, isWithinPlace, nameOfPlace, type Place } from './places';
 
 export interface HalfSetUp {
   place: Place;
   node: ApiNode;
   /** Paths on the node. */
   markers: string[];
-  /** True if only a container can mount its files. */
-  isOutOfReach: boolean;
+  /** Names the storage of a volume that only a container can mount. Absent for others. */
+  remote?: string;
 }
 
 export function halfSetUpOn(node: ApiNode, place: Place, disk: Disk | undefined): HalfSetUp {
   const markers = halfSetUpMarkers(place, disk);
-  return { place, node, markers, isOutOfReach: disk !== undefined && isOutOfReach(place, disk) };
+  if (!disk || !isOutOfReach(place, disk)) return { place, node, markers };
+  const { type, device } = copiesOf(place.source, disk)[0]?.Options ?? {};
+  // The options of other storage may have a password.
+  const remote =
+    device && type?.startsWith('nfs')
+      ? `the NFS folder ${posix.join(device.replace(/^:/, ''), place.subpath ?? '')}`
+      : placeText(place);
+  return { place, node, markers, remote };
 }
 
 /** Lists what these services mount for writing, and the folders in there that their images name, each once. */
@@ -63,8 +70,8 @@ export function describeHalfSetUp(
 function fixesFor(found: HalfSetUp, environment: string): string[] {
   const unmark = subcommandLine('ssh', environment, nameOf(found.node), '--', 'rm', ...found.markers.map(quote));
   return [
-    found.isOutOfReach
-      ? `if its storage was empty before, to repeat the set-up: empty that storage again, and run: ${unmark}`
+    found.remote
+      ? `to repeat the set-up, if ${found.remote} was empty before: delete the files in it, and only then run the command below`
       : `to repeat the set-up, first: ${describeRemoval(found, environment)}`,
     `to use the files as they are, first: ${unmark}`,
   ];

@@ -57,6 +57,8 @@ export interface SetUp {
   isDatabase: boolean;
   /** The folders of that database within `places`. Absent for other services. */
   folders?: Place[];
+  /** True for a released database on a remote volume: only its log shows whether it sets up again. Default: false. */
+  expectsData?: boolean;
   /** Those that were empty, or may have been, by the id of the node. */
   places: Record<string, Place[]>;
   /** Ids of the tasks that it had before, or that have ended without writing a file. */
@@ -75,6 +77,8 @@ export interface FirstTask {
   isFinished?: boolean;
   /** True if it has proved to be the database itself, and no helper with its image. Default: false. */
   isServer?: boolean;
+  /** True if its log has reported the start of a set-up. Only read with `expectsData`. Default: false. */
+  hasBegun?: boolean;
 }
 
 export interface History {

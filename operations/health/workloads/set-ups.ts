@@ -3,7 +3,7 @@ import { commandLine } from '../../../core/command-line';
 import { serviceNamed } from '../../../core/swarm/data/inventory';
 import type { History } from '../../../core/swarm/releases/history';
 import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { firstTasksOf } from '../../../core/swarm/services/rollout/set-up';
+import { firstTasksOf, mayHaveBegun } from '../../../core/swarm/services/rollout/set-up';
 import { isEnded } from '../../../core/swarm/services/tasks';
 import type { DeclaredEnvironment } from '../declared';
 import type { Finding } from '../findings';
@@ -20,7 +20,7 @@ export function setUpFindings(
     const { service, isDatabase } = setUp;
     const running = serviceNamed(service, snapshot);
     const tasks = snapshot.tasks.filter((task) => task.ServiceID === running?.ID && task.Status.State === 'running');
-    const open = firstTasksOf(setUp, snapshot).filter(({ isFinished }) => !isFinished);
+    const open = firstTasksOf(setUp, snapshot).filter((first) => !first.isFinished && mayHaveBegun(first, setUp));
     if (!isDatabase || tasks.length === 0 || open.length === 0) return [];
     const hasEnded = open.some(({ id }) => !snapshot.tasks.some((task) => task.ID === id && !isEnded(task)));
     const cause = hasEnded ? 'may be half set up, as its first task has ended' : 'may still be setting up its data';

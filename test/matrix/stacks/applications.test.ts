@@ -175,3 +175,19 @@ it('a set-up outlasts the time limit, and finishes before the next release repla
   await succeed(`${UP} --only slow`);
   expect(await succeed('npx pulumi-swarm exec slow_db -- psql -U postgres -c "TABLE orders"')).toContain('4711');
 });
+
+it('a released database on a volume that only containers mount is followed after its storage was emptied', async () => {
+  const volumes = [`data:${DATA}`, './far.sh:/docker-entrypoint-initdb.d/far.sh:ro'];
+  const db = postgres({ volumes, deploy: { placement: { constraints: ['node.hostname == node1'] } } });
+  // As with NFS, Docker mounts it only for a container.
+  const o = 'lowerdir=/srv/far/lower,upperdir=/srv/far/files,workdir=/srv/far/work';
+  await machines.run(1, 'mkdir -p /srv/far/lower /srv/far/files /srv/far/work');
+  project.setStack('far', { db }, { data: { driver_opts: { type: 'overlay', device: 'overlay', o } } });
+  project.write('far.sh', 'true');
+  await succeed(`${UP} --only far`);
+  await machines.run(1, 'docker service scale -d far_db=0; while docker ps | grep -q far_db; do sleep 1; done');
+  await machines.run(1, 'find /srv/far/files -mindepth 1 -delete');
+  project.write('far.sh', 'sleep 20; psql --command "CREAT TABLE orders ()"');
+  expect(await fail(`${UP} --only far`)).toMatch(/sets up a new database[^]*may be half set up/);
+  expect(await fail(`${UP} --only far`)).toMatch(/no service was changed[^]*may be half set up/);
+});

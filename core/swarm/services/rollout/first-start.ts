@@ -15,6 +15,8 @@ import { crashingServices } from './crash-loops';
 
 export interface FirstStarts {
   specs: readonly ServiceSpec[];
+  /** The other services of the deployment. */
+  others: readonly ServiceSpec[];
   /** The stack and its disks before the deployment. */
   inventory: Inventory;
   /** The services of the current release. */
@@ -44,7 +46,8 @@ export function findFirstStarts(
   const isEmptied = ({ Name }: ServiceSpec): boolean =>
     plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
   const specs = plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec));
-  return { specs, inventory, released: current?.services ?? [] };
+  const others = plan.specs.filter((spec) => !specs.includes(spec));
+  return { specs, others, inventory, released: current?.services ?? [] };
 }
 
 /**

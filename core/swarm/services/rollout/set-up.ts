@@ -8,7 +8,15 @@ import { wasKilled } from '../../causes/container';
 import { HALF_SET_UP_FIX, writtenPlaces } from '../../data/half-set-up';
 import { type Inventory, mountedData, serviceNamed, workloadOf } from '../../data/inventory';
 import { isSetUpByEntrypoint, runsServer } from '../../data/paths';
-import { contentOf, isOutOfReach, isTemplate, isWithinPlace, type Place, shareFiles } from '../../data/places';
+import {
+  contentOf,
+  isOutOfReach,
+  isSamePlace,
+  isTemplate,
+  isWithinPlace,
+  type Place,
+  shareFiles,
+} from '../../data/places';
 import type { FirstTask, SetUp } from '../../releases/history';
 import type { ServerReading } from '../../releases/servers';
 import { isAnyJob } from '../mode';
@@ -18,14 +26,14 @@ import { isCrash } from './crashes';
 import type { FirstStarts } from './first-start';
 
 /** Lists the services that start on empty volumes or folders, and the earlier set-ups that still matter. */
-export function findSetUps({ specs, inventory, released }: FirstStarts, earlier: readonly SetUp[]): SetUp[] {
+export function findSetUps({ specs, others, inventory, released }: FirstStarts, earlier: readonly SetUp[]): SetUp[] {
   const inUse = inventory.services
     .filter(({ Spec }) => released.some(({ Name }) => Name === Spec.Name))
     .flatMap(({ Spec }) => databasePlaces(Spec, inventory));
-  const added = specs
-    .filter((spec) => !isAnyJob(spec))
-    .filter(({ Name }) => !earlier.some((setUp) => setUp.service === Name && setUp.isDatabase && isOpen(setUp)))
-    .flatMap((spec) => setUpOf(spec, inventory, inUse) ?? []);
+  const added = [
+    ...specs.flatMap((spec) => setUpOf(spec, inventory, inUse) ?? []),
+    ...others.flatMap((spec) => possibleSetUpOf(spec, inventory, inUse) ?? []),
+  ].filter(({ service }) => !earlier.some((setUp) => setUp.service === service && setUp.isDatabase && isOpen(setUp)));
   const kept = earlier.filter((setUp) => isOpen(setUp) || isYetToStart(setUp, inventory));
   return [...kept.filter((setUp) => !added.some(({ service }) => service === setUp.service)), ...added];
 }
@@ -42,10 +50,8 @@ function isYetToStart({ places, firstTasks = [] }: SetUp, { disks }: Inventory):
 
 /** @param inUse the folders of released databases. Other folders that are out of reach may be empty */
 function setUpOf(spec: ServiceSpec, inventory: Inventory, inUse: readonly Place[]): SetUp | undefined {
-  // An external volume is remote without a declaration.
-  const folders = databasePlaces(spec, inventory).map((folder): Place =>
-    [...inventory.disks.values()].some((disk) => isOutOfReach(folder, disk)) ? { ...folder, isRemote: true } : folder,
-  );
+  if (isAnyJob(spec)) return undefined;
+  const folders = databasePlaces(spec, inventory);
   const isDatabase = folders.length > 0;
   // The other volumes of a database are for dumps or logs.
   const written = writtenPlaces([spec], inventory).filter(
@@ -59,15 +65,24 @@ function setUpOf(spec: ServiceSpec, inventory: Inventory, inUse: readonly Place[
     return empty.length > 0 && folders.every(mayBeEmpty) ? [[node, outermost(empty)] as const] : [];
   });
   if (byNode.length === 0) return undefined;
-  const id = serviceNamed(spec.Name, inventory)?.ID;
-  const earlierTasks = inventory.tasks.filter((task) => task.ServiceID === id && hasStarted(task)).map(({ ID }) => ID);
   return {
     service: spec.Name,
     isDatabase,
     ...(isDatabase && { folders }),
     places: Object.fromEntries(byNode),
-    earlierTasks,
+    earlierTasks: startedTasksOf(spec, inventory).map(({ ID }) => ID),
   };
+}
+
+/** No check can see that a remote volume is empty, so its database is followed unless it runs on that volume now. */
+function possibleSetUpOf(spec: ServiceSpec, inventory: Inventory, inUse: readonly Place[]): SetUp | undefined {
+  const folders = databasePlaces(spec, inventory).filter(({ isRemote }) => isRemote);
+  const started = startedTasksOf(spec, inventory);
+  const runsOn = (folder: Place): boolean => !started.every(isEnded) && inUse.some((one) => isSamePlace(folder, one));
+  if (folders.every(runsOn)) return undefined;
+  const places = Object.fromEntries(inventory.nodes.map(({ ID }) => [ID, folders]));
+  const earlierTasks = started.map(({ ID }) => ID);
+  return { service: spec.Name, isDatabase: true, expectsData: true, folders, places, earlierTasks };
 }
 
 function outermost(places: readonly Place[]): Place[] {
@@ -75,10 +90,17 @@ function outermost(places: readonly Place[]): Place[] {
 }
 
 function databasePlaces(spec: ServiceSpec, inventory: Inventory): Place[] {
-  if (!runsServer(commandOf(spec.TaskTemplate))) return [];
-  return mountedData(workloadOf(spec, inventory), inventory.record.policies).filter(
-    ({ path, isOfImage }) => isOfImage && isSetUpByEntrypoint(path),
-  );
+  if (isAnyJob(spec) || !runsServer(commandOf(spec.TaskTemplate))) return [];
+  // An external volume is remote without a declaration.
+  const isRemote = (place: Place): boolean => [...inventory.disks.values()].some((disk) => isOutOfReach(place, disk));
+  return mountedData(workloadOf(spec, inventory), inventory.record.policies)
+    .filter(({ path, isOfImage }) => isOfImage && isSetUpByEntrypoint(path))
+    .map((place) => (isRemote(place) ? { ...place, isRemote: true } : place));
+}
+
+function startedTasksOf({ Name }: ServiceSpec, inventory: Inventory): ApiTask[] {
+  const id = serviceNamed(Name, inventory)?.ID;
+  return inventory.tasks.filter((task) => task.ServiceID === id && hasStarted(task));
 }
 
 /** A task that waits for its restart delay has a container too. */
@@ -98,6 +120,10 @@ export function firstTasksOf(setUp: SetUp, swarm: SwarmSnapshot): FirstTask[] {
     if (setUp.places[nodeId] && !firstTasks.some((first) => first.slot === slot && first.nodeId === nodeId))
       firstTasks.push({ id, slot, nodeId });
   return firstTasks;
+}
+
+export function mayHaveBegun({ hasBegun = false }: FirstTask, { expectsData = false }: SetUp): boolean {
+  return hasBegun || !expectsData;
 }
 
 /** A helper with the image of a database may mount its folder, and never listen. It is finished with that database. */
@@ -122,6 +148,13 @@ export function reportsEndOfSetUp(log: string): boolean {
   return /init process (complete|done)[.;] ready for start up|\*\* \w+ setup finished! \*\*/i.test(log);
 }
 
+/** Source: PostgreSQL's initdb, and the same entrypoints. */
+export function reportsStartOfSetUp(log: string): boolean {
+  return /files belonging to this database system|Initializing database files|running \/docker-entrypoint-initdb\.d\//.test(
+    log,
+  );
+}
+
 /** The default ports of PostgreSQL, MySQL and MariaDB, MongoDB, and ClickHouse. */
 const DATABASE_PORTS = new Set([5432, 3306, 27_017, 8123]);
 
@@ -141,6 +174,8 @@ export interface SetUpEvidence {
   watchedMs: number;
   /** Undefined if its node doesn't answer. */
   hasFiles: boolean | undefined;
+  /** See {@link SetUp}. `hasFiles` then only counts the files of a new set-up. */
+  expectsData?: boolean;
 }
 
 /**
@@ -157,7 +192,7 @@ const LONGEST_SET_UP_MS = 3_600_000;
 
 /** @param now milliseconds since 1970 */
 export function judgeDatabase(
-  { task, isEarlier, showsEnd, watchedMs, hasFiles }: SetUpEvidence,
+  { task, isEarlier, showsEnd, watchedMs, hasFiles, expectsData }: SetUpEvidence,
   limitSeconds: number,
   now: number,
 ): SetUpState {
@@ -167,7 +202,7 @@ export function judgeDatabase(
   if (!task) return hasFiles ? 'cut short' : 'wrote nothing';
   const life = isEnded(task) ? lifeOf(task) : now - Date.parse(task.CreatedAt);
   if (hasFiles && isEarlier && life > Math.max(LONGEST_SET_UP_MS, limitSeconds * 1000)) return 'unproven';
-  if (isEnded(task)) return hasFiles || (wasKilled(task) && !isEarlier) ? 'cut short' : 'wrote nothing';
+  if (isEnded(task)) return hasFiles || (wasKilled(task) && !isEarlier && !expectsData) ? 'cut short' : 'wrote nothing';
   return !hasFiles && watchedMs > Math.min(FIRST_FILE_MS, (limitSeconds * 1000) / 2) ? 'finished' : 'under way';
 }
 

@@ -1,4 +1,6 @@
 /** The set-up of a database on storage that is remote, or that others use too, on a simulated swarm. */
+import { EngineApi } from '../../../../core/docker/engine-api';
+import { secureAndStop } from '../../../../operations/data/guard';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { type DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { HALF, outcomeOf, SetUpScene } from '../../../support/simulation/data/set-up-scene';
@@ -38,7 +40,7 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     scene.breakScript();
     expect(await outcomeOf(data.up())).toMatch(HALF);
     const refusal = await outcomeOf(data.up());
-    expect(refusal).toContain('if its storage was empty before');
+    expect(refusal).toContain('if the NFS folder /srv was empty before');
     scene.removeMark(refusal);
     workload.setUpTimes.clear();
     await data.up();
@@ -50,6 +52,32 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     scene.removeMark(await outcomeOf(data.up()));
     scene.breakScript();
     expect(await outcomeOf(data.up())).toMatch(HALF);
+  });
+
+  describe('a released database that was stopped', () => {
+    beforeEach(async () => {
+      await data.up();
+      await secureAndStop(['app_db'], data.access, data.app.scene.context);
+      await data.app.run.refresh();
+    });
+
+    it('is followed if its log reports a new set-up, also after that line has gone', async () => {
+      const start = 'The files belonging to this database system will be owned by user "postgres".';
+      const until = Date.now() + 20_000;
+      jest
+        .spyOn(EngineApi.prototype, 'taskLogs')
+        .mockImplementation(() => Promise.resolve(Date.now() < until ? start : 'INSERT'));
+      scene.breakScript();
+      expect(await outcomeOf(data.up())).toMatch(HALF);
+      expect(data.app.scene.warnings).toEqual([expect.stringContaining('has found the volume app_data empty')]);
+      expect(await outcomeOf(data.up())).toMatch(/no service was changed.*may be half set up/);
+    });
+
+    it('is not suspected otherwise, even if it is killed before it listens', async () => {
+      workload.setUpTimes.set('postgres:17', 10_000);
+      workload.endings.set('postgres:17', [{ after: 3000, status: 137 }]);
+      expect(await outcomeOf(data.up())).toBe('passed');
+    });
   });
 
   it.each(['with', 'after'])('a helper that starts %s the database, on another node, needn’t listen', async (time) => {
