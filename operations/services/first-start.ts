@@ -85,7 +85,7 @@ export class FirstStartWatch {
       return { ...service, failed: true, early: false, suspect: task, errors: [...known, cause], fix };
     }
     const checked = await this.withHealthFault(service);
-    if (checked.failed || !this.setUps.underWay.some((open) => open.service === name)) return checked;
+    if (checked.failed || !this.setUps.begun.some((open) => open.service === name)) return checked;
     return { ...checked, waitsFor: checked.waitsFor ?? 'setting up its data', fix: OVERDUE_FIX };
   }
 

@@ -52,7 +52,7 @@ export interface OpenSetUp {
 }
 
 export function describeSetUps(awaited: readonly OpenSetUp[]): string {
-  return `${awaited.map(({ service }) => service).join(', ')}: a new database, which doesn’t listen yet`;
+  return `${awaited.map(({ service }) => service).join(', ')}: the database doesn’t listen yet`;
 }
 
 interface Look {

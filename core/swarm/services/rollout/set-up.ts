@@ -30,8 +30,9 @@ export function findSetUps({ specs, others, inventory, released }: FirstStarts, 
   const inUse = inventory.services
     .filter(({ Spec }) => released.some(({ Name }) => Name === Spec.Name))
     .flatMap(({ Spec }) => databasePlaces(Spec, inventory));
+  const declared = [...specs, ...others].flatMap((spec) => databasePlaces(spec, inventory));
   const added = [
-    ...specs.flatMap((spec) => setUpOf(spec, inventory, inUse) ?? []),
+    ...specs.flatMap((spec) => setUpOf(spec, inventory, inUse, declared) ?? []),
     ...others.flatMap((spec) => possibleSetUpOf(spec, inventory, inUse) ?? []),
   ].filter(({ service }) => !earlier.some((setUp) => setUp.service === service && setUp.isDatabase && isOpen(setUp)));
   const kept = earlier.filter((setUp) => isOpen(setUp) || isYetToStart(setUp, inventory));
@@ -48,15 +49,25 @@ function isYetToStart({ places, firstTasks = [] }: SetUp, { disks }: Inventory):
   return Object.entries(places).every(([node, own]) => own.every((one) => contentOf(one, disks.get(node)) !== 'files'));
 }
 
-/** @param inUse the folders of released databases. Other folders that are out of reach may be empty */
-function setUpOf(spec: ServiceSpec, inventory: Inventory, inUse: readonly Place[]): SetUp | undefined {
+/**
+ * @param inUse the folders of released databases. Other folders that are out of reach may be empty
+ * @param declared the folders of all databases of the deployment
+ */
+function setUpOf(
+  spec: ServiceSpec,
+  inventory: Inventory,
+  inUse: readonly Place[],
+  declared: readonly Place[],
+): SetUp | undefined {
   if (isAnyJob(spec)) return undefined;
   const folders = databasePlaces(spec, inventory);
   const isDatabase = folders.length > 0;
+  const neighbours = declared.filter((folder) => !shareFiles([folder], folders));
   // The other volumes of a database are for dumps or logs.
-  const written = writtenPlaces([spec], inventory).filter(
-    (place) => !isDatabase || folders.some((folder) => folder.source === place.source && isWithinPlace(folder, place)),
-  );
+  const isOwn = (place: Place): boolean =>
+    folders.some((folder) => folder.source === place.source && isWithinPlace(folder, place)) &&
+    !shareFiles([place], neighbours);
+  const written = writtenPlaces([spec], inventory).filter((place) => !isDatabase || isOwn(place));
   const mayBeNew = isDatabase && !shareFiles(folders, inUse);
   const byNode = [...inventory.disks].flatMap(([node, disk]) => {
     const mayBeEmpty = (place: Place): boolean =>

@@ -109,11 +109,13 @@ describe('a failed script fails the run', () => {
     expect(await outcomeOf(data.up())).toContain('the folder own of the volume app_data');
   });
 
-  it('in a new folder of a volume that has another database', async () => {
+  it.each(['a new', 'an old'])('in a folder of a volume that has %s database too', async (age) => {
     addNeighbour({ environment: { PGDATA: `${PGDATA}/16` }, deploy: on('node.role == worker') });
-    data.app.services = data.others;
-    await data.app.up(data.policies);
-    data.app.scene.simulation.containerOf('app_neighbour').write(`${PGDATA}/16/table`, 'rows');
+    if (age === 'an old') {
+      data.app.services = data.others;
+      await data.app.up(data.policies);
+      data.app.scene.simulation.containerOf('app_neighbour').write(`${PGDATA}/16/table`, 'rows');
+    }
     const folder = `${PGDATA}/17`;
     expect(await scene.upAndWrite(() => data.up({ environment: { PGDATA: folder } }), folder)).toMatch(HALF);
     expect(await outcomeOf(data.up())).toContain('the folder 17 of the volume app_data');
