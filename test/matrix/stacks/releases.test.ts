@@ -164,6 +164,7 @@ it('a broken page, with a health check', async () => {
   const compose = installation.read('compose.yaml').replace(/^ {2}web:\n/m, `$&${HEALTHCHECK}`);
   await commit('v5', { 'public/index.php': '<?php broken(', 'compose.yaml': compose });
   const { status, failed, longestWait } = await underLoad('up');
+  installation.write('public/index.php', good);
   expect(longestWait).toBeLessThan(PAUSE_MS);
   expect([status > 0, failed]).toEqual([true, { site: 0, port: 0 }]);
   expect(await versions()).toEqual(['v2', 'v2']);
@@ -172,7 +173,6 @@ it('a broken page, with a health check', async () => {
   expect(health.text).toMatch(
     /^stack shop: its last deployment has failed; the last good deployment is release 2 \(\w+ Release v2\)$/m,
   );
-  installation.write('public/index.php', good);
 }, 900_000);
 
 it('a good release, with a health check', async () => {
