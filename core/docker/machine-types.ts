@@ -68,7 +68,11 @@ export interface ApiContainer {
     Pid: number;
     OOMKilled?: boolean;
     /** The log has the last five checks. */
-    Health?: { FailingStreak: number; Log?: { Start?: string; ExitCode: number; Output: string }[] | null };
+    Health?: {
+      Status?: 'starting' | 'healthy' | 'unhealthy';
+      FailingStreak: number;
+      Log?: { Start?: string; ExitCode: number; Output: string }[] | null;
+    };
   };
   Config?: { Healthcheck?: Healthcheck };
   /** Path of its resolv.conf on the machine. */

@@ -149,6 +149,8 @@ export interface UpdateConfig {
   /** Nanoseconds for which a new task is watched for failures. */
   Monitor?: number;
   FailureAction?: string;
+  /** Share of the replaced tasks that may fail. Default: 0. */
+  MaxFailureRatio?: number;
   Order?: string;
   [more: string]: unknown;
 }

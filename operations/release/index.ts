@@ -30,6 +30,8 @@ export function release<Result>(
         await rollout.judge();
       } catch (error) {
         throw await rollout.undo(error);
+      } finally {
+        rollout.stopWatching();
       }
       return rollout.record();
     });

@@ -36,6 +36,7 @@ import { asBefore, judgeTasks, type Verdict } from './judge';
 import type { Placed, ReleasePlan } from './plan';
 import type { Checked } from './refusals';
 import { discardHalfSetUp, settleEarlierSetUps } from './set-ups';
+import { SuccessorWatch } from './successor-watch';
 import { undoDeployment } from './undo';
 
 /** A failure that a second attempt may fix. */
@@ -64,6 +65,7 @@ interface Applied {
   /** All waves together, with what they have changed. */
   all: Wave;
   firstStarts?: FirstStartWatch;
+  successors: SuccessorWatch;
 }
 
 export class Rollout<Result> {
@@ -98,7 +100,9 @@ export class Rollout<Result> {
       setUps && placed.firstStarts && new FirstStartWatch(placed.firstStarts, setUps, terms, this.investigation);
     const specs = placed.specs.map((spec) => withTimeToStart(spec, firstStarts?.has(spec.Name) ?? false));
     const all = newWave({ environment, stack, logins, limitSeconds, forced, ...placed, specs });
-    this.applied = { placed, all, firstStarts };
+    const successors = new SuccessorWatch(all, (service) => this.mayStay(service), this.access, this.context);
+    this.applied = { placed, all, firstStarts, successors };
+    successors.start();
     const { waves } = this;
     for (const names of waves) {
       await this.start(this.waveOf(names));
@@ -133,6 +137,11 @@ export class Rollout<Result> {
     if (failed.length > 0)
       return failed.every(({ early }) => early) ? new EarlyTasksError(parts) : new ServicesFailed({ parts }, failed);
     return outcome.length > 0 ? new StepError(parts) : error;
+  }
+
+  /** Ends what runs beside the release, once that is judged or undone. */
+  stopWatching(): void {
+    this.applied?.successors.stop();
   }
 
   async record(): Promise<Result> {
@@ -177,6 +186,10 @@ export class Rollout<Result> {
     return [...crashing, ...this.checked.baseline.faults.keys()].filter((name) => !released.includes(name));
   }
 
+  private mayStay(name: string): boolean {
+    return this.unproven.includes(name) || (this.setUps?.begun.some(({ service }) => service === name) ?? false);
+  }
+
   private staysUntouched(name: string): boolean {
     const { found, waiting } = this.begun.placed;
     const service = serviceNamed(name, found);
@@ -212,16 +225,19 @@ export class Rollout<Result> {
   ): Promise<void> {
     const { plan, context, history, investigation, awaited: services } = this;
     const { onManager } = this.access;
-    const { firstStarts } = this.begun;
+    const { firstStarts, successors } = this.begun;
     const wave = this.waveOf(names);
     const { stack, limitSeconds, previousVersions: touched } = wave;
     const { tasks } = this.begun.placed.found;
     const onRead = (state: Convergence, isFinal = false): void => {
-      for (const progress of progressOfWave(wave, state, tasks, isFinal)) context.report?.(progress);
+      for (const progress of progressOfWave(wave, successors.withCauses(state), tasks, isFinal))
+        context.report?.(progress);
     };
     return watchingJobs(wave, onManager, context, async () => {
       const terms = { before: new Set(tasks.map(({ ID }) => ID)), limitSeconds, lasting: false, firstStarts };
-      const convergence = await waitFor({ stack, services, touched, history, investigation, onRead, ...terms });
+      const convergence = successors.withCauses(
+        await waitFor({ stack, services, touched, history, investigation, onRead, ...terms }),
+      );
       onRead(convergence, true);
       const failing = convergence.services.filter(({ failed }) => failed);
       if (convergence.failed) throw new ServicesFailed(await explainFailures(plan, failing, investigation), failing);

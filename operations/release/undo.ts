@@ -2,14 +2,19 @@
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
-import { type FailedDeployment, planUndo, sharesStorage, type UndoPlan } from '../../core/swarm/releases/undo';
+import {
+  canReturnAlone,
+  type FailedDeployment,
+  mustStopToReturn,
+  planUndo,
+  sharesStorage,
+  type UndoPlan,
+} from '../../core/swarm/releases/undo';
 import { isScheduled } from '../../core/swarm/schedules/marks';
-import { excludes } from '../../core/swarm/services/change';
 import { judgeConvergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { isJob } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
-import { mustStopBeforeUpdate } from '../../core/swarm/services/slow-stop';
 import { hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
 import type { RunOnManager } from '../access/access';
 import { ignoreConflict, type StackView } from '../access/services';
@@ -93,8 +98,11 @@ export async function undoDeployment(
     const selfReverted = services.filter(
       ({ ID, UpdateStatus }) => updated.has(ID) && UpdateStatus?.State.startsWith('rollback'),
     );
-    const back = [...plan.reverted.map(({ Spec }) => Spec.Name), ...plan.restored.map(({ Name }) => Name)];
-    const returning = new Set([...back, ...selfReverted.map(({ Spec }) => Spec.Name), ...slow.map(({ Name }) => Name)]);
+    const back = [
+      ...[...plan.reverted, ...selfReverted].map(({ Spec }) => Spec.Name),
+      ...plan.restored.map(({ Name }) => Name),
+    ];
+    const returning = new Set([...back, ...slow.map(({ Name }) => Name)]);
     const awaited = working.filter((name) => returning.has(name));
     const missing = await waitForPrevious(wave, awaited, before, demands, access, context);
     const predecessors = plan.restored.filter((spec) => stackOf(spec) !== wave.stack).map(({ Name }) => Name);
@@ -133,15 +141,8 @@ function slowToRevert({ reverted }: UndoPlan, services: readonly ApiService[]): 
     const { Spec, PreviousSpec } = service;
     if (isStoppedForUpdate(Spec)) return [withoutUpdateStop(Spec)];
     if (!PreviousSpec || !reverted.includes(service)) return [];
-    return isStoppedForUpdate(PreviousSpec) || mustStopBeforeUpdate(Spec, PreviousSpec)
-      ? [withoutUpdateStop(PreviousSpec)]
-      : [];
+    return mustStopToReturn(service) ? [withoutUpdateStop(PreviousSpec)] : [];
   });
-}
-
-/** False if another service has a port or a volume of the previous version. */
-function canReturnAlone({ ID, Spec, PreviousSpec = Spec }: ApiService, services: readonly ApiService[]): boolean {
-  return !services.some((other) => other.ID !== ID && excludes(PreviousSpec, other.Spec));
 }
 
 function isAmong(specs: readonly ServiceSpec[], { Spec }: ApiService): boolean {

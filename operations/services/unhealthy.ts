@@ -26,10 +26,13 @@ export function markUnhealthy(
   );
 }
 
+export function stoppedAsUnhealthy({ Status }: ApiTask): ApiTask['Status'] & { Err: string } {
+  return { ...Status, State: 'failed', Err: 'stopped as unhealthy' };
+}
+
 async function statusOf(task: ApiTask, investigation: Investigation): Promise<ApiTask['Status']> {
   const container = await containerOf(task, investigation);
-  if (container && failingHealthCheck(container, task))
-    return { ...task.Status, State: 'failed', Err: 'stopped as unhealthy' };
+  if (container && failingHealthCheck(container, task)) return stoppedAsUnhealthy(task);
   if (container || !hasHealthCheck(task.Spec)) return task.Status;
   return { ...task.Status, Err: 'unknown whether it was stopped as unhealthy: its container can’t be read' };
 }

@@ -193,7 +193,10 @@ function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   const { UpdateConfig, RollbackConfig } = now;
   const mustRunAlone = storageOf(spec.TaskTemplate).length > 0 || Boolean(spec.TaskTemplate.Placement?.MaxReplicas);
   const isTaken = UpdateConfig?.Order === 'start-first' && !spec.UpdateConfig && !mustRunAlone;
-  return isTaken ? { ...spec, UpdateConfig, RollbackConfig } : spec;
+  if (!isTaken) return spec;
+  // Swarm fills in `pause`, with which a failed rollback wouldn't be undone.
+  const FailureAction = UpdateConfig.FailureAction === 'pause' ? undefined : UpdateConfig.FailureAction;
+  return { ...spec, UpdateConfig: { ...UpdateConfig, FailureAction }, RollbackConfig };
 }
 
 /**

@@ -3,6 +3,8 @@ import type { ApiService, ServiceSpec } from '../../docker/types';
 import { excludes, storageOf } from '../services/change';
 import { fingerprintService, isSame } from '../services/fingerprint';
 import { isAnyJob, isJob } from '../services/mode';
+import { mustStopBeforeUpdate } from '../services/slow-stop';
+import { isStoppedForUpdate } from '../services/stop-for-update';
 import { withoutMarks } from '../volumes/marks';
 
 /** What a deployment has done until it failed. */
@@ -52,8 +54,7 @@ export interface UndoPlan {
 export function planUndo(deployment: FailedDeployment, services: readonly ApiService[]): UndoPlan {
   const { specs, updated, created, removed, failed, downgrades, unproven, isSettingUpFor } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
-  const wantsToStay = ({ Spec }: ApiService): boolean =>
-    (specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback') !== 'rollback';
+  const wantsToStay = (service: ApiService): boolean => failureActionOf(service, specs) !== 'rollback';
   // If the `failure_action` of every failed service keeps the new version, the other services keep it too.
   if (failing.length > 0 && failing.every(wantsToStay))
     return { reverted: [], discarded: [], restored: [], upgraded: [], settingUp: [] };
@@ -97,6 +98,37 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
     (service) => isNewVersion(service) || returning.some((old) => excludes(service.Spec, old)),
   );
   return { reverted, discarded, restored, upgraded, settingUp };
+}
+
+/** @param specs those of the deployment, as swarm fills in `pause` */
+function failureActionOf({ Spec }: ApiService, specs: readonly ServiceSpec[]): string {
+  return specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback';
+}
+
+/** True if a failing service may go back by swarm's own rollback, before the rest of the deployment is undone. */
+export function canRollBackAtOnce(
+  service: ApiService,
+  specs: readonly ServiceSpec[],
+  services: readonly ApiService[],
+): boolean {
+  const { Spec, PreviousSpec, UpdateStatus } = service;
+  if (!PreviousSpec || UpdateStatus?.State.startsWith('rollback')) return false;
+  const action = failureActionOf(service, specs);
+  // A restart has no new version to keep, and takes its specs from the swarm.
+  const goesBack = action === 'rollback' || (action === 'pause' && isSameVersion(PreviousSpec, Spec));
+  return goesBack && canReturnAlone(service, services) && !mustStopToReturn(service);
+}
+
+/** False if another service has a port or a volume of the previous version. */
+export function canReturnAlone(
+  { ID, Spec, PreviousSpec = Spec }: ApiService,
+  services: readonly ApiService[],
+): boolean {
+  return !services.some((other) => other.ID !== ID && excludes(PreviousSpec, other.Spec));
+}
+
+export function mustStopToReturn({ Spec, PreviousSpec = Spec }: ApiService): boolean {
+  return isStoppedForUpdate(PreviousSpec) || mustStopBeforeUpdate(Spec, PreviousSpec);
 }
 
 export function sharesStorage(one: ServiceSpec, other: ServiceSpec): boolean {

@@ -163,8 +163,12 @@ it('a broken page, with a health check', async () => {
   const good = installation.read('public/index.php');
   const compose = installation.read('compose.yaml').replace(/^ {2}web:\n/m, `$&${HEALTHCHECK}`);
   await commit('v5', { 'public/index.php': '<?php broken(', 'compose.yaml': compose });
-  const { status, failed, longestWait } = await underLoad('up');
+  const webTasks = (): Promise<string[]> => machines.run(1, 'docker service ps -q -f desired-state=running shop_web');
+  const before = await webTasks();
+  const { status, text, failed, longestWait } = await underLoad('up');
   installation.write('public/index.php', good);
+  expect(await webTasks()).toEqual(before);
+  expect(text).toMatch(/stopped as unhealthy\s+its health check fails/);
   expect(longestWait).toBeLessThan(PAUSE_MS);
   expect([status > 0, failed]).toEqual([true, { site: 0, port: 0 }]);
   expect(await versions()).toEqual(['v2', 'v2']);

@@ -37,7 +37,7 @@ export const DATA_ROUTES: Record<string, (call: Call) => unknown> = {
   },
   'GET /containers/*/json': (call) => {
     const { Id, ImageID, State, Mounts } = containerOf(call).entry();
-    if (State === 'running') return { Id, Image: ImageID, Mounts, ...processOf(Id) };
+    if (State === 'running') return { Id, Image: ImageID, Mounts, ...processOf(Id, call.machine) };
     if (State === 'exited') throw new Refusal(404, 'the ends of processes are not simulated');
     return { Id, Image: ImageID, State: { Running: false, Pid: 0 }, NetworkSettings: { Networks: null }, Mounts };
   },

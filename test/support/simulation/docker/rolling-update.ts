@@ -28,7 +28,7 @@ export class RollingUpdate {
     const { FailureAction, Monitor = DEFAULT_MONITOR } = this.settings;
     const monitor = Monitor / NANOSECONDS_PER_MILLISECOND;
     const hasFailed = ([task, start]: [Task, number]): boolean =>
-      task.hasFailed && (task.endsAt ?? 0) - start <= monitor;
+      (task.hasFailed || task.state === 'complete') && (task.endsAt ?? 0) - start <= monitor;
     this.awaitSuccessor(tasks, places);
     if (FailureAction !== 'continue' && [...this.started].some(hasFailed)) {
       return FailureAction === 'rollback' && !this.isRollback ? 'rollback' : this.end('paused');
@@ -48,10 +48,11 @@ export class RollingUpdate {
     if (!this.current) return;
     const { place, old } = this.current;
     const successor = tasks.find((task) => task.place === place && !old.includes(task));
-    if (places.includes(place) && (!successor || successor.state === 'pending')) return;
+    if (places.includes(place) && (!successor || successor.state === 'pending' || successor.isStarting)) return;
     if (successor) this.started.set(successor, Date.now());
-    // With `start-first`, the old task stays if the new one is rejected.
-    if (successor?.state !== 'rejected') for (const task of old) this.stop(task);
+    // With `start-first`, the old task stays if the new one has never run. One that exits with 0 runs for a moment.
+    if (!successor?.hasFailed || (successor.state === 'failed' && successor.patience === undefined))
+      for (const task of old) this.stop(task);
     this.current = undefined;
   }
 

@@ -22,6 +22,9 @@ export type ServerBehaviour = number | 'deaf' | 'hangs';
 /** The exit status that Docker records for a container that ran when the power went. */
 const POWER_CUT_STATUS = 255;
 
+/** Milliseconds that Docker waits before it stops an unhealthy container (moby, defaultGossipConvergeDelay). */
+const STOP_DELAY = 2000;
+
 export class Task {
   state: 'pending' | 'running' | 'complete' | 'failed' | 'rejected' | 'shutdown' = 'pending';
   member: Member | undefined;
@@ -48,6 +51,8 @@ export class Task {
   server: ServerBehaviour = 200;
   /** Milliseconds until its process listens, and passes a health check. */
   setUpTime = 0;
+  /** The exit status of its process when it is stopped as unhealthy. */
+  statusIfUnhealthy = 137;
   /** The task template from which it was created. */
   readonly spec: TaskSpec;
   private readonly iteration: number | undefined;
@@ -87,7 +92,16 @@ export class Task {
     return this.isRunning && Date.now() - this.startedAt < this.setUpTime;
   }
 
-  /** Milliseconds after which swarm stops a task that is still setting up; undefined without a health check. */
+  /** True until its health check has passed. */
+  get isStarting(): boolean {
+    return this.isSettingUp && this.patience !== undefined;
+  }
+
+  get isUnhealthy(): boolean {
+    return this.isSettingUp && Date.now() - this.startedAt >= (this.patience ?? Infinity);
+  }
+
+  /** Milliseconds after which a task that is still setting up is unhealthy; undefined without a health check. */
   get patience(): number | undefined {
     const ofImage = this.member?.machine.pulledImages.configOf(this.image).Healthcheck as object | undefined;
     const check = {
@@ -166,8 +180,7 @@ export class Task {
       this.changedAt = timestamp();
     }
     if (!this.isRunning) return;
-    if (this.isSettingUp && now - this.startedAt >= (this.patience ?? Infinity))
-      this.ending = { after: 0, status: 137 };
+    if (this.isUnhealthy) this.ending = { after: (this.patience ?? 0) + STOP_DELAY, status: this.statusIfUnhealthy };
     const { after = crash, status } = this.ending ?? {};
     if (after !== undefined && now - this.startedAt >= after) this.end(status === 0 ? 'complete' : 'failed');
     else if (isJob(this.service.Spec.Mode) && now - this.startedAt >= job) this.state = 'complete';
@@ -176,7 +189,7 @@ export class Task {
 
   entry(): ApiTask {
     const { id: ID, createdAt, service, member, place, spec, iteration } = this;
-    const state = this.isSettingUp && this.patience !== undefined ? 'starting' : this.state;
+    const state = this.isStarting ? 'starting' : this.state;
     const wanted = isJob(service.Spec.Mode) ? 'complete' : 'running';
     const changedAt = this.changedAt ?? createdAt;
     const ContainerStatus = { ContainerID: this.container?.id, ExitCode: 0 };

@@ -8,9 +8,11 @@ import type { Script } from './shell';
 const pidOf = (container = ''): number => parseInt(container.slice(0, 7), 16) + 1;
 
 /** Returns what the Engine API says about the process of a running container. */
-export function processOf(container: string): object {
+export function processOf(container: string, machine: SimulatedMachine): object {
+  const { isUnhealthy } = taskWith(machine, String(pidOf(container))) ?? {};
+  const Health = { Status: 'unhealthy', FailingStreak: 3, Log: [{ ExitCode: 1, Output: 'not ready' }] };
   return {
-    State: { Running: true, Pid: pidOf(container) },
+    State: { Running: true, Pid: pidOf(container), ...(isUnhealthy && { Health }) },
     NetworkSettings: { Networks: { own: { IPAddress: '10.0.1.5' } } },
   };
 }

@@ -1,0 +1,139 @@
+/**
+ * Keeps swarm from stopping an old task for a successor that fails its health check. If an unhealthy container exits
+ * with 0, as Apache and nginx do, Docker reports its task as running for a moment (moby,
+ * daemon/cluster/executor/container/controller.go, Start). Docker waits two seconds before it stops that container,
+ * and a rollback within this time ends the update before the wrong report.
+ */
+import { setMaxListeners } from 'node:events';
+import { setTimeout } from 'node:timers/promises';
+import type { ApiNode, ApiService, ApiTask } from '../../core/docker/types';
+import { isReady, nameOf } from '../../core/swarm/membership/nodes';
+import { canRollBackAtOnce } from '../../core/swarm/releases/undo';
+import type { Convergence, ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import { startingSuccessors } from '../../core/swarm/services/rollout/successors';
+import type { ConnectedMachine } from '../access/access';
+import { NoManager } from '../access/no-manager';
+import type { StepContext } from '../context';
+import type { DataAccess } from '../data/reader';
+import { stoppedAsUnhealthy } from '../services/unhealthy';
+import { rollBack, type Wave } from '../stacks/services';
+import { readStack } from '../stacks/view';
+
+/** Pause between two searches for new tasks. */
+const SEARCH_MS = 1000;
+
+/** Pause between two looks at a container. It leaves most of the two seconds to the rollback. */
+const LOOK_MS = 250;
+
+interface Successor {
+  service: ApiService;
+  task: ApiTask;
+  node: ApiNode;
+  /** The manager that has listed the task. A new search for one would take too long. */
+  manager: ConnectedMachine;
+}
+
+/** Runs beside the whole release, which may be busy with another service when a container becomes unhealthy. */
+export class SuccessorWatch {
+  /** By the id of the task, as of the last search. */
+  private successors = new Map<string, Successor>();
+  /** Ids of the tasks whose containers are being looked at. */
+  private readonly followed = new Set<string>();
+  /** By the id of the service. */
+  private readonly unhealthy = new Map<string, Successor>();
+  private readonly ended = new AbortController();
+  private readonly context: StepContext;
+
+  /** @param mayStay returns true for a service that the undoing of the release may leave in its new version */
+  constructor(
+    private readonly wave: Wave,
+    private readonly mayStay: (service: string) => boolean,
+    private readonly access: DataAccess,
+    context: StepContext,
+  ) {
+    // Each task has a timer and a request.
+    setMaxListeners(Infinity, this.ended.signal);
+    this.context = { ...context, signal: this.ended.signal };
+  }
+
+  start(): void {
+    const startsFirst = this.wave.specs.some(({ UpdateConfig }) => UpdateConfig?.Order === 'start-first');
+    void this.repeat(
+      SEARCH_MS,
+      () => startsFirst,
+      () => this.search(),
+    );
+  }
+
+  stop(): void {
+    this.ended.abort();
+  }
+
+  /** Names the unhealthy task of each service that was rolled back here. Swarm only knows of a rollback on request. */
+  withCauses(convergence: Convergence): Convergence {
+    const services = convergence.services.map((service): ServiceConvergence => {
+      const found = this.unhealthy.get(service.id);
+      if (!found) return service;
+      const suspect = { ...found.task, Status: stoppedAsUnhealthy(found.task) };
+      const errors = [`${nameOf(found.node)}: ${suspect.Status.Err}`];
+      return { ...service, failed: true, early: false, suspect, errors, fix: undefined };
+    });
+    return { ...convergence, services, failed: services.some(({ failed }) => failed) };
+  }
+
+  /** Errors are left to the release, which asks the same machines, and undoes an update that swarm has paused. */
+  private async repeat(pauseMs: number, isNeeded: () => boolean, work: () => Promise<void>): Promise<void> {
+    const { signal } = this.context;
+    while (!signal.aborted && isNeeded())
+      await Promise.allSettled([work(), setTimeout(pauseMs, undefined, { signal })]);
+  }
+
+  private async search(): Promise<void> {
+    const { stack, specs, previousVersions, unchangedChecks } = this.wave;
+    if (previousVersions.size === 0) return;
+    const { manager, swarm } = await this.access
+      .onManager(async (one) => ({ manager: one, swarm: await readStack(stack, (work) => work(one), this.context) }))
+      .catch((error: unknown) => {
+        // Another wait for a manager would outlast the release.
+        if (error instanceof NoManager) this.stop();
+        throw error;
+      });
+    const found = swarm.services
+      .filter((service) => previousVersions.has(service.ID) && unchangedChecks.get(service.Spec.Name)?.(service))
+      .filter((service) => canRollBackAtOnce(service, specs, swarm.services))
+      .flatMap((service) =>
+        startingSuccessors(service, swarm).flatMap((task) => {
+          const node = swarm.nodes.find(({ ID }) => ID === task.NodeID);
+          return node && isReady(node) ? { service, task, node, manager } : [];
+        }),
+      );
+    this.successors = new Map(found.map((successor) => [successor.task.ID, successor]));
+    for (const { task, node } of found) if (!this.followed.has(task.ID)) void this.follow(task.ID, node);
+  }
+
+  /** Tries only one login for each task, as a node may ban a computer after several failed ones. */
+  private async follow(taskId: string, node: ApiNode): Promise<void> {
+    this.followed.add(taskId);
+    const machine = await this.access.machineOf(node).catch(() => undefined);
+    if (!machine) return;
+    await this.repeat(
+      LOOK_MS,
+      () => this.successors.has(taskId),
+      () => this.look(taskId, machine),
+    );
+    this.followed.delete(taskId);
+  }
+
+  private async look(taskId: string, { api }: ConnectedMachine): Promise<void> {
+    const successor = this.successors.get(taskId);
+    const container = successor?.task.Status.ContainerStatus?.ContainerID;
+    if (!container) return;
+    const { service, manager } = successor;
+    const { State } = await api.container(container, { signal: this.context.signal });
+    // Docker calls every container unhealthy once it has ended.
+    if (!State.Running || State.Health?.Status !== 'unhealthy' || this.mayStay(service.Spec.Name)) return;
+    this.unhealthy.set(service.ID, successor);
+    // A second request has an outdated version, and so changes nothing.
+    await rollBack(manager, service, this.context);
+  }
+}
