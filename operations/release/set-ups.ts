@@ -144,7 +144,8 @@ async function markHalfSetUp(
       const half = halfSetUpOn(node, place, disk);
       try {
         if (half.markers.length === 0) throw new Error('its files can’t be reached');
-        await runOnFiles((await reader.connect(node)).ssh, 'mark', half.markers, signal);
+        const { ssh } = await reader.connect(node);
+        for (const { root, path } of half.markers) await runOnFiles(ssh, 'mark_within', [root, path], signal);
         found.push(half);
       } catch (error) {
         const where = `${placeText(place)} on ${nameOf(node)}`;

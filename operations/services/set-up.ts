@@ -18,11 +18,11 @@ import {
   judgeOtherService,
   listensAsDatabase,
   mayHaveBegun,
-  reportsEndOfSetUp,
-  reportsStartOfSetUp,
+  type SetUpEvidence,
   type SetUpState,
   withSharedEnds,
 } from '../../core/swarm/services/rollout/set-up';
+import { reportsEndOfSetUp, reportsStartOfSetUp, SET_UP_LOG_LINES } from '../../core/swarm/services/rollout/set-up-log';
 import { runningTasks } from '../../core/swarm/services/running-tasks';
 import { canonical, isEnded } from '../../core/swarm/services/tasks';
 import type { StepContext } from '../context';
@@ -34,9 +34,6 @@ import { lastLogLines } from './diagnose';
 
 /** Pause between two looks at a running database, each of which starts processes on its node. */
 const LOOK_MS = 2000;
-
-/** A database that nobody uses yet logs a few lines an hour. */
-const LOG_LINES = 1000;
 
 export const OVERDUE_FIX = 'run this again to wait longer, or raise convergeTimeoutSeconds';
 
@@ -55,12 +52,12 @@ export function describeSetUps(awaited: readonly OpenSetUp[]): string {
   return `${awaited.map(({ service }) => service).join(', ')}: the database doesn’t listen yet`;
 }
 
-interface Look {
+/** What the ports, the log and the files of a first task show. */
+type Signs = Pick<SetUpEvidence, 'showsEnd' | 'hasFiles' | 'isRemote'> & Pick<FirstTask, 'isServer' | 'hasBegun'>;
+
+interface Look extends Signs {
   open: OpenSetUp;
   state: SetUpState;
-  /** See {@link FirstTask}. */
-  isServer: boolean;
-  hasBegun?: boolean;
   /** Times of this look and of the first one, in milliseconds since 1970. */
   at: number;
   since: number;
@@ -90,9 +87,12 @@ export class SetUpWatch {
     return this.inState('under way').filter(({ isDatabase }) => isDatabase);
   }
 
-  /** Those under way, without the released databases that show no sign of a new set-up. */
+  /** Those under way, without the databases on remote volumes that show no sign of a set-up. */
   get begun(): OpenSetUp[] {
-    return this.underWay.filter(({ task }) => this.looks.get(task?.ID ?? '')?.hasBegun !== false);
+    return this.underWay.filter(({ task }) => {
+      const { isRemote, hasFiles } = this.looks.get(task?.ID ?? '') ?? {};
+      return !isRemote || hasFiles;
+    });
   }
 
   get unfinished(): OpenSetUp[] {
@@ -171,19 +171,20 @@ export class SetUpWatch {
 
   private async follow(setUp: SetUp, swarm: SwarmSnapshot, pauseMs: number): Promise<SetUp> {
     const firstTasks: FirstTask[] = [];
-    const earlierTasks = [...setUp.earlierTasks];
+    const next = { ...setUp, firstTasks, earlierTasks: [...setUp.earlierTasks] };
     for (const first of firstTasksOf(setUp, swarm)) {
       const state = first.isFinished ? 'finished' : await this.stateOf(first, setUp, swarm, pauseMs);
-      const { isServer, hasBegun } = this.looks.get(first.id) ?? first;
-      if (state === 'wrote nothing') earlierTasks.push(first.id);
+      const look = this.looks.get(first.id);
+      const { isServer, hasBegun } = look ?? first;
+      if (state === 'wrote nothing') next.earlierTasks.push(first.id);
       else firstTasks.push({ ...first, isServer, hasBegun, isFinished: state === 'finished' || state === 'unproven' });
+      if (look?.state === 'wrote nothing' && hasBegun === false) next.expectsData = true;
     }
-    const next = { ...setUp, firstTasks, earlierTasks };
-    return earlierTasks.length > setUp.earlierTasks.length ? this.follow(next, swarm, pauseMs) : next;
+    return next.earlierTasks.length > setUp.earlierTasks.length ? this.follow(next, swarm, pauseMs) : next;
   }
 
   private async stateOf(first: FirstTask, setUp: SetUp, swarm: SwarmSnapshot, pauseMs: number): Promise<SetUpState> {
-    const { service, isDatabase, expectsData } = setUp;
+    const { service, folders, places } = setUp;
     const task = swarm.tasks.find(({ ID }) => ID === first.id);
     const node = swarm.nodes.find(({ ID }) => ID === first.nodeId);
     const needsNode = mayHaveBegun(first, setUp) && !allowsEmptyVolumes(this.access.environment);
@@ -192,50 +193,49 @@ export class SetUpWatch {
     const isRecent = last && Date.now() - last.at < pauseMs && last.open.task?.Status.State === task?.Status.State;
     if (last && (isRecent === true || last.state === 'cut short')) return last.state;
 
-    const open = { service, isDatabase, task, node, places: setUp.places[node.ID] ?? [] };
-    const { showsEnd, isServer } = await this.readEnd(open, swarm);
-    const needsFiles = isDatabase ? !showsEnd : task !== undefined && isEnded(task);
-    const hasBegun = expectsData ? first.hasBegun === true || (await this.beginsAgain(open)) : undefined;
-    const hasFiles =
-      needsFiles && isReady(node) ? (hasBegun ?? (await this.hasFiles(node, setUp.folders ?? open.places))) : undefined;
+    const open = { service, isDatabase: folders !== undefined, task, node, places: places[node.ID] ?? [] };
+    const signs = folders ? await this.readDatabase(open, first, setUp, swarm) : await this.readOtherService(open);
     const since = last?.since ?? Date.now();
-    const isEarlier = this.earlier.has(first.id);
-    const evidence = { task, isEarlier, showsEnd, hasFiles, expectsData, watchedMs: Date.now() - since };
-    const state = isDatabase
+    const evidence = { ...signs, task, isEarlier: this.earlier.has(first.id), watchedMs: Date.now() - since };
+    const state = folders
       ? judgeDatabase(evidence, this.limitSeconds, Date.now())
       : judgeOtherService(evidence, this.limitSeconds);
+    if (setUp.isReleased && signs.hasBegun && !first.hasBegun) {
+      const text = `${service} has found ${open.places.map(placeText).join(' and ')} empty, and sets up a new database`;
+      this.context.warn(withFix(text, 'unless you want that, check the storage of that volume, or restore its backup'));
+    }
     if (state === 'unproven') {
       const text = `nothing shows that ${service} has finished setting up its data`;
       this.context.warn(withFix(text, 'check that its users and tables are there'));
     }
-    this.looks.set(first.id, { open, state, isServer, hasBegun, at: Date.now(), since });
+    this.looks.set(first.id, { ...signs, open, state, at: Date.now(), since });
     return state;
   }
 
-  private async readEnd(
-    { service: name, isDatabase, task, node }: OpenSetUp,
+  private async readDatabase(
+    { task, node }: OpenSetUp,
+    first: FirstTask,
+    setUp: SetUp,
     swarm: SwarmSnapshot,
-  ): Promise<{ showsEnd: boolean; isServer: boolean }> {
-    if (!isDatabase || !task || !isReady(node)) return { showsEnd: false, isServer: false };
-    const { machineOf } = this.access;
+  ): Promise<Signs> {
+    if (!isReady(node)) return { showsEnd: false, hasFiles: undefined, hasBegun: first.hasBegun };
+    const { folders = [] } = setUp;
+    const { onManager, machineOf } = this.access;
     const { signal } = this.context;
-    const service = serviceNamed(name, swarm);
-    const servers = service ? runningTasks([task], [node]).map((running) => ({ ...running, service, task })) : [];
+    const service = serviceNamed(setUp.service, swarm);
+    const servers = service && task ? runningTasks([task], [node]).map((one) => ({ ...one, service, task })) : [];
     const [server] = await tryServers(servers, [], { machineOf, signal });
-    const isServer = listensAsDatabase(server?.reading) || (await this.logOf(task)).some(reportsEndOfSetUp);
-    return { showsEnd: isServer || listensForOthers(server?.reading), isServer };
+    const log = task ? await lastLogLines(task.ID, { onManager, signal }, SET_UP_LOG_LINES) : [];
+    const isServer = listensAsDatabase(server?.reading) || reportsEndOfSetUp(log);
+    const showsEnd = isServer || listensForOthers(server?.reading);
+    if (!folders.some(({ isRemote }) => isRemote))
+      return { showsEnd, isServer, hasFiles: showsEnd ? undefined : await this.hasFiles(node, folders) };
+    const hasBegun = first.hasBegun === true || reportsStartOfSetUp(log);
+    return { showsEnd, isServer, isRemote: true, hasBegun, hasFiles: hasBegun ?? mayHaveBegun(first, setUp) };
   }
 
-  /** Warns if a database that was to find its data sets up new files. */
-  private async beginsAgain({ service, task, places }: OpenSetUp): Promise<boolean> {
-    if (!task || !(await this.logOf(task)).some(reportsStartOfSetUp)) return false;
-    const text = `${service} has found ${places.map(placeText).join(' and ')} empty, and sets up a new database`;
-    this.context.warn(withFix(text, 'unless you want that, check the storage of that volume, or restore its backup'));
-    return true;
-  }
-
-  private logOf({ ID }: ApiTask): Promise<string[]> {
-    return lastLogLines(ID, { onManager: this.access.onManager, signal: this.context.signal }, LOG_LINES);
+  private async readOtherService({ task, node, places }: OpenSetUp): Promise<Signs> {
+    return { showsEnd: false, hasFiles: task && isEnded(task) ? await this.hasFiles(node, places) : undefined };
   }
 
   private async hasFiles(node: ApiNode, places: readonly Place[]): Promise<boolean | undefined> {

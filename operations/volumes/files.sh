@@ -103,6 +103,19 @@ mark() {
   sync -- "$@" "${@%/*}"
 }
 
+# mark_within ROOT FILE: as `mark`, for a file whose folder a container can replace by a link. Enters the folder before
+# it checks it, so that a later link changes nothing.
+mark_within() {
+  local root
+  root=$(realpath --canonicalize-existing -- "$1")
+  cd -P -- "${2%/*}/"
+  [[ $(realpath .)/ == "${root%/}"/* ]] || { echo "a symbolic link leads out of $1" >&2 && return 1; }
+  mark "./${2##*/}"
+}
+
+# unmark_remote FILE: removes the mark of a remote volume, and those of its folders, in whose names %2F is the slash.
+unmark_remote() { rm --force -- "$1" "$1"%2F*; }
+
 # set_aside FOLDER BESIDE: renames a folder of Docker's disk, leaves an empty one, and prints the new path.
 set_aside() {
   local kept

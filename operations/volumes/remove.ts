@@ -68,7 +68,7 @@ function has({ volumes }: NodeVolumes, volume: string): boolean {
 async function isHalfSetUp(swarm: VolumeSwarm, { node, volumes }: NodeVolumes, source: string): Promise<boolean> {
   const markers = halfSetUpMarkers({ kind: 'volume', source }, { volumes, containers: [], paths: new Map() });
   const { ssh } = await swarm.connect(node);
-  const states = await inspectPaths(ssh, new Map(markers.map((marker) => [marker, ''])), swarm.context.signal);
+  const states = await inspectPaths(ssh, new Map(markers.map(({ path }) => [path, ''])), swarm.context.signal);
   return [...states.values()].some(({ content }) => content === 'other');
 }
 

@@ -80,7 +80,7 @@ export async function restoreVolume(
       `to delete the previous content: ${removeCommand(swarm.environment, backup.name, node, { kept: true })}`,
     );
   }
-  await forgetSetUps(swarm, handover);
+  await forgetSetUps(swarm, handover, target);
   await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover, relocation);
   return withOldPasswords;

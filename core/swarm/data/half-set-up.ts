@@ -7,13 +7,21 @@ import { nameOf } from '../membership/nodes';
 import { removeCommand } from '../volumes/advice';
 import { placeText } from './describe';
 import { type Inventory, mountedData, workloadOf } from './inventory';
-import { copiesOf, type Disk, halfSetUpMarkers, isOutOfReach, isWithinPlace, nameOfPlace, type Place } from './places';
+import {
+  copiesOf,
+  type Disk,
+  halfSetUpMarkers,
+  isOutOfReach,
+  isWithinPlace,
+  type Marker,
+  nameOfPlace,
+  type Place,
+} from './places';
 
 export interface HalfSetUp {
   place: Place;
   node: ApiNode;
-  /** Paths on the node. */
-  markers: string[];
+  markers: Marker[];
   /** Names the storage of a volume that only a container can mount. Absent for others. */
   remote?: string;
 }
@@ -47,7 +55,7 @@ export function findHalfSetUp(specs: readonly ServiceSpec[], inventory: Inventor
     inventory.nodes.flatMap((node) => {
       const disk = inventory.disks.get(node.ID);
       const candidate = halfSetUpOn(node, place, disk);
-      const markers = candidate.markers.filter((path) => disk?.paths.get(path)?.content === 'other');
+      const markers = candidate.markers.filter(({ path }) => disk?.paths.get(path)?.content === 'other');
       return markers.length > 0 ? { ...candidate, markers } : [];
     }),
   );
@@ -68,7 +76,14 @@ export function describeHalfSetUp(
 }
 
 function fixesFor(found: HalfSetUp, environment: string): string[] {
-  const unmark = subcommandLine('ssh', environment, nameOf(found.node), '--', 'rm', ...found.markers.map(quote));
+  const unmark = subcommandLine(
+    'ssh',
+    environment,
+    nameOf(found.node),
+    '--',
+    'rm',
+    ...found.markers.map(({ path }) => quote(path)),
+  );
   return [
     found.remote
       ? `to repeat the set-up, if ${found.remote} was empty before: delete the files in it, and only then run the command below`
@@ -83,5 +98,5 @@ function describeRemoval(
 ): string {
   if (kind === 'volume' && device === undefined && subpath === undefined)
     return removeCommand(environment, source, nameOf(node));
-  return `empty the folder ${markers.map((marker) => posix.dirname(marker)).join(' and ')} on ${nameOf(node)}`;
+  return `empty the folder ${markers.map(({ path }) => posix.dirname(path)).join(' and ')} on ${nameOf(node)}`;
 }

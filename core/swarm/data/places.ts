@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { normalPath } from '../../compose/mounted';
 import type { ApiListedContainer, ApiMount, ApiVolume, ServiceSpec } from '../../docker/types';
 import { isLocal, mountsIn } from '../volumes/local';
-import { isWithin } from './paths';
+import { areNested, isWithin } from './paths';
 
 export interface Place {
   /** `unnamed`: a volume that Docker has made for one container, and deletes with it. */
@@ -82,7 +82,7 @@ export function isWithinPlace(place: Place, outer: Place): boolean {
 
 /** True if any files are in places of both lists. */
 export function shareFiles(some: readonly Place[], others: readonly Place[]): boolean {
-  return some.some((one) => others.some((other) => isWithinPlace(one, other) || isWithinPlace(other, one)));
+  return some.some((one) => others.some((other) => areNested(nameOfPlace(one), nameOfPlace(other))));
 }
 
 export function isTemplate({ source }: Place): boolean {
@@ -116,7 +116,7 @@ export function isOutOfReach(place: Place, disk: Disk): boolean {
 /** Lists the paths of a node that the functions of this file need for a place. */
 export function pathsToInspect(place: Place, disk: Disk): string[] {
   const folders = (rootsOf(place, disk) ?? []).flatMap((root) => [root, posix.join(root, place.subpath ?? '')]);
-  return [...folders, ...markersOf(place, disk), ...halfSetUpMarkers(place, disk)];
+  return [...folders, ...markersOf(place, disk), ...halfSetUpMarkers(place, disk).map(({ path }) => path)];
 }
 
 const BY_WEIGHT: readonly Content[] = ['files', 'unknown', 'unchanged', 'empty', 'other'];
@@ -165,13 +165,29 @@ export function isMarkedOn(place: Place, disk: Disk | undefined): boolean | unde
   return content === 'unknown' ? undefined : content !== 'missing';
 }
 
+const HALF_SET_UP = 'pulumi-swarm.half-set-up';
+
+/** A file on a node. */
+export interface Marker {
+  path: string;
+  /** The folder that no link in `path` may leave. */
+  root: string;
+}
+
 /**
  * Returns the files that mark a volume or folder whose set-up was cut short. They are among its files, so that whatever
  * removes or replaces those files ends the mark too. Files that are out of reach get their mark on the node's own disk.
  */
-export function halfSetUpMarkers(place: Place, disk: Disk | undefined): string[] {
-  const name = 'pulumi-swarm.half-set-up';
+export function halfSetUpMarkers(place: Place, disk: Disk | undefined): Marker[] {
   if (!disk) return [];
-  if (isOutOfReach(place, disk)) return [`/var/lib/${name}.${encodeURIComponent(nameOfPlace(place))}`];
-  return (rootsOf(place, disk) ?? []).map((root) => posix.join(root, place.subpath ?? '', name));
+  if (isOutOfReach(place, disk)) return [remoteMarker(place)];
+  return (rootsOf(place, disk) ?? []).map((root) => ({
+    root,
+    path: posix.join(root, place.subpath ?? '', HALF_SET_UP),
+  }));
+}
+
+export function remoteMarker(place: Place): Marker {
+  const root = '/var/lib';
+  return { root, path: `${root}/${HALF_SET_UP}.${encodeURIComponent(nameOfPlace(place))}` };
 }

@@ -53,12 +53,12 @@ export interface Release {
 /** A service that starts on empty volumes or folders. */
 export interface SetUp {
   service: string;
-  /** True if its image sets up a database there before it opens a port. */
-  isDatabase: boolean;
-  /** The folders of that database within `places`. Absent for other services. */
+  /** The folders within `places` where its image sets up a database before it opens a port. Absent for other services. */
   folders?: Place[];
-  /** True for a released database on a remote volume: only its log shows whether it sets up again. Default: false. */
+  /** True if it has worked before, or a task of it has ended without beginning a set-up. Only for a remote volume. Default: false. */
   expectsData?: boolean;
+  /** True for a database on a remote volume that is in the current release. Default: false. */
+  isReleased?: boolean;
   /** Those that were empty, or may have been, by the id of the node. */
   places: Record<string, Place[]>;
   /** Ids of the tasks that it had before, or that have ended without writing a file. */
@@ -77,7 +77,7 @@ export interface FirstTask {
   isFinished?: boolean;
   /** True if it has proved to be the database itself, and no helper with its image. Default: false. */
   isServer?: boolean;
-  /** True if its log has reported the start of a set-up. Only read with `expectsData`. Default: false. */
+  /** True if its log has reported the start of a set-up. Only read for a remote volume. Default: false. */
   hasBegun?: boolean;
 }
 

@@ -17,11 +17,11 @@ export function setUpFindings(
   const names = hasPendingRun ? [...histories.keys()] : stacks.map(({ name }) => name);
   const setUps = names.flatMap((name) => histories.get(name)?.setUps ?? []);
   return setUps.flatMap((setUp): Finding[] => {
-    const { service, isDatabase } = setUp;
+    const { service, folders } = setUp;
     const running = serviceNamed(service, snapshot);
     const tasks = snapshot.tasks.filter((task) => task.ServiceID === running?.ID && task.Status.State === 'running');
     const open = firstTasksOf(setUp, snapshot).filter((first) => !first.isFinished && mayHaveBegun(first, setUp));
-    if (!isDatabase || tasks.length === 0 || open.length === 0) return [];
+    if (!folders || tasks.length === 0 || open.length === 0) return [];
     const hasEnded = open.some(({ id }) => !snapshot.tasks.some((task) => task.ID === id && !isEnded(task)));
     const cause = hasEnded ? 'may be half set up, as its first task has ended' : 'may still be setting up its data';
     return [

@@ -176,18 +176,34 @@ it('a set-up outlasts the time limit, and finishes before the next release repla
   expect(await succeed('npx pulumi-swarm exec slow_db -- psql -U postgres -c "TABLE orders"')).toContain('4711');
 });
 
-it('a released database on a volume that only containers mount is followed after its storage was emptied', async () => {
+describe('on a volume that only containers mount, as with NFS', () => {
   const volumes = [`data:${DATA}`, './far.sh:/docker-entrypoint-initdb.d/far.sh:ro'];
   const db = postgres({ volumes, deploy: { placement: { constraints: ['node.hostname == node1'] } } });
-  // As with NFS, Docker mounts it only for a container.
   const o = 'lowerdir=/srv/far/lower,upperdir=/srv/far/files,workdir=/srv/far/work';
-  await machines.run(1, 'mkdir -p /srv/far/lower /srv/far/files /srv/far/work');
-  project.setStack('far', { db }, { data: { driver_opts: { type: 'overlay', device: 'overlay', o } } });
-  project.write('far.sh', 'true');
-  await succeed(`${UP} --only far`);
-  await machines.run(1, 'docker service scale -d far_db=0; while docker ps | grep -q far_db; do sleep 1; done');
-  await machines.run(1, 'find /srv/far/files -mindepth 1 -delete');
-  project.write('far.sh', 'sleep 20; psql --command "CREAT TABLE orders ()"');
-  expect(await fail(`${UP} --only far`)).toMatch(/sets up a new database[^]*may be half set up/);
-  expect(await fail(`${UP} --only far`)).toMatch(/no service was changed[^]*may be half set up/);
+  const storage = { data: { driver_opts: { type: 'overlay', device: 'overlay', o } } };
+  const stop = (name: string): Promise<unknown> =>
+    machines.run(1, `docker service scale -d ${name}=0; while docker ps | grep -q ${name}; do sleep 1; done`);
+
+  it('a whole database that is new to its stack is not suspected after a wrong setting', async () => {
+    await machines.run(1, 'mkdir -p /srv/far/lower /srv/far/files /srv/far/work');
+    project.setStack('former', { db }, storage);
+    project.write('far.sh', 'psql -U postgres --command "CREATE TABLE kept AS SELECT 4711"');
+    await succeed(`${UP} --only former`);
+    await stop('former_db');
+    project.setStack('far', { db: { ...db, command: ['postgres', '-c', 'work_mem=much'] } }, storage);
+    const failure = await fail(`${UP} --only far`);
+    expect(failure).toContain('work_mem');
+    expect(failure).not.toContain('half set up');
+    project.setStack('far', { db }, storage);
+    await succeed(`${UP} --only far`);
+    expect(await succeed('npx pulumi-swarm exec far_db -- psql -U postgres -c "TABLE kept"')).toContain('4711');
+  });
+
+  it('a released database is followed after its storage was emptied', async () => {
+    await stop('far_db');
+    await machines.run(1, 'find /srv/far/files -mindepth 1 -delete');
+    project.write('far.sh', 'sleep 20; psql --command "CREAT TABLE orders ()"');
+    expect(await fail(`${UP} --only far`)).toMatch(/sets up a new database[^]*may be half set up/);
+    expect(await fail(`${UP} --only far`)).toMatch(/no service was changed[^]*may be half set up/);
+  });
 });

@@ -164,6 +164,24 @@ describe('the files of an unnamed volume', () => {
     expect(shell('ls')).not.toContain('target');
   });
 
+  it('mark_within follows links to its root and within it, but none that leads out', () => {
+    shell('mkdir -p root/in root2/below; ln -s root link; ln -s in root/inner; ln -s ../root2 root/outer');
+    expect(shell('files mark_within link link/inner/a; files mark_within link link/b; find root -type f | sort')).toBe(
+      'root/b\nroot/in/a',
+    );
+    for (const file of ['outer/a', 'outer/below/a'])
+      expect(shell(`files mark_within link link/${file} 2>&1 || echo refused`)).toBe(
+        'a symbolic link leads out of link\nrefused',
+      );
+    expect(shell('find root2 -type f')).toBe('');
+  });
+
+  it('unmark_remote leaves the marks of other volumes', () => {
+    expect(shell('touch m.db m.db%2F17 m.db2; files unmark_remote m.db; files unmark_remote m.db; ls m.*')).toBe(
+      'm.db2',
+    );
+  });
+
   it('set_aside leaves an empty folder, and keeps the files among the kept copies of a volume', () => {
     const original = list('from');
     const kept = shell('mkdir -p volumes/shop/_data; files set_aside from volumes/shop/_data');

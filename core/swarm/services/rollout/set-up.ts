@@ -27,14 +27,15 @@ import type { FirstStarts } from './first-start';
 
 /** Lists the services that start on empty volumes or folders, and the earlier set-ups that still matter. */
 export function findSetUps({ specs, others, inventory, released }: FirstStarts, earlier: readonly SetUp[]): SetUp[] {
+  const isReleased = (spec: ServiceSpec): boolean => released.some(({ Name }) => Name === spec.Name);
   const inUse = inventory.services
-    .filter(({ Spec }) => released.some(({ Name }) => Name === Spec.Name))
+    .filter(({ Spec }) => isReleased(Spec))
     .flatMap(({ Spec }) => databasePlaces(Spec, inventory));
   const declared = [...specs, ...others].flatMap((spec) => databasePlaces(spec, inventory));
   const added = [
     ...specs.flatMap((spec) => setUpOf(spec, inventory, inUse, declared) ?? []),
-    ...others.flatMap((spec) => possibleSetUpOf(spec, inventory, inUse) ?? []),
-  ].filter(({ service }) => !earlier.some((setUp) => setUp.service === service && setUp.isDatabase && isOpen(setUp)));
+    ...others.flatMap((spec) => possibleSetUpOf(spec, inventory, inUse, isReleased(spec)) ?? []),
+  ].filter(({ service }) => !earlier.some((setUp) => setUp.service === service && setUp.folders && isOpen(setUp)));
   const kept = earlier.filter((setUp) => isOpen(setUp) || isYetToStart(setUp, inventory));
   return [...kept.filter((setUp) => !added.some(({ service }) => service === setUp.service)), ...added];
 }
@@ -78,7 +79,6 @@ function setUpOf(
   if (byNode.length === 0) return undefined;
   return {
     service: spec.Name,
-    isDatabase,
     ...(isDatabase && { folders }),
     places: Object.fromEntries(byNode),
     earlierTasks: startedTasksOf(spec, inventory).map(({ ID }) => ID),
@@ -86,14 +86,19 @@ function setUpOf(
 }
 
 /** No check can see that a remote volume is empty, so its database is followed unless it runs on that volume now. */
-function possibleSetUpOf(spec: ServiceSpec, inventory: Inventory, inUse: readonly Place[]): SetUp | undefined {
+function possibleSetUpOf(
+  spec: ServiceSpec,
+  inventory: Inventory,
+  inUse: readonly Place[],
+  isReleased: boolean,
+): SetUp | undefined {
   const folders = databasePlaces(spec, inventory).filter(({ isRemote }) => isRemote);
   const started = startedTasksOf(spec, inventory);
   const runsOn = (folder: Place): boolean => !started.every(isEnded) && inUse.some((one) => isSamePlace(folder, one));
   if (folders.every(runsOn)) return undefined;
   const places = Object.fromEntries(inventory.nodes.map(({ ID }) => [ID, folders]));
   const earlierTasks = started.map(({ ID }) => ID);
-  return { service: spec.Name, isDatabase: true, expectsData: true, folders, places, earlierTasks };
+  return { service: spec.Name, expectsData: true, isReleased, folders, places, earlierTasks };
 }
 
 function outermost(places: readonly Place[]): Place[] {
@@ -133,8 +138,9 @@ export function firstTasksOf(setUp: SetUp, swarm: SwarmSnapshot): FirstTask[] {
   return firstTasks;
 }
 
-export function mayHaveBegun({ hasBegun = false }: FirstTask, { expectsData = false }: SetUp): boolean {
-  return hasBegun || !expectsData;
+/** Decides for a task whose log can't tell. Swarm soon forgets the tasks of a crash loop, which all do the same. */
+export function mayHaveBegun({ hasBegun }: FirstTask, { expectsData }: SetUp): boolean {
+  return hasBegun === true || !expectsData;
 }
 
 /** A helper with the image of a database may mount its folder, and never listen. It is finished with that database. */
@@ -152,18 +158,6 @@ export function withSharedEnds(setUps: readonly SetUp[]): SetUp[] {
     ...setUp,
     firstTasks: setUp.firstTasks?.map((first) => (isHelper(setUp, first) ? { ...first, isFinished: true } : first)),
   }));
-}
-
-/** Source: the entrypoints of the official images of PostgreSQL, MySQL, MariaDB and MongoDB, and of Bitnami's. */
-export function reportsEndOfSetUp(log: string): boolean {
-  return /init process (complete|done)[.;] ready for start up|\*\* \w+ setup finished! \*\*/i.test(log);
-}
-
-/** Source: PostgreSQL's initdb, and the same entrypoints. */
-export function reportsStartOfSetUp(log: string): boolean {
-  return /files belonging to this database system|Initializing database files|running \/docker-entrypoint-initdb\.d\//.test(
-    log,
-  );
 }
 
 /** The default ports of PostgreSQL, MySQL and MariaDB, MongoDB, and ClickHouse. */
@@ -185,8 +179,8 @@ export interface SetUpEvidence {
   watchedMs: number;
   /** Undefined if its node doesn't answer. */
   hasFiles: boolean | undefined;
-  /** See {@link SetUp}. `hasFiles` then only counts the files of a new set-up. */
-  expectsData?: boolean;
+  /** True if its folders can't be inspected. `hasFiles` then says whether it has begun a set-up. Default: false. */
+  isRemote?: boolean;
 }
 
 /**
@@ -203,7 +197,7 @@ const LONGEST_SET_UP_MS = 3_600_000;
 
 /** @param now milliseconds since 1970 */
 export function judgeDatabase(
-  { task, isEarlier, showsEnd, watchedMs, hasFiles, expectsData }: SetUpEvidence,
+  { task, isEarlier, showsEnd, watchedMs, hasFiles, isRemote }: SetUpEvidence,
   limitSeconds: number,
   now: number,
 ): SetUpState {
@@ -213,7 +207,7 @@ export function judgeDatabase(
   if (!task) return hasFiles ? 'cut short' : 'wrote nothing';
   const life = isEnded(task) ? lifeOf(task) : now - Date.parse(task.CreatedAt);
   if (hasFiles && isEarlier && life > Math.max(LONGEST_SET_UP_MS, limitSeconds * 1000)) return 'unproven';
-  if (isEnded(task)) return hasFiles || (wasKilled(task) && !isEarlier && !expectsData) ? 'cut short' : 'wrote nothing';
+  if (isEnded(task)) return hasFiles || (wasKilled(task) && !isEarlier && !isRemote) ? 'cut short' : 'wrote nothing';
   return !hasFiles && watchedMs > Math.min(FIRST_FILE_MS, (limitSeconds * 1000) / 2) ? 'finished' : 'under way';
 }
 

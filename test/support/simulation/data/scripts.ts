@@ -25,6 +25,14 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
     for (const path of paths) existing(files, posix.dirname(path)).write(posix.basename(path));
     return [];
   },
+  mark_within: (files, _root, path) => {
+    existing(files, posix.dirname(path)).write(posix.basename(path));
+    return [];
+  },
+  unmark_remote: (files, path) => {
+    files.remove(path);
+    return [];
+  },
   set_aside: (files, path, beside) => {
     const kept = keepBeside(files, beside, existing(files, path));
     files.put(path, new Folder());

@@ -1,6 +1,7 @@
 /** The set-up of a database on storage that is remote, or that others use too, on a simulated swarm. */
 import { EngineApi } from '../../../../core/docker/engine-api';
 import { secureAndStop } from '../../../../operations/data/guard';
+import { forgetSetUps } from '../../../../operations/volumes/set-ups';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { type DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { HALF, outcomeOf, SetUpScene } from '../../../support/simulation/data/set-up-scene';
@@ -52,6 +53,58 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     scene.removeMark(await outcomeOf(data.up()));
     scene.breakScript();
     expect(await outcomeOf(data.up())).toMatch(HALF);
+  });
+
+  it('a restore through another node ends the mark', async () => {
+    scene.breakScript();
+    expect(await outcomeOf(data.up())).toMatch(HALF);
+    const swarm = data.app.volumeSwarm;
+    const handover = { volumes: ['app_data'], stopping: [], moving: [], live: new Map() };
+    await forgetSetUps(swarm, handover, swarm.nodeNamed('n1', await data.app.look()));
+    expect(await outcomeOf(data.up())).toBe('passed');
+  });
+
+  describe('a whole database that is new to its stack', () => {
+    let log: string;
+
+    beforeEach(() => {
+      log = 'FATAL: invalid value for parameter "work_mem"';
+      jest.spyOn(EngineApi.prototype, 'taskLogs').mockImplementation(() => Promise.resolve(log));
+      workload.setUpTimes.set('postgres:17', 10_000);
+    });
+
+    it.each([1, 137])('is not suspected if it ends with %d before it listens', async (status) => {
+      workload.endings.set('postgres:17', [{ after: 3000, status }]);
+      expect(await outcomeOf(data.up())).toBe('passed');
+    });
+
+    it('starts once its settings are corrected, although the logs of its crash loop are gone', async () => {
+      workload.crashes.set('postgres:17', 3000);
+      const failure = await outcomeOf(data.up());
+      expect(failure).toContain('work_mem');
+      expect(failure).not.toMatch(/half set up|removed/);
+      await scene.pass(60);
+      log = '';
+      workload.crashes.clear();
+      expect(await outcomeOf(data.release())).toBe('passed');
+    });
+
+    it('is told from an empty one whose first task had a wrong setting', async () => {
+      workload.crashes.set('postgres:17', 3000);
+      await outcomeOf(data.up());
+      data.addImage('postgres:16', [PGDATA], { Env: [`PGDATA=${PGDATA}`] });
+      workload.setUpTimes.set('postgres:16', 60_000);
+      workload.endings.set('postgres:16', [{ after: 40_000, status: 3 }]);
+      workload.programs = {
+        restartDelay: 5000,
+        start: ({ image }) => {
+          if (image === 'postgres:16') log = 'running /docker-entrypoint-initdb.d/tables.sql';
+          return {};
+        },
+      };
+      expect(await outcomeOf(data.up({ image: 'postgres:16' }))).toMatch(HALF);
+      expect(data.app.scene.warnings.join()).not.toContain('has found');
+    });
   });
 
   describe('a released database that was stopped', () => {
