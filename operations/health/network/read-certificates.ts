@@ -10,10 +10,12 @@ import { forward, isConnectFailure, isProhibited } from '../../../core/ssh/link'
 import type { SshConnection } from '../../../core/ssh/session';
 import { type NodeEndpoint } from '../../../core/swarm/endpoints';
 import { nameOf } from '../../../core/swarm/membership/nodes';
+import { TimeLimitError, within } from '../../../core/time-limit';
 import { type SwarmAccess } from '../../access/access';
 import { type CertificateHealth, judgeCertificate, lastOrderError, type Served } from './certificates';
 
-const HANDSHAKE_MS = 10_000;
+const HANDSHAKE_SECONDS = 10;
+const NO_ANSWER = 'the proxy doesn’t answer';
 const LOG_SECONDS = 10;
 
 /** Lines of a proxy's log to search. It logs no requests, so they reach back far. */
@@ -45,6 +47,7 @@ async function readProxy(
   let log: Promise<string> | undefined;
   const findTask = (): Promise<ApiTask | undefined> => (task ??= proxyTask(node, access));
   const explain = async (error: unknown): Promise<Served> => {
+    if (error instanceof TimeLimitError) return { unknown: NO_ANSWER };
     if (isProhibited(error)) return { unknown: 'the node’s sshd forbids forwarding (AllowTcpForwarding)' };
     if (!isConnectFailure(error)) return { unknown: firstLineOf(error) };
     // A proxy that has just started doesn't listen yet.
@@ -64,11 +67,12 @@ async function readProxy(
   return Promise.all(certificates);
 }
 
-async function ask(ssh: SshConnection, { address }: NodeEndpoint, name: string, signal: AbortSignal): Promise<Served> {
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(HANDSHAKE_MS)]);
-  const channel = await forward(ssh.link, { host: address, port: HTTPS_PORT }, limit);
-  return servedOn(channel, name, limit).finally(() => {
-    channel.close();
+function ask(ssh: SshConnection, { address }: NodeEndpoint, name: string, signal: AbortSignal): Promise<Served> {
+  return within({ signal, seconds: HANDSHAKE_SECONDS }, async (limit) => {
+    const channel = await forward(ssh.link, { host: address, port: HTTPS_PORT }, limit);
+    return servedOn(channel, name, limit).finally(() => {
+      channel.close();
+    });
   });
 }
 
@@ -77,7 +81,7 @@ export function servedOn(socket: Duplex, name: string, signal: AbortSignal): Pro
   return new Promise((resolve, reject) => {
     // Nothing is sent: the certificate is only read, also if it has expired or this computer doesn't know its issuer.
     const client = connect({ socket, servername: isIP(name) ? undefined : hostFor(name), rejectUnauthorized: false });
-    signal.addEventListener('abort', () => client.destroy(new Error('the proxy doesn’t answer')), { once: true });
+    signal.addEventListener('abort', () => client.destroy(new Error(NO_ANSWER)), { once: true });
     client.once('secureConnect', () => {
       const { valid_from: begin, valid_to: end } = client.getPeerCertificate();
       resolve({ begin: Date.parse(begin), end: Date.parse(end) });
