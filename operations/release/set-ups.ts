@@ -21,7 +21,7 @@ import { runOnFiles } from '../volumes/files';
 import type { ReleasePlan } from './plan';
 import { type Checked, guardedSpecs } from './refusals';
 
-const WAIT = { step: 'a set-up of an earlier run', intervalMs: 2000 };
+const WAIT = { step: 'a database that an earlier run has started', intervalMs: 2000 };
 
 /**
  * Waits for the set-ups of an earlier run whose tasks the release would replace.

@@ -7,6 +7,7 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import type { ApiNode, ApiService, ApiTask } from '../../core/docker/types';
+import { causeInContainer } from '../../core/swarm/causes/container';
 import { isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { canRollBackAtOnce } from '../../core/swarm/releases/undo';
 import type { Convergence, ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
@@ -40,7 +41,7 @@ export class SuccessorWatch {
   /** Ids of the tasks whose containers are being looked at. */
   private readonly followed = new Set<string>();
   /** By the id of the service. */
-  private readonly unhealthy = new Map<string, Successor>();
+  private readonly unhealthy = new Map<string, Pick<ServiceConvergence, 'suspect' | 'errors' | 'knownCause'>>();
   private readonly ended = new AbortController();
   private readonly context: StepContext;
 
@@ -73,10 +74,7 @@ export class SuccessorWatch {
   withCauses(convergence: Convergence): Convergence {
     const services = convergence.services.map((service): ServiceConvergence => {
       const found = this.unhealthy.get(service.id);
-      if (!found) return service;
-      const suspect = { ...found.task, Status: stoppedAsUnhealthy(found.task) };
-      const errors = [`${nameOf(found.node)}: ${suspect.Status.Err}`];
-      return { ...service, failed: true, early: false, suspect, errors, fix: undefined };
+      return found ? { ...service, ...found, failed: true, early: false, fix: undefined } : service;
     });
     return { ...convergence, services, failed: services.some(({ failed }) => failed) };
   }
@@ -126,13 +124,20 @@ export class SuccessorWatch {
 
   private async look(taskId: string, { api }: ConnectedMachine): Promise<void> {
     const successor = this.successors.get(taskId);
-    const container = successor?.task.Status.ContainerStatus?.ContainerID;
-    if (!container) return;
-    const { service, manager } = successor;
-    const { State } = await api.container(container, { signal: this.context.signal });
+    const id = successor?.task.Status.ContainerStatus?.ContainerID;
+    if (!id) return;
+    const { service, task, node, manager } = successor;
+    const container = await api.container(id, { signal: this.context.signal });
+    const { Running, Health } = container.State;
     // Docker calls every container unhealthy once it has ended.
-    if (!State.Running || State.Health?.Status !== 'unhealthy' || this.mayStay(service.Spec.Name)) return;
-    this.unhealthy.set(service.ID, successor);
+    if (!Running || Health?.Status !== 'unhealthy' || this.mayStay(service.Spec.Name)) return;
+    const Status = stoppedAsUnhealthy(task);
+    this.unhealthy.set(service.ID, {
+      suspect: { ...task, Status },
+      errors: [`${nameOf(node)}: ${Status.Err}`],
+      knownCause: causeInContainer(task, nameOf(node), container),
+    });
+    this.context.status(`rolling back the service ${service.Spec.Name}, whose new task is unhealthy`);
     // A second request has an outdated version, and so changes nothing.
     await rollBack(manager, service, this.context);
   }

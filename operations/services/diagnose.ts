@@ -34,7 +34,7 @@ export interface Investigation {
 
 export type FailingService = Pick<
   ServiceConvergence,
-  'name' | 'errors' | 'suspect' | 'unaddressed' | 'failedPull' | 'fix' | 'isServerFault'
+  'name' | 'errors' | 'suspect' | 'knownCause' | 'unaddressed' | 'failedPull' | 'fix' | 'isServerFault'
 >;
 
 export interface Diagnosis {
@@ -55,7 +55,7 @@ const READ_SECONDS = 15;
 export async function diagnose(service: FailingService, investigation: Investigation): Promise<Diagnosis> {
   const { name, errors, suspect, fix } = service;
   const [found, log] = await Promise.all([
-    suspect && !service.isServerFault ? findCause(service, suspect, investigation) : undefined,
+    service.knownCause ?? (suspect && !service.isServerFault ? findCause(service, suspect, investigation) : undefined),
     suspect && hasContainer(suspect) ? lastLogLines(suspect.ID, investigation) : [],
   ]);
   if (found) return { ...found, log };

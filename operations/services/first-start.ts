@@ -85,8 +85,9 @@ export class FirstStartWatch {
       return { ...service, failed: true, early: false, suspect: task, errors: [...known, cause], fix };
     }
     const checked = await this.withHealthFault(service);
-    if (checked.failed || !this.setUps.begun.some((open) => open.service === name)) return checked;
-    return { ...checked, waitsFor: checked.waitsFor ?? 'setting up its data', fix: OVERDUE_FIX };
+    const setUp = this.setUps.describeWait(name);
+    if (checked.failed || setUp === undefined) return checked;
+    return { ...checked, waitsFor: checked.waitsFor ?? setUp, fix: OVERDUE_FIX };
   }
 
   private async withHealthFault(service: ServiceConvergence): Promise<ServiceConvergence> {

@@ -99,6 +99,14 @@ export class SetUpWatch {
     return [...this.cutShort, ...this.begun];
   }
 
+  /** Says what a service is waited for; undefined unless its set-up may have begun. */
+  describeWait(service: string): string | undefined {
+    const open = this.begun.find((one) => one.service === service);
+    if (!open) return undefined;
+    const { isRemote, hasBegun } = this.looks.get(open.task?.ID ?? '') ?? {};
+    return isRemote && !hasBegun ? 'not listening yet' : 'setting up its data';
+  }
+
   /** Takes up the set-ups of a run that has failed or was interrupted. */
   async resume(swarm: SwarmSnapshot): Promise<void> {
     const { setUps = [] } = await this.access.onManager((manager) => readHistory(manager, this.stack, this.context));

@@ -86,9 +86,9 @@ function fixesFor(found: HalfSetUp, environment: string): string[] {
   );
   return [
     found.remote
-      ? `to repeat the set-up, if ${found.remote} was empty before: delete the files in it, and only then run the command below`
+      ? `to repeat the set-up, if ${found.remote} was empty before: delete the files in it, and only then run: ${unmark}`
       : `to repeat the set-up, first: ${describeRemoval(found, environment)}`,
-    `to use the files as they are, first: ${unmark}`,
+    `to use the files as they are, ${found.remote ? 'delete nothing, and run' : 'first'}: ${unmark}`,
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { ApiNode, ApiService, ApiTask } from '../../../docker/types';
+import type { Cause } from '../../causes/cause';
 import { isReady, takesTasks } from '../../membership/nodes';
 import { isScheduled } from '../../schedules/marks';
 import { matchesConstraints } from '../constraints';
@@ -60,6 +61,8 @@ export interface ServiceConvergence {
   places: TasksBySlot;
   /** The task whose container, node or log may show why the service fails. */
   suspect?: ApiTask;
+  /** What the container of `suspect` has shown, if it was read already. */
+  knownCause?: Cause;
   /** A task that has no addresses. Every task is like that for a moment. */
   unaddressed?: ApiTask;
   failedPull?: FailedPull;

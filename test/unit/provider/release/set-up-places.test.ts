@@ -41,7 +41,7 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     scene.breakScript();
     expect(await outcomeOf(data.up())).toMatch(HALF);
     const refusal = await outcomeOf(data.up());
-    expect(refusal).toContain('if the NFS folder /srv was empty before');
+    expect(refusal).toMatch(/if the NFS folder \/srv was empty before: delete .* only then run: .* -- rm /);
     scene.removeMark(refusal);
     workload.setUpTimes.clear();
     await data.up();
@@ -76,6 +76,15 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     it.each([1, 137])('is not suspected if it ends with %d before it listens', async (status) => {
       workload.endings.set('postgres:17', [{ after: 3000, status }]);
       expect(await outcomeOf(data.up())).toBe('passed');
+    });
+
+    it('is not said to be setting up while its log is still empty', async () => {
+      log = '';
+      const report = jest.fn();
+      data.app.scene.context.report = report;
+      await data.up();
+      expect(JSON.stringify(report.mock.calls)).toContain('not listening yet');
+      expect(JSON.stringify(report.mock.calls)).not.toContain('setting up');
     });
 
     it('starts once its settings are corrected, although the logs of its crash loop are gone', async () => {

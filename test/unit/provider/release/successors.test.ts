@@ -23,7 +23,8 @@ beforeEach(async () => {
     },
   };
   workload.setUpTimes.set('web:2', Infinity);
-  workload.stopTimes.set('web:2', 2000);
+  // The container is gone by the time that the failure is explained.
+  workload.stopTimes.set('web:2', 0);
 });
 
 function server(version: number, { interval = '5s', deploy = {}, update = {} } = {}): object {
