@@ -1,6 +1,6 @@
 /**
  * Keeps swarm from stopping an old task for a successor that fails its health check. If an unhealthy container exits
- * with 0, as Apache and nginx do, Docker reports its task as running for a moment (moby,
+ * with 0, as Apache does, Docker reports its task as running for a moment (moby,
  * daemon/cluster/executor/container/controller.go, Start). Docker waits two seconds before it stops that container,
  * and a rollback within this time ends the update before the wrong report.
  */

@@ -1,6 +1,7 @@
 /** Keeps the record of unfinished set-ups true when a volume is moved or restored. */
 import { commandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
+import { firstLineOf } from '../../core/errors';
 import { remoteMarker } from '../../core/swarm/data/places';
 import { stackOf } from '../../core/swarm/services/refusals';
 import { type Handover, refusal } from '../../core/swarm/volumes/handover';
@@ -19,23 +20,36 @@ export async function assertSetUp(swarm: VolumeSwarm, handover: Handover, source
   throw refusal(handover.volumes.join(', '), `${open.service} hasn’t finished setting up its data`, fix);
 }
 
-/** Ends the set-ups whose files a backup has replaced on `target`. */
-export async function forgetSetUps(swarm: VolumeSwarm, handover: Handover, target: ApiNode): Promise<void> {
+/** Ends the set-ups whose files a backup has replaced. */
+export async function forgetSetUps(swarm: VolumeSwarm, handover: Handover): Promise<void> {
   for (const watch of await watchesOf(swarm, handover))
     await watch.forget(unfinishedOn(handover, watch).map(({ service }) => service));
-  await removeRemoteMarkers(swarm, handover, target);
 }
 
-/** The marks of other volumes were among the replaced files. */
-async function removeRemoteMarkers(swarm: VolumeSwarm, handover: Handover, target: ApiNode): Promise<void> {
-  for (const { node, volumes } of await swarm.volumesOn((await swarm.snapshot()).nodes)) {
-    const remote = volumes.filter((copy) => handover.volumes.includes(copy.Name) && !isLocal(copy));
-    // Another device may be a disk of each node.
-    for (const { Name: source } of remote.filter(
-      ({ Options }) => node.ID === target.ID || /^(nfs|cifs)/.test(Options?.type ?? ''),
-    )) {
-      const { ssh } = await swarm.connect(node);
-      await runOnFiles(ssh, 'unmark_remote', [remoteMarker({ kind: 'volume', source }).path], swarm.context.signal);
+/**
+ * Removes the marks of a remote volume that was restored through `target`; those of other volumes were among the replaced
+ * files. Only warns of a failure, as the data is back, and a mark's refusal says how to remove it.
+ */
+export async function unmarkRemote(
+  swarm: VolumeSwarm,
+  source: string,
+  target: ApiNode,
+  nodes: readonly ApiNode[],
+): Promise<void> {
+  const { context } = swarm;
+  const [own] = await swarm.volumesOn([target]);
+  const copy = own?.volumes.find(({ Name }) => Name === source);
+  if (!copy || isLocal(copy)) return;
+  // Another device may be a disk of each node.
+  const isShared = /^(nfs|cifs)/.test(copy.Options?.type ?? '');
+  const { path } = remoteMarker({ kind: 'volume', source });
+  for (const { node, volumes } of await swarm.volumesOn(isShared ? nodes : [target])) {
+    if (!volumes.some(({ Name }) => Name === source)) continue;
+    try {
+      await runOnFiles((await swarm.connect(node)).ssh, 'unmark_remote', [path], context.signal);
+    } catch (error) {
+      context.signal.throwIfAborted();
+      context.warn(firstLineOf(error));
     }
   }
 }

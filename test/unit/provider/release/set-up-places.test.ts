@@ -1,7 +1,7 @@
 /** The set-up of a database on storage that is remote, or that others use too, on a simulated swarm. */
 import { EngineApi } from '../../../../core/docker/engine-api';
 import { secureAndStop } from '../../../../operations/data/guard';
-import { forgetSetUps } from '../../../../operations/volumes/set-ups';
+import { unmarkRemote } from '../../../../operations/volumes/set-ups';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { type DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { HALF, outcomeOf, SetUpScene } from '../../../support/simulation/data/set-up-scene';
@@ -58,9 +58,9 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
   it('a restore through another node ends the mark', async () => {
     scene.breakScript();
     expect(await outcomeOf(data.up())).toMatch(HALF);
-    const swarm = data.app.volumeSwarm;
-    const handover = { volumes: ['app_data'], stopping: [], moving: [], live: new Map() };
-    await forgetSetUps(swarm, handover, swarm.nodeNamed('n1', await data.app.look()));
+    const [swarm, snapshot] = [data.app.volumeSwarm, await data.app.look()];
+    data.machine('n1').volumes.set('app_data', volumeNamed('app_data', NFS));
+    await unmarkRemote(swarm, 'app_data', swarm.nodeNamed('n1', snapshot), snapshot.nodes);
     expect(await outcomeOf(data.up())).toBe('passed');
   });
 

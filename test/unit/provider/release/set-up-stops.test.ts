@@ -54,11 +54,9 @@ describe('a set-up that an earlier run has left', () => {
   it('is no longer suspected once a backup has replaced its files', async () => {
     await data.crash();
     const [swarm, snapshot] = [data.app.volumeSwarm, await data.app.look()];
-    const target = swarm.nodeNamed(data.machine().name, snapshot);
     await forgetSetUps(
       swarm,
-      planHandover(snapshot, 'app_data', target, () => true),
-      target,
+      planHandover(snapshot, 'app_data', swarm.nodeNamed(data.machine().name, snapshot), () => true),
     );
     expect(await outcomeOf(data.up())).toBe('passed');
   });
