@@ -3,8 +3,6 @@ import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { noteBegunResource } from '../../../core/begun-resources';
 import { type Readable, readableOf } from '../../../core/compose/hidden-values';
-import { type Contents, missingContents } from '../../../core/compose/objects';
-import { contentsWithProblems } from '../../../core/compose/objects/sizes';
 import { formatProblem } from '../../../core/compose/yaml/source';
 import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
@@ -20,7 +18,6 @@ import { ServicesFailed } from '../../../operations/release/rollout';
 import {
   IncompleteError,
   type CheckContext,
-  type CheckFailure,
   type CheckResult,
   type Diff,
   type DiffContext,
@@ -38,33 +35,33 @@ import {
   isResolved,
   machineFailures,
   stackNameFailures,
-  valueDiff,
   limitFailures,
 } from '../../run/inputs';
 import { dataAccess } from '../../run/node-access';
 import type { RunParts } from '../../run/run';
-import { uncheckedDiff } from '../../run/outages/unchecked';
-import { describeStack, stackChanges, volumeChanges } from './changes';
+import { describeStack } from './changes';
 import { commitOf } from './commit';
+import { contentFailures } from './contents';
 import { secureBeforeRemoval } from './data/guard';
 import { RenameGuard } from './data/renames';
 import { idleServicesToAccept, recordChanges, storedEntries, storedRecord } from './data/stored-record';
 import { surveyData } from './data/survey';
 import { deploy } from './deploy';
+import { ownChanges } from './diff';
 import { warnOfCrashLoops } from './state/crash-loops';
 import { FormerSecrets } from './state/former-secrets';
-import { declaredReplicas, observedReplicas, withReplicaDrift } from './state/replicas';
+import { declaredReplicas, observedReplicas } from './state/replicas';
 import { asFound, importStack } from './state/import';
 import { observeStack, withoutNewPins } from './state/observe';
 import { parseDeclared, parseResolved } from './state/parse';
 import { assertFilterDeclared, exposureLines, exposureOf, newLoopbackPorts, portClashes } from './ports';
 import type { StackInputs, StackOutputs } from './state/properties';
-import { appliedTriggers, rebalanceChanges } from './rebalance';
+import { appliedTriggers } from './rebalance';
 import { removeStack } from './remove';
 import { secretOutputs } from './secrets';
 import { summarize } from './summary';
 import { assertDeployable } from './survey';
-import { isPullAsked, pullChanges, tagsToLookUp } from './tags';
+import { isPullAsked, tagsToLookUp } from './tags';
 import { takeOverStack } from './takeover';
 
 /** A stack. The id of the resource is the name of the stack. */
@@ -123,13 +120,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       failures.push(...portClashes(ports, others).map((reason) => ({ property: '', reason })));
     }
     if (complete && configs !== UNKNOWN && secrets !== UNKNOWN) {
-      const missing = missingContents(complete.model, { configs, secrets } as Contents);
-      const certain = missing.filter(({ kind, key }) => !complete.isUnknown(`${kind}s`, key));
-      failures.push(...certain.map(({ kind, key }) => missingContent(inputs.file as string, kind, key)));
-      const unfit = contentsWithProblems(complete.model, { configs, secrets });
-      failures.push(
-        ...unfit.map(({ kind, key, problem }) => contentFailure(inputs.file as string, kind, key, problem)),
-      );
+      failures.push(...contentFailures(inputs.file as string, complete, { configs, secrets }));
     }
     const derived = {
       model: model as unknown as PropertyMap,
@@ -375,27 +366,6 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   }
 }
 
-function ownChanges(
-  old: Existing<StackInputs, StackOutputs>,
-  news: PreviewInputs<StackInputs>,
-  secretPaths: ReadonlySet<PropertyPath>,
-): Diff['changes'] {
-  return {
-    ...valueDiff('clusterId', old.outputs.clusterId, news.clusterId, { replace: !old.outputs.isLost }),
-    ...valueDiff('name', old.outputs.name, news.name, { replace: true }),
-    // If a port or volume moves to another stack, Pulumi has to check whether this stack is replaced.
-    ...(news.claims === UNKNOWN && valueDiff('claims', old.inputs.claims, UNKNOWN, { replace: true })),
-    ...withReplicaDrift(stackChanges(old, news, secretPaths), old.inputs.replicas, getResolved(news.replicas)),
-    ...rebalanceChanges(old, news),
-    ...pullChanges(old, news),
-    ...volumeChanges(old, news),
-    ...uncheckedDiff(old.outputs),
-    ...valueDiff('rolledBackTo', old.outputs.rolledBackTo, undefined, { input: false }),
-    // A failed deployment is repeated even without any change.
-    ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
-  };
-}
-
 /** Returns the id by which the resources of a run recognise a stack. */
 function idOf(name: string): string {
   return `stack ${name}`;
@@ -403,12 +373,4 @@ function idOf(name: string): string {
 
 function newNameKey(): string {
   return randomBytes(16).toString('hex');
-}
-
-function missingContent(file: string, kind: 'config' | 'secret', key: string): CheckFailure {
-  return contentFailure(file, kind, key, `its content is missing; add it under ${kind}s of the stack`);
-}
-
-function contentFailure(file: string, kind: 'config' | 'secret', key: string, problem: string): CheckFailure {
-  return { property: '', reason: `${file === '' ? '' : `${file}: `}${kind}s.${key}: ${problem}` };
 }

@@ -1,0 +1,31 @@
+/** Collects all differences between a stack's state and its inputs that need a deployment. */
+import { type PropertyPath, UNKNOWN } from '../../../core/state/values';
+import type { Diff, Existing, PreviewInputs } from '../../protocol/resource';
+import { getResolved, valueDiff } from '../../run/inputs';
+import { uncheckedDiff } from '../../run/outages/unchecked';
+import { stackChanges, volumeChanges } from './changes';
+import { rebalanceChanges } from './rebalance';
+import type { StackInputs, StackOutputs } from './state/properties';
+import { withReplicaDrift } from './state/replicas';
+import { pullChanges } from './tags';
+
+export function ownChanges(
+  old: Existing<StackInputs, StackOutputs>,
+  news: PreviewInputs<StackInputs>,
+  secretPaths: ReadonlySet<PropertyPath>,
+): Diff['changes'] {
+  return {
+    ...valueDiff('clusterId', old.outputs.clusterId, news.clusterId, { replace: !old.outputs.isLost }),
+    ...valueDiff('name', old.outputs.name, news.name, { replace: true }),
+    // If a port or volume moves to another stack, Pulumi has to check whether this stack is replaced.
+    ...(news.claims === UNKNOWN && valueDiff('claims', old.inputs.claims, UNKNOWN, { replace: true })),
+    ...withReplicaDrift(stackChanges(old, news, secretPaths), old.inputs.replicas, getResolved(news.replicas)),
+    ...rebalanceChanges(old, news),
+    ...pullChanges(old, news),
+    ...volumeChanges(old, news),
+    ...uncheckedDiff(old.outputs),
+    ...valueDiff('rolledBackTo', old.outputs.rolledBackTo, undefined, { input: false }),
+    // A failed deployment is repeated even without any change.
+    ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
+  };
+}
