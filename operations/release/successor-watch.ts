@@ -98,7 +98,7 @@ export class SuccessorWatch {
       });
     const found = swarm.services
       .filter((service) => previousVersions.has(service.ID) && unchangedChecks.get(service.Spec.Name)?.(service))
-      .filter((service) => canRollBackAtOnce(service, specs, swarm.services))
+      .filter((service) => canRollBackAtOnce(service, specs, swarm))
       .flatMap((service) =>
         startingSuccessors(service, swarm).flatMap((task) => {
           const node = swarm.nodes.find(({ ID }) => ID === task.NodeID);

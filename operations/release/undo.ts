@@ -78,7 +78,10 @@ export async function undoDeployment(
       machineOf,
       signal: context.signal,
     });
-    const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven, isSettingUpFor }, services);
+    const plan = planUndo(
+      { ...wave, updated, removed, failed, downgrades, unproven, isSettingUpFor },
+      { ...now, services },
+    );
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
     const slow = slowToRevert(plan, services);
     const before = new Set(tasks.map(({ ID }) => ID));
@@ -156,7 +159,7 @@ function workingIn({ services, tasks, nodes }: StackView): string[] {
     .map(({ name }) => name);
 }
 
-interface Reversal extends Omit<UndoPlan, 'upgraded' | 'settingUp'> {
+interface Reversal extends Pick<UndoPlan, 'reverted' | 'discarded' | 'restored'> {
   /** See {@link slowToRevert}. */
   slow: readonly ServiceSpec[];
 }
@@ -237,12 +240,13 @@ function describePrevious({ line, errors, states, isServerFault }: ServiceConver
   return `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`;
 }
 
-function outcomeOf(back: readonly string[], { discarded, upgraded, settingUp }: UndoPlan): string[] {
+function outcomeOf(back: readonly string[], { discarded, upgraded, settingUp, paused }: UndoPlan): string[] {
   const gone = discarded.map(({ Spec }) => Spec.Name).filter((name) => !back.includes(name));
   return [
     ...(back.length > 0 ? [`rolled back to the previous version: ${back.toSorted().join(', ')}`] : []),
     ...(gone.length > 0 ? [`removed again: ${gone.sort().join(', ')}`] : []),
     ...upgraded.map(({ Spec }) => keepsImageNotice(Spec.Name)),
     ...settingUp.map(({ Spec }) => `${Spec.Name} keeps its new version, as it is setting up its data`),
+    ...paused.map(({ Spec }) => `the update of ${Spec.Name} stays paused, as going back would replace working tasks`),
   ];
 }

@@ -3,6 +3,8 @@ import type { ApiService, ServiceSpec } from '../../docker/types';
 import { excludes, storageOf } from '../services/change';
 import { fingerprintService, isSame } from '../services/fingerprint';
 import { isAnyJob, isJob } from '../services/mode';
+import type { SwarmSnapshot } from '../services/replicas';
+import { wouldReplaceWorkingTask } from '../services/rollout/successors';
 import { mustStopBeforeUpdate } from '../services/slow-stop';
 import { isStoppedForUpdate } from '../services/stop-for-update';
 import { withoutMarks } from '../volumes/marks';
@@ -40,6 +42,8 @@ export interface UndoPlan {
   upgraded: ApiService[];
   /** Databases that stay to finish their set-up, because their previous version would start on the half-made files. */
   settingUp: ApiService[];
+  /** Services whose restart stays paused, as some replicas have their new task already. */
+  paused: ApiService[];
 }
 
 /**
@@ -49,15 +53,21 @@ export interface UndoPlan {
  *
  * Jobs aren't reverted, as the previous job would run again. A new service that has failed stays for its logs, unless a
  * returning service needs its port or volume.
- * @param services the current services of the stack
+ * @param stack as it runs now
  */
-export function planUndo(deployment: FailedDeployment, services: readonly ApiService[]): UndoPlan {
+export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): UndoPlan {
+  const { services } = stack;
   const { specs, updated, created, removed, failed, downgrades, unproven, isSettingUpFor } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
+  // A restart that swarm hasn't paused has to be undone, or it would go on to the other replicas.
+  const paused = failing.filter((service) => {
+    const previous = updated.get(service.ID);
+    return previous && service.UpdateStatus?.State === 'paused' && isPartlyRestarted(service, previous, stack);
+  });
   const wantsToStay = (service: ApiService): boolean => failureActionOf(service, specs) !== 'rollback';
   // If the `failure_action` of every failed service keeps the new version, the other services keep it too.
   if (failing.length > 0 && failing.every(wantsToStay))
-    return { reverted: [], discarded: [], restored: [], upgraded: [], settingUp: [] };
+    return { reverted: [], discarded: [], restored: [], upgraded: [], settingUp: [], paused };
 
   const hasNoWayBack = ({ Spec }: ApiService): boolean =>
     unproven.includes(Spec.Name) &&
@@ -65,7 +75,7 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
   const changed = services.filter((service) => {
     const previous = updated.get(service.ID);
     if (!previous || created.has(service.Spec.Name) || isJob(service.Spec.Mode)) return false;
-    if (service.UpdateStatus?.State.startsWith('rollback')) return false;
+    if (service.UpdateStatus?.State.startsWith('rollback') || paused.includes(service)) return false;
     return failed.has(service.ID)
       ? !wantsToStay(service) && !hasNoWayBack(service)
       : !isSameVersion(previous, service.Spec);
@@ -97,7 +107,7 @@ export function planUndo(deployment: FailedDeployment, services: readonly ApiSer
   const discarded = removable.filter(
     (service) => isNewVersion(service) || returning.some((old) => excludes(service.Spec, old)),
   );
-  return { reverted, discarded, restored, upgraded, settingUp };
+  return { reverted, discarded, restored, upgraded, settingUp, paused };
 }
 
 /** @param specs those of the deployment, as swarm fills in `pause` */
@@ -105,18 +115,20 @@ function failureActionOf({ Spec }: ApiService, specs: readonly ServiceSpec[]): s
   return specs.find(({ Name }) => Name === Spec.Name)?.UpdateConfig?.FailureAction ?? 'rollback';
 }
 
+/** Undoing such a restart would bring no other version, and would replace working tasks while new ones fail. */
+function isPartlyRestarted(service: ApiService, previous: ServiceSpec, stack: SwarmSnapshot): boolean {
+  return isSameVersion(previous, service.Spec) && wouldReplaceWorkingTask(service, previous, stack);
+}
+
 /** True if a failing service may go back by swarm's own rollback, before the rest of the deployment is undone. */
-export function canRollBackAtOnce(
-  service: ApiService,
-  specs: readonly ServiceSpec[],
-  services: readonly ApiService[],
-): boolean {
+export function canRollBackAtOnce(service: ApiService, specs: readonly ServiceSpec[], stack: SwarmSnapshot): boolean {
   const { Spec, PreviousSpec, UpdateStatus } = service;
   if (!PreviousSpec || UpdateStatus?.State.startsWith('rollback')) return false;
-  const action = failureActionOf(service, specs);
-  // A restart has no new version to keep, and takes its specs from the swarm.
-  const goesBack = action === 'rollback' || (action === 'pause' && isSameVersion(PreviousSpec, Spec));
-  return goesBack && canReturnAlone(service, services) && !mustStopToReturn(service);
+  const willPause = (Spec.UpdateConfig?.FailureAction ?? 'pause') === 'pause';
+  if (willPause && isPartlyRestarted(service, PreviousSpec, stack)) return false;
+  // A restart has no new version to keep.
+  const goesBack = failureActionOf(service, specs) === 'rollback' || (willPause && isSameVersion(PreviousSpec, Spec));
+  return goesBack && canReturnAlone(service, stack.services) && !mustStopToReturn(service);
 }
 
 /** False if another service has a port or a volume of the previous version. */

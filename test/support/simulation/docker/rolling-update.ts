@@ -11,6 +11,7 @@ export class RollingUpdate {
   private current: { place: Place; old: Task[] } | undefined;
   /** The time at which each new task has started, in milliseconds since the epoch. */
   private readonly started = new Map<Task, number>();
+  private readonly startedAt = new Date(Date.now()).toISOString();
 
   constructor(
     private readonly service: ApiService,
@@ -60,7 +61,7 @@ export class RollingUpdate {
     const isWanted = (task: Task): boolean => task.endsAt === undefined && !task.isBeingReplaced;
     const place = tasks.find((task) => task.isStale && isWanted(task))?.place;
     if (place === undefined) return;
-    this.service.UpdateStatus ??= { State: 'updating', Message: 'update in progress' };
+    this.service.UpdateStatus ??= { State: 'updating', Message: 'update in progress', StartedAt: this.startedAt };
     // A slot keeps a task that is up to date, such as the old one after a rollback.
     const old = tasks.filter((task) => task.place === place && (task.isStale || !isWanted(task)));
     for (const task of old) {
@@ -73,7 +74,11 @@ export class RollingUpdate {
   private end(state: 'paused' | 'completed'): 'over' {
     const what = this.isRollback ? 'rollback' : 'update';
     const Message = `${what} ${state}${state === 'paused' ? ' due to failure or early termination of a task' : ''}`;
-    this.service.UpdateStatus = { State: this.isRollback ? `rollback_${state}` : state, Message };
+    this.service.UpdateStatus = {
+      State: this.isRollback ? `rollback_${state}` : state,
+      Message,
+      StartedAt: this.startedAt,
+    };
     return 'over';
   }
 }

@@ -43,6 +43,10 @@ const serving = (): string[] =>
     .filter(({ Status, Spec }) => Status.State === 'running' && Spec.ContainerSpec?.Image.startsWith('web:'))
     .map(({ ID }) => ID);
 
+function failAfterNextStart(): void {
+  if (workload.programs) workload.programs.started = () => workload.setUpTimes.set('web:1', Infinity);
+}
+
 /** @returns the error of the work, after a check that the same tasks serve as before */
 async function keepingTasks(work: () => Promise<string>): Promise<string> {
   const before = serving();
@@ -104,6 +108,47 @@ describe('the old tasks stay', () => {
     workload.setUpTimes.set('web:1', Infinity);
     expect(await keepingTasks(() => outcomeOf(app.scene.rollBack(1)))).toContain('stopped as unhealthy');
   });
+});
+
+describe.each([
+  ['start-first', { update_config: { order: 'start-first' } }],
+  ['start-first and `pause`', { update_config: { order: 'start-first', failure_action: 'pause' } }],
+  ['no update_config', {}],
+])('a restart that fails at the second replica, with %s,', (_, settings) => {
+  const restart = (): Promise<string> => outcomeOf(app.scene.restart('app_web'));
+  let failure: string;
+  let old: string[];
+
+  beforeEach(async () => {
+    await up({ web: { ...server(1), deploy: { replicas: 3, ...settings } } });
+    old = serving();
+    failAfterNextStart();
+    failure = await restart();
+  });
+
+  it('keeps the new task of the first and the old task of the third', () => {
+    expect(serving().map((id) => old.indexOf(id))).toEqual([2, -1]);
+    expect(failure).toContain('the update of app_web stays paused');
+  });
+
+  it('leaves a working task after a second failure too, and passes once the cause is gone', async () => {
+    const working = serving();
+    expect(await restart()).toContain('waiting for its services failed');
+    expect(working).toContain(serving()[0]);
+    delete workload.programs?.started;
+    workload.setUpTimes.clear();
+    expect([await restart(), serving().length]).toEqual(['passed', 3]);
+  });
+});
+
+it('a restart keeps the new task of a replica at which an earlier restart has failed', async () => {
+  await up({ web: server(1, { deploy: { replicas: 2 } }) });
+  workload.setUpTimes.set('web:1', Infinity);
+  expect(await outcomeOf(app.scene.restart('app_web'))).toContain('rolled back');
+  workload.setUpTimes.clear();
+  failAfterNextStart();
+  expect(await outcomeOf(app.scene.restart('app_web'))).toContain('stays paused');
+  expect(serving()).toHaveLength(1);
 });
 
 it('a server that passes its last check is released', async () => {
