@@ -22,7 +22,12 @@ import {
   type SetUpState,
   withSharedEnds,
 } from '../../core/swarm/services/rollout/set-up';
-import { reportsEndOfSetUp, reportsStartOfSetUp, SET_UP_LOG_LINES } from '../../core/swarm/services/rollout/set-up-log';
+import {
+  reportsEmptyFolder,
+  reportsEndOfSetUp,
+  reportsStartOfSetUp,
+  SET_UP_LOG_LINES,
+} from '../../core/swarm/services/rollout/set-up-log';
 import { runningTasks } from '../../core/swarm/services/running-tasks';
 import { canonical, isEnded } from '../../core/swarm/services/tasks';
 import type { StepContext } from '../context';
@@ -53,7 +58,11 @@ export function describeSetUps(awaited: readonly OpenSetUp[]): string {
 }
 
 /** What the ports, the log and the files of a first task show. */
-type Signs = Pick<SetUpEvidence, 'showsEnd' | 'hasFiles' | 'isRemote'> & Pick<FirstTask, 'isServer' | 'hasBegun'>;
+interface Signs
+  extends Pick<SetUpEvidence, 'showsEnd' | 'hasFiles' | 'isRemote'>, Pick<FirstTask, 'isServer' | 'hasBegun'> {
+  /** True if its log shows that its remote folder was empty. Default: false. */
+  wasEmpty?: boolean;
+}
 
 interface Look extends Signs {
   open: OpenSetUp;
@@ -186,7 +195,7 @@ export class SetUpWatch {
       const { isServer, hasBegun } = look ?? first;
       if (state === 'wrote nothing') next.earlierTasks.push(first.id);
       else firstTasks.push({ ...first, isServer, hasBegun, isFinished: state === 'finished' || state === 'unproven' });
-      if (look?.state === 'wrote nothing' && hasBegun === false) next.expectsData = true;
+      if (look?.state === 'wrote nothing' && hasBegun === false) next.hasEndedWithoutSetUp = true;
     }
     return next.earlierTasks.length > setUp.earlierTasks.length ? this.follow(next, swarm, pauseMs) : next;
   }
@@ -208,7 +217,7 @@ export class SetUpWatch {
     const state = folders
       ? judgeDatabase(evidence, this.limitSeconds, Date.now())
       : judgeOtherService(evidence, this.limitSeconds);
-    if (setUp.isReleased && signs.hasBegun && !first.hasBegun) {
+    if (setUp.isReleased && signs.wasEmpty && !first.hasBegun) {
       const text = `${service} has found ${open.places.map(placeText).join(' and ')} empty, and sets up a new database`;
       this.context.warn(withFix(text, 'unless you want that, check the storage of that volume, or restore its backup'));
     }
@@ -239,7 +248,8 @@ export class SetUpWatch {
     if (!folders.some(({ isRemote }) => isRemote))
       return { showsEnd, isServer, hasFiles: showsEnd ? undefined : await this.hasFiles(node, folders) };
     const hasBegun = first.hasBegun === true || reportsStartOfSetUp(log);
-    return { showsEnd, isServer, isRemote: true, hasBegun, hasFiles: hasBegun ?? mayHaveBegun(first, setUp) };
+    const hasFiles = hasBegun ?? mayHaveBegun(first, setUp, log);
+    return { showsEnd, isServer, isRemote: true, hasBegun, hasFiles, wasEmpty: reportsEmptyFolder(log) };
   }
 
   private async readOtherService({ task, node, places }: OpenSetUp): Promise<Signs> {

@@ -55,8 +55,10 @@ export interface SetUp {
   service: string;
   /** The folders within `places` where its image sets up a database before it opens a port. Absent for other services. */
   folders?: Place[];
-  /** True if it has worked before, or a task of it has ended without beginning a set-up. Only for a remote volume. Default: false. */
+  /** True if it has worked before. Only for a remote volume. Default: false. */
   expectsData?: boolean;
+  /** True if a task of it has ended without beginning a set-up. Only for a remote volume. Default: false. */
+  hasEndedWithoutSetUp?: boolean;
   /** True for a database on a remote volume that is in the current release. Default: false. */
   isReleased?: boolean;
   /** Those that were empty, or may have been, by the id of the node. */

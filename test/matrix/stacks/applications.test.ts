@@ -179,8 +179,11 @@ it('a set-up outlasts the time limit, and finishes before the next release repla
 describe('on a volume that only containers mount, as with NFS', () => {
   const volumes = [`data:${DATA}`, './far.sh:/docker-entrypoint-initdb.d/far.sh:ro'];
   const db = postgres({ volumes, deploy: { placement: { constraints: ['node.hostname == node1'] } } });
-  const o = 'lowerdir=/srv/far/lower,upperdir=/srv/far/files,workdir=/srv/far/work';
-  const storage = { data: { driver_opts: { type: 'overlay', device: 'overlay', o } } };
+  const storageIn = (folder: string) => {
+    const o = `lowerdir=${folder}/lower,upperdir=${folder}/files,workdir=${folder}/work`;
+    return { data: { driver_opts: { type: 'overlay', device: 'overlay', o } } };
+  };
+  const storage = storageIn('/srv/far');
   const stop = (name: string): Promise<unknown> =>
     machines.run(1, `docker service scale -d ${name}=0; while docker ps | grep -q ${name}; do sleep 1; done`);
 
@@ -205,5 +208,12 @@ describe('on a volume that only containers mount, as with NFS', () => {
     project.write('far.sh', 'sleep 20; psql --command "CREAT TABLE orders ()"');
     expect(await fail(`${UP} --only far`)).toMatch(/sets up a new database[^]*may be half set up/);
     expect(await fail(`${UP} --only far`)).toMatch(/no service was changed[^]*may be half set up/);
+  });
+
+  it('a new database is followed although its entrypoint announces no set-up', async () => {
+    await machines.run(1, 'mkdir -p /srv/quiet/lower /srv/quiet/files /srv/quiet/work');
+    const entrypoint = ['sh', '-c', 'echo starting; exec docker-entrypoint.sh postgres >/dev/null'];
+    project.setStack('quiet', { db: { ...db, entrypoint } }, storageIn('/srv/quiet'));
+    expect(await fail(`${UP} --only quiet`)).toMatch(/syntax error[^]*may be half set up/);
   });
 });

@@ -24,6 +24,7 @@ import type { SwarmSnapshot } from '../replicas';
 import { commandOf, hasContainer, isComplete, isCurrent, isEnded, lifeOf } from '../tasks';
 import { isCrash } from './crashes';
 import type { FirstStarts } from './first-start';
+import { isReadable } from './set-up-log';
 
 /** Lists the services that start on empty volumes or folders, and the earlier set-ups that still matter. */
 export function findSetUps({ specs, others, inventory, released }: FirstStarts, earlier: readonly SetUp[]): SetUp[] {
@@ -138,9 +139,12 @@ export function firstTasksOf(setUp: SetUp, swarm: SwarmSnapshot): FirstTask[] {
   return firstTasks;
 }
 
-/** Decides for a task whose log can't tell. Swarm soon forgets the tasks of a crash loop, which all do the same. */
-export function mayHaveBegun({ hasBegun }: FirstTask, { expectsData }: SetUp): boolean {
-  return hasBegun === true || !expectsData;
+/**
+ * Decides for a task whose log can't tell. Swarm soon drops the logs of a crash loop, so a task without a log is taken to
+ * have done the same as its predecessor.
+ */
+export function mayHaveBegun({ hasBegun }: FirstTask, setUp: SetUp, log: readonly string[] = []): boolean {
+  return hasBegun === true || (!setUp.expectsData && (!setUp.hasEndedWithoutSetUp || isReadable(log)));
 }
 
 /** A helper with the image of a database may mount its folder, and never listen. It is finished with that database. */

@@ -47,6 +47,34 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     await data.up();
   });
 
+  describe('with an entrypoint whose words are unknown', () => {
+    beforeEach(() => {
+      jest.spyOn(EngineApi.prototype, 'taskLogs').mockResolvedValue('[Entrypoint] Initializing database');
+    });
+
+    it('a failed script fails the run', async () => {
+      scene.breakScript();
+      expect(await outcomeOf(data.up())).toMatch(HALF);
+    });
+
+    it('a failed script fails the run after a first task that wasn’t allowed to write', async () => {
+      const denied = `chown: changing ownership of '${PGDATA}': Operation not permitted`;
+      jest
+        .spyOn(EngineApi.prototype, 'taskLogs')
+        .mockImplementation((id) => Promise.resolve(id === workload.list()[0]?.ID ? denied : 'importing'));
+      scene.breakScript();
+      workload.endings.get('postgres:17')?.unshift({ after: 3000, status: 1 });
+      expect(await outcomeOf(data.up())).toMatch(/importing.*may be half set up/);
+    });
+
+    it('a slow script is waited for', async () => {
+      workload.setUpTimes.set('postgres:17', 100_000);
+      const start = Date.now();
+      await data.up();
+      expect(Date.now() - start).toBeGreaterThanOrEqual(100_000);
+    });
+  });
+
   it('a repeated set-up is followed although a helper has stayed', async () => {
     addNeighbour({ ports: ['8080:8080'] });
     scene.breakScript();
@@ -68,7 +96,7 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     let log: string;
 
     beforeEach(() => {
-      log = 'FATAL: invalid value for parameter "work_mem"';
+      log = '2026-01-05 10:00:00.000 GMT [1] FATAL:  invalid value for parameter "work_mem"';
       jest.spyOn(EngineApi.prototype, 'taskLogs').mockImplementation(() => Promise.resolve(log));
       workload.setUpTimes.set('postgres:17', 10_000);
     });
@@ -133,6 +161,12 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
       expect(await outcomeOf(data.up())).toMatch(HALF);
       expect(data.app.scene.warnings).toEqual([expect.stringContaining('has found the volume app_data empty')]);
       expect(await outcomeOf(data.up())).toMatch(/no service was changed.*may be half set up/);
+    });
+
+    it('is not said to be empty if its image runs the scripts at each start', async () => {
+      jest.spyOn(EngineApi.prototype, 'taskLogs').mockResolvedValue("/entrypoint.sh: create database 'events'");
+      workload.setUpTimes.set('postgres:17', 10_000);
+      expect([await outcomeOf(data.up()), data.app.scene.warnings]).toEqual(['passed', []]);
     });
 
     it('is not suspected otherwise, even if it is killed before it listens', async () => {
