@@ -1,4 +1,5 @@
 /** Takes a failed deployment back, unless the compose file sets another failure action. */
+import { subcommandLine } from '../../core/command-line';
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
@@ -119,7 +120,7 @@ export async function undoDeployment(
     for (const { ID } of settled) await overwriteStoppedPreviousSpec(onManager, ID, context);
     const jobs = services.filter(({ ID, Spec }) => isJob(Spec.Mode) && updated.has(ID) && !failed.has(ID));
     const ran = jobs.flatMap((job) => runOf(job, tasks));
-    return [...outcomeOf(back, plan), ...ran, ...missing];
+    return [...outcomeOf(back, plan, wave.environment), ...ran, ...missing];
   } catch (error) {
     context.signal.throwIfAborted();
     return [`the rollback failed too: ${messageOf(error)}`];
@@ -240,13 +241,20 @@ function describePrevious({ line, errors, states, isServerFault }: ServiceConver
   return `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`;
 }
 
-function outcomeOf(back: readonly string[], { discarded, upgraded, settingUp, paused }: UndoPlan): string[] {
+function outcomeOf(
+  back: readonly string[],
+  { discarded, upgraded, settingUp, paused }: UndoPlan,
+  environment: string,
+): string[] {
   const gone = discarded.map(({ Spec }) => Spec.Name).filter((name) => !back.includes(name));
   return [
     ...(back.length > 0 ? [`rolled back to the previous version: ${back.toSorted().join(', ')}`] : []),
     ...(gone.length > 0 ? [`removed again: ${gone.sort().join(', ')}`] : []),
     ...upgraded.map(({ Spec }) => keepsImageNotice(Spec.Name)),
     ...settingUp.map(({ Spec }) => `${Spec.Name} keeps its new version, as it is setting up its data`),
-    ...paused.map(({ Spec }) => `the update of ${Spec.Name} stays paused, as going back would replace working tasks`),
+    ...paused.flatMap(({ Spec }) => [
+      `the update of ${Spec.Name} stays paused, as going back would replace working tasks`,
+      `after the fix, finish the update: ${subcommandLine('restart', environment, Spec.Name)}`,
+    ]),
   ];
 }

@@ -2,6 +2,7 @@
 import type { ApiService, ApiTask } from '../../../core/docker/types';
 import { compareNames, isReady } from '../../../core/swarm/membership/nodes';
 import { needsDownNode } from '../../../core/swarm/outage';
+import { isSameVersion } from '../../../core/swarm/releases/undo';
 import { isScheduled } from '../../../core/swarm/schedules/marks';
 import { matchesConstraints } from '../../../core/swarm/services/constraints';
 import { judgeService, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
@@ -101,21 +102,23 @@ function judgeTasks(
   { snapshot, nodes, now }: Surroundings,
 ): ServiceHealth {
   const { Spec, UpdateStatus } = service;
-  const judged = convergenceOf(service, tasks, snapshot);
-  const { name, running, desired, line, errors, suspect, places } = judged;
+  const paused = UpdateStatus?.State.endsWith('paused') ? [`${PAUSED}: ${UpdateStatus.Message ?? ''}`.trim()] : [];
+  const judged = convergenceOf(service, paused.length > 0 ? asIfRestarted(service, tasks) : tasks, snapshot);
+  const { name, running, desired, line, errors, suspect, places, states } = judged;
   const restarts = recentRestarts(places, now);
   const base = { name, running, desired, nodes: nodeNames(judged, nodes), ...(restarts && { restarts }) };
   if (replicasBeforeStop(Spec) !== undefined) return { ...base, problems: [STOPPED_FOR_VOLUMES] };
   if (isStoppedJob(Spec)) return { ...base, ...stoppedJobProblem(tasks) };
   if (hasDoneItsWork(service, judged, tasks)) return { ...base, state: 'complete', problems: [] };
-  const paused = UpdateStatus?.State.endsWith('paused') ? [`${PAUSED}: ${UpdateStatus.Message ?? ''}`.trim()] : [];
   const failing = (problems: string[]): ServiceHealth => ({
     ...base,
     problems: [...problems, ...paused],
     ...(!judged.ended && { waitsFor: 'tasks' }),
     ...(hasContainer(suspect) && { failedTask: suspect?.ID }),
   });
-  if (running >= desired) {
+  // With start-first, new tasks may keep failing beside an old one.
+  const isStillFailing = paused.length > 0 && Object.keys(states).length > 0;
+  if (running >= desired && !isStillFailing) {
     const loops = recentCrashLoops(places, now);
     if (loops.length === 0) return { ...base, problems: paused };
     return failing([...loops, ...errors.filter((error) => !/ failed \d+ times$/.test(error))]);
@@ -123,6 +126,13 @@ function judgeTasks(
   const health = { ...failing([line.replace(`${name} `, ''), ...errors]), ...volumeProblem(judged, stateful) };
   const drained = inMaintenance(health, service, snapshot, nodes);
   return drained ?? (needsDownNode(Spec, snapshot.nodes) ? { ...health, waitsFor: 'node' } : health);
+}
+
+/** The running tasks that a restart hasn't reached serve the current version too, and so count as running. */
+function asIfRestarted({ Spec }: ApiService, tasks: readonly ApiTask[]): ApiTask[] {
+  const servesSameVersion = (task: ApiTask): boolean =>
+    task.Status.State === 'running' && isSameVersion({ ...Spec, TaskTemplate: task.Spec }, Spec);
+  return tasks.map((task) => (servesSameVersion(task) ? { ...task, Spec: Spec.TaskTemplate } : task));
 }
 
 /** Ignores the tasks of a global job on nodes that have left the swarm. */

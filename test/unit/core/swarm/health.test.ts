@@ -103,6 +103,36 @@ describe('a swarm', () => {
     ]);
   });
 
+  it.each([
+    ['a restart', {}, 'starting', 3, ['3/3 running, 1 starting on node1', 'node1: unhealthy']],
+    ['a restart whose fault is gone', {}, 'running', 3, []],
+    [
+      'a release',
+      { ContainerSpec: { Image: 'web:2' } },
+      'running',
+      1,
+      ['1/3 running, 3 of the old version', 'node1: unhealthy'],
+    ],
+  ] as const)(
+    'counts the tasks with the current version after the pause of %s',
+    (_, change, state, count, problems) => {
+      const service = aService({ update: { State: 'paused', Message: 'update paused' } });
+      const old = running(service, 'node1', 'node2', 'node2');
+      service.Spec.TaskTemplate = { ...service.Spec.TaskTemplate, ...change, ForceUpdate: 1 };
+      const failed = aTask(service, {
+        slot: 1,
+        node: 'node1',
+        state: 'failed',
+        wanted: 'shutdown',
+        error: 'unhealthy',
+      });
+      const tasks = [...old, failed, aTask(service, { slot: 1, node: 'node1', state })];
+      expect(healthOf({ nodes: managers, services: [service], tasks }).services).toMatchObject([
+        { running: count, problems: [...problems, 'its update is paused: update paused'] },
+      ]);
+    },
+  );
+
   it('isn’t while an update is paused, though all tasks run', () => {
     const paused = aService({ update: { State: 'paused', Message: 'update paused due to failure' } });
     const health = healthOf({ nodes: managers, services: [paused], tasks: running(paused, 'node1', 'node2', 'node2') });

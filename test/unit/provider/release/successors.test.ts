@@ -128,7 +128,7 @@ describe.each([
 
   it('keeps the new task of the first and the old task of the third', () => {
     expect(serving().map((id) => old.indexOf(id))).toEqual([2, -1]);
-    expect(failure).toContain('the update of app_web stays paused');
+    expect(failure).toMatch(/the update of app_web stays paused.*finish the update: .*restart .*app_web/);
   });
 
   it('leaves a working task after a second failure too, and passes once the cause is gone', async () => {
