@@ -93,7 +93,7 @@ export class Rollout<Result> {
     if (setUps)
       await settleEarlierSetUps(setUps, { plan: this.plan, checked: this.checked }, this.access, this.context);
     const placed = await this.plan.place(this.checked.guard);
-    if (placed.firstStarts) await setUps?.begin(placed.firstStarts);
+    if (placed.firstStarts) await setUps?.begin(placed.firstStarts, this.checked.swarm);
     const forced = forcedIn?.(placed.found) ?? new Map<string, number>();
     const terms = { routes: this.plan.routes ?? this.checked.baseline.routes, limitSeconds };
     const firstStarts =

@@ -5,6 +5,7 @@ import { StepError, withFix } from '../../core/errors';
 import { allowingEmptyVolumes, allowsEmptyVolumes, upCommand } from '../../core/swarm/data/agreement';
 import { placeText } from '../../core/swarm/data/describe';
 import { serviceNamed } from '../../core/swarm/data/inventory';
+import { runsServer } from '../../core/swarm/data/paths';
 import { mayHaveFiles, type Place } from '../../core/swarm/data/places';
 import { isReady, nameOf } from '../../core/swarm/membership/nodes';
 import type { FirstTask, SetUp } from '../../core/swarm/releases/history';
@@ -29,7 +30,7 @@ import {
   SET_UP_LOG_LINES,
 } from '../../core/swarm/services/rollout/set-up-log';
 import { runningTasks } from '../../core/swarm/services/running-tasks';
-import { canonical, isEnded } from '../../core/swarm/services/tasks';
+import { canonical, commandOf, isEnded } from '../../core/swarm/services/tasks';
 import type { StepContext } from '../context';
 import { type DataAccess, NodeReader } from '../data/reader';
 import { tryServers } from '../health/network/servers';
@@ -125,9 +126,9 @@ export class SetUpWatch {
     await this.refresh();
   }
 
-  /** Records the new set-ups before their services start. */
-  async begin(starts: FirstStarts): Promise<void> {
-    this.setUps = findSetUps(starts, this.setUps);
+  /** Records the new set-ups before their services start. @param swarm has all stacks */
+  async begin(starts: FirstStarts, swarm: SwarmSnapshot): Promise<void> {
+    this.setUps = findSetUps(starts, this.setUps, swarm);
     await this.record();
   }
 
@@ -153,7 +154,7 @@ export class SetUpWatch {
     await this.record();
   }
 
-  private unfinishedError({ service, node }: OpenSetUp): StepError {
+  private unfinishedError({ service, node, task }: OpenSetUp): StepError {
     const { environment } = this.access;
     const subject = { machine: `stack ${this.stack}`, step: `waiting for ${service} to set up its data` };
     if (!isReady(node)) {
@@ -161,12 +162,16 @@ export class SetUpWatch {
       const fix = `bring ${nameOf(node)} back; to start empty: ${agreement}`;
       return new StepError({ ...subject, cause: `its node ${nameOf(node)} is down`, fix });
     }
+    const mayBeHelper = task !== undefined && !runsServer(commandOf(task.Spec));
     return new StepError({
       ...subject,
       cause: `it was not seen to listen within ${this.limitSeconds} s`,
       details: [
         `to follow the set-up: ${inspectCommand('logs', environment, service)}`,
         `to give it up, on a manager: docker service rm ${service}`,
+        ...(mayBeHelper
+          ? ['if it is no database: mount its volume with `:ro`, or give it up and mount it at another path']
+          : []),
       ],
       fix: OVERDUE_FIX,
     });

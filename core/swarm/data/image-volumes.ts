@@ -131,7 +131,7 @@ export function isDatabaseAt({ spec, image }: Workload, path: string): boolean {
 }
 
 /** Returns the place that a path would have in the writable volume or folder above it, without the image's `VOLUME`. */
-function placeAbove(spec: ServiceSpec, path: string): Place | undefined {
+export function placeAbove(spec: ServiceSpec, path: string): Place | undefined {
   const mount = mountAbove(withoutKeptMounts(spec), path);
   const place = mount && !mount.ReadOnly ? placeIn(mount, path) : undefined;
   return place?.kind === 'folder' && isOfSystem(place.source) ? undefined : place;

@@ -212,8 +212,9 @@ describe('on a volume that only containers mount, as with NFS', () => {
 
   it('a new database is followed although its entrypoint announces no set-up', async () => {
     await machines.run(1, 'mkdir -p /srv/quiet/lower /srv/quiet/files /srv/quiet/work');
-    const entrypoint = ['sh', '-c', 'echo starting; exec docker-entrypoint.sh postgres >/dev/null'];
-    project.setStack('quiet', { db: { ...db, entrypoint } }, storageIn('/srv/quiet'));
+    project.write('start.sh', 'echo starting; exec docker-entrypoint.sh postgres >/dev/null');
+    const own = { entrypoint: ['sh', '/start.sh'], volumes: [...volumes, './start.sh:/start.sh:ro'] };
+    project.setStack('quiet', { db: { ...db, ...own } }, storageIn('/srv/quiet'));
     expect(await fail(`${UP} --only quiet`)).toMatch(/syntax error[^]*may be half set up/);
   });
 });

@@ -6,8 +6,7 @@ import type { ApiTask, ServiceSpec } from '../../../docker/types';
 import type { Cause } from '../../causes/cause';
 import { wasKilled } from '../../causes/container';
 import { HALF_SET_UP_FIX, writtenPlaces } from '../../data/half-set-up';
-import { type Inventory, mountedData, serviceNamed, workloadOf } from '../../data/inventory';
-import { isSetUpByEntrypoint, runsServer } from '../../data/paths';
+import { type Inventory, serviceNamed } from '../../data/inventory';
 import {
   contentOf,
   isOutOfReach,
@@ -21,21 +20,25 @@ import type { FirstTask, SetUp } from '../../releases/history';
 import type { ServerReading } from '../../releases/servers';
 import { isAnyJob } from '../mode';
 import type { SwarmSnapshot } from '../replicas';
-import { commandOf, hasContainer, isComplete, isCurrent, isEnded, lifeOf } from '../tasks';
+import { hasContainer, isComplete, isCurrent, isEnded, lifeOf } from '../tasks';
 import { isCrash } from './crashes';
+import { findDatabases } from './databases';
 import type { FirstStarts } from './first-start';
 import { isReadable } from './set-up-log';
 
 /** Lists the services that start on empty volumes or folders, and the earlier set-ups that still matter. */
-export function findSetUps({ specs, others, inventory, released }: FirstStarts, earlier: readonly SetUp[]): SetUp[] {
+export function findSetUps(
+  { specs, others, inventory, released }: FirstStarts,
+  earlier: readonly SetUp[],
+  swarm: SwarmSnapshot,
+): SetUp[] {
   const isReleased = (spec: ServiceSpec): boolean => released.some(({ Name }) => Name === spec.Name);
-  const inUse = inventory.services
-    .filter(({ Spec }) => isReleased(Spec))
-    .flatMap(({ Spec }) => databasePlaces(Spec, inventory));
-  const declared = [...specs, ...others].flatMap((spec) => databasePlaces(spec, inventory));
+  const running = inventory.services.map(({ Spec }) => Spec).filter(isReleased);
+  const inUse = [...findDatabases(running, inventory, swarm).values()].flat();
+  const databases = findDatabases([...specs, ...others], inventory, swarm);
   const added = [
-    ...specs.flatMap((spec) => setUpOf(spec, inventory, inUse, declared) ?? []),
-    ...others.flatMap((spec) => possibleSetUpOf(spec, inventory, inUse, isReleased(spec)) ?? []),
+    ...specs.flatMap((spec) => setUpOf(spec, inventory, { inUse, databases }) ?? []),
+    ...others.flatMap((spec) => possibleSetUpOf(spec, inventory, { inUse, databases }, isReleased(spec)) ?? []),
   ].filter(({ service }) => !earlier.some((setUp) => setUp.service === service && setUp.folders && isOpen(setUp)));
   const kept = earlier.filter((setUp) => isOpen(setUp) || isYetToStart(setUp, inventory));
   return [...kept.filter((setUp) => !added.some(({ service }) => service === setUp.service)), ...added];
@@ -51,20 +54,18 @@ function isYetToStart({ places, firstTasks = [] }: SetUp, { disks }: Inventory):
   return Object.entries(places).every(([node, own]) => own.every((one) => contentOf(one, disks.get(node)) !== 'files'));
 }
 
-/**
- * @param inUse the folders of released databases. Other folders that are out of reach may be empty
- * @param declared the folders of all databases of the deployment
- */
-function setUpOf(
-  spec: ServiceSpec,
-  inventory: Inventory,
-  inUse: readonly Place[],
-  declared: readonly Place[],
-): SetUp | undefined {
+interface DatabaseFolders {
+  /** Those of released databases. Other folders that are out of reach may be empty. */
+  inUse: readonly Place[];
+  /** Those of each database of the deployment, by its name. */
+  databases: ReadonlyMap<string, Place[]>;
+}
+
+function setUpOf(spec: ServiceSpec, inventory: Inventory, { inUse, databases }: DatabaseFolders): SetUp | undefined {
   if (isAnyJob(spec)) return undefined;
-  const folders = databasePlaces(spec, inventory);
+  const folders = databases.get(spec.Name) ?? [];
   const isDatabase = folders.length > 0;
-  const neighbours = declared.filter((folder) => !shareFiles([folder], folders));
+  const neighbours = [...databases.values()].flat().filter((folder) => !shareFiles([folder], folders));
   // The other volumes of a database are for dumps or logs.
   const isOwn = (place: Place): boolean =>
     folders.some((folder) => folder.source === place.source && isWithinPlace(folder, place)) &&
@@ -90,10 +91,10 @@ function setUpOf(
 function possibleSetUpOf(
   spec: ServiceSpec,
   inventory: Inventory,
-  inUse: readonly Place[],
+  { inUse, databases }: DatabaseFolders,
   isReleased: boolean,
 ): SetUp | undefined {
-  const folders = databasePlaces(spec, inventory).filter(({ isRemote }) => isRemote);
+  const folders = databases.get(spec.Name)?.filter(({ isRemote }) => isRemote) ?? [];
   const started = startedTasksOf(spec, inventory);
   const runsOn = (folder: Place): boolean => !started.every(isEnded) && inUse.some((one) => isSamePlace(folder, one));
   if (folders.every(runsOn)) return undefined;
@@ -104,15 +105,6 @@ function possibleSetUpOf(
 
 function outermost(places: readonly Place[]): Place[] {
   return places.filter((place) => !places.some((other) => other !== place && isWithinPlace(place, other)));
-}
-
-function databasePlaces(spec: ServiceSpec, inventory: Inventory): Place[] {
-  if (isAnyJob(spec) || !runsServer(commandOf(spec.TaskTemplate))) return [];
-  // An external volume is remote without a declaration.
-  const isRemote = (place: Place): boolean => [...inventory.disks.values()].some((disk) => isOutOfReach(place, disk));
-  return mountedData(workloadOf(spec, inventory), inventory.record.policies)
-    .filter(({ path, isOfImage }) => isOfImage && isSetUpByEntrypoint(path))
-    .map((place) => (isRemote(place) ? { ...place, isRemote: true } : place));
 }
 
 function startedTasksOf({ Name }: ServiceSpec, inventory: Inventory): ApiTask[] {

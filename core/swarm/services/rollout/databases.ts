@@ -1,0 +1,59 @@
+/** Tells the databases that set up an empty folder from the helpers that only use their images. */
+import type { ServiceSpec } from '../../../docker/types';
+import { placeAbove } from '../../data/image-volumes';
+import { type Inventory, mountedData, workloadOf } from '../../data/inventory';
+import { isSetUpByEntrypoint, runsClient, runsServer } from '../../data/paths';
+import { isOutOfReach, type Place, shareFiles } from '../../data/places';
+import { isRetried } from '../jobs';
+import { isAnyJob } from '../mode';
+import { stackOf } from '../refusals';
+import type { SwarmSnapshot } from '../replicas';
+import { commandOf } from '../tasks';
+
+/**
+ * Returns the folders of each database among the services of a stack, by the service's name. A command such as
+ * `/start.sh` may start the server or a helper, so its service only counts if no other service may be that server.
+ */
+export function findDatabases(
+  specs: readonly ServiceSpec[],
+  inventory: Inventory,
+  swarm: SwarmSnapshot,
+): Map<string, Place[]> {
+  const candidates = specs
+    .map((spec) => ({ spec, folders: possibleFolders(spec, inventory) }))
+    .filter(({ folders }) => folders.length > 0);
+  const databases = candidates.filter(({ spec, folders }) => {
+    if (runsServer(commandOf(spec.TaskTemplate))) return true;
+    const ofOthers = candidates.flatMap((other) => (other.spec === spec ? [] : other.folders));
+    return !shareFiles(folders, [...ofOthers, ...foldersOfOtherStacks(inventory, swarm)]);
+  });
+  return new Map(databases.map(({ spec, folders }) => [spec.Name, folders]));
+}
+
+function possibleFolders(spec: ServiceSpec, inventory: Inventory): Place[] {
+  const command = commandOf(spec.TaskTemplate);
+  const isServer = runsServer(command);
+  const isHelper = !isServer && (runsClient(command) || onlyWaits(command) || !isRetried(spec));
+  if (isAnyJob(spec) || isHelper) return [];
+  // An external volume is remote without a declaration.
+  const isRemote = (place: Place): boolean => [...inventory.disks.values()].some((disk) => isOutOfReach(place, disk));
+  // A helper gets the `VOLUME` of its image without asking for it, and mongosh writes its logs there.
+  const isMeant = (path: string): boolean => isServer || placeAbove(spec, path) !== undefined;
+  return mountedData(workloadOf(spec, inventory), inventory.record.policies)
+    .filter(({ path, isOfImage }) => isOfImage && isSetUpByEntrypoint(path) && isMeant(path))
+    .map((place) => (isRemote(place) ? { ...place, isRemote: true } : place));
+}
+
+/** True for a command that keeps a container running for `exec`. */
+function onlyWaits(command: readonly string[]): boolean {
+  const script = command.join(' ').replace(/^(\S*\/)?(ba)?sh( -c |$)/, '');
+  return /^((while \S+; do )?(\S*\/)?(tail|sleep) [^;&\n]*(; done)?)?$/.test(script.trim());
+}
+
+/** The images of other stacks aren't read, so only the paths of their mounts can tell. */
+function foldersOfOtherStacks({ record }: Inventory, { services }: SwarmSnapshot): Place[] {
+  return services
+    .filter(({ Spec }) => stackOf(Spec) !== record.stack)
+    .flatMap(({ Spec }) => mountedData({ spec: Spec }))
+    .filter(({ path }) => isSetUpByEntrypoint(path));
+}
