@@ -95,7 +95,7 @@ export interface ContainerSpec {
   Labels?: Record<string, string>;
   Mounts?: ApiMount[];
   Secrets?: { SecretID: string; SecretName: string; File?: { Name?: string } }[];
-  Configs?: { ConfigID: string; ConfigName: string; File?: object }[];
+  Configs?: { ConfigID: string; ConfigName: string; File?: { Name?: string } }[];
   User?: string;
   /** The period is in nanoseconds. */
   Healthcheck?: { Test?: readonly string[]; StartPeriod?: number };

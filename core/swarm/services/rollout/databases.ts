@@ -2,7 +2,7 @@
 import type { ServiceSpec } from '../../../docker/types';
 import { placeAbove } from '../../data/image-volumes';
 import { type Inventory, mountedData, workloadOf } from '../../data/inventory';
-import { isSetUpByEntrypoint, runsClient, runsServer } from '../../data/paths';
+import { isSetUpByEntrypoint, isWithin, runsClient, runsServer } from '../../data/paths';
 import { isOutOfReach, type Place, shareFiles } from '../../data/places';
 import { isRetried } from '../jobs';
 import { isAnyJob } from '../mode';
@@ -12,7 +12,8 @@ import { commandOf } from '../tasks';
 
 /**
  * Returns the folders of each database among the services of a stack, by the service's name. A command such as
- * `/start.sh` may start the server or a helper, so its service only counts if no other service may be that server.
+ * `/start.sh` may start the server or a helper, so its service only counts if no other service is as likely to be that
+ * server.
  */
 export function findDatabases(
   specs: readonly ServiceSpec[],
@@ -24,7 +25,11 @@ export function findDatabases(
     .filter(({ folders }) => folders.length > 0);
   const databases = candidates.filter(({ spec, folders }) => {
     if (runsServer(commandOf(spec.TaskTemplate))) return true;
-    const ofOthers = candidates.flatMap((other) => (other.spec === spec ? [] : other.folders));
+    const isAsLikely = (other: ServiceSpec): boolean =>
+      runsServer(commandOf(other.TaskTemplate)) || hasInitScripts(other) || !hasInitScripts(spec);
+    const ofOthers = candidates.flatMap((other) =>
+      other.spec !== spec && isAsLikely(other.spec) ? other.folders : [],
+    );
     return !shareFiles(folders, [...ofOthers, ...foldersOfOtherStacks(inventory, swarm)]);
   });
   return new Map(databases.map(({ spec, folders }) => [spec.Name, folders]));
@@ -37,11 +42,21 @@ function possibleFolders(spec: ServiceSpec, inventory: Inventory): Place[] {
   if (isAnyJob(spec) || isHelper) return [];
   // An external volume is remote without a declaration.
   const isRemote = (place: Place): boolean => [...inventory.disks.values()].some((disk) => isOutOfReach(place, disk));
-  // A helper gets the `VOLUME` of its image without asking for it, and mongosh writes its logs there.
-  const isMeant = (path: string): boolean => isServer || placeAbove(spec, path) !== undefined;
+  // A helper gets the `VOLUME` of its image without asking for it. MongoDB's is also the home of its shell.
+  const isMeant = (path: string): boolean =>
+    isServer || placeAbove(spec, path) !== undefined || (hasInitScripts(spec) && path !== '/data/db');
   return mountedData(workloadOf(spec, inventory), inventory.record.policies)
     .filter(({ path, isOfImage }) => isOfImage && isSetUpByEntrypoint(path) && isMeant(path))
     .map((place) => (isRemote(place) ? { ...place, isRemote: true } : place));
+}
+
+function hasInitScripts({ TaskTemplate: { ContainerSpec } }: ServiceSpec): boolean {
+  const { Mounts = [], Configs = [], Secrets = [] } = ContainerSpec ?? {};
+  const paths = [
+    ...Mounts.map(({ Target }) => Target),
+    ...[...Configs, ...Secrets].map(({ File }) => File?.Name ?? ''),
+  ];
+  return paths.some((path) => isWithin(path, '/docker-entrypoint-initdb.d'));
 }
 
 /** True for a command that keeps a container running for `exec`. */

@@ -21,6 +21,7 @@ const NO_SET_UP = [
   /==> \w+ (\w+ with )?persisted data/, // Bitnami
   /database is uninitialized and (superuser )?password/i,
   /^try '\S*mongod --help'/, // an option is wrong
+  /^pg_basebackup: (error: )?(could not (connect|translate)|connection to server)/, // a standby waits for its primary
   // The server is process 1 once it has replaced the entrypoint.
   / \[1\] (LOG|FATAL|PANIC): /,
   /[Ss]tarting .{0,200}as process 1\b/,

@@ -22,6 +22,7 @@ it.each([
   ['a wrong option of MongoDB', false, ['Unrecognized option: journal', "try 'mongod --help' for more information"]],
   ['an old processor', false, ['WARNING: MongoDB 5.0+ requires a CPU with AVX support', 'Illegal instruction']],
   ['another architecture', false, ['exec /usr/local/bin/docker-entrypoint.sh: exec format error']],
+  ['an early standby', false, ['pg_basebackup: error: could not translate host name "primary" to address']],
   ['root_squash', false, [CHOWN, CHOWN]],
   ['root_squash, and more work', undefined, [CHOWN, 'CREATE TABLE']],
   [

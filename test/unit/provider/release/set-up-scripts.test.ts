@@ -39,6 +39,15 @@ describe('a set-up that ends halfway fails the run', () => {
     expect(await outcomeOf(data.up())).toMatch(HALF);
   });
 
+  it.each([
+    ['beside a helper that may write', HELPER.volumes],
+    ['in the `VOLUME` of its image', []],
+  ])('with files in initdb.d, %s', async (_, own) => {
+    if (own.length > 0) data.others = { helper: HELPER };
+    const volumes = [...own, 'logs:/docker-entrypoint-initdb.d:ro'];
+    expect(await scene.upAndWrite(() => data.up({ volumes }))).toMatch(/app_db is removed again.*may be half set up/);
+  });
+
   it('beside a helper that only reads', async () => {
     data.others = { helper: { ...HELPER, volumes: [`data:${PGDATA}:ro`] } };
     expect(await scene.upAndWrite()).toMatch(HALF);
