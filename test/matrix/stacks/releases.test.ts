@@ -191,9 +191,9 @@ it('a rollback, from an older checkout', async () => {
   const before = await migrations();
   await git('checkout', 'HEAD~5');
   const { status, text, failed, longestWait } = await underLoad('rollback', 'production', 'shop');
-  expect(longestWait).toBeLessThan(PAUSE_MS);
   expect(await git('status', '--porcelain')).toBe('');
   await git('checkout', '-');
+  expect(longestWait).toBeLessThan(PAUSE_MS);
   expect(text).not.toContain('warning');
   expect([status, failed.site]).toEqual([0, 0]);
   expect(text).toMatch(/^3 \(current\) +20\S+Z +\w{7,} Release v6\n2 +20\S+Z +\w{7,} Release v2\n1 /m);
