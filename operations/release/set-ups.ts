@@ -76,7 +76,8 @@ export async function abandonSetUps(
   access: DataAccess,
   context: StepContext,
 ): Promise<void> {
-  const lines = await markHalfSetUp(left, watch, access, context);
+  const half = left.filter((open) => watch.mayLeaveHalf(open));
+  const lines = await markHalfSetUp(half, watch, access, context);
   if (lines.length > 0) context.warn(lines.join('\n  '));
   await watch.forget(left.map(({ service }) => service));
 }

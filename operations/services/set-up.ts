@@ -5,7 +5,6 @@ import { StepError, withFix } from '../../core/errors';
 import { allowingEmptyVolumes, allowsEmptyVolumes, upCommand } from '../../core/swarm/data/agreement';
 import { placeText } from '../../core/swarm/data/describe';
 import { serviceNamed } from '../../core/swarm/data/inventory';
-import { runsServer } from '../../core/swarm/data/paths';
 import { mayHaveFiles, type Place } from '../../core/swarm/data/places';
 import { isReady, nameOf } from '../../core/swarm/membership/nodes';
 import type { FirstTask, SetUp } from '../../core/swarm/releases/history';
@@ -30,13 +29,14 @@ import {
   SET_UP_LOG_LINES,
 } from '../../core/swarm/services/rollout/set-up-log';
 import { runningTasks } from '../../core/swarm/services/running-tasks';
-import { canonical, commandOf, isEnded } from '../../core/swarm/services/tasks';
+import { canonical, isEnded } from '../../core/swarm/services/tasks';
 import type { StepContext } from '../context';
 import { type DataAccess, NodeReader } from '../data/reader';
 import { tryServers } from '../health/network/servers';
 import { readHistory, recordSetUps } from '../stacks/history';
 import { readStack } from '../stacks/view';
 import { lastLogLines } from './diagnose';
+import { showsServer } from './server-signs';
 
 /** Pause between two looks at a running database, each of which starts processes on its node. */
 const LOOK_MS = 2000;
@@ -58,9 +58,11 @@ export function describeSetUps(awaited: readonly OpenSetUp[]): string {
   return `${awaited.map(({ service }) => service).join(', ')}: the database doesn’t listen yet`;
 }
 
-/** What the ports, the log and the files of a first task show. */
+/** What the ports, the log, the processes and the files of a first task show. */
 interface Signs
-  extends Pick<SetUpEvidence, 'showsEnd' | 'hasFiles' | 'isRemote'>, Pick<FirstTask, 'isServer' | 'hasBegun'> {
+  extends
+    Pick<SetUpEvidence, 'showsEnd' | 'hasFiles' | 'isRemote'>,
+    Pick<FirstTask, 'isServer' | 'hasBegun' | 'hasRunServer'> {
   /** True if its log shows that its remote folder was empty. Default: false. */
   wasEmpty?: boolean;
 }
@@ -99,8 +101,8 @@ export class SetUpWatch {
 
   /** Those under way, without the databases on remote volumes that show no sign of a set-up. */
   get begun(): OpenSetUp[] {
-    return this.underWay.filter(({ task }) => {
-      const { isRemote, hasFiles } = this.looks.get(task?.ID ?? '') ?? {};
+    return this.underWay.filter((open) => {
+      const { isRemote, hasFiles } = this.lastLookAt(open);
       return !isRemote || hasFiles;
     });
   }
@@ -109,12 +111,18 @@ export class SetUpWatch {
     return [...this.cutShort, ...this.begun];
   }
 
+  /** False for a task that still runs, and has started no server. */
+  mayLeaveHalf(open: OpenSetUp): boolean {
+    const { state, hasRunServer } = this.lastLookAt(open);
+    return state !== 'under way' || hasRunServer !== false;
+  }
+
   /** Says what a service is waited for; undefined unless its set-up may have begun. */
   describeWait(service: string): string | undefined {
     const open = this.begun.find((one) => one.service === service);
     if (!open) return undefined;
-    const { isRemote, hasBegun } = this.looks.get(open.task?.ID ?? '') ?? {};
-    return isRemote && !hasBegun ? 'not listening yet' : 'setting up its data';
+    const { isRemote, hasBegun, hasRunServer } = this.lastLookAt(open);
+    return hasRunServer === false || (isRemote && !hasBegun) ? 'not listening yet' : 'setting up its data';
   }
 
   /** Takes up the set-ups of a run that has failed or was interrupted. */
@@ -154,7 +162,7 @@ export class SetUpWatch {
     await this.record();
   }
 
-  private unfinishedError({ service, node, task }: OpenSetUp): StepError {
+  private unfinishedError({ service, node }: OpenSetUp): StepError {
     const { environment } = this.access;
     const subject = { machine: `stack ${this.stack}`, step: `waiting for ${service} to set up its data` };
     if (!isReady(node)) {
@@ -162,19 +170,19 @@ export class SetUpWatch {
       const fix = `bring ${nameOf(node)} back; to start empty: ${agreement}`;
       return new StepError({ ...subject, cause: `its node ${nameOf(node)} is down`, fix });
     }
-    const mayBeHelper = task !== undefined && !runsServer(commandOf(task.Spec));
     return new StepError({
       ...subject,
       cause: `it was not seen to listen within ${this.limitSeconds} s`,
       details: [
         `to follow the set-up: ${inspectCommand('logs', environment, service)}`,
         `to give it up, on a manager: docker service rm ${service}`,
-        ...(mayBeHelper
-          ? ['if it is no database: mount its volume with `:ro`, or give it up and mount it at another path']
-          : []),
       ],
       fix: OVERDUE_FIX,
     });
+  }
+
+  private lastLookAt({ task }: OpenSetUp): Partial<Look> {
+    return this.looks.get(task?.ID ?? '') ?? {};
   }
 
   private inState(wanted: SetUpState): OpenSetUp[] {
@@ -195,11 +203,13 @@ export class SetUpWatch {
     const firstTasks: FirstTask[] = [];
     const next = { ...setUp, firstTasks, earlierTasks: [...setUp.earlierTasks] };
     for (const first of firstTasksOf(setUp, swarm)) {
-      const state = first.isFinished ? 'finished' : await this.stateOf(first, setUp, swarm, pauseMs);
+      const isSettled = first.isFinished && this.looks.get(first.id)?.state !== 'idle';
+      const state = isSettled ? 'finished' : await this.stateOf(first, setUp, swarm, pauseMs);
       const look = this.looks.get(first.id);
-      const { isServer, hasBegun } = look ?? first;
+      const { isServer, hasBegun, hasRunServer } = look ?? first;
+      const isFinished = state !== 'under way' && state !== 'cut short';
       if (state === 'wrote nothing') next.earlierTasks.push(first.id);
-      else firstTasks.push({ ...first, isServer, hasBegun, isFinished: state === 'finished' || state === 'unproven' });
+      else firstTasks.push({ ...first, isServer, hasBegun, hasRunServer, isFinished });
       if (look?.state === 'wrote nothing' && hasBegun === false) next.hasEndedWithoutSetUp = true;
     }
     return next.earlierTasks.length > setUp.earlierTasks.length ? this.follow(next, swarm, pauseMs) : next;
@@ -220,7 +230,7 @@ export class SetUpWatch {
     const since = last?.since ?? Date.now();
     const evidence = { ...signs, task, isEarlier: this.earlier.has(first.id), watchedMs: Date.now() - since };
     const state = folders
-      ? judgeDatabase(evidence, this.limitSeconds, Date.now())
+      ? judgeDatabase({ ...evidence, wasIdle: last?.state === 'idle' }, this.limitSeconds, Date.now())
       : judgeOtherService(evidence, this.limitSeconds);
     if (setUp.isReleased && signs.wasEmpty && !first.hasBegun) {
       const text = `${service} has found ${open.places.map(placeText).join(' and ')} empty, and sets up a new database`;
@@ -240,7 +250,9 @@ export class SetUpWatch {
     setUp: SetUp,
     swarm: SwarmSnapshot,
   ): Promise<Signs> {
-    if (!isReady(node)) return { showsEnd: false, hasFiles: undefined, hasBegun: first.hasBegun };
+    // A task without a server may have started one since.
+    const known = { hasBegun: first.hasBegun, hasRunServer: first.hasRunServer === true || undefined };
+    if (!isReady(node)) return { ...known, showsEnd: false, hasFiles: undefined };
     const { folders = [] } = setUp;
     const { onManager, machineOf } = this.access;
     const { signal } = this.context;
@@ -250,11 +262,22 @@ export class SetUpWatch {
     const log = task ? await lastLogLines(task.ID, { onManager, signal }, SET_UP_LOG_LINES) : [];
     const isServer = listensAsDatabase(server?.reading) || reportsEndOfSetUp(log);
     const showsEnd = isServer || listensForOthers(server?.reading);
-    if (!folders.some(({ isRemote }) => isRemote))
-      return { showsEnd, isServer, hasFiles: showsEnd ? undefined : await this.hasFiles(node, folders) };
     const hasBegun = first.hasBegun === true || reportsStartOfSetUp(log);
-    const hasFiles = hasBegun ?? mayHaveBegun(first, setUp, log);
-    return { showsEnd, isServer, isRemote: true, hasBegun, hasFiles, wasEmpty: reportsEmptyFolder(log) };
+    const files = folders.some(({ isRemote }) => isRemote)
+      ? {
+          isRemote: true,
+          hasBegun,
+          hasFiles: hasBegun ?? mayHaveBegun(first, setUp, log),
+          wasEmpty: reportsEmptyFolder(log),
+        }
+      : { hasFiles: showsEnd ? undefined : await this.hasFiles(node, folders) };
+    const signs = { ...files, showsEnd, isServer, hasRunServer: hasBegun === true || known.hasRunServer };
+    const mayBeHelper = !showsEnd && signs.hasFiles === true && !signs.hasRunServer && hasBegun === undefined;
+    if (!mayBeHelper) return signs;
+    return {
+      ...signs,
+      hasRunServer: await showsServer({ first, setUp, node }, swarm, { onManager, machineOf, signal }),
+    };
   }
 
   private async readOtherService({ task, node, places }: OpenSetUp): Promise<Signs> {

@@ -50,11 +50,16 @@ export interface Release {
   excusedTasks?: string[];
 }
 
+export interface DatabaseFolder extends Place {
+  /** In the container. */
+  path: string;
+}
+
 /** A service that starts on empty volumes or folders. */
 export interface SetUp {
   service: string;
   /** The folders within `places` where its image sets up a database before it opens a port. Absent for other services. */
-  folders?: Place[];
+  folders?: DatabaseFolder[];
   /** True if it has worked before. Only for a remote volume. Default: false. */
   expectsData?: boolean;
   /** True if a task of it has ended without beginning a set-up. Only for a remote volume. Default: false. */
@@ -81,6 +86,8 @@ export interface FirstTask {
   isServer?: boolean;
   /** True if its log has reported the start of a set-up. Only read for a remote volume. Default: false. */
   hasBegun?: boolean;
+  /** Whether its log, processes or files have shown the server of a database. Default: unknown. */
+  hasRunServer?: boolean;
 }
 
 export interface History {

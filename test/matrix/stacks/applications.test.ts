@@ -217,4 +217,19 @@ describe('on a volume that only containers mount, as with NFS', () => {
     project.setStack('quiet', { db: { ...db, ...own } }, storageIn('/srv/quiet'));
     expect(await fail(`${UP} --only quiet`)).toMatch(/syntax error[^]*may be half set up/);
   });
+
+  it('a helper on a new folder passes, and so does a script that exits before it starts its server', async () => {
+    await machines.run(1, 'for one in late dumps; do cd /srv && mkdir -p $one/lower $one/files $one/work; done');
+    const firstTry = '[ -e /tries/one ] || { touch /tries/one; echo not yet; exit 1; }';
+    project.write('late.sh', `${firstTry}; exec docker-entrypoint.sh postgres >/dev/null 2>&1`);
+    project.write('dump.sh', `while true; do date | tee ${DATA}/dump; sleep 30; done`);
+    const script = { ...db, entrypoint: ['sh', '/start.sh'], healthcheck: undefined };
+    const services = {
+      db: { ...script, volumes: [`data:${DATA}`, 'tries:/tries', './late.sh:/start.sh:ro'] },
+      helper: { ...script, volumes: [`dumps:${DATA}`, './dump.sh:/start.sh:ro'] },
+    };
+    project.setStack('late', services, { ...storageIn('/srv/late'), dumps: storageIn('/srv/dumps').data, tries: {} });
+    await succeed(`${UP} --only late`);
+    expect(await succeed('npx pulumi-swarm exec late_db -- psql -U postgres -c "SELECT 4711"')).toContain('4711');
+  });
 });

@@ -1,9 +1,10 @@
-/** Tells the databases that set up an empty folder from the helpers that only use their images. */
+/** Chooses the services to follow as databases. Their tasks may still prove to be helpers (server-signs.ts). */
 import type { ServiceSpec } from '../../../docker/types';
 import { placeAbove } from '../../data/image-volumes';
 import { type Inventory, mountedData, workloadOf } from '../../data/inventory';
 import { isSetUpByEntrypoint, isWithin, runsClient, runsServer } from '../../data/paths';
 import { isOutOfReach, type Place, shareFiles } from '../../data/places';
+import type { DatabaseFolder } from '../../releases/history';
 import { isRetried } from '../jobs';
 import { isAnyJob } from '../mode';
 import { stackOf } from '../refusals';
@@ -19,10 +20,11 @@ export function findDatabases(
   specs: readonly ServiceSpec[],
   inventory: Inventory,
   swarm: SwarmSnapshot,
-): Map<string, Place[]> {
+): Map<string, DatabaseFolder[]> {
   const candidates = specs
     .map((spec) => ({ spec, folders: possibleFolders(spec, inventory) }))
     .filter(({ folders }) => folders.length > 0);
+  const ofOtherStacks = foldersOfOtherStacks(inventory, swarm);
   const databases = candidates.filter(({ spec, folders }) => {
     if (runsServer(commandOf(spec.TaskTemplate))) return true;
     const isAsLikely = (other: ServiceSpec): boolean =>
@@ -30,12 +32,12 @@ export function findDatabases(
     const ofOthers = candidates.flatMap((other) =>
       other.spec !== spec && isAsLikely(other.spec) ? other.folders : [],
     );
-    return !shareFiles(folders, [...ofOthers, ...foldersOfOtherStacks(inventory, swarm)]);
+    return !shareFiles(folders, [...ofOthers, ...ofOtherStacks]);
   });
   return new Map(databases.map(({ spec, folders }) => [spec.Name, folders]));
 }
 
-function possibleFolders(spec: ServiceSpec, inventory: Inventory): Place[] {
+function possibleFolders(spec: ServiceSpec, inventory: Inventory): DatabaseFolder[] {
   const command = commandOf(spec.TaskTemplate);
   const isServer = runsServer(command);
   const isHelper = !isServer && (runsClient(command) || onlyWaits(command) || !isRetried(spec));

@@ -16,7 +16,7 @@ import {
   type Place,
   shareFiles,
 } from '../../data/places';
-import type { FirstTask, SetUp } from '../../releases/history';
+import type { DatabaseFolder, FirstTask, SetUp } from '../../releases/history';
 import type { ServerReading } from '../../releases/servers';
 import { isAnyJob } from '../mode';
 import type { SwarmSnapshot } from '../replicas';
@@ -58,7 +58,7 @@ interface DatabaseFolders {
   /** Those of released databases. Other folders that are out of reach may be empty. */
   inUse: readonly Place[];
   /** Those of each database of the deployment, by its name. */
-  databases: ReadonlyMap<string, Place[]>;
+  databases: ReadonlyMap<string, DatabaseFolder[]>;
 }
 
 function setUpOf(spec: ServiceSpec, inventory: Inventory, { inUse, databases }: DatabaseFolders): SetUp | undefined {
@@ -117,15 +117,27 @@ function hasStarted(task: ApiTask): boolean {
   return hasContainer(task) && (isEnded(task) || ['starting', 'running'].includes(task.Status.State));
 }
 
-/** Returns the recorded first tasks, and those of the replicas that have started since. */
-export function firstTasksOf(setUp: SetUp, swarm: SwarmSnapshot): FirstTask[] {
+/** The oldest first. */
+function newTasksOf(setUp: SetUp, swarm: SwarmSnapshot): ApiTask[] {
   const service = serviceNamed(setUp.service, swarm);
-  const firstTasks = [...(setUp.firstTasks ?? [])];
-  const started = swarm.tasks
+  return swarm.tasks
     .filter((task) => task.ServiceID === service?.ID && isCurrent(task, service))
     .filter((task) => hasStarted(task) && !setUp.earlierTasks.includes(task.ID))
     .sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt));
-  for (const { ID: id, Slot: slot, NodeID: nodeId = '' } of started)
+}
+
+/** Lists the tasks that have started on the volumes of a first task after it, the oldest first. */
+export function successorsOf({ id, slot, nodeId }: FirstTask, setUp: SetUp, swarm: SwarmSnapshot): ApiTask[] {
+  const mayMove = slot !== undefined && setUp.folders?.every(({ isRemote }) => isRemote) === true;
+  const tasks = newTasksOf(setUp, swarm).filter(({ Slot, NodeID }) => Slot === slot && (mayMove || NodeID === nodeId));
+  // Swarm forgets the oldest tasks first.
+  return tasks.slice(tasks.findIndex(({ ID }) => ID === id) + 1);
+}
+
+/** Returns the recorded first tasks, and those of the replicas that have started since. */
+export function firstTasksOf(setUp: SetUp, swarm: SwarmSnapshot): FirstTask[] {
+  const firstTasks = [...(setUp.firstTasks ?? [])];
+  for (const { ID: id, Slot: slot, NodeID: nodeId = '' } of newTasksOf(setUp, swarm))
     if (setUp.places[nodeId] && !firstTasks.some((first) => first.slot === slot && first.nodeId === nodeId))
       firstTasks.push({ id, slot, nodeId });
   return firstTasks;
@@ -164,7 +176,7 @@ export function listensAsDatabase(reading: ServerReading | undefined): boolean {
 }
 
 /** What was seen of a first task. */
-export interface SetUpEvidence {
+export interface SetUpEvidence extends Pick<FirstTask, 'hasRunServer'> {
   /** Undefined if swarm has forgotten it, as after the removal of its service. */
   task: ApiTask | undefined;
   /** True if it has started before this run. */
@@ -177,34 +189,36 @@ export interface SetUpEvidence {
   hasFiles: boolean | undefined;
   /** True if its folders can't be inspected. `hasFiles` then says whether it has begun a set-up. Default: false. */
   isRemote?: boolean;
+  /** True if it was `idle` at the last look. Default: false. */
+  wasIdle?: boolean;
 }
 
 /**
  * - `wrote nothing`: the task has ended, and the next one is the first.
+ * - `idle`: the task seems to be a helper, so nothing waits for it. It may yet start a server while the run lasts.
  * - `unproven`: nothing shows the end of the set-up, but the task is old enough to have data of users.
  */
-export type SetUpState = 'finished' | 'under way' | 'cut short' | 'wrote nothing' | 'unproven';
+export type SetUpState = 'finished' | 'under way' | 'cut short' | 'wrote nothing' | 'idle' | 'unproven';
 
-/** A database writes its first file within seconds. Other programs only use its image, as for dumps. */
-const FIRST_FILE_MS = 60_000;
+/** A database starts its server within seconds. Other programs only use its image, as for dumps. */
+const SERVER_START_MS = 60_000;
 
 /** As long as a health check waits at a first start. */
 const LONGEST_SET_UP_MS = 3_600_000;
 
 /** @param now milliseconds since 1970 */
-export function judgeDatabase(
-  { task, isEarlier, showsEnd, watchedMs, hasFiles, isRemote }: SetUpEvidence,
-  limitSeconds: number,
-  now: number,
-): SetUpState {
+export function judgeDatabase(evidence: SetUpEvidence, limitSeconds: number, now: number): SetUpState {
+  const { task, isEarlier, showsEnd, watchedMs, hasRunServer, isRemote, wasIdle } = evidence;
+  const hasFiles = hasRunServer !== false && evidence.hasFiles;
   if (showsEnd) return 'finished';
+  if (wasIdle && !hasRunServer) return task && !isEnded(task) ? 'idle' : 'finished';
   if (task?.Status.Err?.includes('starting container failed')) return 'wrote nothing';
   if (hasFiles === undefined) return 'under way';
   if (!task) return hasFiles ? 'cut short' : 'wrote nothing';
   const life = isEnded(task) ? lifeOf(task) : now - Date.parse(task.CreatedAt);
   if (hasFiles && isEarlier && life > Math.max(LONGEST_SET_UP_MS, limitSeconds * 1000)) return 'unproven';
   if (isEnded(task)) return hasFiles || (wasKilled(task) && !isEarlier && !isRemote) ? 'cut short' : 'wrote nothing';
-  return !hasFiles && watchedMs > Math.min(FIRST_FILE_MS, (limitSeconds * 1000) / 2) ? 'finished' : 'under way';
+  return !hasFiles && watchedMs > Math.min(SERVER_START_MS, (limitSeconds * 1000) / 2) ? 'idle' : 'under way';
 }
 
 /** Only a kill counts for a service that is no database: if it exits, it has usually been waiting for another service. */

@@ -23,6 +23,7 @@ interface Call {
   /** Parsed JSON, or the text of an archive. */
   body: unknown;
   headers: IncomingMessage['headers'];
+  response: ServerResponse;
 }
 
 /** Creates the server of an engine. It doesn't listen: connections are passed to it as events. */
@@ -60,6 +61,7 @@ async function serve(
       filters,
       body,
       headers,
+      response,
     });
     await simulation.faults.after(machine, route);
     response.end(answer === undefined || Buffer.isBuffer(answer) ? answer : JSON.stringify(answer));

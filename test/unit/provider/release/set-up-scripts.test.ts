@@ -1,7 +1,9 @@
 /** The image of a database with a script of the user as its command, on a simulated swarm. */
+import { setTimeout } from 'node:timers/promises';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { type DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { HALF, outcomeOf, SetUpScene } from '../../../support/simulation/data/set-up-scene';
+import { Refusal } from '../../../support/simulation/docker/refusal';
 import { StackRun } from '../../../support/simulation/stack-run';
 
 jest.mock('node:timers/promises', () =>
@@ -78,15 +80,98 @@ describe('a helper needn’t listen', () => {
     expect(await outcomeOf(data.up(more))).toBe('passed');
   });
 
-  it('once it has the `:ro` that the error names', async () => {
-    data.inputs = { convergeTimeoutSeconds: 20 };
-    expect(await outcomeOf(data.up(HELPER))).toContain('with `:ro`');
-    expect(await outcomeOf(data.up({ volumes: [`data:${PGDATA}:ro`] }))).toBe('passed');
-  });
-
   it('if its database is in another stack', async () => {
     await data.up();
     const text = JSON.stringify({ services: { helper: HELPER }, volumes: ON_NFS });
     expect(await outcomeOf(new StackRun(data.app.scene, 'other').up(text))).toBe('passed');
+  });
+});
+
+describe.each([
+  ['a local volume', { data: {} }],
+  ['NFS', ON_NFS],
+])('on %s, the task shows what a script is', (_, volumes) => {
+  const refuse = (request: RegExp): void => {
+    data.app.scene.simulation.faults.add({ request, times: Infinity, refusal: new Refusal(500, 'failed') });
+  };
+  /** The simulated nodes don't share their NFS volumes. */
+  const write = (file: string): void => {
+    for (const machine of data.app.scene.simulation.machines)
+      machine.containerWith('app_data')?.write(`${PGDATA}/${file}`);
+  };
+
+  beforeEach(() => {
+    data.app.volumes = volumes;
+    data.db = { ...data.db, entrypoint: '/start.sh' };
+    for (const image of ['postgres:16', 'postgres:17']) scene.workload.processes.set(image, ['sh', 'sleep']);
+  });
+
+  it.each(['/backup.sh', '/entrypoint.sh', undefined])(
+    'a lone helper that writes passes, with the command %s',
+    async (command) => {
+      data.db = { ...HELPER, command };
+      expect(await scene.upAndWrite()).toBe('passed');
+    },
+  );
+
+  it('a script may write and exit before it starts its server', async () => {
+    scene.breakScript();
+    expect(await scene.upAndWrite()).toBe('passed');
+  });
+
+  it('a helper is not marked when it is removed after a failed run', async () => {
+    data.db = HELPER;
+    await scene.leaveUnwatched();
+    await data.app.run.down();
+    expect(await outcomeOf(data.up())).toBe('passed');
+  });
+
+  it('a helper passes on a node without `ps`', async () => {
+    refuse(/\/top$/);
+    expect(await scene.upAndWrite(() => data.up(HELPER))).toBe('passed');
+  });
+
+  it('an end fails the run if the files can’t be read', async () => {
+    refuse(/\/archive$/);
+    scene.breakScript();
+    expect(await scene.upAndWrite()).toMatch(HALF);
+  });
+
+  it.each([
+    ['The files belonging to this database system', /^passed$/],
+    ['Skipping', /may be half set up/],
+  ])('after an unwatched end, the next task’s log decides: %s', async (log, outcome) => {
+    scene.breakScript();
+    await scene.leaveUnwatched();
+    await scene.pass(120);
+    write('PG_VERSION');
+    for (const { ID } of scene.workload.list().filter(({ Status }) => Status.State === 'running'))
+      scene.workload.logs.set(ID, log);
+    expect(await outcomeOf(data.up())).toMatch(outcome);
+  });
+
+  it('a set-up that begins and ends between two looks fails the run', async () => {
+    scene.breakScript();
+    const { ending } = await scene.startAndWrite();
+    write('PG_VERSION');
+    expect(await ending).toMatch(HALF);
+  });
+
+  it('a server that was seen once counts, wherever it has put its files', async () => {
+    scene.breakScript();
+    scene.workload.processes.set('postgres:17', ['sh', 'initdb']);
+    const { ending } = await scene.startAndWrite();
+    await setTimeout(10_000);
+    scene.workload.processes.set('postgres:17', ['sh']);
+    expect(await ending).toMatch(HALF);
+  });
+
+  it('a set-up that begins after the first minute fails the run that still waits', async () => {
+    scene.workload.setUpTimes.set('postgres:17', 120_000);
+    scene.workload.endings.set('postgres:17', [{ after: 100_000, status: 3 }]);
+    const { ending } = await scene.startAndWrite(() => data.up({ healthcheck: { test: 'pg_isready' } }));
+    await setTimeout(80_000);
+    write('PG_VERSION');
+    expect(await ending).toMatch(HALF);
   });
 });
