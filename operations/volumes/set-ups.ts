@@ -2,7 +2,7 @@
 import { commandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { firstLineOf } from '../../core/errors';
-import { remoteMarker } from '../../core/swarm/data/places';
+import { remoteMarker, shareOf } from '../../core/swarm/data/places';
 import { stackOf } from '../../core/swarm/services/refusals';
 import { type Handover, refusal } from '../../core/swarm/volumes/handover';
 import { isLocal } from '../../core/swarm/volumes/local';
@@ -40,11 +40,11 @@ export async function unmarkRemote(
   const [own] = await swarm.volumesOn([target]);
   const copy = own?.volumes.find(({ Name }) => Name === source);
   if (!copy || isLocal(copy)) return;
+  const share = shareOf(copy);
+  const { path } = remoteMarker({ kind: 'volume', source, share });
   // Another device may be a disk of each node.
-  const isShared = /^(nfs|cifs)/.test(copy.Options?.type ?? '');
-  const { path } = remoteMarker({ kind: 'volume', source });
-  for (const { node, volumes } of await swarm.volumesOn(isShared ? nodes : [target])) {
-    if (!volumes.some(({ Name }) => Name === source)) continue;
+  for (const { node, volumes } of await swarm.volumesOn(share === undefined ? [target] : nodes)) {
+    if (!volumes.some((volume) => shareOf(volume) === share)) continue;
     try {
       await runOnFiles((await swarm.connect(node)).ssh, 'unmark_remote', [path], context.signal);
     } catch (error) {

@@ -7,6 +7,7 @@ import { nameOf } from '../membership/nodes';
 import { removeCommand } from '../volumes/advice';
 import { placeText } from './describe';
 import { type Inventory, mountedData, workloadOf } from './inventory';
+import { isWithin } from './paths';
 import {
   copiesOf,
   type Disk,
@@ -16,6 +17,8 @@ import {
   type Marker,
   nameOfPlace,
   type Place,
+  shareOf,
+  storageOf,
 } from './places';
 
 export interface HalfSetUp {
@@ -46,7 +49,14 @@ export function writtenPlaces(specs: readonly ServiceSpec[], inventory: Inventor
 
 /** True if these services keep files in one of the places. A mount of the folder above doesn't count. */
 export function writesWithin(specs: readonly ServiceSpec[], places: readonly Place[], inventory: Inventory): boolean {
-  return writtenPlaces(specs, inventory).some((written) => places.some((place) => isWithinPlace(written, place)));
+  const storage = (place: Place): string => {
+    // An external volume has no declaration.
+    const [copy] = [...inventory.disks.values()].flatMap((disk) => copiesOf(place.source, disk));
+    return storageOf(copy ? { ...place, share: shareOf(copy) } : place);
+  };
+  return writtenPlaces(specs, inventory).some((written) =>
+    places.some((place) => isWithinPlace(written, place) || isWithin(storage(written), storage(place))),
+  );
 }
 
 /** Lists the places of these services that an earlier deployment has marked. */
@@ -73,6 +83,11 @@ export function describeHalfSetUp(
     cause: `${places} may be half set up, as the first task there has ended early: a database would start without its users or tables`,
     fixes: found.flatMap((one) => fixesFor(one, environment)),
   };
+}
+
+/** True for a line of the `fixes` of {@link describeHalfSetUp}. */
+export function isHalfSetUpFix(line: string): boolean {
+  return /^ *to (repeat the set-up|use the files as they are),/.test(line);
 }
 
 function fixesFor(found: HalfSetUp, environment: string): string[] {

@@ -16,6 +16,8 @@ export interface Place {
   device?: string;
   /** True for a volume that is declared with other storage, such as NFS. */
   isRemote?: true;
+  /** For a volume that is declared on NFS or CIFS: its server and folder. */
+  share?: string;
 }
 
 /**
@@ -58,7 +60,21 @@ export function placeIn({ Type, Source, Target, VolumeOptions }: ApiMount, path 
   const { Name: Driver, Options } = VolumeOptions?.DriverConfig ?? {};
   const device = boundFolder({ Options });
   const isRemote = (!isLocal({ Driver, Options }) && device === undefined) || undefined;
-  return { kind: 'volume', source: Source, subpath, device, isRemote };
+  return { kind: 'volume', source: Source, subpath, device, isRemote, share: shareOf({ Options }) };
+}
+
+/** Returns the server and folder of a volume on NFS or CIFS, such as `nas/srv/data`. */
+export function shareOf({ Options }: Partial<Pick<ApiVolume, 'Options'>>): string | undefined {
+  const { type = '', o = '', device = '' } = Options ?? {};
+  const [, ofCifs, ofNfs, folder] = /^(?:\/\/([^/]+)|([^/]*):)?(\/.*)$/.exec(device) ?? [];
+  if (!/^(nfs|cifs)/.test(type) || folder === undefined) return undefined;
+  const server = /(?:^|,)addr=([^,]+)/.exec(o)?.[1] ?? ofCifs ?? ofNfs ?? '';
+  return `${server}${normalPath(folder)}`.replace(/\/$/, '');
+}
+
+/** Returns the same text for volumes with different names that are declared on the same folder. */
+export function storageOf(place: Place): string {
+  return nameOfPlace({ ...place, source: place.share ?? place.device ?? place.source });
 }
 
 /** Returns the folder of the node that a volume stands for by its option `o: bind`. */
@@ -180,7 +196,11 @@ export interface Marker {
  */
 export function halfSetUpMarkers(place: Place, disk: Disk | undefined): Marker[] {
   if (!disk) return [];
-  if (isOutOfReach(place, disk)) return [remoteMarker(place)];
+  if (isOutOfReach(place, disk)) {
+    const copies = copiesOf(place.source, disk);
+    const shares = new Set(copies.length > 0 ? copies.map(shareOf) : [place.share]);
+    return [...shares].map((share) => remoteMarker({ ...place, share }));
+  }
   return (rootsOf(place, disk) ?? []).map((root) => ({
     root,
     path: posix.join(root, place.subpath ?? '', HALF_SET_UP),
@@ -189,5 +209,5 @@ export function halfSetUpMarkers(place: Place, disk: Disk | undefined): Marker[]
 
 export function remoteMarker(place: Place): Marker {
   const root = '/var/lib';
-  return { root, path: `${root}/${HALF_SET_UP}.${encodeURIComponent(nameOfPlace(place))}` };
+  return { root, path: `${root}/${HALF_SET_UP}.${encodeURIComponent(storageOf({ ...place, device: undefined }))}` };
 }

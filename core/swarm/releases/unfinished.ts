@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { stripVTControlCharacters } from 'node:util';
 import type { ApiSwarmFile } from '../../docker/types';
 import { printable } from '../../text/printable';
+import { isHalfSetUpFix } from '../data/half-set-up';
 
 /** Label of the record; its value is the version of the format. */
 export const UNFINISHED_LABEL = 'pulumi-swarm.unfinished';
@@ -91,7 +92,9 @@ export function causeIn(error: string): string {
   const [heading = '', ...rest] = stripVTControlCharacters(error)
     .trim()
     .replace(/\n {2}fix: [^]*/, '')
-    .split('\n');
+    .split('\n')
+    // Advice to delete files must not outlast their mark.
+    .filter((line) => !isHalfSetUpFix(line));
   const causes = heading.includes(': ') ? [] : rest.map((line) => line.replace(/^ {2}/, ''));
   // The heading of a failed release would only repeat that of `status`.
   const lines = causes.length > 0 && heading.endsWith(' has failed') ? causes : [heading, ...causes];

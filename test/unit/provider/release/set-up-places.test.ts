@@ -83,6 +83,20 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     expect(await outcomeOf(data.up())).toMatch(HALF);
   });
 
+  it.each(['watched', 'unwatched'])('another volume on the same folder is refused after an end, %s', async (how) => {
+    scene.breakScript();
+    if (how === 'watched') expect(await outcomeOf(data.up())).toMatch(HALF);
+    else await scene.leaveUnwatched();
+    await scene.pass(120);
+    data.app.volumes = { renamed: { driver_opts: { ...NFS, device: ':/srv/' } } };
+    const rename = (): Promise<string> => outcomeOf(data.up({ volumes: [`renamed:${PGDATA}`] }));
+    expect(await rename()).toContain('may be half set up');
+    const again = await rename();
+    expect(again).toContain('may be half set up');
+    scene.removeMark(again);
+    expect(await rename()).toBe('passed');
+  });
+
   it('a restore through another node ends the mark', async () => {
     scene.breakScript();
     expect(await outcomeOf(data.up())).toMatch(HALF);
