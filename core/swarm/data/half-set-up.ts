@@ -32,7 +32,9 @@ export interface HalfSetUp {
 export function halfSetUpOn(node: ApiNode, place: Place, disk: Disk | undefined): HalfSetUp {
   const markers = halfSetUpMarkers(place, disk);
   if (!disk || !isOutOfReach(place, disk)) return { place, node, markers };
-  const { type, device } = copiesOf(place.source, disk)[0]?.Options ?? {};
+  const [copy] = copiesOf(place.source, disk);
+  if (!copy && place.share !== undefined) return { place, node, markers, remote: `the folder ${storageOf(place)}` };
+  const { type, device } = copy?.Options ?? {};
   // The options of other storage may have a password.
   const remote =
     device && type?.startsWith('nfs')

@@ -92,7 +92,7 @@ describe.each([{ driver_opts: NFS }, { external: true, name: 'app_data' }])('on 
     const rename = (): Promise<string> => outcomeOf(data.up({ volumes: [`renamed:${PGDATA}`] }));
     expect(await rename()).toContain('may be half set up');
     const again = await rename();
-    expect(again).toContain('may be half set up');
+    expect(again).toContain('if the folder /srv was empty before');
     scene.removeMark(again);
     expect(await rename()).toBe('passed');
   });
