@@ -1,6 +1,7 @@
 /** Creates the files that `init` writes. */
 import { isIP } from 'node:net';
 import { page } from '../../../core/command-line';
+import { checkAddress } from '../../../core/swarm/rules';
 import { yamlText } from '../../../core/swarm/takeover/harm';
 import { PROGRAMS } from '../pulumi/program';
 import { IGNORED } from './gitignore';
@@ -119,8 +120,8 @@ function existingMachines({ managers, workers, user, key, sudo, hasOpenSsh }: Pr
   const names = nodeNamesFor([...managers, ...workers]);
   const nodes = [...managers, ...workers].map((at, index) => {
     const role = index < managers.length ? 'manager' : 'worker';
-    // Behind one-to-one NAT, a public address isn't the machine's own. Preflight then chooses the private one.
-    const setting = isIP(at) && !mayBePublic(at) ? 'address' : 'host';
+    // Neither the loopback address of a tunnel nor a public address behind NAT is the machine's own. Preflight then chooses.
+    const setting = checkAddress(at, '').length === 0 && !mayBePublic(at) ? 'address' : 'host';
     return `      - name: ${names[index] ?? ''}\n        role: ${role}\n        ${setting}: ${at}`;
   });
   const login = [

@@ -43,6 +43,15 @@ it('init asks nothing if the command line names the managers', async () => {
   expect(await init([], '--managers', 'a')).toEqual(['manager a']);
 });
 
+it.each([
+  ['10.0.0.1', 'address'],
+  ['127.0.0.1', 'host'],
+  ['::1', 'host'],
+])('init writes %s as the `%s` of its node', async (at, key) => {
+  await init([], '--managers', at);
+  expect(read('Pulumi.production.yaml')).toContain(` ${key}: ${at}\n`);
+});
+
 it('without a terminal or options, init writes an example of three nodes', async () => {
   expect(await init(undefined)).toEqual(['manager 192.0.2.11', 'worker 192.0.2.12', 'worker 192.0.2.13']);
 });
