@@ -13,7 +13,7 @@ import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
 import { type DataAccess, NodeReader } from '../data/reader';
 import { diagnosisLines, lastLogLines } from '../services/diagnose';
-import { describeSetUps, type OpenSetUp, type SetUpWatch } from '../services/set-up';
+import { type OpenSetUp, type SetUpWatch } from '../services/set-up';
 import { readHistory } from '../stacks/history';
 import { removeService } from '../stacks/services';
 import { readStack } from '../stacks/view';
@@ -45,7 +45,7 @@ export async function settleEarlierSetUps(
     if (awaited.length === 0) return { done: true };
     watch.assertCanFinish(awaited, deadline);
     await watch.refresh();
-    return { pending: describeSetUps(awaited) };
+    return { pending: watch.describePending(awaited) };
   });
   const left = watch.unfinished.filter((open) => !isNeeded(open) && isTouched(open));
   await abandonSetUps(left, watch, access, context);

@@ -54,10 +54,6 @@ export interface OpenSetUp {
   places: readonly Place[];
 }
 
-export function describeSetUps(awaited: readonly OpenSetUp[]): string {
-  return `${awaited.map(({ service }) => service).join(', ')}: the database doesn’t listen yet`;
-}
-
 /** What the ports, the log, the processes and the files of a first task show. */
 interface Signs
   extends
@@ -123,6 +119,15 @@ export class SetUpWatch {
     if (!open) return undefined;
     const { isRemote, hasBegun, hasRunServer } = this.lastLookAt(open);
     return hasRunServer === false || (isRemote && !hasBegun) ? 'not listening yet' : 'setting up its data';
+  }
+
+  /** Says why the release waits. */
+  describePending(awaited: readonly OpenSetUp[]): string {
+    const databases = awaited.filter((open) => this.lastLookAt(open).hasRunServer);
+    const names = (setUps: readonly OpenSetUp[]): string => setUps.map(({ service }) => service).join(', ');
+    return databases.length > 0
+      ? `${names(databases)}: the database doesn’t listen yet`
+      : `${names(awaited)}: a database may still start`;
   }
 
   /** Takes up the set-ups of a run that has failed or was interrupted. */

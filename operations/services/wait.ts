@@ -20,7 +20,6 @@ import { readStack } from '../stacks/view';
 import { diagnose, type Investigation } from './diagnose';
 import type { FirstStartWatch } from './first-start';
 import type { ServerWatch } from './server-watch';
-import { describeSetUps } from './set-up';
 import { markUnhealthy } from './unhealthy';
 
 export interface ServicesToWaitFor extends ProgressOptions {
@@ -99,7 +98,7 @@ export async function waitForServices(
       setUpDeadline ??= Date.now() + terms.limitSeconds * 1000;
       servers?.restartClock();
       setUps.assertCanFinish(setUps.underWay, setUpDeadline);
-      return { pending: describeSetUps(setUps.underWay) };
+      return { pending: setUps.describePending(setUps.underWay) };
     }
     return servers ? servers.judge(ofTasks.done) : ofTasks;
   });

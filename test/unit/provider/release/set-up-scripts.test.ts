@@ -114,6 +114,16 @@ describe.each([
     },
   );
 
+  it.each([
+    ['sleep', 'app_db: a database may still start'],
+    ['postgres', 'app_db: the database doesn’t listen yet'],
+  ])('with the process %s, the wait is shown as: %s', async (name, text) => {
+    scene.workload.processes.set('postgres:17', [name]);
+    scene.workload.setUpTimes.set('postgres:17', 40_000);
+    await scene.upAndWrite();
+    expect(data.app.scene.statuses.findLast((line) => line.includes('database'))).toContain(text);
+  });
+
   it('a script may write and exit before it starts its server', async () => {
     scene.breakScript();
     expect(await scene.upAndWrite()).toBe('passed');
