@@ -22,6 +22,8 @@ export interface ReleaseNotice {
 /** More would hide the other findings. */
 const MOST_NAMED = 8;
 
+const NO_CAUSE = 'no cause is recorded, as after an interrupted run';
+
 export function releaseNotices(
   stacks: readonly DeclaredStack[],
   histories: ReadonlyMap<string, History>,
@@ -60,7 +62,7 @@ export function deploymentFindings(
       return { severity: 'intended', kind: 'deployment', message };
     }
     const good = release === undefined ? '' : `; the last good deployment is ${name}`;
-    return problem(`stack ${stack}: its last deployment has failed${good}`, fix, error === undefined ? [] : [error]);
+    return problem(`stack ${stack}: its last deployment has failed${good}`, fix, [error ?? NO_CAUSE]);
   });
   const failedStacks = stacks.filter(({ name }) => notices.some((one) => one.stack === name && one.state === 'failed'));
   const others = unfinished?.steps.filter(({ urn }) => !failedStacks.some((stack) => stack.urn === urn)) ?? [];

@@ -37,7 +37,7 @@ function missingStack(environment: string, stack: string, services: readonly Ser
 }
 
 function problemOf(environment: Environment, service: ServiceHealth): Finding {
-  const { name, state, problems, changed, diagnosis } = service;
+  const { name, state, problems, changed } = service;
   const [first, ...details] =
     state === 'stopped' && environment.isOff ? ['was stopped by the command `off`'] : problems;
   return {
@@ -45,9 +45,20 @@ function problemOf(environment: Environment, service: ServiceHealth): Finding {
     kind: 'service',
     ...(state !== 'drained' && { services: [name] }),
     message: `${name}: ${first}`,
-    details: [...details, ...(changed ? [changeText(changed)] : []), ...(diagnosis ? diagnosisLines(diagnosis) : [])],
+    details: [...details, ...(changed ? [changeText(changed)] : []), ...causeLines(service)],
     fix: fixOf(environment, service),
   };
+}
+
+/** If all its tasks run again, the cause of the pause is gone. */
+function isOnlyPaused({ problems }: ServiceHealth): boolean {
+  return problems.every((problem) => problem.startsWith(PAUSED));
+}
+
+function causeLines(service: ServiceHealth): string[] {
+  const lines = service.diagnosis ? diagnosisLines(service.diagnosis) : [];
+  if (lines.length === 0 || !isOnlyPaused(service)) return lines;
+  return ['all its tasks run now; when a task last failed:', ...lines.map((line) => `  ${line}`)];
 }
 
 function fixOf({ name: environment, isOff }: Environment, service: ServiceHealth): string | undefined {
@@ -57,11 +68,9 @@ function fixOf({ name: environment, isOff }: Environment, service: ServiceHealth
   if (isChanged) return commandLine('up', environment, '--refresh');
   if (drained !== undefined) return `after the maintenance: ${activateCommand(environment, drained)}`;
   if (missingVolume) return `bring that node back, or ${lostVolumeFix(environment, missingVolume)}`;
-  const pauses = problems.filter((problem) => problem.startsWith(PAUSED));
-  if (pauses.length === 0) return diagnosis?.fix;
+  if (!problems.some((problem) => problem.startsWith(PAUSED))) return diagnosis?.fix;
   const finish = `finish the update: ${subcommandLine('restart', environment, name)}`;
-  // If all its tasks run again, the cause of the pause is gone.
-  return diagnosis && pauses.length < problems.length ? `${diagnosis.fix}; then ${finish}` : finish;
+  return diagnosis && !isOnlyPaused(service) ? `${diagnosis.fix}; then ${finish}` : finish;
 }
 
 function remarksOn(environment: string, service: ServiceHealth, now: number): Finding[] {

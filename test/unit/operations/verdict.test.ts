@@ -12,7 +12,7 @@ import { findingText } from '../../../operations/health/findings';
 import { imageFindings, readMissingImages } from '../../../operations/health/workloads/images';
 import { pausedFindings, readPausedTasks } from '../../../operations/health/workloads/paused';
 import { portsText } from '../../../operations/health/network/ports';
-import { tasksCell } from '../../../operations/health/workloads/service-findings';
+import { serviceFindings, tasksCell } from '../../../operations/health/workloads/service-findings';
 import { healthText } from '../../../operations/health/text';
 import { verdictOn } from '../../../operations/health/verdict';
 import { stopped } from '../../../operations/services/stop';
@@ -273,7 +273,7 @@ describe('after a failed deployment or a rollback', () => {
 
   it('the failure is a problem until a rollback answers it, and again if the next deployment fails', () => {
     expect(findings(true)).toEqual([
-      expect.stringMatching(/^stack home: its last deployment has failed.*2\n {2}fix: /),
+      expect.stringMatching(/^stack home: its last deployment has failed.*2\n {2}no cause is recorded.*\n {2}fix: /),
     ]);
     expect(findings(true, 1)).toEqual([expect.stringMatching(/^on purpose: stack home is rolled back to release 1;/)]);
     expect(findings(true, 1, [{ urn: stack.urn, error: 'no such table' }])).toEqual([
@@ -289,6 +289,16 @@ describe('after a failed deployment or a rollback', () => {
       ),
     ]);
   });
+});
+
+it.each([
+  [[], ['all its tasks run now; when a task last failed:', '  it listens on no port']],
+  [['0/1 running'], ['its update is paused', 'it listens on no port']],
+])('the cause of a paused update is only past without other problems: %j', (others, details) => {
+  const diagnosis = { cause: 'it listens on no port', log: [], fix: 'correct it' };
+  const problems = [...others, 'its update is paused'];
+  const service = { name: 'home_web', running: 1 - others.length, desired: 1, nodes: [], problems, diagnosis };
+  expect(serviceFindings({ name: 'home', isOff: false }, [service], NOW)).toMatchObject([{ details }]);
 });
 
 describe('advice', () => {
