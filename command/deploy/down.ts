@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
+import { REMOVAL_WORK } from '../../core/swarm/lock';
 import { withFix } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
 import { stackOf } from '../../core/swarm/services/refusals';
@@ -87,7 +88,7 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
     return withEnvironment(target, { resources }, async (running) => {
       await requireOnlyOwnWork(running, all);
       if (asks) await confirmDeletion(target, all);
-      await running.withLock('a removal', async () => {
+      await running.withLock(REMOVAL_WORK, async () => {
         process.env[RUN_VARIABLE] = running.access.lock.holder.run;
         await secureData(running);
         await deleteEnvironment(target, screen, settings, ownsLab);

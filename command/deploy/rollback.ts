@@ -1,6 +1,7 @@
 /** Lists the last releases of a stack, and returns to one of them. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { align } from '../../core/text/columns';
+import { rollbackWork } from '../../core/swarm/lock';
 import { commandLine, optionName } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
@@ -50,7 +51,7 @@ export function addRollback(program: Command): void {
         }
         recover(target);
         const screen = await createScreen(target, `rolling back ${name}`);
-        await running.withLock(`a rollback of ${name}`, async () => {
+        await running.withLock(rollbackWork(name), async () => {
           await rollBack(running, stack, options, screen);
           const scope: Scope = { hasService: (_, other) => other === name };
           const settled = await screen.during('checking the services', () =>

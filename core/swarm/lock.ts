@@ -40,6 +40,19 @@ export interface Lock extends LockContent {
   config: ApiSwarmFile;
 }
 
+export const DEPLOYMENT_WORK = 'a deployment';
+
+export const REMOVAL_WORK = 'a removal';
+
+export function rollbackWork(stack: string): string {
+  return `a rollback of ${stack}`;
+}
+
+/** True if the work may remove services of the stack, which the state declares until that work has ended. */
+export function mayRemoveServices({ what }: LockContent, stack: string): boolean {
+  return [DEPLOYMENT_WORK, REMOVAL_WORK, rollbackWork(stack)].includes(what);
+}
+
 export function isLockConfig({ Spec }: Pick<ApiSwarmFile, 'Spec'>): boolean {
   return Spec.Name === LOCK_NAME;
 }

@@ -1,5 +1,5 @@
 /** Finds the change that is running now, whose unfinished work is no problem of the environment. */
-import { describeHolder, describeTime, LEASE_SECONDS } from '../../core/swarm/lock';
+import { describeHolder, describeTime, LEASE_SECONDS, mayRemoveServices } from '../../core/swarm/lock';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type SwarmAccess } from '../access/access';
 import { stateOf } from '../lock/holder';
@@ -24,8 +24,10 @@ export function readRunningChange(
     const { SystemTime: now = renewedAt } = await api.info({ signal });
     if (state === 'unknown' && Date.parse(now) - Date.parse(renewedAt) > LEASE_SECONDS * 1000) return undefined;
     const changed = services.filter(({ UpdatedAt }) => Date.parse(UpdatedAt) >= Date.parse(since));
-    const missing = declared.filter(({ name }) => !services.some(({ Spec }) => Spec.Name === name));
-    const names = [...changed.map(({ Spec }) => Spec.Name), ...missing.map(({ name }) => name)];
+    const removed = declared.filter(
+      ({ name, stack }) => mayRemoveServices(lock, stack) && !services.some(({ Spec }) => Spec.Name === name),
+    );
+    const names = [...changed.map(({ Spec }) => Spec.Name), ...removed.map(({ name }) => name)];
     return { what: lock.what, by: describeHolder(lock.holder), since, services: names };
   });
 }

@@ -1,6 +1,7 @@
 /** Returns a stack to one of its releases. */
 import type { ReleaseAccess } from '.';
 import { subcommandLine } from '../../core/command-line';
+import { rollbackWork } from '../../core/swarm/lock';
 import type { ApiNode } from '../../core/docker/types';
 import { routesAmong } from '../../core/https/route-labels';
 import { HTTPS_STACK } from '../../core/https/sites';
@@ -86,7 +87,7 @@ export async function rollBackStack(rollback: Rollback, access: ReleaseAccess, c
   };
   // Mark the stack before the first change, as swarm continues an update even if this command is interrupted.
   const begin = (): Promise<void> => mark(to === history.releases[0] ? undefined : to.number);
-  await release(`a rollback of ${stack}`, () => planOf(rollback, begin, access, context), access, context).catch(
+  await release(rollbackWork(stack), () => planOf(rollback, begin, access, context), access, context).catch(
     async (error: unknown) => {
       if (!context.signal.aborted) await mark(history.rolledBackTo);
       throw error;

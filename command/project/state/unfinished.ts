@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { readText } from '../../../core/read-text';
-import { describeHolder, type Holder } from '../../../core/swarm/lock';
+import { DEPLOYMENT_WORK, describeHolder, type Holder } from '../../../core/swarm/lock';
 import type { RunningChange } from '../../../operations/health/declared';
 import { holderFor, mayRunHere } from '../../../operations/lock/holder';
 import type { NamedEnvironment } from '../../target';
@@ -74,7 +74,7 @@ export function runningDeployment({ project, environment }: NamedEnvironment): R
   const begun = readBegunRun(project.pendingRunFile(environment));
   if (!begun) return undefined;
   const { holder, since } = begun;
-  return mayRunHere(holder) ? { what: 'a deployment', by: describeHolder(holder), since, services: [] } : undefined;
+  return mayRunHere(holder) ? { what: DEPLOYMENT_WORK, by: describeHolder(holder), since, services: [] } : undefined;
 }
 
 function readBegunRun(file: string): BegunRun | undefined {

@@ -1,5 +1,5 @@
 /** Takes the swarm's lock before the first change of a run. The provider keeps it until Pulumi ends. */
-import { LockLost, LockRefusal } from '../../../core/swarm/lock';
+import { DEPLOYMENT_WORK, LockLost, LockRefusal, REMOVAL_WORK } from '../../../core/swarm/lock';
 import { whenAborted } from '../../../core/time-limit';
 import { type AnyResource, IncompleteError } from '../../protocol/resource';
 import { aroundChanges } from './wrap';
@@ -13,7 +13,7 @@ export function withSwarmLock(resource: AnyResource, run: RunParts<'access' | 'c
     const abort = stop.abort.bind(stop);
     const listeners = [whenAborted(context.signal, abort)];
     try {
-      const what = isDeletion && !run.checked.isUpdate ? 'a removal' : 'a deployment';
+      const what = isDeletion && !run.checked.isUpdate ? REMOVAL_WORK : DEPLOYMENT_WORK;
       listeners.push(whenAborted(await run.access.lock.acquire(what, context), abort));
       return await work({ ...context, signal: stop.signal });
     } catch (error) {

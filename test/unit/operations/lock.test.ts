@@ -3,7 +3,7 @@ import { type Holder, LEASE_SECONDS, LOCK_NAME, lockAmong, LockLost, LockRefusal
 import { foreignContents } from '../../../core/swarm/takeover/stacks';
 import { pause } from '../../../core/time-limit';
 import { readContents, readSwarm } from '../../../operations/access/services';
-import { type RunningChange } from '../../../operations/health/declared';
+import { type DeclaredService, type RunningChange } from '../../../operations/health/declared';
 import { type Finding } from '../../../operations/health/findings';
 import { findingsDuring, readRunningChange, declaredDuring } from '../../../operations/health/running-change';
 import { holderFor } from '../../../operations/lock/holder';
@@ -181,9 +181,9 @@ describe('while managers are off', () => {
 });
 
 describe('status', () => {
-  async function runningNow(): Promise<RunningChange | undefined> {
+  async function runningNow(declared: DeclaredService[] = []): Promise<RunningChange | undefined> {
     const access = { onManager: bob.onManager, signal: scene.context.signal, logIn: jest.fn() };
-    return readRunningChange(await readSwarm(bob.onManager, scene.context), [], access);
+    return readRunningChange(await readSwarm(bob.onManager, scene.context), declared, access);
   }
 
   it('names a running release, and excuses only the services that it has changed', async () => {
@@ -213,6 +213,18 @@ describe('status', () => {
     ]);
     const web = { name: 'app_web', stack: 'app' };
     expect(declaredDuring(running, [{ ...web, replicas: 3 }])).toEqual([web]);
+  });
+
+  it.each([
+    ['a deployment', ['app_web']],
+    ['a removal', ['app_web']],
+    ['a rollback of app', ['app_web']],
+    ['a rollback of other', []],
+    ['a restart of app_db', []],
+    ['an update of the machines', []],
+  ])('during %s, excuses the missing services %j', async (work, services) => {
+    const running = await ann.withLock(work, () => runningNow([{ name: 'app_web', stack: 'app' }]));
+    expect(running?.services).toEqual(services);
   });
 
   it.each([
