@@ -1,8 +1,8 @@
 /** Simulates the parts of the GitHub and GitLab APIs that command/review/forge.ts uses, with comments and issues. */
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
+import { createHttpServer } from '../http-server';
 
 export interface Entry {
   id: number;
@@ -28,7 +28,7 @@ export class FakeForge {
   private readonly server: Server;
 
   constructor() {
-    this.server = createServer((request, response) => {
+    this.server = createHttpServer((request, body, response) => {
       const { method = '', url = '', headers } = request;
       const { pathname, searchParams } = new URL(url, 'http://forge');
       this.requests.push(`${method} ${pathname}`);
@@ -45,10 +45,8 @@ export class FakeForge {
         );
         return;
       }
-      void json(request).then((fields) => {
-        const number = Number(/\/(\d+)$/.exec(pathname)?.[1] ?? 0);
-        answer(change(list, method === 'POST' ? 0 : number, fields as Fields));
-      });
+      const number = Number(/\/(\d+)$/.exec(pathname)?.[1] ?? 0);
+      answer(change(list, method === 'POST' ? 0 : number, JSON.parse(body.toString()) as Fields));
     });
   }
 

@@ -1,9 +1,10 @@
 /** Simulates a manager's engine for `docker stack deploy`, and records the objects that docker creates. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createHttpServer } from '../http-server';
 import { program } from './docker-cli';
 
 /** A POST request, such as to `/networks/create`. */
@@ -33,8 +34,8 @@ export class FakeSwarmEngine {
   private readonly server: Server;
 
   constructor(private readonly existing: Existing = {}) {
-    this.server = createServer((request, response) => {
-      void this.answer(request, response);
+    this.server = createHttpServer((request, body, response) => {
+      this.answer(request, body.toString(), response);
     });
   }
 
@@ -57,14 +58,12 @@ export class FakeSwarmEngine {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const chunks: Buffer[] = [];
-    for await (const chunk of request) chunks.push(chunk as Buffer);
+  private answer(request: IncomingMessage, text: string, response: ServerResponse): void {
     const { pathname, searchParams } = new URL(request.url ?? '/', 'http://docker');
     const path = decodeURIComponent(pathname.replace(/^\/v[\d.]+/, ''));
     response.setHeader('Api-Version', '1.45').setHeader('Content-Type', 'application/json');
     if (request.method === 'POST') {
-      const body = JSON.parse(Buffer.concat(chunks).toString()) as Posted['body'];
+      const body = JSON.parse(text) as Posted['body'];
       this.posted.push({ path, query: Object.fromEntries(searchParams), body });
       response.writeHead(path.endsWith('/create') ? 201 : 200).end(JSON.stringify({ ID: 'new', Id: 'new' }));
       return;

@@ -4,9 +4,8 @@
  * `up` without changes. Secrets are still encrypted; only their key isn't, as it needs no protection in tests.
  */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
-import { text } from 'node:stream/consumers';
+import { createHttpServer } from '../http-server';
 
 /** Value for `pulumi stack init --secrets-provider`. */
 export const SECRETS_PROVIDER = 'hashivault://tests';
@@ -21,13 +20,14 @@ export async function keeperVariables(): Promise<Record<string, string>> {
 
 /** Answers like Vault's transit engine to `PUT /v1/transit/encrypt/tests` and `decrypt`. */
 async function serve(): Promise<string> {
-  const server = createServer((request, response) => {
-    void text(request).then((body) => {
-      const { plaintext = '', ciphertext = '' } = JSON.parse(body) as { plaintext?: string; ciphertext?: string };
-      const isEncryption = request.url?.includes('/encrypt/') ?? false;
-      const data = isEncryption ? { ciphertext: PREFIX + plaintext } : { plaintext: ciphertext.slice(PREFIX.length) };
-      response.setHeader('Content-Type', 'application/json').end(JSON.stringify({ data }));
-    });
+  const server = createHttpServer((request, body, response) => {
+    const { plaintext = '', ciphertext = '' } = JSON.parse(body.toString()) as {
+      plaintext?: string;
+      ciphertext?: string;
+    };
+    const isEncryption = request.url?.includes('/encrypt/') ?? false;
+    const data = isEncryption ? { ciphertext: PREFIX + plaintext } : { plaintext: ciphertext.slice(PREFIX.length) };
+    response.setHeader('Content-Type', 'application/json').end(JSON.stringify({ data }));
   });
   server.listen(0, '127.0.0.1').unref();
   await once(server, 'listening');

@@ -31,6 +31,11 @@ export class Faults {
     this.pending.length = 0;
   }
 
+  /** True if a fault is still to occur at this request. */
+  awaits(machine: SimulatedMachine, request: string): boolean {
+    return this.pending.some((fault) => fault.left > 0 && concerns(fault, machine, request));
+  }
+
   before(machine: SimulatedMachine, request: string): Promise<void> {
     return this.strike(machine, request, 'before');
   }

@@ -1,6 +1,5 @@
 /** Runs the provider's resources with simulated machines in this process, without SSH. */
 import { duplexPair, type Duplex } from 'node:stream';
-import { EngineApi } from '../../../core/docker/engine-api';
 import { StepError } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';
 import { type PropertyMap } from '../../../core/state/values';
@@ -15,6 +14,7 @@ import {
 } from '../../../provider/protocol/resource';
 import { provider } from '../../../provider/provider';
 import { Run } from '../../../provider/run/run';
+import { DirectApi } from './docker/direct-api';
 import { type SimulatedNode } from './environment';
 import { type SimulatedMachine } from './machines/machine';
 import { scriptOf } from './machines/shell';
@@ -50,7 +50,7 @@ export class MemoryAccess extends Access {
     };
     const { name } = machine;
     const ssh = { machine: name, openUnixSocket, run } as unknown as SshConnection;
-    return { name, ssh, api: new EngineApi(ssh) };
+    return { name, ssh, api: new DirectApi(ssh, this.simulation, machine) };
   }
 
   override async ssh(endpoint: MachineEndpoint): Promise<SshConnection> {

@@ -1,12 +1,13 @@
 /** An engine that speaks a bit of the Engine API on a Unix socket. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { type IncomingMessage, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EngineApi, type ClientOptions } from '../../../core/docker/engine-api';
 import { type Connection } from '../../../core/ssh/connection';
 import { ConnectionPool } from '../../../core/ssh/pool';
+import { createHttpServer } from '../../support/http-server';
 import { SshServer, type ServerOptions } from '../ssh/server';
 
 export interface SeenRequest {
@@ -34,8 +35,8 @@ export class FakeEngine {
   readonly requests: SeenRequest[] = [];
   /** How many have been opened so far. */
   connections = 0;
-  private readonly server = createServer((request, response) => {
-    void this.serve(request, response);
+  private readonly server = createHttpServer((request, body, response) => {
+    this.serve(request, body, response);
   });
 
   /** @param routes by `GET /path` */
@@ -60,15 +61,13 @@ export class FakeEngine {
     rmSync(this.folder, { recursive: true });
   }
 
-  private async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const chunks: Buffer[] = [];
-    for await (const chunk of request) chunks.push(chunk as Buffer);
+  private serve(request: IncomingMessage, body: Buffer, response: ServerResponse): void {
     const url = new URL(request.url ?? '/', 'http://docker');
     const seen = {
       method: request.method ?? '',
       path: url.pathname,
       query: Object.fromEntries(url.searchParams),
-      body: chunks.length > 0 ? (JSON.parse(Buffer.concat(chunks).toString()) as unknown) : undefined,
+      body: body.length > 0 ? (JSON.parse(body.toString()) as unknown) : undefined,
       headers: request.headers,
     };
     this.requests.push(seen);

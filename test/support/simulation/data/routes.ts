@@ -9,7 +9,7 @@ import { processOf } from '../machines/servers';
 import { SimulatedContainer } from './container';
 import { volumeNamed } from './volumes';
 
-type Call = Omit<SwarmCall, 'swarm'> & { machine: SimulatedMachine; response: ServerResponse };
+type Call = Omit<SwarmCall, 'swarm'> & { machine: SimulatedMachine; response?: ServerResponse };
 
 interface ContainerBody {
   Image: string;
@@ -51,7 +51,7 @@ export const DATA_ROUTES: Record<string, (call: Call) => unknown> = {
   'HEAD /containers/*/archive': (call) => {
     const time = containerOf(call).modifiedAt(call.query.get('path') ?? '');
     if (time === undefined) throw new Refusal(404, '');
-    call.response.setHeader('X-Docker-Container-Path-Stat', btoa(JSON.stringify({ mtime: new Date(time) })));
+    call.response?.setHeader('X-Docker-Container-Path-Stat', btoa(JSON.stringify({ mtime: new Date(time) })));
   },
   'DELETE /containers/*': (call) => {
     const container = containerOf(call);

@@ -1,8 +1,10 @@
 /** Simulates the parts of the Engine API that the project uses. */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { type ApiRequest } from '../../../../core/docker/engine-client';
 import { type NetworkRequest } from '../../../../core/docker/requests';
 import { mapValues } from '../../../../core/records';
 import { type ApiNode, type NodeSpec, type SwarmSpec } from '../../../../core/docker/types';
+import { createHttpServer } from '../../http-server';
 import { DATA_ROUTES } from '../data/routes';
 import { push } from './images';
 import { type Membership, type SimulatedMachine } from '../machines/machine';
@@ -23,26 +25,23 @@ interface Call {
   /** Parsed JSON, or the text of an archive. */
   body: unknown;
   headers: IncomingMessage['headers'];
-  response: ServerResponse;
+  /** Absent for {@link readAtOnce}. */
+  response?: ServerResponse;
 }
 
 /** Creates the server of an engine. It doesn't listen: connections are passed to it as events. */
 export function engineOf(simulation: Simulation, machine: SimulatedMachine): Server {
-  return createServer((request, response) => {
-    void serve(simulation, machine, request, response);
-  });
+  return createHttpServer((request, body, response) => serve(simulation, machine, request, body.toString(), response));
 }
 
 async function serve(
   simulation: Simulation,
   machine: SimulatedMachine,
   request: IncomingMessage,
+  text: string,
   response: ServerResponse,
 ): Promise<void> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of request) chunks.push(chunk as Buffer);
   const url = new URL(request.url ?? '/', 'http://docker');
-  const text = Buffer.concat(chunks).toString();
   const route = `${request.method ?? 'GET'} ${url.pathname.replace(/^\/v[\d.]+/, '')}`;
   try {
     response.setHeader('Api-Version', API_VERSION);
@@ -71,8 +70,31 @@ async function serve(
   }
 }
 
+/**
+ * Answers a read without HTTP.
+ * @returns JSON; undefined if the request is no read, can't reach the engine, meets a fault or is refused
+ */
+export function readAtOnce(simulation: Simulation, machine: SimulatedMachine, request: ApiRequest): string | undefined {
+  const route = `${request.method ?? 'GET'} ${request.path}`;
+  if (!route.startsWith('GET ') || !machine.isOnline || simulation.faults.awaits(machine, route)) return undefined;
+  const found = routeOf(route);
+  if (!found) return undefined;
+  const query = new URLSearchParams();
+  for (const [name, value] of Object.entries(request.query ?? {})) {
+    if (value !== undefined) query.set(name, String(value));
+  }
+  const filters = request.filter ?? {};
+  try {
+    return JSON.stringify(
+      found.handle({ simulation, machine, id: found.id, query, filters, body: undefined, headers: {} }),
+    );
+  } catch {
+    return undefined;
+  }
+}
+
 /** API version of Docker 26.1. */
-const API_VERSION = '1.45';
+export const API_VERSION = '1.45';
 
 type Handler = (call: Call) => unknown;
 
