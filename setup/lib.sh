@@ -134,22 +134,3 @@ require_go() {
   if at_least "$found" 1.21; then fix="unset GOTOOLCHAIN, or install Go $2 or later (https://go.dev/dl)"; fi
   fail "$1 needs Go $2 or later, but found ${found:-none}" "$fix"
 }
-
-# go_settings <folder>: makes Go store downloads and compiled packages in the folder, and build without a C compiler.
-go_settings() {
-  mkdir -p "$1/tmp"
-  export CGO_ENABLED=0 GOWORK=off GOFLAGS='-buildvcs=false -modcacherw'
-  export GOCACHE=$1/build GOMODCACHE=$1/modules GOTMPDIR=$1/tmp
-}
-
-# build_tool <folder with go.mod, from the root> <module> <package in it> <target folder>: compiles a program of Pulumi, without gRPC tracing
-# and debug information, which would take a tenth of the build time.
-build_tool() {
-  local version
-  version=$(sed -n "s|^.*$2 \(v[^ ]*\).*\$|\1|p" "$ROOT/$1/go.mod")
-  say "compiling $2/$3 $version"
-  (cd "$ROOT/$1" && go build -v -trimpath -tags osusergo,grpcnotrace -gcflags=all=-dwarf=false \
-    -ldflags "-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=$version" -o "$4/" "$2/$3") ||
-    fail "$2/$3 $version could not be built from Go modules" \
-      "see above; if modules can't be downloaded, set GOPROXY to a reachable Go module proxy, or install Pulumi and add it to PATH"
-}
