@@ -124,7 +124,7 @@ describe('the type checker', () => {
   it('accepts the index.ts and the documented programs of every release', () => {
     // Their `nodes[0].host` only fails by noUncheckedIndexedAccess, which the sources need and users don't set.
     const isExpected = (error: string): boolean =>
-      /(2900862|a5065711|0f8d9b6f)\/programs\/library.ts\(19,71\): error TS2532/.test(error);
+      /(2900862|a5065711|0f8d9b6f|eeedd1f2)\/programs\/library.ts\(19,71\): error TS2532/.test(error);
     expect(errors.filter((error) => !error.includes('/exported-') && !isExpected(error))).toEqual([]);
   });
 });

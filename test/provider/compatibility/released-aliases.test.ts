@@ -1,42 +1,5 @@
-/**
- * Machines and images that released versions created (test/released): Pulumi's engine finds each of their resources in
- * this version, under its URN or by an alias. A resource that it doesn't find would be deleted, and with it a server.
- */
-import { readdirSync, readFileSync } from 'node:fs';
-import * as path from 'node:path';
-import { makeHome, removeHome } from '../../support/environment-file';
-import { hostConversion, programOf, RELEASED, RELEASES } from '../../support/released/fixtures';
-import { type Project, realChanges } from '../../support/released/project';
-import { environmentOf, HOME_FILES, projectWithStandIns, stateOf } from '../../support/released/registered';
+/** The resources of the oldest and the newest release keep their URNs. matrix/package/older-aliases.test.ts has the others. */
+import { testAliasesOf } from '../../support/released/alias-tests';
+import { OLDEST_AND_NEWEST } from '../../support/released/fixtures';
 
-const recordings = RELEASES.flatMap((release) =>
-  readdirSync(path.join(RELEASED, release, 'registered')).map((file) => [release, path.basename(file, '.jsonl')]),
-);
-
-let home: string;
-let project: Project;
-beforeAll(() => {
-  home = makeHome(HOME_FILES);
-});
-afterEach(() => {
-  project.remove();
-});
-afterAll(() => {
-  removeHome(home);
-});
-
-it.each(recordings)('nothing that %s registered for %s is deleted, replaced or changed', async (release, name) => {
-  const [kind = '', named] = name.split('.');
-  const recording = readFileSync(path.join(RELEASED, release, 'registered', `${name}.jsonl`), 'utf8');
-  const state = stateOf(recording);
-  project = projectWithStandIns(home, { program: named && programOf(release, 'named.ts') });
-  await project.open(state);
-  await project.configure(environmentOf(release, kind));
-  const result = await project.run('preview');
-
-  const commands = state.deployment.resources.filter(({ urn }) => urn.includes('hosts:Host$command:remote:Command'));
-  const conversion = hostConversion({ deployment: { resources: commands } });
-  expect(realChanges(result)).toEqual(conversion);
-  const others = state.deployment.resources.filter(({ type }) => !type.startsWith('pulumi:providers:'));
-  expect(result.unchanged).toBeGreaterThanOrEqual(others.length - commands.length);
-});
+testAliasesOf(OLDEST_AND_NEWEST);

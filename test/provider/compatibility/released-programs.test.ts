@@ -35,6 +35,7 @@ describe('a preview', () => {
     ['2900862', 'index.ts', []],
     ['a5065711', 'index.ts', []],
     ['0f8d9b6f', 'index.ts', []],
+    ['eeedd1f2', 'index.ts', []],
   ])('keeps every resource of the lab that %s created, with %s', async (release, program, added) => {
     const { config, state } = readDev(release);
     project = createProject('dev', program.endsWith('.ts') ? programOf(release, program) : undefined);

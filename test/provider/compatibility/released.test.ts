@@ -1,153 +1,45 @@
-/** Swarms of simulated machines that released versions set up (test/released): this version takes them over. */
+/**
+ * Swarms of simulated machines that released versions set up (test/released): this version takes them over.
+ * matrix/package/released-first-commands.test.ts begins with other commands than `up`.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiService } from '../../../core/docker/types';
-import {
-  BEFORE_0_2,
-  hostConversion,
-  readReleased,
-  releasedEnvironments,
-  type SimulatedEnvironment,
-  upgradeChanges,
-} from '../../support/released/fixtures';
+import { FirstRun } from '../../support/released/first-run';
+import { readReleased, releasedEnvironments } from '../../support/released/fixtures';
 import { ReleasedMachines } from '../../support/released/machines';
 import { realChanges } from '../../support/released/project';
+import { PGDATA } from '../../support/simulation/data/scene';
 import { QUICK } from '../../support/simulation/pace';
 
 describe.each(releasedEnvironments())('the state that %s wrote for its environment %s', (release, name) => {
-  const released = readReleased(release, name);
-  const { nodes } = released.config;
-  const conversion = hostConversion(released.state);
-  // Since 1764206, a service is pinned to the node with its volume if that is backed up.
-  const pinned = name === 'combined' ? ['data_database'] : [];
-  // Their firewall has rules with `from`, which now hold for published ports too.
-  const filtered = ['host-settings', 'combined'].includes(name) ? nodes.map((node) => node.name) : [];
-  const filters = filtered.map((node) => `create swarm:index:PortFilter ${node}`);
-  // The only restarts that the changelog names.
-  const isOld = BEFORE_0_2.includes(release);
-  const proxy = isOld && 'https' in released.config ? ['https_check', 'https_tls-proxy'] : [];
-  const firstChanges = [...upgradeChanges(release, released.state), ...filters]
-    // The hosts of a named environment get its prefix.
-    .map((change) => (name === 'home' ? change.replace(':Backup ', ':Backup home-') : change))
-    .sort();
-  const backups = firstChanges.filter((change) => change.includes(':Backup '));
-  const worker = nodes.find(({ role }) => role === 'worker')?.name;
-  let machines: ReleasedMachines;
-
-  const members = (): Record<string, string> =>
-    Object.fromEntries(machines.simulation.swarm.members.map(({ machine, id }) => [machine.name, id]));
-  const expectUntouchedMachines = (): void => {
-    const { simulation, changed } = machines;
-    const updated = [...simulation.swarm.workload.services.values()].filter(({ ID, Version }) => {
-      return released.swarm.services.find((service) => service.ID === ID)?.Version.Index !== Version.Index;
-    });
-    expect(updated.map(({ Spec }) => Spec.Name)).toEqual([...pinned, ...proxy]);
-    // A pin takes labels of the node and a constraint of the service.
-    expect([...new Set(simulation.record.steps)]).toEqual(pinned.map(() => 'label n5'));
-    // The only changes are the owner's mark, the record of a stack with data, and two scripts for each port filter or backup.
-    const records = ['applications', 'ledger'].includes(name) ? 1 : 0;
-    if (updated.length === 0)
-      expect(changed).toHaveLength((isOld ? 1 : 0) + records + 2 * (filtered.length + backups.length));
-    const owner = expect.stringMatching(`/e2e-${name}$`) as string;
-    const Labels = { ...released.swarm.swarm.Spec.Labels, 'pulumi-swarm.owner': owner };
-    expect(simulation.swarm.spec).toEqual({ ...released.swarm.swarm.Spec, Labels });
-    const tasks = simulation.swarm.workload
-      .list()
-      .filter(({ ServiceID }) => updated.some(({ ID, Spec }) => ID === ServiceID && pinned.includes(Spec.Name)));
-    expect(tasks.map(({ DesiredState }) => DesiredState)).toEqual(pinned.map(() => 'running'));
-    expect(simulation.machines.flatMap(({ partsSetUp }) => partsSetUp).sort()).toEqual([
-      ...backups.map(() => 'packages'),
-      ...filtered.map(() => 'publishedPorts'),
-    ]);
-  };
+  let run: FirstRun;
 
   beforeEach(async () => {
-    machines = new ReleasedMachines(`e2e-${name}`, released);
-    await machines.open();
+    run = new FirstRun(release, name);
+    await run.machines.open();
   });
-  afterEach(async () => {
-    await machines.close();
-    expect(machines.simulation.record.violations).toEqual([]);
-  });
+  afterEach(() => run.close());
 
   it('is taken over by up without a restart or a new set-up, even if a machine is off', async () => {
-    const { project, simulation } = machines;
+    const { project, simulation } = run.machines;
     simulation.machine('n3').setPower('off');
     // As long as the swarm takes the node for ready, a service isn't pinned without a look at its volumes.
     simulation.swarm.settle();
     await sleep(QUICK.down);
     const first = await project.run('up');
-    expect(realChanges(first)).toEqual(firstChanges);
+    expect(realChanges(first)).toEqual(run.changes);
     simulation.machine('n3').setPower('on');
-    if (conversion.length > 0) {
+    if (run.conversion.length > 0) {
       expect(first.text).toMatch(/warning: n3: connecting over SSH failed: .*\n.*\n? *the next run checks its host/);
     }
-    const unchecked = [...backups, ...conversion, ...filters].filter((change) =>
+    const unchecked = [...run.backups, ...run.conversion, ...run.filters].filter((change) =>
       /^(create swarm:index:(Host|PortFilter) |update swarm:index:Backup (\S+-)?)n3/.test(change),
     );
     if (unchecked.length > 0) {
       expect((await project.run('up')).changes).toEqual(unchecked.map((change) => change.replace('create', 'update')));
     }
     expect((await project.run('up', '--refresh')).changes).toEqual([]);
-    expectUntouchedMachines();
-  });
-
-  it('loses no resource in a refresh as the first command, and is then taken over by up', async () => {
-    const { project } = machines;
-    const before = urnsOf(await project.state());
-    const { text } = await project.run('refresh');
-    expect(text).not.toMatch(/warning|error/);
-    expect(urnsOf(await project.state())).toEqual(before);
-    expect(realChanges(await project.run('up'))).toEqual(firstChanges);
-    expectUntouchedMachines();
-  });
-
-  // Managers alone add nothing to these cases.
-  if (worker === undefined) return;
-
-  // In 1764206, `home` is a named environment, whose resources also get other names.
-  if (release === '1764206') {
-    it('is taken over after a first up that has moved only a part of its resources', async () => {
-      const { config, project } = machines;
-      await machines.configure({ ...config, machines: { kind: 'existing', architecture: 'arm64' } });
-      await expect(project.run('up')).rejects.toThrow('preflight found');
-      // Pulumi excludes no resource that changes its provider, as those of a named environment do.
-      if (name !== 'home') await project.run('up', '--exclude', '**Preflight::*', '--exclude-dependents');
-      await machines.configure(config);
-      expect(realChanges(await project.run('up'))).toEqual(firstChanges);
-      expectUntouchedMachines();
-    });
-  }
-
-  it('has every node leave the swarm in a destroy as the first command', async () => {
-    await machines.project.run('destroy');
-    expect(machines.simulation.machines.filter(({ membership }) => membership).map(({ name }) => name)).toEqual([]);
-    expect(urnsOf(await machines.project.state())).toEqual([]);
-  });
-
-  it('loses only the removed worker in a first up that also renames a node, which keeps its backups', async () => {
-    const { config, project, simulation } = machines;
-    const { [worker]: _removed, ...staying } = members();
-    const rest = config.nodes.filter((node) => node.name !== worker);
-    const renamed = rest.at(-1)?.name ?? '';
-    const newNodes = rest.map((node) => (node.name === renamed ? { ...node, name: 'renamed' } : node));
-    await machines.configure({ ...config, nodes: newNodes });
-    const changes = realChanges(await project.run('up')).filter(
-      (change) => ![...conversion, ...filters].includes(change),
-    );
-
-    expect(members()).toEqual(staying);
-    expect(simulation.machine(worker).membership).toBeUndefined();
-    expect(simulation.machine(renamed).hostname).toBe('renamed');
-    const unscheduled = simulation.machines.filter(({ areBackupsEnded }) => areBackupsEnded).map(({ name }) => name);
-    expect(unscheduled).toEqual('backup' in config ? [worker] : []);
-    // Labels record which node has a volume.
-    const others = simulation.record.steps.filter(
-      (step) => !step.includes(` ${worker}`) && step !== `label ${renamed}`,
-    );
-    expect(others).toEqual([]);
-    // The preflight, and the hosts that list the members, are updated.
-    const concerned = new RegExp(`^update |[ -](${worker}|${renamed}|renamed)(-members|/store\\.web)?$`);
-    expect(changes.filter((change) => !concerned.test(change))).toEqual([]);
+    run.expectUntouchedMachines();
   });
 });
 
@@ -230,7 +122,37 @@ describe('the database that 0f8d9b6f has pinned to its volume and released three
   });
 });
 
-function urnsOf({ deployment }: SimulatedEnvironment['state']): string[] {
-  // The export of an empty state has no list.
-  return ('resources' in deployment ? deployment.resources : []).map(({ urn }) => urn).sort();
-}
+describe('the database that eeedd1f2 has kept in the VOLUME of its image', () => {
+  const released = readReleased('eeedd1f2', 'journal');
+  let machines: ReleasedMachines;
+
+  const rows = (): string | undefined => machines.simulation.containerOf('journal_database').read(`${PGDATA}/table`);
+  const releaseFourth = async (): Promise<void> => {
+    const { config, project } = machines;
+    const { journal } = config.stacks as { journal: object };
+    await machines.configure({ ...config, stacks: { journal: { ...journal, variables: { VERSION: '4' } } } });
+    await project.run('up');
+  };
+
+  beforeEach(async () => {
+    machines = new ReleasedMachines('e2e-journal', released);
+    await machines.open();
+  });
+  afterEach(() => machines.close());
+
+  it('has its rows after a fourth release, and after a rollback to the first', async () => {
+    await releaseFourth();
+    expect(rows()).toBe('rows');
+    await machines.project.command('rollback', 'e2e-journal', 'journal', '--to', '1');
+    const specs = [...machines.simulation.swarm.workload.services.values()].map(({ Spec }) => Spec);
+    expect(specs.find(({ Name }) => Name === 'journal_database')?.TaskTemplate.ContainerSpec?.Env).toEqual([
+      'VERSION=1',
+    ]);
+    expect(rows()).toBe('rows');
+  });
+
+  it('is refused a release once its volume is gone, as the record of that version knows it', async () => {
+    machines.simulation.machine('n1').volumes.clear();
+    await expect(releaseFourth()).rejects.toThrow(/no service was changed[^]*SWARM_ALLOW_EMPTY_VOLUMES/);
+  });
+});

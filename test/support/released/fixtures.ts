@@ -9,6 +9,7 @@ import { isRecord } from '../../../core/records';
 import { type KeyPair } from '../../unit/ssh/server';
 import { type ExportedState } from '../environment';
 import { projectRoot } from '../plugin';
+import { type ImageConfig } from '../simulation/data/pulled-images';
 import { type StoredSwarm } from '../simulation/restore';
 
 export const RELEASED = path.join(projectRoot, 'test/released');
@@ -16,8 +17,14 @@ export const RELEASED = path.join(projectRoot, 'test/released');
 /** Commits of the released versions. */
 export const RELEASES = foldersIn(RELEASED).filter((name) => /^[0-9a-f]{7,8}$/.test(name));
 
+/** The releases whose aliases are tested for each change. */
+export const OLDEST_AND_NEWEST = ['fda450f', 'eeedd1f2'];
+
 /** The releases before version 0.2.0. */
 export const BEFORE_0_2 = ['fda450f', '1764206', '2900862'];
+
+/** The releases before version 0.4.0. */
+const BEFORE_0_4 = [...BEFORE_0_2, 'a5065711', '0f8d9b6f'];
 
 /** The parts of `swarm:environment` that tests change. */
 export interface EnvironmentConfig {
@@ -47,6 +54,10 @@ export interface SimulatedEnvironment extends ReleasedEnvironment {
   servers?: Record<string, { port: number; hostKey: KeyPair }>;
   /** Volumes by name of the machine. Recorded since 0f8d9b6f. */
   volumes?: Record<string, ApiVolume[]>;
+  /** Contents of the files of volumes, by name of the machine and path. Recorded since eeedd1f2. */
+  files?: Record<string, Record<string, string>>;
+  /** What images declare, by their name. Recorded since eeedd1f2. */
+  imageConfigs?: Record<string, ImageConfig>;
   /** Path of the program that wrote the state. Default: the project's own. */
   program?: string;
 }
@@ -62,13 +73,15 @@ export function releasedEnvironments(): [release: string, name: string][] {
 
 export function readReleased(release: string, name: string): SimulatedEnvironment {
   const text = readFileSync(path.join(RELEASED, release, name, 'swarm.json'), 'utf8');
-  const { servers, volumes, program, ...swarm } = JSON.parse(text) as StoredSwarm &
-    Pick<SimulatedEnvironment, 'servers' | 'volumes' | 'program'>;
+  const { servers, volumes, files, imageConfigs, program, ...swarm } = JSON.parse(text) as StoredSwarm &
+    Pick<SimulatedEnvironment, 'servers' | 'volumes' | 'files' | 'imageConfigs' | 'program'>;
   return {
     ...decrypted(release, `${name}/Pulumi.e2e-${name}.yaml`, `${name}/state.json`),
     swarm,
     servers,
     volumes,
+    files,
+    imageConfigs,
     program: program && programOf(release, program),
   };
 }
@@ -119,10 +132,12 @@ export function hostConversion({ deployment }: ExportedState): string[] {
 }
 
 /**
- * Returns all changes of the first run on a released state. Each stack gets the record of its data, and each backup its
- * new program. Before 0.2.0, its hosts are converted too, and its swarm gets the owner's mark.
+ * Returns all changes of the first run on a released state. Before 0.4.0, each stack gets the record of its data, and
+ * each backup its new program.
+ * Before 0.2.0, its hosts are converted too, and its swarm gets the owner's mark.
  */
 export function upgradeChanges(release: string, state: ExportedState): string[] {
+  if (!BEFORE_0_4.includes(release)) return [];
   const updates = state.deployment.resources
     .filter(({ type }) => type === 'swarm:index:Stack' || type === 'swarm:index:Backup')
     .map(({ type, urn }) => `update ${type} ${urn.replace(/.*::/, '')}`)

@@ -35,13 +35,15 @@ export class ReleasedMachines {
 
   /** Starts the machines. @returns the release's state, with the ports and keys of these machines */
   async start(): Promise<SimulatedEnvironment['state']> {
-    const { swarm, servers = {}, volumes = {} } = this.released;
+    const { swarm, servers = {}, volumes = {}, files = {}, imageConfigs = {} } = this.released;
+    for (const [image, config] of Object.entries(imageConfigs)) this.simulation.imageConfigs.set(image, config);
     this.simulation.addMachines(Math.max(swarm.machines.length, Object.keys(servers).length));
     await this.lan.connect(Object.fromEntries(Object.entries(servers).map(([name, { hostKey }]) => [name, hostKey])));
     const state = this.adapted(this.released.state);
     restore(this.simulation, structuredClone(swarm), (machine) => scriptsRunOn(machine, state));
     for (const machine of this.simulation.machines) {
       for (const volume of volumes[machine.name] ?? []) machine.volumes.set(volume.Name, structuredClone(volume));
+      for (const [file, text] of Object.entries(files[machine.name] ?? {})) machine.files.write(file, text);
     }
     this.simulation.faults.add({
       request: CHANGE,
