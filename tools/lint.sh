@@ -9,13 +9,13 @@ lint() {
   local row
   {
     check prettier "$BIN"/prettier --check --cache --log-level warn .
-    check knip "$BIN"/knip --config tools/knip.jsonc --no-progress
-    lint_go
+    if command -v shellcheck >/dev/null; then check shellcheck lint_scripts; else skip shellcheck 'the program shellcheck'; fi
   } >"$results/lint.log" 2>&1 &
   row=$!
   check oxlint "$BIN"/oxlint --deny-warnings .
   check tsc "$BIN"/tsc --noEmit
-  if command -v shellcheck >/dev/null; then check shellcheck lint_scripts; else skip shellcheck 'the program shellcheck'; fi
+  check knip "$BIN"/knip --config tools/knip.jsonc --no-progress
+  lint_go
   lint_workflows
   wait "$row"
   cat "$results/lint.log"

@@ -1,5 +1,5 @@
 /** test-files.ts <part>: prints the files that Jest runs for a part of tools/test. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 const ROOT = join(__dirname, '..');
@@ -7,32 +7,54 @@ const ROOT = join(__dirname, '..');
 /** The one test of `make test` on lab machines. It runs alone, as it asserts how long requests wait. */
 const SWARM = 'test/e2e/swarm.test.ts';
 
+/** The tests of `make test` with the real Pulumi: a swarm's life by plain Pulumi, and a killed `up` of the command. */
+const WITH_PULUMI = ['test/provider/plain-pulumi.test.ts', 'test/provider/killed.test.ts'];
+
+/** With the unit tests and {@link SWARM}, these show each guarantee of docs/guarantees.md once. */
+const GUARANTEES = [
+  'test/provider/command/restore.test.ts',
+  'test/provider/compatibility/released-programs.test.ts',
+  'test/provider/histories.test.ts',
+  'test/provider/hosts.test.ts',
+  'test/provider/killed.test.ts',
+  'test/provider/ports.test.ts',
+  'test/provider/pulumi-cloud.test.ts',
+  'test/provider/swarm/swarm-diff.test.ts',
+  'test/provider/swarm/swarm-preview.test.ts',
+  'test/provider/swarm/takeover.test.ts',
+  'test/system/command/deploy/behind.test.ts',
+  'test/system/command/init-team.test.ts',
+  'test/system/config/context-secrets.test.ts',
+  'test/system/operations/images/transfer.test.ts',
+  'test/system/operations/volume-files.test.ts',
+  'test/system/provider/backup/power-cut.test.ts',
+  'test/system/provider/backup/program.test.ts',
+  'test/system/provider/backup/restore.test.ts',
+  'test/system/provider/daemon-script.test.ts',
+  'test/system/provider/engine-repository.test.ts',
+  'test/system/provider/node-image.test.ts',
+  'test/system/provider/port-filter-scripts.test.ts',
+  'test/system/provider/scheduler/runs.test.ts',
+  'test/system/ssh/dial.test.ts',
+  'test/system/ssh/exec.test.ts',
+];
+
 /** Returns the files of a part, as paths from the root of the clone. Any other name is a folder in test/. */
 export function filesOf(part: string): string[] {
   switch (part) {
     case 'swarm':
       return [SWARM];
-    case 'guarantees': {
-      const first = new Set(testsOfGuarantees().map(([file]) => file));
-      return ['system', 'provider'].flatMap(filesOf).filter((file) => first.has(file));
-    }
-    case 'rest': {
-      const quick = filesOf('guarantees');
-      return ['system', 'provider', 'browser', 'e2e'].flatMap(filesOf).filter((file) => !quick.includes(file));
-    }
+    case 'pulumi':
+      return WITH_PULUMI;
+    case 'guarantees':
+      return GUARANTEES;
+    case 'rest':
+      return ['system', 'provider', 'browser', 'e2e'].flatMap(filesOf).filter((file) => !WITH_PULUMI.includes(file));
     default:
       return readdirSync(join(ROOT, 'test', part), { recursive: true, encoding: 'utf8' })
         .map((file) => `test/${part}/${file}`)
         .filter((file) => file.endsWith('.test.ts') && file !== SWARM);
   }
-}
-
-/** Returns the test files that docs/guarantees.md names for each guarantee. `make test` runs the first of each. */
-export function testsOfGuarantees(): string[][] {
-  const page = readFileSync(join(ROOT, 'docs/guarantees.md'), 'utf8');
-  const tables = [...page.matchAll(/^\| guarantee .*\n.*\n((?:\|.*\n)+)/gm)];
-  const rows = tables.flatMap(([, table = '']) => table.trimEnd().split('\n'));
-  return rows.map((row) => (row.match(/[\w./-]+\.test\.ts/g) ?? []).map((file) => `test/${file}`));
 }
 
 if (require.main === module) console.log(filesOf(process.argv[2] ?? '').join('\n'));

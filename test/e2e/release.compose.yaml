@@ -7,10 +7,9 @@ x-app: &app
 services:
   migrate:
     <<: *app
-    command: [sh, -c, '${MIGRATION:-true}']
+    command: [sh, -c, 'true']
   web:
     <<: *app
-    image: ${WEB_IMAGE:-${IMAGE}}
     ports: ['8081:80']
     configs: [{ source: page, target: /www/index.html }]
     depends_on: &migrated

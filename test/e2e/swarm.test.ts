@@ -58,21 +58,6 @@ describe('make up', () => {
   });
 });
 
-describe('the verdict (the long form: matrix/failures/verdict)', () => {
-  it('is red for a removed service and a mesh without its rules, and green once they are back', async () => {
-    const { environment } = swarm;
-    await swarm.docker('service rm shop_worker');
-    await swarm.on('node5', 'iptables -w -t nat -I DOCKER-INGRESS -j RETURN');
-    const text = await environment.makeOrFail('status');
-    expect(text).toMatch(
-      /^failed[^]*^shop_worker: is not in the swarm\n {2}fix: make up ENV=e2eswarm ARGS=--refresh$/m,
-    );
-    expect(text).toMatch(/can’t be reached on node5: Docker’s iptables rules for published ports are gone/);
-    await swarm.on('node5', 'iptables -w -t nat -D DOCKER-INGRESS 1');
-    expect(await environment.make('up', 'ARGS=--refresh')).toContain('e2eswarm: healthy');
-  });
-});
-
 describe('an application under load (the long form: matrix/stacks/releases)', () => {
   const release = (variables: Record<string, string>): Promise<Outcome> => {
     config.stacks.shop = shop(variables);
@@ -95,24 +80,6 @@ describe('an application under load (the long form: matrix/stacks/releases)', ()
     expect(await versions()).toEqual(['v2', 'VERSION=v2']);
     const tasks = await swarm.docker("service ps shop_web -f desired-state=running --format '{{.Image}}'");
     expect(tasks).toEqual([labImage('httpd:2')]);
-  });
-
-  it('refuses a release whose image isn’t there; another stack is not touched', async () => {
-    const version = "service inspect home_visualizer --format '{{.Version.Index}}'";
-    const before = await swarm.docker(version);
-    const { succeeded, text } = await underLoad(() => release({ VERSION: 'v3', WEB_IMAGE: labImage('nothing:1') }));
-    expect(succeeded).toBe(false);
-    expect(text).toMatch(
-      /stack shop: deploying it \(no service was changed\) failed: test\/e2e\/release.compose.yaml:\d+: services.web: shop_web can’t start: cannot pull .*nothing:1/,
-    );
-    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
-    expect(await swarm.docker(version)).toEqual(before);
-  });
-
-  it('keeps its version if the migration fails', async () => {
-    const { text } = await underLoad(() => release({ VERSION: 'v4', MIGRATION: 'echo no such table; exit 1' }));
-    expect(text).toMatch(/shop_migrate has failed\n[^]*last log lines:\n +no such table/);
-    expect(await versions()).toEqual(['v2', 'VERSION=v2']);
   });
 
   it('returns to its first release with its config, and runs no migration for it', async () => {

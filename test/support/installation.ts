@@ -1,6 +1,6 @@
 /** Packs this working tree as an npm package, and installs it in an empty folder, as a user without a clone does. */
 import { execFile, spawn } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
@@ -37,6 +37,8 @@ export interface Result {
   text: string;
   stdout: string;
 }
+
+const copyFolder = (from: string, to: string): Promise<unknown> => run('cp', ['-a', `${from}/.`, to]);
 
 export class Installation {
   private readonly base = mkdtempSync(path.join(tmpdir(), 'installation-'));
@@ -88,6 +90,29 @@ export class Installation {
    */
   async install(...sources: string[]): Promise<void> {
     await run('npm', ['install', '--engine-strict', ...QUICKLY, ...sources], { cwd: this.folder, env: this.variables });
+  }
+
+  /**
+   * Packs and installs this working tree. In a run of tools/test, the first file to do so leaves a copy, which the later
+   * ones take.
+   */
+  async installWorkingTree(): Promise<void> {
+    const { TEST_RUN_FOLDER } = process.env;
+    const shared = TEST_RUN_FOLDER && path.join(TEST_RUN_FOLDER, 'installation');
+    if (shared && existsSync(shared)) {
+      await copyFolder(shared, this.base);
+      return;
+    }
+    await this.install((await this.pack()).file);
+    if (!shared) return;
+    const copy = mkdtempSync(`${shared}-`);
+    await copyFolder(this.base, copy);
+    try {
+      renameSync(copy, shared);
+    } catch (error) {
+      // Another file may have been quicker.
+      if (!existsSync(shared)) throw error;
+    }
   }
 
   /** Runs the package's command directly, as npx takes another second of processor time. */

@@ -1,6 +1,6 @@
 /**
  * What a stranger reaches of a project that `init` and `add` have written, with the packed package. Each test goes on from
- * where the one before has left the swarm. The short form: e2e/closed-ports.
+ * where the one before has left the swarm. The short form: closed-ports.test.ts.
  * @steps
  */
 import { readFileSync } from 'node:fs';

@@ -64,7 +64,7 @@ async function during(start: () => Promise<Result>, meanwhile: () => Promise<voi
 beforeAll(async () => {
   simulation.addMachines(1);
   await lan.connect();
-  await installation.install((await installation.pack()).file);
+  await installation.installWorkingTree();
   const shared = path.join(first, '../shared');
   mkdirSync(shared);
   await expectEnd(inFirst(`init home --state file://${encodeURI(shared)}`), true);

@@ -65,7 +65,7 @@ const shopVariables = (): unknown =>
 beforeAll(async () => {
   simulation.addMachines(2);
   await lan.connect();
-  await installation.install((await installation.pack()).file);
+  await installation.installWorkingTree();
   const shared = path.join(first, '../shared');
   mkdirSync(shared);
   await succeeding(installation.command(['init', 'home', '--state', `file://${encodeURI(shared)}`]));

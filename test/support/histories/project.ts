@@ -39,7 +39,8 @@ export interface RunOptions {
 /** Installs the package once for any number of histories. @param tarball default: this working tree, packed */
 export async function installForHistories(tarball?: string): Promise<Installation> {
   const installation = new Installation();
-  await installation.install(tarball ?? (await installation.pack()).file);
+  if (tarball === undefined) await installation.installWorkingTree();
+  else await installation.install(tarball);
   await installation.command(['init', '--managers', '127.0.0.1']);
   return installation;
 }

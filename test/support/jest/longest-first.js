@@ -5,16 +5,15 @@
 'use strict';
 const { default: Sequencer } = require('@jest/test-sequencer');
 
-/** Ends of their paths. The second test on lab machines comes late, so that it doesn't slow down the first. */
+/** Ends of their paths. */
 const FIRST = [
-  'e2e/dev',
+  'e2e/database',
   'provider/package',
   'provider/compatibility/released',
   'provider/compatibility/released-aliases',
   'provider/histories',
   'provider/successors',
   'provider/library',
-  'e2e/database',
   'provider/swarm/takeover',
   'provider/compatibility/released-programs',
   'provider/pulumi-cloud',

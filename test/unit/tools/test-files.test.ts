@@ -1,20 +1,30 @@
 /** Which command runs which test file. */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { filesOf, testsOfGuarantees } from '../../../tools/test-files';
+import { filesOf } from '../../../tools/test-files';
 import { projectRoot } from '../../support/plugin';
 import { filesIn } from '../../support/project-files';
 
 const all = filesIn('test').filter((file) => file.endsWith('.test.ts'));
-const ofMakeTest = ['unit', 'guarantees', 'swarm'].flatMap(filesOf);
+const ofMakeTest = ['unit', 'pulumi', 'swarm'].flatMap(filesOf);
+
+/** Returns the test files that docs/guarantees.md names for each guarantee. */
+function testsOfGuarantees(): string[][] {
+  const page = readFileSync(path.join(projectRoot, 'docs/guarantees.md'), 'utf8');
+  const tables = [...page.matchAll(/^\| guarantee .*\n.*\n((?:\|.*\n)+)/gm)];
+  const rows = tables.flatMap(([, table = '']) => table.trimEnd().split('\n'));
+  return rows.map((row) => (row.match(/[\w./-]+\.test\.ts/g) ?? []).map((file) => `test/${file}`));
+}
 
 it('every test that the guarantees name exists', () => {
   expect(all).toEqual(expect.arrayContaining(testsOfGuarantees().flat()));
 });
 
-it('`make test` runs the first test of every guarantee', () => {
+it('the parts unit, guarantees and swarm have the first test of every guarantee', () => {
+  const files = ['unit', 'guarantees', 'swarm'].flatMap(filesOf);
+  expect(all).toEqual(expect.arrayContaining(files));
   expect(testsOfGuarantees().length).toBeGreaterThan(40);
-  expect(testsOfGuarantees().filter(([first = '']) => !ofMakeTest.includes(first))).toEqual([]);
+  expect(testsOfGuarantees().filter(([first = '']) => !files.includes(first))).toEqual([]);
 });
 
 it('each test file outside test/matrix runs once, in `make test` or in `make test-rest`', () => {

@@ -1,11 +1,11 @@
 /**
- * What a stranger reaches and reads of two machines with the settings of `init`. The long form: matrix/network/ports.
+ * What a stranger reaches and reads of two machines with the settings of `init`. The long form: ports.test.ts.
  * @steps
  */
-import { Environment, succeed } from '../support/environment';
-import { existingEnvironment, LabMachines } from '../support/existing';
-import { isMarkerSeen } from '../support/probes/marker';
-import { PORT_STACKS, Stranger } from '../support/probes/stranger';
+import { Environment, succeed } from '../../support/environment';
+import { existingEnvironment, LabMachines } from '../../support/existing';
+import { isMarkerSeen } from '../../support/probes/marker';
+import { PORT_STACKS, Stranger } from '../../support/probes/stranger';
 
 const machines = LabMachines.withDocker('closed', '10.164.0', '22');
 const stranger = new Stranger(machines, 2);

@@ -1,9 +1,9 @@
 /**
- * examples/aws-typescript against the packed package. `aws-example` and `library-example` in test/matrix go on with moto and the lab.
+ * examples/aws-typescript against the packed package. `aws-example` and `library-example` go on with moto and the lab.
  * @steps
  */
-import { DOMAIN, VisitCounterProject } from '../support/pulumi/visit-counter';
-import { machinesForPulumi } from '../support/simulation/for-pulumi';
+import { DOMAIN, VisitCounterProject } from '../../support/pulumi/visit-counter';
+import { machinesForPulumi } from '../../support/simulation/for-pulumi';
 
 const project = new VisitCounterProject();
 const { simulation, lan, key } = machinesForPulumi();

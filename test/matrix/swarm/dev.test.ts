@@ -1,14 +1,14 @@
 /**
  * The environment `dev` from `make up` to `make down`, on five real machines, through what happens to a swarm in its life.
- * Each test goes on from where the one before has left it. swarm.test.ts has the releases.
+ * Each test goes on from where the one before has left it. e2e/swarm.test.ts has the releases.
  * @steps
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
-import { DevSwarm } from '../support/labs/dev-swarm';
-import { succeed } from '../support/environment';
-import { type Outcome } from '../support/pulumi/outcome';
-import { fetchText, lab } from '../support/lab';
+import { DevSwarm } from '../../support/labs/dev-swarm';
+import { succeed } from '../../support/environment';
+import { type Outcome } from '../../support/pulumi/outcome';
+import { fetchText, lab } from '../../support/lab';
 
 interface Outputs {
   nodes: { name: string; role: string; address: string; nodeId: string; labels: Record<string, string> }[];
