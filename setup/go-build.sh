@@ -1,10 +1,18 @@
 # shellcheck shell=bash
 # Builds programs from Go modules. To be sourced after lib.sh.
 
-# Packages that are compiled without optimization, as a run with a local state never calls them: the clouds' clients,
-# which wait for the network anyway, and `pulumi cloud` with its reader of OpenAPI.
-UNOPTIMIZED='github.com/aws github.com/Azure github.com/AzureAD cloud.google.com google.golang.org/api
-  github.com/pb33f github.com/pulumi/pulumi/pkg/v3/cmd/pulumi/cloud'
+# Large packages in which `up` spends no time to speak of. They are compiled without optimization, which is quicker.
+UNOPTIMIZED=(
+  # Clients of clouds and of Vault
+  github.com/aws github.com/Azure github.com/AzureAD cloud.google.com google.golang.org/api github.com/google
+  github.com/hashicorp
+  # Pulumi's subcommands, without the engine, and the reader of OpenAPI for `pulumi cloud`
+  github.com/pulumi/pulumi/pkg/v3/cmd github.com/pb33f
+  # Tracing
+  go.opentelemetry.io github.com/uber github.com/felixge
+  # Markdown on a terminal
+  github.com/alecthomas github.com/charmbracelet github.com/pgavlin github.com/yuin
+)
 
 # Leaves out gRPC's tracing, and the gRPC route to Google Cloud Storage, which Pulumi reaches by HTTP.
 BUILD_TAGS=osusergo,grpcnotrace,disable_grpc_modules
@@ -29,8 +37,8 @@ build_tool() {
 # compile <package> <version> <target folder>
 compile() {
   local name=${1##*/} flags=(-trimpath -tags "$BUILD_TAGS" -gcflags=all=-dwarf=false) prefix stale
-  for prefix in $UNOPTIMIZED; do flags+=("-gcflags=$prefix/...=-N -l -dwarf=false"); done
-  # Fewer garbage collections make the compiler faster. The limit keeps its memory near what it takes without them.
+  for prefix in "${UNOPTIMIZED[@]}"; do flags+=("-gcflags=$prefix/...=-N -l -dwarf=false"); done
+  # Fewer garbage collections make the compiler faster. The limit holds for each of its processes.
   export GOGC=400 GOMEMLIMIT=1GiB
   say "downloading the Go modules of $name"
   # After an interruption, compiled packages are no longer stale.
@@ -58,10 +66,10 @@ show_progress() {
   printf '%s' "$errors" >&2
 }
 
-# time_left <packages done> <all packages> <seconds so far>: prints an estimate, once a fifth is done. The first
-# packages are too small to tell.
+# time_left <packages done> <all packages> <seconds so far>: prints an estimate, once a fifth is done. Packages come
+# after those that they import, and the later ones take about 1.5 times as long.
 time_left() {
   if [ "$1" = 0 ] || [ "$(($1 * 5))" -lt "$2" ]; then return 0; fi
-  local seconds=$(($3 * ($2 - $1) / $1))
+  local seconds=$((3 * $3 * ($2 - $1) / (2 * $1)))
   printf ', about %d min left' "$((seconds / 60 + 1))"
 }

@@ -31,7 +31,7 @@ jobs:
           cache: npm
       - name: Let git read the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Lint, unit tests, guarantees and one swarm
+      - name: Lint, unit tests and one swarm
         run: make test
       - name: The other tests
         if: ${{ !cancelled() }}

@@ -44,8 +44,8 @@ it('ends with the error of the compiler, although other packages were compiled a
 
 it.each([
   [100, 10, ''],
-  [300, 50, ', about 4 min left'],
-  [300, 200, ', about 14 min left'],
+  [300, 50, ', about 6 min left'],
+  [300, 200, ', about 21 min left'],
   [1400, 280, ', about 1 min left'],
 ])('estimates from this computer’s speed: %i of 1500 packages in %i s', (done, seconds, estimate) => {
   expect(run(`time_left ${done} 1500 ${seconds}`).lines).toEqual([estimate]);
