@@ -12,12 +12,12 @@ const FIRST = [
   'provider/compatibility/released',
   'provider/compatibility/released-aliases',
   'provider/histories',
-  'provider/successors',
   'provider/library',
   'provider/swarm/takeover',
   'provider/compatibility/released-programs',
   'provider/pulumi-cloud',
   'provider/hosts',
+  'provider/command/screens',
   'unit/plan',
   'unit/command/review/every-key',
 ].map((name) => `${name}.test.ts`);

@@ -1,9 +1,9 @@
 /** What is removed in the same run as others are to take its place, with the real Pulumi engine on simulated machines. */
-import { type Environment, succeed } from '../support/environment';
-import { type Outcome } from '../support/pulumi/outcome';
-import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
-import { machinesForPulumi } from '../support/simulation/for-pulumi';
-import { Refusal } from '../support/simulation/docker/refusal';
+import { type Environment, succeed } from '../../support/environment';
+import { type Outcome } from '../../support/pulumi/outcome';
+import { simulatedEnvironment, type SimulatedNode } from '../../support/simulation/environment';
+import { machinesForPulumi } from '../../support/simulation/for-pulumi';
+import { Refusal } from '../../support/simulation/docker/refusal';
 
 const manager: SimulatedNode = { role: 'manager' };
 const worker: SimulatedNode = { role: 'worker' };

@@ -6,12 +6,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Environment, succeed } from '../support/environment';
-import { projectRoot } from '../support/plugin';
-import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
-import { machinesForPulumi } from '../support/simulation/for-pulumi';
-import { type Power } from '../support/simulation/machines/machine';
-import { QUICK } from '../support/simulation/pace';
+import { type Environment, succeed } from '../../support/environment';
+import { projectRoot } from '../../support/plugin';
+import { simulatedEnvironment, type SimulatedNode } from '../../support/simulation/environment';
+import { machinesForPulumi } from '../../support/simulation/for-pulumi';
+import { type Power } from '../../support/simulation/machines/machine';
+import { QUICK } from '../../support/simulation/pace';
 
 const { simulation, lan, key, createEnvironment } = machinesForPulumi();
 const folder = mkdtempSync(path.join(tmpdir(), 'bad-days-'));
