@@ -1,4 +1,4 @@
-/** When a swarm counts as lost. test/provider/command/lost-server.test.ts has the commands. */
+/** When a swarm counts as lost. matrix/simulated/simulated-lost-server.test.ts has the commands. */
 import { judgeLoss, type Sighting } from '../../../../core/swarm/restore/loss';
 import { backupHealthOf, backupsTable } from '../../../../operations/health/backups';
 
