@@ -1,6 +1,6 @@
 /**
  * The Engine API of a simulated machine in this process. A test with a simulated clock polls thousands of times, and
- * HTTP would take half of its time. So a read that succeeds at once is answered directly. Changes, errors, faults and
+ * HTTP would take a third of its time. So a read that succeeds at once is answered directly. Changes, errors, faults and
  * cancelled calls go through the real client.
  */
 import { EngineApi } from '../../../../core/docker/engine-api';
