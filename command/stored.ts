@@ -14,6 +14,7 @@ import { nameOf } from '../core/state/urn';
 import { type PropertyMap } from '../core/state/values';
 import { compareNames } from '../core/swarm/membership/nodes';
 import type { Limits } from '../operations/access/limits';
+import { limitsOf, type StackLimits } from '../operations/access/limits';
 import type { Logins } from '../operations/access/registry-logins';
 import { describeImage, type PendingChange } from '../operations/health/workloads/pending';
 import { type DeployedHttps } from '../operations/health/network/read-certificates';
@@ -75,13 +76,14 @@ function withConnections(resources: readonly StoredResource[], wanted: string): 
 const STACK = 'swarm:index:Stack';
 
 /** A stack as recorded in the state. */
-export interface StoredStack {
+export interface StoredStack extends StackLimits {
   urn: string;
   name: string;
   /** True if its last deployment has failed. */
   hasFailed: boolean;
+  /** Names in the compose file of the services that have failed since its last release. Default: none. */
+  failedServices?: string[];
   model?: StackModel;
-  convergeTimeoutSeconds?: number;
   portRules?: PortRules;
   /** Secret. */
   registries?: Logins;
@@ -94,13 +96,13 @@ export function stacksAmong(resources: readonly StoredResource[]): StoredStack[]
   const stacks = resources.filter(({ type }) => type === STACK);
   const names = new Map(stacks.map(({ urn, inputs }) => [urn, nameIn(inputs)]));
   return stacks.map(({ urn: own, inputs, outputs, dependencies = [] }) => {
-    const { deployed } = (outputs ?? {}) as { deployed?: object };
+    const { deployed, failedServices } = (outputs ?? {}) as { deployed?: object; failedServices?: string[] };
     const hasFailed = deployed !== undefined && Object.keys(deployed).length === 0;
-    const { model, convergeTimeoutSeconds, portRules, registries } = stackEncoding.decode(
-      inputs as PropertyMap,
-    ) as Partial<StoredStack>;
+    const settings = stackEncoding.decode(inputs as PropertyMap) as Partial<StoredStack>;
+    const { model, portRules, registries } = settings;
     const needs = dependencies.flatMap((urn) => names.get(urn) ?? []);
-    return { urn: own, name: nameIn(inputs), hasFailed, model, convergeTimeoutSeconds, portRules, registries, needs };
+    const name = nameIn(inputs);
+    return { urn: own, name, hasFailed, failedServices, model, portRules, registries, needs, ...limitsOf(settings) };
   });
 }
 

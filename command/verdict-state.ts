@@ -2,6 +2,7 @@
 import { isRecord } from '../core/records';
 import { type StoredResource, type ExportedState } from '../core/state/exported';
 import { SIGNATURE_KEY } from '../core/state/values';
+import { limitsOf } from '../operations/access/limits';
 import { decryptedState, stateInFile } from './project/pulumi/state';
 import { requireState } from './project/state/presence';
 import type { NamedEnvironment } from './target';
@@ -18,16 +19,14 @@ export function exportForVerdict(target: NamedEnvironment, { withLogins = false 
 }
 
 function hasNeededSecret({ type, inputs, outputs }: StoredResource, withLogins: boolean): boolean {
-  const { name, model, portRules, convergeTimeoutSeconds, registries, volumes }: Record<string, unknown> = {
-    ...inputs,
-  };
+  const { name, model, portRules, registries, volumes }: Record<string, unknown> = { ...inputs };
   // `deployed` is one secret after a failure or a rollback, and only its value tells these apart.
   const { deployed }: Record<string, unknown> = { ...outputs };
   if (type === 'swarm:index:Stack' && isRecord(deployed) && SIGNATURE_KEY in deployed) return true;
   const read: Record<string, unknown> = {
     'pulumi:providers:swarm': inputs,
     'swarm:index:Node': inputs,
-    'swarm:index:Stack': { name, model, portRules, convergeTimeoutSeconds, ...(withLogins && { registries }) },
+    'swarm:index:Stack': { name, model, portRules, ...limitsOf({ ...inputs }), ...(withLogins && { registries }) },
     // Only the names of the volumes are read.
     'swarm:index:Backup': isRecord(volumes) && SIGNATURE_KEY in volumes ? volumes : undefined,
     'pulumi:pulumi:Stack': accessOf(outputs),

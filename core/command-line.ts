@@ -31,6 +31,11 @@ export function inspectCommand(action: 'tasks' | 'logs', environment: string, se
     : `make ${action} ENV=${environment} SERVICE=${service}`;
 }
 
+/** Returns the command that keeps printing the log of a service. */
+export function followCommand(environment: string, service: string): string {
+  return `${inspectCommand('logs', environment, service)} ${isPackaged() ? '--follow' : 'FOLLOW=1'}`;
+}
+
 /** Returns the command that runs a scheduled job now, or with `stop`, ends its run. */
 export function jobCommand(environment: string, job: string, { stop = false } = {}): string {
   return isPackaged()

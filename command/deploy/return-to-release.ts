@@ -22,13 +22,13 @@ export async function returnToRelease(
   choice: Pick<Rollback, 'history' | 'to' | 'staying'>,
   screen: Screen,
 ): Promise<void> {
-  const { name: stack, registries = {}, convergeTimeoutSeconds: timeoutSeconds } = stored;
+  const { name: stack, registries = {} } = stored;
   const images = builtImagesAmong(running.resources);
   const hasGot = (node: ApiNode, image: string): boolean =>
     running.nodes.some((one) => isAt(node, one) && images.get(one.name)?.includes(image));
   await refreshingAfter(running, stored, () =>
     screen.asStep(stored.urn, 'roll back', running.signal, (context) =>
-      rollBackStack({ ...choice, stack, registries, timeoutSeconds, hasGot }, running, context),
+      rollBackStack({ ...choice, stack, registries, limits: stored, hasGot }, running, context),
     ),
   );
 }

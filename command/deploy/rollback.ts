@@ -100,7 +100,8 @@ async function rollBack(
       ? releaseBefore(history, now.services, stored.hasFailed)
       : history.releases.find(({ number }) => number === options.to);
   if (!to) throw noSuchRelease(environment, stack, options.to);
-  const { staying, downgraded } = await limitDowngrades(planRollback(to, now), view, running);
+  const unready = stored.failedServices?.map((service) => `${stack}_${service}`);
+  const { staying, downgraded } = await limitDowngrades(planRollback(to, now), view, running, unready);
   const plan = planRollback(to, now, { staying, exposure: exposuresOf([stored])[0] });
   if (plan.changes.length === 0 && to === currentRelease(history)) {
     const reason = stored.hasFailed ? ', as its failed deployment was taken back' : '';
@@ -145,7 +146,7 @@ async function approve(
   }
   print([`Returning to release ${number}:`, ...(changes.length > 0 ? changes : ['no service changes'])].join('\n  '));
   for (const warning of warnings) printError(`warning: ${warning}`);
-  const ofData = `An earlier image may not read the data that ${downgraded.join(', ')} has written since.`;
+  const ofData = `An earlier image may not read the data that ${downgraded.join(', ')} has written since, or is still converting.`;
   const risk = [...(downgraded.length > 0 ? [ofData] : []), ...exposed.map((line) => `The ${line}.`)].join('\n');
   if (risk === '') return;
   if (yes) printError(`warning: ${risk}`);

@@ -33,10 +33,9 @@ export function addRestart(program: Command): void {
       const service = await onManager((manager) => serviceNamed(manager, name));
       assertRestartable(environment, service);
       const stack = stackOf(service.Spec);
-      const { convergeTimeoutSeconds: timeoutSeconds, registries } =
-        stacksAmong(resources).find((one) => one.name === stack) ?? {};
+      const stored = stacksAmong(resources).find((one) => one.name === stack);
       const [outcome] = await restartServices(
-        { stack, names: [service.Spec.Name], timeoutSeconds, registries },
+        { stack, names: [service.Spec.Name], limits: stored, registries: stored?.registries },
         running,
         context,
       ).catch((error: unknown) => {

@@ -6,7 +6,8 @@ import { serviceOverride, stack as definition } from '../../core/settings/stack'
 import { about, file, input, inputs, text } from './values';
 
 const { replicas, constraints, schedule, timeZone } = serviceOverride.properties;
-const { variables, profiles, envFileFormat, mounts, pull, convergeTimeoutSeconds } = definition.inputs;
+const { variables, profiles, envFileFormat, mounts, pull } = definition.inputs;
+const { startTimeoutSeconds, answerTimeoutSeconds, convergeTimeoutSeconds } = definition.inputs;
 
 const service = z.strictObject({
   image: input(text).optional().meta({
@@ -83,6 +84,8 @@ export const stack = z.strictObject({
         '`whenNodesJoin`, this happens whenever a node joins. Default: tasks stay where they are.',
     }),
   pull: text.optional().meta(about(pull)),
+  startTimeoutSeconds: z.int().min(1).optional().meta(about(startTimeoutSeconds)),
+  answerTimeoutSeconds: z.int().min(1).optional().meta(about(answerTimeoutSeconds)),
   convergeTimeoutSeconds: z.int().min(1).optional().meta(about(convergeTimeoutSeconds)),
 });
 

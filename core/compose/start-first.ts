@@ -44,6 +44,17 @@ export function reasonToStopFirst(service: ServiceModel, model: StackModel): str
   return deploy.placement.max_replicas_per_node ? 'it has max_replicas_per_node' : undefined;
 }
 
+/**
+ * Returns the setting by which a user asks that a service goes back even while it may be converting its data.
+ * @param startFirst true if {@link withStartFirst} was applied, whose order nobody has asked for
+ */
+export function wishToGoBack(service: ServiceModel, model: StackModel, startFirst: boolean): string | undefined {
+  const { failure_action: action, order } = service.deploy.update_config ?? {};
+  if (action === 'rollback') return 'failure_action: rollback';
+  const mayBeAdded = startFirst && reasonToStopFirst(service, model) === undefined;
+  return order === 'start-first' && !mayBeAdded ? 'order: start-first' : undefined;
+}
+
 /** Returns the paths in the container at which a service writes to a local volume or a folder of its node. */
 export function writtenOnNode(service: ServiceModel, model: StackModel): string[] {
   const written = service.volumes.filter((mount) => {

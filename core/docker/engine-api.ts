@@ -173,22 +173,6 @@ export class EngineApi extends ImageApi {
     return this.client.json({ step: 'reading a container', path: `/containers/${id}/json`, shared: true }, options);
   }
 
-  /** Lists the programs of a running container, without their arguments, which may be secret. Needs `ps` on the machine. */
-  async processNames(id: string, options?: CallOptions): Promise<string[]> {
-    const query = { ps_args: '-e -o pid,comm' };
-    const call = { step: 'listing the processes of a container', path: `/containers/${id}/top`, query };
-    const { Processes } = await this.client.json<{ Processes: [pid: string, name: string][] | null }>(call, options);
-    return Processes?.map(([, name]) => name) ?? [];
-  }
-
-  /** Returns when a path of a container was modified, in milliseconds since 1970. The container needn't run. */
-  async modifiedAt(id: string, path: string, options?: CallOptions): Promise<number> {
-    const call = { step: 'looking for a file', method: 'HEAD', path: `/containers/${id}/archive` } as const;
-    const { headers } = await this.client.answer({ ...call, query: { path } }, options);
-    const stat = Buffer.from(String(headers['x-docker-container-path-stat']), 'base64').toString();
-    return Date.parse((JSON.parse(stat) as { mtime: string }).mtime);
-  }
-
   /** Lists the running and paused containers of this machine. */
   async containerNames(filter?: ApiFilter, options?: CallOptions): Promise<string[]> {
     const call = { step: 'listing the containers', path: '/containers/json', filter };

@@ -35,7 +35,7 @@ export interface ClientOptions {
 export interface ApiRequest {
   /** What the call does, for messages: `joining the swarm`. */
   step: string;
-  method?: 'GET' | 'HEAD' | 'POST' | 'DELETE';
+  method?: 'GET' | 'POST' | 'DELETE';
   /**
    * Without a version: the engine then uses its newest one, so neither an old nor a future engine refuses (Docker 29
    * dropped everything below 1.44). The calls used here have been stable since 1.41.
@@ -52,11 +52,6 @@ export interface ApiRequest {
   shared?: boolean;
   /** Set for a change that can be repeated safely, such as setting a value. */
   repeatable?: boolean;
-}
-
-interface ApiAnswer {
-  headers: IncomingMessage['headers'];
-  body: Buffer;
 }
 
 /** The engine answered with an error. */
@@ -130,17 +125,10 @@ export class EngineClient {
 
   /** Makes a call and returns the body of the answer. */
   async bytes(call: ApiRequest, options: CallOptions = {}): Promise<Buffer> {
-    return (await this.answer(call, options)).body;
-  }
-
-  async answer(call: ApiRequest, options: CallOptions = {}): Promise<ApiAnswer> {
     const seconds = options.timeoutSeconds ?? this.timeoutSeconds;
     return this.withReadableErrors(call.step, options.signal, () =>
       within({ signal: options.signal, seconds }, (signal) => {
-        const answer = async (): Promise<ApiAnswer> => {
-          const response = await this.send(call, signal);
-          return { headers: response.headers, body: await readAll(response) };
-        };
+        const answer = async (): Promise<Buffer> => readAll(await this.send(call, signal));
         return this.ssh.relaysSockets ? this.agents.turns.run(signal, answer) : answer();
       }),
     );
@@ -205,7 +193,7 @@ export class EngineClient {
 }
 
 function isRepeatable({ method = 'GET', repeatable = false }: ApiRequest): boolean {
-  return method === 'GET' || method === 'HEAD' || repeatable;
+  return method === 'GET' || repeatable;
 }
 
 /** Sends one request and waits for the headers of the answer. */

@@ -56,6 +56,8 @@ export interface Healthcheck {
   Interval?: number;
   Timeout?: number;
   Retries?: number;
+  StartPeriod?: number;
+  StartInterval?: number;
 }
 
 /** A container on one machine. */
@@ -66,12 +68,13 @@ export interface ApiContainer {
     Running: boolean;
     /** 0 unless it runs. */
     Pid: number;
+    StartedAt?: string;
     OOMKilled?: boolean;
     /** The log has the last five checks. */
     Health?: {
       Status?: 'starting' | 'healthy' | 'unhealthy';
       FailingStreak: number;
-      Log?: { Start?: string; ExitCode: number; Output: string }[] | null;
+      Log?: { Start?: string; End?: string; ExitCode: number; Output: string }[] | null;
     };
   };
   Config?: { Healthcheck?: Healthcheck };
@@ -106,6 +109,8 @@ export interface ApiImage {
   Config?: {
     User?: string;
     Entrypoint?: string[] | null;
+    Cmd?: string[] | null;
+    Healthcheck?: Healthcheck;
     Env?: string[] | null;
     Volumes?: Record<string, object> | null;
     Labels?: Record<string, string> | null;

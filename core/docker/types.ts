@@ -3,6 +3,8 @@
  * Source: Docker Engine API reference, version 1.45 (docs.docker.com/reference/api/engine).
  */
 
+import type { Healthcheck } from './machine-types';
+
 export type * from './machine-types';
 
 /** Durations in the API are nanoseconds. */
@@ -98,7 +100,7 @@ export interface ContainerSpec {
   Configs?: { ConfigID: string; ConfigName: string; File?: { Name?: string } }[];
   User?: string;
   /** The period is in nanoseconds. */
-  Healthcheck?: { Test?: readonly string[]; StartPeriod?: number };
+  Healthcheck?: Healthcheck;
   Sysctls?: Record<string, string>;
   /** Nanoseconds between the signal to end and the end by force. */
   StopGracePeriod?: number;

@@ -130,9 +130,21 @@ const unchanged = {
       'Default: a relative path must be a file, which is content; an absolute one is on the nodes.',
     { example: { './uploads': 'data', './nginx': 'content', './src': 'source' } },
   ),
+  startTimeoutSeconds: setting(
+    integer,
+    'A deployment fails if no further task is ready for this many seconds. Raise it for a slow pull, import or migration. ' +
+      'Default: `convergeTimeoutSeconds`.',
+    { example: 900 },
+  ),
+  answerTimeoutSeconds: setting(
+    integer,
+    'A deployment fails if a task runs for this many seconds without answering on its ports and sites. ' +
+      'Default: `convergeTimeoutSeconds` if that is set, else 120.',
+    { example: 30 },
+  ),
   convergeTimeoutSeconds: setting(
     integer,
-    'A deployment fails if no further task starts running for this many seconds. It is also the time limit of a removal.',
+    'Seconds to wait for a removal. If set, it is also the default of `startTimeoutSeconds` and `answerTimeoutSeconds`.',
     { default: 300, example: 900 },
   ),
 };

@@ -715,7 +715,11 @@ export interface StackInputs {
   envFileFormat?: EnvFileFormat;
   /** What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the image has the files. A `VOLUME` of an image is named like `web:/app/storage`. Default: a relative path must be a file, which is content; an absolute one is on the nodes. */
   mounts?: Record<string, MountKind>;
-  /** A deployment fails if no further task starts running for this many seconds. It is also the time limit of a removal. Default: 300. */
+  /** A deployment fails if no further task is ready for this many seconds. Raise it for a slow pull, import or migration. Default: `convergeTimeoutSeconds`. */
+  startTimeoutSeconds?: number;
+  /** A deployment fails if a task runs for this many seconds without answering on its ports and sites. Default: `convergeTimeoutSeconds` if that is set, else 120. */
+  answerTimeoutSeconds?: number;
+  /** Seconds to wait for a removal. If set, it is also the default of `startTimeoutSeconds` and `answerTimeoutSeconds`. Default: 300. */
   convergeTimeoutSeconds?: number;
   /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */
   volumes?: Record<string, VolumePolicy>;

@@ -4,9 +4,11 @@ import type { ApiTask } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { routesAmong } from '../../core/https/route-labels';
 import { failingHealthCheck } from '../../core/swarm/causes/container';
-import { dependentsOf, timesOf } from '../../core/swarm/restore/dependents';
+import { dependentsOf } from '../../core/swarm/restore/dependents';
+import { timesOf } from '../../core/swarm/services/health-checks';
 import { isAnyJob } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
+import { DEFAULT_ANSWER_SECONDS, type StackLimits } from '../access/limits';
 import { readSwarm } from '../access/services';
 import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
@@ -17,7 +19,6 @@ import type { ReleaseAccess } from '../release';
 import { ReleaseRefusal } from '../release/refusals';
 import { type Restart, restartServices } from '../release/restart';
 import { containerOf, diagnosisLines, type Investigation, lastLogLines } from '../services/diagnose';
-import { DEFAULT_ANSWER_SECONDS } from '../services/server-watch';
 
 /** Time for a site to connect to its database again. Its tasks are running by then. */
 const RECONNECT_SECONDS = 60;
@@ -112,7 +113,7 @@ export async function requireSites(
  */
 export async function requireLogins(
   databases: readonly string[],
-  stacks: readonly (Pick<DeclaredStack, 'name' | 'model' | 'convergeTimeoutSeconds'> & Pick<Restart, 'registries'>)[],
+  stacks: readonly (Pick<DeclaredStack, 'name' | 'model'> & StackLimits & Pick<Restart, 'registries'>)[],
   access: ReleaseAccess,
   context: StepContext,
 ): Promise<void> {
@@ -126,11 +127,11 @@ export async function requireLogins(
   const clients = services
     .filter(({ ID, Spec }) => running.has(ID) && dependents.includes(Spec))
     .map(({ Spec }) => Spec);
-  for (const { name: stack, convergeTimeoutSeconds: timeoutSeconds, registries } of stacks) {
+  for (const { name: stack, registries, ...limits } of stacks) {
     const names = clients.filter((spec) => stackOf(spec) === stack).map(({ Name }) => Name);
     if (names.length === 0) continue;
     context.info(`restarting ${names.join(', ')}, to test the login`);
-    await restartServices({ stack, names, timeoutSeconds, registries }, access, context).catch((error: unknown) => {
+    await restartServices({ stack, names, limits, registries }, access, context).catch((error: unknown) => {
       if (!(error instanceof StepError) || error instanceof ReleaseRefusal || error instanceof DataRefusal) throw error;
       // Swarm leaves the failed update paused.
       const restarts = names.map((name) => subcommandLine('restart', access.environment, name)).join(' && ');

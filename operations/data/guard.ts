@@ -25,7 +25,6 @@ import { type Logins } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
 import { endUpdateStop } from '../services/stop-for-update';
-import { lookAtSetUps } from '../services/set-up';
 import { stopped, stopServices } from '../services/stop';
 import { waitForServices } from '../services/wait';
 import { readNextImage } from './images';
@@ -157,24 +156,6 @@ export class DataGuard {
     }
     access.reader.forgetDisks();
     return plan.ending.some(({ carries }) => carries.length > 0);
-  }
-
-  /**
-   * Records the set-ups that have finished unwatched, as swarm forgets the tasks of a stopped service. A failure is only
-   * a warning: the set-ups stay open.
-   * @returns the names of the touched databases that are still setting up
-   */
-  async recordSetUps(): Promise<string[]> {
-    const { change, access, context } = this;
-    const { record, snapshot, touched } = change;
-    try {
-      const { begun } = await lookAtSetUps(record.stack, snapshot, access, context);
-      return [...touched].filter((name) => begun.some(({ service }) => service === name));
-    } catch (error) {
-      context.signal.throwIfAborted();
-      context.warn(`could not check whether ${record.stack} is setting up a database: ${messageOf(error)}`);
-      return [];
-    }
   }
 
   /** The services to deploy, with what decides on their nodes. */
@@ -329,7 +310,6 @@ export async function guardServices(
 async function secureAll(guards: readonly DataGuard[], attempted: AttemptedChange | undefined): Promise<boolean> {
   let hasChanged = false;
   for (const guard of guards) {
-    await guard.recordSetUps();
     const isSecured = await guard.secure();
     const isAgreed = attempted !== undefined && guard.plan.losses.length > 0;
     for (const service of isAgreed ? guard.inventory.services : [])
@@ -344,8 +324,6 @@ async function secureAll(guards: readonly DataGuard[], attempted: AttemptedChang
 export async function secureAndStop(names: readonly string[], access: DataAccess, context: StepContext): Promise<void> {
   const secured: DataGuard[] = [];
   for (const guard of await checkServices(({ Spec }) => names.includes(Spec.Name), access, context)) {
-    for (const name of await guard.recordSetUps())
-      context.warn(`${name} is stopped while it sets up its data; its next deployment says how to repeat the set-up`);
     if (await guard.secure({ leavesStopped: true })) secured.push(guard);
   }
   await stopServices(access.onManager, names, context, (spec) => stopped(withoutUpdateStop(spec)));

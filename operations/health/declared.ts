@@ -9,6 +9,7 @@ import type { MachineEndpoint, NodeEndpoint } from '../../core/swarm/endpoints';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { mayHaveStayed } from '../../core/swarm/releases/rollback';
 import { isJob } from '../../core/swarm/services/mode';
+import type { StackLimits } from '../access/limits';
 import type { PendingChange } from './workloads/pending';
 import type { DeployedHttps } from './network/read-certificates';
 
@@ -18,13 +19,12 @@ export interface DeclaredNode extends NodeEndpoint {
   availability?: string;
 }
 
-export interface DeclaredStack {
+export interface DeclaredStack extends StackLimits {
   urn: string;
   name: string;
   model?: StackModel;
   /** True if its last deployment has failed. */
   hasFailed: boolean;
-  convergeTimeoutSeconds?: number;
 }
 
 export interface DeclaredEnvironment {
@@ -84,17 +84,21 @@ export interface DeclaredService {
   excusedTasks?: readonly string[];
 }
 
-/** Lists the services that a stack should have: after a rollback or a failed deployment, those of the release that runs. */
+/**
+ * Lists the services that a stack should have: after a rollback or a failed deployment, those of the release that runs.
+ * @param all the histories of all stacks, as the release of one stack may end the tasks of another
+ */
 export function declaredServices(
   { name: stack, model, hasFailed }: Omit<DeclaredStack, 'urn'>,
   history: History = { releases: [] },
+  all: readonly History[] = [history],
 ): DeclaredService[] {
   // Neither a rollback nor the undoing of a deployment brings a job back.
   const specs = currentRelease(history)?.services.filter(({ Mode }) => !isJob(Mode));
   // After a failure, some services may have kept their new version.
   const releasedAs = (name: string): ServiceSpec | undefined =>
     hasFailed ? undefined : specs?.find((spec) => spec.Name === name && !mayHaveStayed(spec, history));
-  const excused = history.releases.flatMap((release) => release.excusedTasks ?? []);
+  const excused = all.flatMap(({ releases }) => releases).flatMap((release) => release.excusedTasks ?? []);
   const excusedTasks = excused.length > 0 ? excused : undefined;
   if (specs && (hasFailed || history.rolledBackTo !== undefined)) {
     return specs.map(({ Name: name, Mode }) => {

@@ -3,7 +3,7 @@ import { commandLine } from '../../core/command-line';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
 import { describeResource } from '../../core/state/subject';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
-import type { UnfinishedStep, UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import { LEFT_RUNNING, type UnfinishedStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { listFirst } from '../../core/text/list-first';
 import type { DeclaredEnvironment, DeclaredStack } from './declared';
 import { type Finding, isProblem } from './findings';
@@ -62,7 +62,8 @@ export function deploymentFindings(
       return { severity: 'intended', kind: 'deployment', message };
     }
     const good = release === undefined ? '' : `; the last good deployment is ${name}`;
-    return problem(`stack ${stack}: its last deployment has failed${good}`, fix, [error ?? NO_CAUSE]);
+    const own = error?.includes(LEFT_RUNNING) ? `if it only needs time, change nothing, and run: ${up}` : fix;
+    return problem(`stack ${stack}: its last deployment has failed${good}`, own, [error ?? NO_CAUSE]);
   });
   const failedStacks = stacks.filter(({ name }) => notices.some((one) => one.stack === name && one.state === 'failed'));
   const others = unfinished?.steps.filter(({ urn }) => !failedStacks.some((stack) => stack.urn === urn)) ?? [];

@@ -27,7 +27,6 @@ import { readRoutes } from './network/routes';
 import { judgeServices } from './workloads/services';
 import { readSplitFindings } from './network/split-encryption';
 import { type Health, type Observations, verdictOn } from './verdict';
-import { setUpFindings } from './workloads/set-ups';
 
 export type HealthAccess = SwarmAccess & Investigation;
 
@@ -59,7 +58,9 @@ export async function readDeployments(declared: DeclaredEnvironment, access: Swa
   const unfinished = stillUnfinished(recorded, declared.wasDeployedSince);
   const histories = historiesAmong(configs);
   return {
-    services: declared.stacks.flatMap((stack) => declaredServices(stack, histories.get(stack.name))),
+    services: declared.stacks.flatMap((stack) =>
+      declaredServices(stack, histories.get(stack.name), [...histories.values()]),
+    ),
     releases: releaseNotices(declared.stacks, histories, unfinished?.steps),
     histories,
     unfinished,
@@ -156,7 +157,6 @@ export async function examine(
   return verdictOn(declared, { ...swarm, nodes, services, unfinished, running, splits, ...present }, [
     ...(declared.isRestoring ? [restoreFinding(declared.name)] : []),
     ...data,
-    ...(running ? [] : setUpFindings(declared, histories, snapshot)),
     ...pauses,
     ...advice,
   ]);

@@ -2,6 +2,7 @@
 import { type ApiTask } from '../../core/docker/types';
 import { type CrashVerdict, describeTrial } from '../../core/swarm/services/rollout/crashes';
 import { reasonOf } from '../../core/swarm/services/tasks';
+import { answerSecondsOf, startSecondsOf } from '../access/limits';
 import { type Observation, pollUntilDone } from '../access/wait';
 import { diagnose, diagnosisLines } from '../services/diagnose';
 import { type Deployments, examine, type HealthAccess, judgeSnapshot, readDeployments } from '.';
@@ -67,9 +68,9 @@ export async function awaitHealth(
   const watch = new CrashWatch((name) => stackOf.has(name));
   const begin = Date.now();
   const isWithin = (seconds: number): boolean => Date.now() - begin < seconds * 1000;
-  const mayWaitFor = (service: string, seconds: number): boolean => {
+  const mayWaitFor = (service: string, seconds: number, limitOf = answerSecondsOf): boolean => {
     const stack = declared.stacks.find(({ name }) => name === stackOf.get(service));
-    return stack !== undefined && isWithin(stack.convergeTimeoutSeconds ?? seconds);
+    return stack !== undefined && isWithin(limitOf(stack, seconds));
   };
 
   const awaitedInSwarm = (
@@ -79,7 +80,7 @@ export async function awaitHealth(
     const service = services.find(
       ({ name, waitsFor }) =>
         (waitsFor === 'tasks' || (waitsFor === 'node' && scope.nodes === 'ready')) &&
-        mayWaitFor(name, RECOVERY_SECONDS),
+        mayWaitFor(name, RECOVERY_SECONDS, startSecondsOf),
     );
     if (service) return `${service.name}: ${service.problems.join('; ')}`;
     for (const { name, waitsFor } of services) {

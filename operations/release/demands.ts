@@ -14,10 +14,14 @@ import { asBefore } from './judge';
 import type { ReleasePlan } from './plan';
 import type { Checked } from './refusals';
 
-/** Warns of each released service that stays as it is, and didn't answer before either. */
+/**
+ * Warns of each released service that stays as it is, and didn't answer before either.
+ * @param isLeftConverting true if an earlier run has left a service that may be converting its data
+ */
 export function demandsOf(
   plan: ReleasePlan,
   { baseline, guard, touched }: Checked,
+  isLeftConverting: boolean,
   context: StepContext,
 ): ServerDemands {
   const { current, routes = baseline.routes } = plan;
@@ -29,8 +33,10 @@ export function demandsOf(
   };
   const lasting = [...baseline.faults].filter(([name]) => isAsReleased(name));
   for (const [name, { cause, fix }] of lasting) warnWithoutVerdict(withFix(`${name}: ${cause}`, fix), context);
-  const recorded = current?.workingUrls?.filter((url) => !baseline.failed.has(url)) ?? [];
-  const before = asBefore(baseline, plan.timeoutSeconds);
+  // The errors during a conversion are no fault from earlier, but what this run waits for.
+  const awaited = routes.filter(({ service }) => isLeftConverting && !touched.has(service)).map(urlOf);
+  const recorded = current?.workingUrls?.filter((url) => !baseline.failed.has(url) || awaited.includes(url)) ?? [];
+  const before = asBefore(baseline, plan.limits);
   // Nobody has declared the ports of a service that was deployed by hand.
   const excused = guard ? new Set(lasting.map(([name]) => name)) : before.excused;
   return { ...before, routes, excused, worked: new Set([...baseline.worked, ...recorded]) };

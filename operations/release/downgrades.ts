@@ -10,16 +10,21 @@ import { nodesWithDataOf } from '../../core/swarm/volumes/location';
 import { onNode } from '../health/network/routes';
 import type { Investigation } from '../services/diagnose';
 
-/** Returns the names of the services with data to which their `earlier` specs would give an older base image. */
+/**
+ * Returns the names of the services with data to which an earlier spec of the same name would give another base image.
+ * @param specs as the services are now
+ */
 export async function findDowngrades(
+  specs: readonly ServiceSpec[],
   earlier: readonly ServiceSpec[],
   swarm: SwarmSnapshot,
   access: Pick<Investigation, 'machineOf' | 'signal'>,
 ): Promise<string[]> {
-  const found = earlier.map(async (spec) => {
-    const service = serviceNamed(spec.Name, swarm);
-    if (!service || !changesImageOnData(service.Spec, spec)) return [];
-    const nodes = [...new Set([...nodesWithDataOf(service, swarm), ...swarm.nodes])].filter(isReady);
+  const found = earlier.map(async (old) => {
+    const now = specs.find(({ Name }) => Name === old.Name);
+    if (!now || !changesImageOnData(now, old)) return [];
+    const service = serviceNamed(now.Name, swarm);
+    const nodes = [...new Set([...(service ? nodesWithDataOf(service, swarm) : []), ...swarm.nodes])].filter(isReady);
     const read = async (image: string): Promise<ApiImage | undefined> => {
       for (const node of nodes) {
         const facts = await onNode(node, access, ({ api }, signal) => api.image(image, { signal })).catch(
@@ -29,8 +34,8 @@ export async function findDowngrades(
       }
       return undefined;
     };
-    const images = await Promise.all([read(imageOf(service.Spec)), read(imageOf(spec))]);
-    return hasSameBase(service.Spec, ...images) ? [] : [spec.Name];
+    const images = await Promise.all([read(imageOf(now)), read(imageOf(old))]);
+    return hasSameBase(now, ...images) ? [] : [now.Name];
   });
-  return (await Promise.all(found)).flat();
+  return [...new Set((await Promise.all(found)).flat())];
 }

@@ -11,11 +11,12 @@ import {
 } from '../../core/swarm/releases/servers';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import type { Convergence } from '../../core/swarm/services/rollout/convergence';
+import { answerSecondsOf, type StackLimits } from '../access/limits';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
 import { serversOf, tryServers } from '../health/network/servers';
 import type { Investigation } from '../services/diagnose';
-import { DEFAULT_ANSWER_SECONDS, type ServerDemands, ServerWatch } from '../services/server-watch';
+import { type ServerDemands, ServerWatch } from '../services/server-watch';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
 
 /** A site that is slower than this before a change has no status to compare with. It must not delay its own repair. */
@@ -58,9 +59,9 @@ export async function readBaseline(
   return { routes, worked, failed, working, faults };
 }
 
-/** Demands that whatever has worked before works again. @param seconds the stack's `convergeTimeoutSeconds` */
-export function asBefore({ routes, worked, faults }: Baseline, seconds = DEFAULT_ANSWER_SECONDS): ServerDemands {
-  return { routes, worked, excused: new Set(faults.keys()), seconds };
+/** Demands that whatever has worked before works again. */
+export function asBefore({ routes, worked, faults }: Baseline, limits?: StackLimits): ServerDemands {
+  return { routes, worked, excused: new Set(faults.keys()), seconds: answerSecondsOf(limits) };
 }
 
 export interface Verdict extends Convergence {

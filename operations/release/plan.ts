@@ -5,7 +5,7 @@ import type { Inventory } from '../../core/swarm/data/inventory';
 import type { Release } from '../../core/swarm/releases/history';
 import type { SiteRoute } from '../../core/swarm/releases/servers';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
-import type { FirstStarts } from '../../core/swarm/services/rollout/first-start';
+import type { StackLimits } from '../access/limits';
 import type { Logins } from '../access/registry-logins';
 import type { StackView } from '../access/services';
 import type { DataGuard, AttemptedChange } from '../data/guard';
@@ -29,8 +29,10 @@ export interface ReleasePlan<Result = unknown, Guard = DataGuard | undefined> {
   /** Names of other stacks' services that are removed before a wave gets their ports or volumes. Default: none. */
   predecessors?: readonly string[];
   logins: Logins;
-  /** The stack's `convergeTimeoutSeconds`. Default: not set. */
-  timeoutSeconds?: number;
+  /** Default: the stack sets none. */
+  limits?: StackLimits;
+  /** Names of the services that may get a newer program for their data, and haven't asked to go back. Default: none. */
+  upgradable?: readonly string[];
   /** The routes that the sites will have. Default: those that they have now. */
   routes?: readonly SiteRoute[];
   /** The release that should run now. Default: none. */
@@ -58,8 +60,8 @@ export interface Placed extends Pick<WantedServices, 'specs' | 'waiting'> {
   found: StackView;
   /** The logins that the services get. Default: those of the plan. */
   logins?: Logins;
-  /** Default: none. */
-  firstStarts?: FirstStarts;
+  /** Names of the services that start for the first time. Absent for a release that excuses no crash. */
+  firstStarts?: readonly string[];
 }
 
 export interface Passed extends Placed {
@@ -68,6 +70,6 @@ export interface Passed extends Placed {
   inventory?: Inventory;
   /** The URLs of the stack's sites that work, or have worked at an earlier release. */
   workingUrls: string[];
-  /** Ids of the tasks that have crashed while they were waiting for another service. */
+  /** Ids of the tasks that have crashed while the release was starting another service. */
   excusedTasks: string[];
 }

@@ -17,6 +17,7 @@ import {
 import { stackOf } from '../../core/swarm/services/refusals';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { pinOf } from '../../core/swarm/volumes/marks';
+import { answerSecondsOf } from '../access/limits';
 import { readSwarm } from '../access/services';
 import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
@@ -68,16 +69,13 @@ export async function checkOrRefuse(plan: ReleasePlan, access: DataAccess, conte
   return { guard, baseline, touched, starts, spare, swarm, logins, mayLack, rebuild };
 }
 
-function refuseHalfSetUp(plan: ReleasePlan, guard: DataGuard, environment: string): void {
-  const found = findHalfSetUp(guardedSpecs(plan, guard), guard.inventory);
+function refuseHalfSetUp({ specs, attempted }: ReleasePlan, guard: DataGuard, environment: string): void {
+  // The guard has added mounts.
+  const guarded = guard.plan.specs.filter(({ Name }) => specs.some((spec) => spec.Name === Name));
+  const found = findHalfSetUp(guarded, guard.inventory);
   if (found.length === 0) return;
   const { cause, fixes } = describeHalfSetUp(found, environment);
-  throw new DataRefusal({ ...plan.attempted, cause, details: fixes, fix: HALF_SET_UP_FIX });
-}
-
-/** Returns the services of a release with the mounts that the guard has added. */
-export function guardedSpecs({ specs }: ReleasePlan, guard: DataGuard): ServiceSpec[] {
-  return guard.plan.specs.filter(({ Name }) => specs.some((spec) => spec.Name === Name));
+  throw new DataRefusal({ ...attempted, cause, details: fixes, fix: HALF_SET_UP_FIX });
 }
 
 function staysWithData(spec: ServiceSpec, { inventory, placement }: DataGuard): boolean {
@@ -133,7 +131,7 @@ export function refuseObstacles(
  * @throws ReleaseRefusal
  */
 async function refuseDeadRoutes(
-  { specs, attempted, timeoutSeconds }: ReleasePlan,
+  { specs, attempted, limits }: ReleasePlan,
   swarm: SwarmSnapshot,
   access: DataAccess,
   context: StepContext,
@@ -141,7 +139,7 @@ async function refuseDeadRoutes(
   const known = new Set(routesAmong(swarm.services).map(targetOf));
   const routes = routesAmong(specs.map((Spec) => ({ Spec }))).filter((route) => !known.has(targetOf(route)));
   const servers = serversBehind(routes, swarm);
-  const deadline = Date.now() + (timeoutSeconds ?? ROUTE_SECONDS) * 1000;
+  const deadline = Date.now() + answerSecondsOf(limits, ROUTE_SECONDS) * 1000;
   await pollUntilDone(
     { step: 'the services of its sites', intervalMs: 1000 },
     context,

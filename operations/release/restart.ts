@@ -18,7 +18,7 @@ import { unpinServices, pinServicesWithData } from './pins';
 import { release } from './index';
 import type { ReleasePlan } from './plan';
 
-export interface Restart extends Pick<ReleasePlan, 'stack' | 'timeoutSeconds'> {
+export interface Restart extends Pick<ReleasePlan, 'stack' | 'limits'> {
   /** Names of services of the stack. */
   names: readonly string[];
   /** To pull images. Default: those of the user on the manager. */
@@ -40,7 +40,7 @@ export function restartServices(
 }
 
 async function planOf(
-  { stack, names, timeoutSeconds, registries = {}, change }: Restart,
+  { stack, names, limits, registries = {}, change }: Restart,
   access: DataAccess,
   context: StepContext,
 ): Promise<ReleasePlan<ServiceConvergence[]>> {
@@ -58,7 +58,7 @@ async function planOf(
     stack,
     attempted,
     logins,
-    timeoutSeconds,
+    limits,
     specs: specsIn(before),
     waves: [names],
     isUnwanted: () => false,

@@ -50,7 +50,7 @@ export async function readRunningStack(
   return { ...view, services, configs, secrets, released, routes: routesAmong(proxies) };
 }
 
-export interface Rollback extends RollbackLimits, Pick<ReleasePlan, 'timeoutSeconds'> {
+export interface Rollback extends RollbackLimits, Pick<ReleasePlan, 'limits'> {
   stack: string;
   history: History;
   to: Release;
@@ -62,18 +62,21 @@ export interface Rollback extends RollbackLimits, Pick<ReleasePlan, 'timeoutSeco
 
 /**
  * Applies the rule for going back (core/swarm/releases/downgrades.ts) to a rollback.
- * @returns the services that stay; or, if nothing else would change, the same services as `downgraded`
+ * @param unready names of the services that the last deployment has left running, although they have failed
+ * @returns as `downgraded`, which needs an agreement: the unready services, or all if nothing else would change
  */
 export async function limitDowngrades(
   { specs, removed }: RollbackPlan,
   swarm: SwarmSnapshot,
   access: Pick<Investigation, 'machineOf' | 'signal'>,
+  unready: readonly string[] = [],
 ): Promise<Record<'staying' | 'downgraded', string[]>> {
   const failed = crashingServices(swarm, Date.now()).map(({ name }) => name);
-  const working = (await findDowngrades(specs, swarm, access)).filter((name) => !failed.includes(name));
-  return specs.length + removed.length > working.length
-    ? { staying: working, downgraded: [] }
-    : { staying: [], downgraded: working };
+  const running = swarm.services.map(({ Spec }) => Spec);
+  const working = (await findDowngrades(running, specs, swarm, access)).filter((name) => !failed.includes(name));
+  const hasOtherChanges = specs.length + removed.length > working.length;
+  const staying = hasOtherChanges ? working.filter((name) => !unready.includes(name)) : [];
+  return { staying, downgraded: working.filter((name) => !staying.includes(name)) };
 }
 
 /** @throws StepError if a service fails; the stack then runs what it ran before */
@@ -101,7 +104,7 @@ async function planOf(
   access: DataAccess,
   context: StepContext,
 ): Promise<ReleasePlan<void>> {
-  const { stack, history, to, registries, timeoutSeconds, hasGot } = rollback;
+  const { stack, history, to, registries, limits, hasGot } = rollback;
   const { environment, onManager } = access;
   const plan = async (): Promise<RollbackPlan> =>
     planRollback(to, await onManager((manager) => readRunningStack(manager, stack, context.signal)), rollback);
@@ -119,7 +122,7 @@ async function planOf(
   const change = { stack, specs, logins, attempted, touched: new Set([...names, ...removed]) };
   return {
     ...change,
-    timeoutSeconds,
+    limits,
     current: currentRelease(history),
     waves: to.waves.filter((wave) => names.some((name) => wave.includes(name))),
     isUnwanted: ({ Spec }) => removed.includes(Spec.Name),

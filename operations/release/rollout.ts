@@ -1,22 +1,27 @@
 /** Brings the services of a stack to new specs in the order of their dependencies, and back if one fails. */
-import type { ApiService, ServiceSpec } from '../../core/docker/types';
+import type { ApiService } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { writesWithin } from '../../core/swarm/data/half-set-up';
+import { HTTPS_STACK } from '../../core/https/sites';
+import { upCommand } from '../../core/swarm/data/agreement';
 import { type Inventory, serviceNamed } from '../../core/swarm/data/inventory';
 import { databasesFirst } from '../../core/swarm/releases/databases-first';
-import { excludes } from '../../core/swarm/services/change';
+import { isSameVersion } from '../../core/swarm/releases/undo';
+import { excludes, hasData } from '../../core/swarm/services/change';
 import { withTimeToStart } from '../../core/swarm/services/health-checks';
 import { type Convergence, judgeService, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { crashingServices } from '../../core/swarm/services/rollout/crash-loops';
+import { crashesBeside } from '../../core/swarm/services/rollout/first-start';
+import { findNewDatabases } from '../../core/swarm/services/rollout/set-up';
 import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
-import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
+import { startSecondsOf } from '../access/limits';
 import { NoManager } from '../access/no-manager';
-import { writeSpec } from '../access/services';
+import { readSwarm, writeSpec } from '../access/services';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
+import { CrashExcuses } from '../services/crash-excuses';
 import type { Investigation } from '../services/diagnose';
-import { FirstStartWatch } from '../services/first-start';
-import { SetUpWatch } from '../services/set-up';
+import { HealthWatch } from '../services/health-watch';
+import type { SetUpWatch } from '../services/set-up';
 import { overwriteStoppedPreviousSpec } from '../services/stop-for-update';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
 import { explainFailures } from '../stacks/failures';
@@ -31,13 +36,14 @@ import {
   removePredecessors,
   type Wave,
 } from '../stacks/services';
+import { Conversions } from './conversions';
 import { demandsOf, urlsToRecord } from './demands';
 import { asBefore, judgeTasks, type Verdict } from './judge';
 import type { Placed, ReleasePlan } from './plan';
 import type { Checked } from './refusals';
-import { discardHalfSetUp, settleEarlierSetUps } from './set-ups';
+import { discardHalfSetUp, resumeSetUps } from './set-ups';
 import { SuccessorWatch } from './successor-watch';
-import { undoDeployment } from './undo';
+import { describeBusy, undoDeployment } from './undo';
 
 /** A failure that a second attempt may fix. */
 export class EarlyTasksError extends StepError {}
@@ -64,7 +70,7 @@ interface Applied {
   placed: Placed;
   /** All waves together, with what they have changed. */
   all: Wave;
-  firstStarts?: FirstStartWatch;
+  watches: Pick<ServicesToWaitFor, 'excuses' | 'setUps' | 'health'>;
   successors: SuccessorWatch;
 }
 
@@ -86,22 +92,30 @@ export class Rollout<Result> {
 
   /** Changes the services wave by wave. Leaves the wait for the last wave to {@link judge}. */
   async apply(): Promise<void> {
-    const { stack, logins, forcedIn, timeoutSeconds: limitSeconds = DEFAULT_CONVERGE_SECONDS } = this.plan;
+    const { stack, logins, forcedIn, limits, routes = this.checked.baseline.routes } = this.plan;
+    const { guard, touched } = this.checked;
     const { environment, onManager } = this.access;
-    const setUps = stack === undefined ? undefined : new SetUpWatch(stack, limitSeconds, this.access, this.context);
-    this.setUps = setUps;
-    if (setUps)
-      await settleEarlierSetUps(setUps, { plan: this.plan, checked: this.checked }, this.access, this.context);
-    const placed = await this.plan.place(this.checked.guard);
-    if (placed.firstStarts) await setUps?.begin(placed.firstStarts, this.checked.swarm);
-    const forced = forcedIn?.(placed.found) ?? new Map<string, number>();
-    const terms = { routes: this.plan.routes ?? this.checked.baseline.routes, limitSeconds };
-    const firstStarts =
-      setUps && placed.firstStarts && new FirstStartWatch(placed.firstStarts, setUps, terms, this.investigation);
-    const specs = placed.specs.map((spec) => withTimeToStart(spec, firstStarts?.has(spec.Name) ?? false));
+    const limitSeconds = startSecondsOf(limits);
+    if (stack !== undefined)
+      this.setUps = await resumeSetUps(stack, this.plan, this.checked, this.access, this.context);
+    const placed = await this.plan.place(guard);
+    const { firstStarts, found } = placed;
+    const first = firstStarts ?? [];
+    const newSpecs = placed.specs.filter(({ Name }) => first.includes(Name));
+    if (guard) this.setUps?.expect(findNewDatabases(newSpecs, guard.inventory));
+    const terms = { excusable: new Set([...first, ...this.untouched]), started: new Set([...first, ...touched]) };
+    const excuses =
+      firstStarts && new CrashExcuses({ ...terms, found: found.tasks, routes, limitSeconds }, this.investigation);
+    // A service that was deployed by hand has no guard. The health check of the proxies waits by itself.
+    const givesTime = guard !== undefined && stack !== HTTPS_STACK;
+    const specs = placed.specs.map((spec) =>
+      withTimeToStart(spec, first.includes(spec.Name) || (givesTime && hasData(spec))),
+    );
+    const forced = forcedIn?.(found) ?? new Map<string, number>();
     const all = newWave({ environment, stack, logins, limitSeconds, forced, ...placed, specs });
-    const successors = new SuccessorWatch(all, (service) => this.mayStay(service), this.access, this.context);
-    this.applied = { placed, all, firstStarts, successors };
+    const successors = new SuccessorWatch(all, (name) => this.unproven.includes(name), this.access, this.context);
+    const health = new HealthWatch(async (name) => !first.includes(name) && this.goesBack(name), this.investigation);
+    this.applied = { placed, all, watches: { excuses, health, setUps: this.setUps }, successors };
     successors.start();
     const { waves } = this;
     for (const names of waves) {
@@ -113,7 +127,8 @@ export class Rollout<Result> {
   /** @throws ServicesFailed with the errors of the tasks and their last log lines */
   async judge(): Promise<void> {
     const { access, context } = this;
-    const demands = demandsOf(this.plan, this.checked, context);
+    const isLeftConverting = (await this.conversions.among(this.untouched)).length > 0;
+    const demands = demandsOf(this.plan, this.checked, isLeftConverting, context);
     // An unchanged server may fail on its changed database.
     for (const name of this.checked.baseline.working) if (this.staysUntouched(name)) this.awaited.add(name);
     await this.awaitWave(
@@ -129,11 +144,14 @@ export class Rollout<Result> {
     const mayUndo = error instanceof StepError && ['failed', 'time-limit'].includes(error.kind);
     if (!mayUndo || error instanceof ConcurrentChangeError) return error;
     const failed = error instanceof ServicesFailed ? error.services : [];
-    const outcome = this.applied ? await this.goBack(failed) : await this.removeHalfSetUp();
+    const { outcome, busy } = this.applied ? await this.goBack(failed) : { outcome: [], busy: [] };
+    outcome.push(...(await this.removeHalfSetUp()));
     // A database may run although the release has failed.
     if (!(error instanceof NoManager)) await this.recordData();
     const { cause, report = [`${error.parts.machine}: ${error.parts.step} failed: ${cause}`] } = error.parts;
     const parts = { ...error.parts, cause: [cause, ...outcome].join('; '), report: [...report, ...outcome] };
+    if (failed.length > 0 && failed.every(({ name }) => busy.includes(name)))
+      parts.fix = `to wait for it again: ${upCommand(this.access.environment)}`;
     if (failed.length > 0)
       return failed.every(({ early }) => early) ? new EarlyTasksError(parts) : new ServicesFailed({ parts }, failed);
     return outcome.length > 0 ? new StepError(parts) : error;
@@ -150,12 +168,13 @@ export class Rollout<Result> {
     for (const id of this.begun.all.stoppedIds) await overwriteStoppedPreviousSpec(this.access.onManager, id, context);
     for (const { id, tasks, running } of services) if (tasks.length > running) await this.dropSurplusTasks(id);
     await this.prune((service) => plan.isUnwanted(service) && !plan.spared?.includes(service.Spec.Name));
-    const inventory = await this.recordData();
+    const [inventory, swarm] = await Promise.all([this.recordData(), readSwarm(this.access.onManager, context)]);
+    const beside = crashesBeside(checked.touched, checked.swarm, swarm).map(({ ID }) => ID);
     return plan.record({
       ...this.begun.placed,
       services,
       inventory,
-      excusedTasks: [...(this.begun.firstStarts?.excused ?? [])],
+      excusedTasks: [...new Set([...(this.begun.watches.excuses?.excused ?? []), ...beside])],
       workingUrls: urlsToRecord(plan, checked, readings, context),
     });
   }
@@ -163,6 +182,10 @@ export class Rollout<Result> {
   private get begun(): Applied {
     if (!this.applied) throw new Error('the release has not been applied');
     return this.applied;
+  }
+
+  private get untouched(): string[] {
+    return this.plan.specs.map(({ Name }) => Name).filter((name) => !this.checked.touched.has(name));
   }
 
   private get waves(): ReleasePlan['waves'] {
@@ -173,6 +196,10 @@ export class Rollout<Result> {
     const { guard, touched } = this.checked;
     const specs = this.begun.all.specs.filter(({ Name }) => touched.has(Name));
     return guard ? databasesFirst(names, specs, guard.inventory) : [names];
+  }
+
+  private get conversions(): Conversions {
+    return new Conversions(this.plan, this.checked, this.investigation);
   }
 
   private get investigation(): Investigation {
@@ -186,8 +213,12 @@ export class Rollout<Result> {
     return [...crashing, ...this.checked.baseline.faults.keys()].filter((name) => !released.includes(name));
   }
 
-  private mayStay(name: string): boolean {
-    return this.unproven.includes(name) || (this.setUps?.begun.some(({ service }) => service === name) ?? false);
+  /** True if a service fails once its declared check would have stopped it. A restart has no other version to go back to. */
+  private async goesBack(name: string): Promise<boolean> {
+    const { all, placed } = this.begun;
+    const [previous, next] = [serviceNamed(name, placed.found)?.Spec, all.specs.find(({ Name }) => Name === name)];
+    if (!previous || !next || isSameVersion(previous, next)) return false;
+    return (await this.conversions.among([name])).length === 0;
   }
 
   private staysUntouched(name: string): boolean {
@@ -225,7 +256,7 @@ export class Rollout<Result> {
   ): Promise<void> {
     const { plan, context, history, investigation, awaited: services } = this;
     const { onManager } = this.access;
-    const { firstStarts, successors } = this.begun;
+    const { watches, successors } = this.begun;
     const wave = this.waveOf(names);
     const { stack, limitSeconds, previousVersions: touched } = wave;
     const { tasks } = this.begun.placed.found;
@@ -234,7 +265,7 @@ export class Rollout<Result> {
         context.report?.(progress);
     };
     return watchingJobs(wave, onManager, context, async () => {
-      const terms = { before: new Set(tasks.map(({ ID }) => ID)), limitSeconds, lasting: false, firstStarts };
+      const terms = { before: new Set(tasks.map(({ ID }) => ID)), limitSeconds, lasting: false, ...watches };
       const convergence = successors.withCauses(
         await waitFor({ stack, services, touched, history, investigation, onRead, ...terms }),
       );
@@ -244,36 +275,35 @@ export class Rollout<Result> {
     });
   }
 
-  private async goBack(failed: readonly ServiceConvergence[]): Promise<string[]> {
+  private async goBack(failed: readonly ServiceConvergence[]): Promise<{ outcome: string[]; busy: string[] }> {
     const { plan, access, context } = this;
     const { all: wave, placed } = this.begun;
     const label = `roll back ${plan.stack ?? plan.attempted.machine}`;
-    const demands = asBefore(this.checked.baseline, plan.timeoutSeconds);
+    const demands = asBefore(this.checked.baseline, plan.limits);
+    const crashed = failed.filter(({ isOverdue }) => !isOverdue).map(({ name }) => name);
+    const settingUp = this.setUps?.underWay.filter((name) => !crashed.includes(name)) ?? [];
+    const { converting, waiting } = await this.conversions.behind(failed, [...this.awaited]);
+    const busy = [...settingUp, ...converting, ...waiting];
     context.report?.({ state: 'running', label });
     const outcome = await undoDeployment(
       {
         wave,
         found: placed.found,
+        downgrades: await this.conversions.findRebased(),
         failed: new Set(failed.map(({ id }) => id)),
         unproven: this.unproven,
-        isSettingUpFor: (service, old) => this.isSettingUpFor(service, old),
+        busy,
         databasesAmong: (names) => this.withDatabasesFirst(names).slice(0, -1).flat(),
         demands,
       },
       access,
       context,
     );
-    outcome.push(...(await this.removeHalfSetUp()));
+    outcome.push(...describeBusy({ settingUp, converting }, wave));
     outcome.push(...((await plan.returnPorts?.(wave.created)) ?? []));
     // The error says what has become of each service.
     context.report?.({ state: 'abandoned', label });
-    return outcome;
-  }
-
-  private isSettingUpFor(service: string, old: readonly ServiceSpec[]): boolean {
-    const { guard } = this.checked;
-    const places = this.setUps?.begun.flatMap((open) => (open.service === service ? open.places : [])) ?? [];
-    return guard !== undefined && writesWithin(old, places, guard.inventory);
+    return { outcome, busy };
   }
 
   private async removeHalfSetUp(): Promise<string[]> {

@@ -1,5 +1,5 @@
 /** Takes a failed deployment back, unless the compose file sets another failure action. */
-import { subcommandLine } from '../../core/command-line';
+import { followCommand, subcommandLine } from '../../core/command-line';
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
@@ -8,9 +8,9 @@ import {
   type FailedDeployment,
   mustStopToReturn,
   planUndo,
-  sharesStorage,
   type UndoPlan,
 } from '../../core/swarm/releases/undo';
+import { LEFT_RUNNING } from '../../core/swarm/releases/unfinished';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { judgeConvergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
@@ -34,10 +34,9 @@ import {
   type Wave,
 } from '../stacks/services';
 import { readStack } from '../stacks/view';
-import { findDowngrades } from './downgrades';
 import { judgeTasks } from './judge';
 
-interface FailedRelease extends Pick<FailedDeployment, 'unproven' | 'isSettingUpFor'> {
+interface FailedRelease extends Pick<FailedDeployment, 'downgrades' | 'unproven' | 'busy'> {
   wave: Wave;
   /** The stack before the release. */
   found: StackView;
@@ -51,11 +50,11 @@ interface FailedRelease extends Pick<FailedDeployment, 'unproven' | 'isSettingUp
 
 /** @returns what has become of the services, as parts of the error; empty if nothing was changed */
 export async function undoDeployment(
-  { wave, found, failed, unproven, isSettingUpFor, databasesAmong, demands }: FailedRelease,
+  { wave, found, failed, downgrades, unproven, busy, databasesAmong, demands }: FailedRelease,
   access: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
-  const { onManager, machineOf } = access;
+  const { onManager } = access;
   try {
     const now = await readStack(wave.stack, onManager, context);
     const { tasks } = now;
@@ -69,20 +68,7 @@ export async function undoDeployment(
       }),
     );
     const removed = [...wave.removed.values()];
-    // The rule for going back also holds for a service that has got another name.
-    const replaced = services.flatMap(({ Spec }) =>
-      wave.created.has(Spec.Name)
-        ? removed.flatMap((old) => (sharesStorage(Spec, old) ? { ...old, Name: Spec.Name } : []))
-        : [],
-    );
-    const downgrades = await findDowngrades([...updated.values(), ...replaced], now, {
-      machineOf,
-      signal: context.signal,
-    });
-    const plan = planUndo(
-      { ...wave, updated, removed, failed, downgrades, unproven, isSettingUpFor },
-      { ...now, services },
-    );
+    const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven, busy }, { ...now, services });
     const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
     const slow = slowToRevert(plan, services);
     const before = new Set(tasks.map(({ ID }) => ID));
@@ -241,20 +227,29 @@ function describePrevious({ line, errors, states, isServerFault }: ServiceConver
   return `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`;
 }
 
-function outcomeOf(
-  back: readonly string[],
-  { discarded, upgraded, settingUp, paused }: UndoPlan,
-  environment: string,
-): string[] {
+function outcomeOf(back: readonly string[], { discarded, upgraded, paused }: UndoPlan, environment: string): string[] {
   const gone = discarded.map(({ Spec }) => Spec.Name).filter((name) => !back.includes(name));
   return [
     ...(back.length > 0 ? [`rolled back to the previous version: ${back.toSorted().join(', ')}`] : []),
     ...(gone.length > 0 ? [`removed again: ${gone.sort().join(', ')}`] : []),
     ...upgraded.map(({ Spec }) => keepsImageNotice(Spec.Name)),
-    ...settingUp.map(({ Spec }) => `${Spec.Name} keeps its new version, as it is setting up its data`),
     ...paused.flatMap(({ Spec }) => [
       `the update of ${Spec.Name} stays paused, as going back would replace working tasks`,
       `after the fix, finish the update: ${subcommandLine('restart', environment, Spec.Name)}`,
     ]),
   ];
+}
+
+/** Returns the lines of an error on the services whose tasks a failed release leaves running. */
+export function describeBusy(
+  { settingUp, converting }: Record<'settingUp' | 'converting', readonly string[]>,
+  { environment, stack = '' }: Wave,
+): string[] {
+  const lines = [...new Set([...settingUp, ...converting])].flatMap((name) => [
+    `${name} ${LEFT_RUNNING}, as it may be ${settingUp.includes(name) ? 'setting up' : 'converting'} its data`,
+    `to follow it: ${followCommand(environment, name)}`,
+  ]);
+  const rollback = subcommandLine('rollback', environment, stack);
+  if (converting.length > 0) lines.push(`to go back, at the risk of half-converted data: ${rollback}`);
+  return lines;
 }

@@ -70,15 +70,11 @@ export async function diagnose(service: FailingService, investigation: Investiga
 }
 
 /** Reads the log of one task, as that of its service also has tasks that were stopped. Some logs can't be read. */
-export async function lastLogLines(
-  task: string,
-  ways: Pick<Investigation, 'onManager' | 'signal'>,
-  count = LOG_LINES,
-): Promise<string[]> {
+export async function lastLogLines(task: string, ways: Pick<Investigation, 'onManager' | 'signal'>): Promise<string[]> {
   const text = await attempt(ways, (signal) =>
-    ways.onManager(({ api }) => api.taskLogs(task, { tail: count, signal })),
+    ways.onManager(({ api }) => api.taskLogs(task, { tail: LOG_LINES, signal })),
   );
-  return text?.trim() ? text.trim().split('\n').slice(-count) : [];
+  return text?.trim() ? text.trim().split('\n').slice(-LOG_LINES) : [];
 }
 
 async function attempt<T>(

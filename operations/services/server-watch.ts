@@ -2,7 +2,11 @@
 import type { Cause } from '../../core/swarm/causes/cause';
 import { isServer, serverFault, type SiteRoute } from '../../core/swarm/releases/servers';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
-import type { Convergence, ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import {
+  type Convergence,
+  convergenceOf,
+  type ServiceConvergence,
+} from '../../core/swarm/services/rollout/convergence';
 import type { Outcome } from '../../core/swarm/services/rollout/progress';
 import { type Server, serversOf, type TriedServer, tryServers } from '../health/network/servers';
 import type { Investigation } from './diagnose';
@@ -17,9 +21,6 @@ export interface ServerDemands {
   /** Time from the start of the last task until all servers work. */
   seconds: number;
 }
-
-/** Time for a server to work once its task runs, unless its stack sets `convergeTimeoutSeconds`. */
-export const DEFAULT_ANSWER_SECONDS = 120;
 
 /** Pause between two tries. */
 const RETRY_MS = 1000;
@@ -77,12 +78,13 @@ export class ServerWatch {
     if (open.length === 0) return { done: convergence };
     if (!this.isOver || open.some(({ task }) => !this.tried.has(task.ID)))
       return { pending: open.flatMap((server) => this.faultOf(server)?.cause ?? [])[0] ?? 'trying ports and sites' };
-    const waited = `waited ${this.demands.seconds} s for it (convergeTimeoutSeconds)`;
-    const services = this.withFaults(convergence).services.map((service) =>
-      service.isServerFault ? { ...service, failed: true, errors: [...service.errors, waited] } : service,
+    const waited = `waited ${this.demands.seconds} s for it (answerTimeoutSeconds)`;
+    const services = this.withFaults(convergence).services.map((service): ServiceConvergence =>
+      service.isServerFault
+        ? { ...service, failed: true, isOverdue: true, errors: [...service.errors, waited] }
+        : service,
     );
-    const failed = services.some((service) => service.failed);
-    return { done: { services, converged: !failed, failed } };
+    return { done: convergenceOf(services) };
   }
 
   /** Gives each service the fault that its server has so far. */

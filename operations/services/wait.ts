@@ -3,6 +3,7 @@ import type { ApiTask } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import {
+  convergenceOf,
   judgeConvergence,
   type Convergence,
   type ServiceConvergence,
@@ -18,8 +19,10 @@ import { pollUntilDone, waitUntil, type Observation } from '../access/wait';
 import type { StepContext } from '../context';
 import { readStack } from '../stacks/view';
 import { diagnose, type Investigation } from './diagnose';
-import type { FirstStartWatch } from './first-start';
+import type { CrashExcuses } from './crash-excuses';
+import type { HealthWatch } from './health-watch';
 import type { ServerWatch } from './server-watch';
+import type { SetUpWatch } from './set-up';
 import { markUnhealthy } from './unhealthy';
 
 export interface ServicesToWaitFor extends ProgressOptions {
@@ -35,8 +38,12 @@ export interface ServicesToWaitFor extends ProgressOptions {
   investigation?: Investigation;
   /** Default: ports and sites aren't tried. */
   servers?: ServerWatch;
-  /** Default: no service starts for the first time. */
-  firstStarts?: FirstStartWatch;
+  /** Default: every crash counts. */
+  excuses?: CrashExcuses;
+  /** Default: no database is new. */
+  setUps?: SetUpWatch;
+  /** Default: health checks are left to swarm. */
+  health?: HealthWatch;
   /** Gets the state of the services after each read. */
   onRead?: (convergence: Convergence) => void;
 }
@@ -56,50 +63,48 @@ export async function waitForServices(
     history = new TaskHistory(),
     investigation,
     servers,
-    firstStarts,
+    excuses,
+    setUps,
+    health,
     onRead,
     ...terms
   }: ServicesToWaitFor,
   onManager: RunOnManager,
   context: StepContext,
 ): Promise<Convergence> {
-  const progress = new Progress(terms);
   const { before } = terms;
   const statuses = new Map<string, ApiTask['Status']>();
-  const excused = firstStarts?.excused ?? new Set<string>();
-  const setUps = terms.lasting ? firstStarts?.setUps : undefined;
+  const excused = excuses?.excused ?? new Set<string>();
+  const progress = new Progress({ ...terms, excused });
   let hasCrashed = false;
-  let setUpDeadline: number | undefined;
   const outcome = await pollUntilDone({ step: 'its services', intervalMs: POLL_INTERVAL_MS }, context, async () => {
     // A crashed service may be waiting for the database of another stack.
     const view = await readStack(hasCrashed ? undefined : stack, onManager, context);
     const wanted = view.services.filter(({ Spec }) => services.has(Spec.Name));
     const ids = new Set(wanted.filter(({ Spec }) => !isScheduled(Spec)).map(({ ID }) => ID));
     const all = history.add(view.tasks);
-    const own = all.filter(({ ServiceID }) => ids.has(ServiceID));
-    const started = own.filter(({ ID }) => !before.has(ID));
+    const started = all.filter(({ ID, ServiceID }) => ids.has(ServiceID) && !before.has(ID));
     const marked = investigation ? await markUnhealthy(started, investigation, statuses) : started;
     if (!hasCrashed && marked.some(isCrash)) {
       hasCrashed = true;
       return { pending: 'a task has crashed' };
     }
+    // The services of later waves may crash now, and their reason is gone when their turn comes.
+    const tasks = [...all.filter(({ ID, ServiceID }) => before.has(ID) || !ids.has(ServiceID)), ...marked];
     const excusedSoFar = excused.size;
-    const counted = (await firstStarts?.withoutExcusedCrashes(marked, view)) ?? marked;
-    if (excused.size > excusedSoFar) servers?.restartClock();
-    const earlier = own.filter(({ ID }) => before.has(ID));
-    const ofSwarm = judgeConvergence(wanted, [...earlier, ...counted], view.nodes, { before, touched });
-    const tasks = [...earlier, ...marked, ...all.filter(({ ServiceID }) => !ids.has(ServiceID))];
-    const convergence = (await firstStarts?.judge(ofSwarm, { ...view, services: wanted, tasks })) ?? ofSwarm;
+    const counted = (await excuses?.withoutExcusedCrashes(tasks, view)) ?? tasks;
+    const ofSwarm = judgeConvergence(wanted, counted, view.nodes, { before, touched });
+    await setUps?.check({ ...view, tasks });
+    const judged = ofSwarm.services.map(async (service) => {
+      const checked = (await health?.judge(service, view.nodes)) ?? service;
+      return setUps?.judge(checked, terms.lasting) ?? checked;
+    });
+    const convergence = convergenceOf(await Promise.all(judged));
+    if (excused.size > excusedSoFar || setUps?.underWay.length) servers?.restartClock();
     servers?.follow(convergence, { ...view, services: wanted });
     onRead?.(servers?.withFaults(convergence) ?? convergence);
     const ofTasks = progress.judge(convergence, Date.now(), view.tasks);
     if (!('done' in ofTasks) || ofTasks.done.failed) return ofTasks;
-    if (setUps && setUps.underWay.length > 0) {
-      setUpDeadline ??= Date.now() + terms.limitSeconds * 1000;
-      servers?.restartClock();
-      setUps.assertCanFinish(setUps.underWay, setUpDeadline);
-      return { pending: setUps.describePending(setUps.underWay) };
-    }
     return servers ? servers.judge(ofTasks.done) : ofTasks;
   });
   if (!terms.lasting || outcome.failed) return outcome;

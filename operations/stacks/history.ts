@@ -58,7 +58,7 @@ export async function beginHistory(
   await store(manager, stack, { number: 1, time, waves: [specs.map(({ Name }) => Name)], services: specs }, context);
 }
 
-/** Lets the next deployment judge these set-ups, in case this one doesn't see their end. A release removes the record. */
+/** Lets the next run wait for these set-ups, in case this one doesn't see their end. A release removes the record. */
 export async function recordSetUps(
   manager: ConnectedMachine,
   stack: string,

@@ -7,7 +7,7 @@ import { isJob } from '../../core/swarm/services/mode';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isEnded } from '../../core/swarm/services/tasks';
-import { DEFAULT_CONVERGE_SECONDS, type Limits } from '../access/limits';
+import { type Limits, type StackLimits, startSecondsOf } from '../access/limits';
 import { waitEmpty } from '../access/nodes';
 import { type Logins, loginsFor } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
@@ -65,25 +65,25 @@ export class Relocation {
 
   /**
    * Waits until services keep running, and answer as they did before.
-   * @param terms `before`: ids of the tasks that don't count. `seconds`: default: the limits of a release
+   * @param terms `before`: ids of the tasks that don't count. `limits`: default: those of a release
    * @throws RelocationFailed with the errors of the tasks and their last log lines
    */
   async judge(
     {
       names,
       before,
-      seconds,
+      limits,
       work,
-    }: { names: readonly string[]; before: ReadonlySet<string>; seconds?: number; work: Work },
+    }: { names: readonly string[]; before: ReadonlySet<string>; limits?: StackLimits; work: Work },
     access: DataAccess,
     context: StepContext,
   ): Promise<readonly ServiceConvergence[]> {
     if (names.length === 0) return [];
     const { environment, onManager, machineOf } = access;
     const investigation = { environment, onManager, machineOf, logins: this.logins, signal: context.signal };
-    const limitSeconds = seconds ?? DEFAULT_CONVERGE_SECONDS;
+    const limitSeconds = startSecondsOf(limits);
     const wait = { services: new Set(names), before, touched: new Map(), limitSeconds, lasting: true, investigation };
-    const { services } = await judgeTasks(wait, asBefore(this.baseline, seconds), access, context);
+    const { services } = await judgeTasks(wait, asBefore(this.baseline, limits), access, context);
     const failing = services.filter(({ failed }) => failed);
     if (failing.length === 0) return services;
     const { cause, fix } = (await explainFailures({}, failing, investigation)).parts;
@@ -128,7 +128,7 @@ export async function prepareDrain(
     const terms = {
       names: names.filter((name) => !waitsForRoom(name, now)),
       before: new Set(past.map(({ ID }) => ID)),
-      seconds: limits.drainSeconds,
+      limits: { convergeTimeoutSeconds: limits.drainSeconds },
       work: { machine, step: 'starting its tasks again' },
     };
     await relocation.judge(terms, access, context).catch((error: unknown) => {
@@ -141,8 +141,8 @@ export async function prepareDrain(
   };
 }
 
-/** The setting that the judge names. A node doesn't know the settings of stacks. */
-const STACK_LIMIT = 'convergeTimeoutSeconds';
+/** The settings that the judge names. A node doesn't know the settings of stacks. */
+const STACK_LIMIT = /(start|answer)TimeoutSeconds/g;
 
 /** Copies the built images back that nodes have lost, as by a prune while they were drained. Refuses nothing. */
 export async function restockNodes(access: DataAccess, context: StepContext): Promise<void> {

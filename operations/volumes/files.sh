@@ -113,9 +113,6 @@ mark_within() {
   mark "./${2##*/}"
 }
 
-# unmark_remote FILE: removes the mark of a remote volume, and those of its folders, in whose names %2F is the slash.
-unmark_remote() { rm --force -- "$1" "$1"%2F*; }
-
 # set_aside FOLDER BESIDE: renames a folder of Docker's disk, leaves an empty one, and prints the new path.
 set_aside() {
   local kept

@@ -32,7 +32,6 @@ const STEPS = {
   inspect: 'looking for files in its volumes and folders',
   mark: 'marking its volumes',
   mark_within: 'marking files as half set up',
-  unmark_remote: 'removing the marks of a half set-up volume',
   set_aside: 'keeping the files of an unnamed volume',
   take: 'moving the files of an unnamed volume',
   seed: 'creating a folder for the volume of an image',

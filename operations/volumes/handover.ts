@@ -21,6 +21,7 @@ import {
   withPlacement,
   withReplicasBeforeStop,
 } from '../../core/swarm/volumes/marks';
+import { startSecondsOf } from '../access/limits';
 import { changeService } from '../access/services';
 import { guardServices } from '../data/guard';
 import { NodeReader } from '../data/reader';
@@ -144,10 +145,10 @@ export async function startUsers(swarm: VolumeSwarm, handover: Handover, relocat
   if (names.length === 0) return;
   const before = new Set((await swarm.snapshot()).tasks.map(({ ID }) => ID));
   for (const { ID } of handover.stopping) await changeService(onManager, ID, context, started);
-  const limits = stacksOf(swarm, handover).flatMap(({ convergeTimeoutSeconds }) => convergeTimeoutSeconds ?? []);
-  const seconds = limits.length > 0 ? Math.max(...limits) : undefined;
+  // If several stacks share the volume, the most patient one counts.
+  const [limits] = stacksOf(swarm, handover).toSorted((one, other) => startSecondsOf(other) - startSecondsOf(one));
   const work = { machine: names.join(', '), step: 'starting again (the previous data is kept, see above)' };
-  const services = await relocation.judge({ names, before, seconds, work }, swarm, context);
+  const services = await relocation.judge({ names, before, limits, work }, swarm, context);
   await recordUsers(swarm, handover);
   await removeTemporaryPins(onManager, among(handover), context);
   for (const { name, nodes } of services) {

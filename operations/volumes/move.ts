@@ -15,7 +15,6 @@ import { type Relocation } from '../update/relocation';
 import { copyFolder, runOnFiles, sizesOf } from './files';
 import { sizeText } from '../../core/text/sizes';
 import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
-import { assertSetUp } from './set-ups';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 export interface Move {
@@ -41,7 +40,6 @@ export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move)
   await assertFoldersCopied(swarm, volume, handover, [source, target]);
   const inUse = handover.volumes.find((name) => movesLiveCopy && liveNodes(name, snapshot).includes(target));
   if (inUse) throw refusal(inUse, `${to} has another copy that is in use`, 'choose another node');
-  if (source !== target) await assertSetUp(swarm, handover, source);
   const relocation = await prepareUsers(swarm, handover, snapshot);
   // The services may have further volumes afterwards.
   if (await secureUsers(swarm, handover)) return moveVolume(swarm, { volume, to, from });

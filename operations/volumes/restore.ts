@@ -19,7 +19,6 @@ import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, 
 import { formatAge } from '../health/backups';
 import { readHistory } from '../stacks/history';
 import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
-import { forgetSetUps, unmarkRemote } from './set-ups';
 import { type VolumeSwarm } from './swarm';
 
 export interface VolumeRestore {
@@ -80,10 +79,8 @@ export async function restoreVolume(
       `to delete the previous content: ${removeCommand(swarm.environment, backup.name, node, { kept: true })}`,
     );
   }
-  await forgetSetUps(swarm, handover);
   await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover, relocation);
-  await unmarkRemote(swarm, request.volume, target, snapshot.nodes);
   return withOldPasswords;
 }
 

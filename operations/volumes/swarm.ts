@@ -5,6 +5,7 @@ import { type ManagerEndpoint, type NodeEndpoint } from '../../core/swarm/endpoi
 import { isAt, isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type Access, type ConnectedMachine, type RunOnManager } from '../access/access';
+import type { StackLimits } from '../access/limits';
 import { type Logins } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
@@ -17,9 +18,8 @@ export interface NodeVolumes {
 }
 
 /** The settings of a stack by which its services start again. */
-interface DeployedStack {
+interface DeployedStack extends StackLimits {
   name: string;
-  convergeTimeoutSeconds?: number;
   registries?: Logins;
 }
 

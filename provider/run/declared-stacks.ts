@@ -1,4 +1,5 @@
 import { type SwarmTarget } from '../../operations/access/access';
+import { type StackLimits } from '../../operations/access/limits';
 import { type Logins } from '../../operations/access/registry-logins';
 import { type ServicePort } from '../../core/hosts/published-ports';
 import { type StackOutline } from '../../core/swarm/volumes/outline';
@@ -7,7 +8,7 @@ import { type StackOutline } from '../../core/swarm/volumes/outline';
 type Outlines = Readonly<Record<string, StackOutline | null>>;
 
 /** What it takes to change a stack's services from another resource. */
-type StackAccess = SwarmTarget & { registries?: Logins; convergeTimeoutSeconds?: number };
+type StackAccess = SwarmTarget & StackLimits & { registries?: Logins };
 
 interface StackPorts {
   stack: string;

@@ -1,12 +1,16 @@
-/** The six rules in histories from fixed seeds, with the packed package and the real Pulumi engine on simulated machines. */
+/** The six rules in histories that seeds have once given, with the packed package and the real Pulumi engine on simulated machines. */
 import { historyPlayer } from '../support/histories/for-jest';
-import { historyOf } from '../support/histories/history';
+import { parseHistory } from '../support/histories/history';
 import { SimulatedWorld } from '../support/histories/simulated-world';
 
 const violationOf = historyPlayer(() => new SimulatedWorld());
 
 // Short ones, with plain Pulumi, a node that is off, refused releases, moved ports, changes by hand, a rollback, rows in
-// an image's VOLUME, a changed mount and a pruned volume.
-it.each([6055, 55072, 56901])('the history of seed %i breaks no rule', async (seed) => {
-  expect(await violationOf(historyOf(seed))).toBe('');
+// an image's VOLUME, a changed mount, a pruned volume and a slow upgrade.
+it.each([
+  '1+0 above: move-port web, up, rename-service worker, change-mount target, scale-by-hand web 4, add-stack, up, correct, prune-volumes, allow db friend, prune-volumes db-stopped',
+  '1+1: move-port web, break-start web folder, off node2, prune-volumes db-restarted, pulumi-up, correct, prune-volumes db-restarted, on node2, source, move-port web',
+  '1+0 above: source, remove-service report, pull, move-port web, add-node, move-port web, source, pulumi-up, move-port web, allow db nobody, rollback shop, slow-upgrade up',
+])('%s', async (history) => {
+  expect(await violationOf(parseHistory(history))).toBe('');
 });

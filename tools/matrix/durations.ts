@@ -79,6 +79,7 @@ export const DURATIONS: Durations = {
   'package-from-git': 70,
   'package-newest': 500,
   quorum: 310,
+  'slow-upgrade': 1200,
   ports: 1200,
   power: 830,
   preflight: 90,

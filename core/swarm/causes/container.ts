@@ -49,10 +49,15 @@ export interface HealthFault extends Cause {
   lacksProgram: boolean;
 }
 
-/** Returns the cause if a health check fails. Doesn't go by the health status: Docker calls every container unhealthy once it has ended. */
+/**
+ * Returns the cause if a health check fails. Doesn't go by the health status: Docker calls every container unhealthy
+ * once it has ended.
+ * @param limit the setting that gives the task more time
+ */
 export function failingHealthCheck(
   { State: { Health, Running }, Config }: ApiContainer,
   task: ApiTask,
+  limit = Running && Health?.FailingStreak === 0 ? 'startTimeoutSeconds of the stack' : 'healthcheck.start_period',
 ): HealthFault | undefined {
   const last = Health?.Log?.at(-1);
   if (!Health || !last) return undefined;
@@ -72,7 +77,7 @@ export function failingHealthCheck(
     : 'the check is the HEALTHCHECK of the image: if it isn’t meant for this service, as for a worker, set `healthcheck: { disable: true }`; otherwise ';
   const fix = lacksProgram
     ? 'use a program that the image has in healthcheck.test, or add the missing program to the image'
-    : `correct the service or its healthcheck.test; if it only needs more time to start, raise ${Running && Health.FailingStreak === 0 ? 'convergeTimeoutSeconds of the stack' : 'healthcheck.start_period'}`;
+    : `correct the service or its healthcheck.test; if it only needs more time to start, raise ${limit}`;
   return {
     cause: `its health check fails${output === '' ? ` with status ${check.ExitCode}, and prints nothing` : `: ${output}`}`,
     fix: inherited + fix,

@@ -3,7 +3,7 @@
 export const MISSING_PATH_FIX = 'create that path on the node, or keep the service off it by a constraint';
 export const RESERVATION_FIX = 'lower deploy.resources.reservations, or add a node';
 const SLOW_PULL_FIX =
-  'a task is preparing while its node pulls the image: if that is large, or the node slow, raise convergeTimeoutSeconds of the stack';
+  'a task is preparing while its node pulls the image: if that is large, or the node slow, raise startTimeoutSeconds of the stack';
 
 const FIXES: readonly [RegExp, string][] = [
   [/bind source path does not exist/, MISSING_PATH_FIX],
@@ -34,6 +34,6 @@ const FIXES: readonly [RegExp, string][] = [
 /** Returns the fix for the first error that has one. @param state of the task that the errors are about */
 export function fixForErrors(errors: readonly string[], state?: string): string | undefined {
   const known = FIXES.find(([pattern]) => errors.some((error) => pattern.test(error)))?.[1];
-  const isSlowPull = state === 'preparing' && errors.some((error) => error.includes('convergeTimeoutSeconds'));
+  const isSlowPull = state === 'preparing' && errors.some((error) => error.includes('startTimeoutSeconds'));
   return known ?? (isSlowPull ? SLOW_PULL_FIX : undefined);
 }

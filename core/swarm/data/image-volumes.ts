@@ -27,11 +27,14 @@ export interface ImageFacts {
   variables: string[];
   /** Its `USER`. */
   user?: string;
+  /** Its `CMD`, or else its `ENTRYPOINT`. */
+  command?: string[];
 }
 
 export function factsOf({ Config }: Pick<ApiImage, 'Config'>): ImageFacts {
   const volumes = Object.keys(Config?.Volumes ?? {}).map((path) => normalPath(`/${path}`));
-  return { volumes: volumes.sort(), variables: Config?.Env ?? [], user: Config?.User };
+  const command = Config?.Cmd ?? Config?.Entrypoint ?? undefined;
+  return { volumes: volumes.sort(), variables: Config?.Env ?? [], user: Config?.User, command };
 }
 
 /** A service with what is known of its image. */
@@ -131,7 +134,7 @@ export function isDatabaseAt({ spec, image }: Workload, path: string): boolean {
 }
 
 /** Returns the place that a path would have in the writable volume or folder above it, without the image's `VOLUME`. */
-export function placeAbove(spec: ServiceSpec, path: string): Place | undefined {
+function placeAbove(spec: ServiceSpec, path: string): Place | undefined {
   const mount = mountAbove(withoutKeptMounts(spec), path);
   const place = mount && !mount.ReadOnly ? placeIn(mount, path) : undefined;
   return place?.kind === 'folder' && isOfSystem(place.source) ? undefined : place;

@@ -60,7 +60,7 @@ export function runsClient(command: readonly string[]): boolean {
 /** True if a command is known to start the server in the image of a database. */
 export function runsServer(command: readonly string[]): boolean {
   const server =
-    /\b(entrypoint|pg_ctl|exec postgres|mysqld|mariadbd|mongod|(redis|valkey)-server)\b|^-|(^|[;&\n] *)postgres\b/;
+    /\b(entrypoint|pg_ctl|exec postgres|mysqld|mariadbd|mongod|(redis|valkey)-server)\b|^-|^\/opt\/bitnami\/|(^|[;&\n] *)postgres\b/;
   return command.length === 0 || server.test(command.join(' '));
 }
 

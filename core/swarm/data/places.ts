@@ -72,11 +72,6 @@ export function shareOf({ Options }: Partial<Pick<ApiVolume, 'Options'>>): strin
   return `${server}${normalPath(folder)}`.replace(/\/$/, '');
 }
 
-/** Returns the same text for volumes with different names that are declared on the same folder. */
-export function storageOf(place: Place): string {
-  return nameOfPlace({ ...place, source: place.share ?? place.device ?? place.source });
-}
-
 /** Returns the folder of the node that a volume stands for by its option `o: bind`. */
 export function boundFolder({ Options }: Partial<Pick<ApiVolume, 'Options'>>): string | undefined {
   return Options?.device && /(^|,)r?bind(,|$)/.test(Options.o ?? '') ? normalPath(Options.device) : undefined;
@@ -192,7 +187,8 @@ export interface Marker {
 
 /**
  * Returns the files that mark a volume or folder whose set-up was cut short. They are among its files, so that whatever
- * removes or replaces those files ends the mark too. Files that are out of reach get their mark on the node's own disk.
+ * removes or replaces those files ends the mark too.
+ * 0.4.0 has also marked files that are out of reach, on the node's own disk.
  */
 export function halfSetUpMarkers(place: Place, disk: Disk | undefined): Marker[] {
   if (!disk) return [];
@@ -207,7 +203,8 @@ export function halfSetUpMarkers(place: Place, disk: Disk | undefined): Marker[]
   }));
 }
 
-export function remoteMarker(place: Place): Marker {
+function remoteMarker(place: Place): Marker {
   const root = '/var/lib';
-  return { root, path: `${root}/${HALF_SET_UP}.${encodeURIComponent(storageOf({ ...place, device: undefined }))}` };
+  const storage = nameOfPlace({ ...place, source: place.share ?? place.source });
+  return { root, path: `${root}/${HALF_SET_UP}.${encodeURIComponent(storage)}` };
 }

@@ -6,16 +6,25 @@ import type { ApiImage } from '../../docker/machine-types';
 import type { ServiceSpec } from '../../docker/types';
 import { isBuiltOnNodes } from '../../registries';
 import { factsOf, isDatabaseAt } from '../data/image-volumes';
-import { storageOf } from '../services/change';
+import { hasData } from '../services/change';
 import { mountsIn } from '../volumes/local';
-import { imageOf } from './undo';
+import { imageOf, sharesStorage } from './undo';
 
 /** Label of a built image, with the images that its Dockerfile takes from registries. Images up to 0.3.0 lack it. */
 export const BASES_LABEL = 'pulumi-swarm.bases';
 
 /** True if a service that stores data would get another image. */
 export function changesImageOnData(now: ServiceSpec, earlier: ServiceSpec): boolean {
-  return imageOf(now) !== imageOf(earlier) && storageOf(now.TaskTemplate).length > 0;
+  return imageOf(now) !== imageOf(earlier) && hasData(now);
+}
+
+/** Returns the earlier specs of services. The spec of a renamed service is found by its volumes, and gets the new name. */
+export function earlierSpecsOf(specs: readonly ServiceSpec[], earlier: readonly ServiceSpec[]): ServiceSpec[] {
+  const gone = earlier.filter((old) => !specs.some(({ Name }) => Name === old.Name));
+  return specs.flatMap((spec) => {
+    const old = earlier.find(({ Name }) => Name === spec.Name) ?? gone.find((one) => sharesStorage(one, spec));
+    return old ? [{ ...old, Name: spec.Name }] : [];
+  });
 }
 
 /**

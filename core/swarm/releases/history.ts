@@ -27,6 +27,7 @@ const BEGUN_LABEL = 'pulumi-swarm.begun';
 
 /** Label of the record of the set-ups that no release has completed; its value is the version of the format. */
 const SET_UPS_LABEL = 'pulumi-swarm.set-ups';
+const SET_UPS_FORMAT = '2';
 
 /** A deployment that has succeeded. */
 export interface Release {
@@ -46,48 +47,30 @@ export interface Release {
   workingUrls?: string[];
   /** The ports that weren't open to all, such as `8080/tcp`. Absent up to 0.3.0. */
   privatePorts?: string[];
-  /** Ids of the tasks that have crashed in a first start, while they were waiting for another service. Default: none. */
+  /** Ids of the tasks, of any stack, that have crashed while the release was starting another service. Default: none. */
   excusedTasks?: string[];
 }
 
-export interface DatabaseFolder extends Place {
-  /** In the container. */
-  path: string;
-}
-
-/** A service that starts on empty volumes or folders. */
-export interface SetUp {
+/** A database that starts on empty folders. */
+export interface NewDatabase {
   service: string;
-  /** The folders within `places` where its image sets up a database before it opens a port. Absent for other services. */
-  folders?: DatabaseFolder[];
-  /** True if it has worked before. Only for a remote volume. Default: false. */
-  expectsData?: boolean;
-  /** True if a task of it has ended without beginning a set-up. Only for a remote volume. Default: false. */
-  hasEndedWithoutSetUp?: boolean;
-  /** True for a database on a remote volume that is in the current release. Default: false. */
-  isReleased?: boolean;
-  /** Those that were empty, or may have been, by the id of the node. */
-  places: Record<string, Place[]>;
-  /** Ids of the tasks that it had before, or that have ended without writing a file. */
-  earlierTasks: string[];
-  /** Default: none has started yet. */
-  firstTasks?: FirstTask[];
+  /** Where its image sets up the database. */
+  folders: Place[];
+  /** The outermost empty volumes or folders that contain them. */
+  places: Place[];
 }
 
-/** The task that sets up the data of a replica on a node. It is recorded because swarm forgets tasks. */
-export interface FirstTask {
-  id: string;
-  nodeId: string;
-  /** Absent for a global service. */
-  slot?: number;
-  /** Default: false. */
-  isFinished?: boolean;
-  /** True if it has proved to be the database itself, and no helper with its image. Default: false. */
-  isServer?: boolean;
-  /** True if its log has reported the start of a set-up. Only read for a remote volume. Default: false. */
-  hasBegun?: boolean;
-  /** Whether its log, processes or files have shown the server of a database. Default: unknown. */
-  hasRunServer?: boolean;
+/** A new database whose first task hasn't listened yet. */
+export interface SetUp extends NewDatabase {
+  taskId: string;
+}
+
+/** As 0.4.0 has recorded it. Only databases have `folders`, and `places` are by the id of the node. */
+interface SetUpOfFormat1 {
+  service: string;
+  folders?: Place[];
+  places: Record<string, Place[]>;
+  firstTasks?: { id: string; nodeId: string; isFinished?: boolean }[];
 }
 
 export interface History {
@@ -135,12 +118,22 @@ export function setUpsConfig(stack: string, setUps: readonly SetUp[]): HistoryCo
   return {
     name: configName(stack, `set-ups.${randomUUID().slice(0, 8)}`),
     data: gzipSync(JSON.stringify(setUps)),
-    labels: { [STACK_LABEL]: stack, [SET_UPS_LABEL]: FORMAT },
+    labels: { [STACK_LABEL]: stack, [SET_UPS_LABEL]: SET_UPS_FORMAT },
   };
 }
 
 export function hasSetUps({ Spec }: Pick<ApiSwarmFile, 'Spec'>): boolean {
-  return Spec.Labels?.[SET_UPS_LABEL] === FORMAT;
+  return Spec.Labels?.[SET_UPS_LABEL] !== undefined;
+}
+
+function setUpsIn(config: ApiSwarmFile): SetUp[] {
+  const format = config.Spec.Labels?.[SET_UPS_LABEL];
+  if (format === SET_UPS_FORMAT) return unpack(config) as SetUp[];
+  if (format !== '1') return [];
+  return (unpack(config) as SetUpOfFormat1[]).flatMap(({ service, folders, places, firstTasks = [] }) => {
+    const first = firstTasks.find(({ isFinished }) => !isFinished);
+    return folders && first ? [{ service, folders, places: places[first.nodeId] ?? [], taskId: first.id }] : [];
+  });
 }
 
 /** A name has at most 64 characters (swarmkit controlapi). */
@@ -172,7 +165,7 @@ export function historyOf(configs: readonly ApiSwarmFile[]): History {
   return {
     releases,
     ...(mark && { rolledBackTo: Number(mark.Spec.Labels?.[ROLLBACK_LABEL]) }),
-    ...(setUps && { setUps: unpack(setUps) as SetUp[] }),
+    ...(setUps && { setUps: setUpsIn(setUps) }),
   };
 }
 

@@ -20,6 +20,8 @@ export type Answer = number | ConnectionResult;
 export interface ServerReading extends TaskSockets {
   /** Its address in the routing mesh. Default: none. */
   meshAddress?: string;
+  /** True if its main process has a socket, as a database without a port has once it has replaced its entrypoint. */
+  hasOwnSocket?: true;
   /** By {@link urlOf}. A route is missing if the request couldn't be made. */
   answers: ReadonlyMap<string, Answer>;
 }

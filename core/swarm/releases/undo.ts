@@ -25,8 +25,8 @@ export interface FailedDeployment {
   downgrades: readonly string[];
   /** Names of the services whose previous version is in no release, and didn't work. */
   unproven: readonly string[];
-  /** Returns true if this service is setting up a database on which one of these old specs would start. */
-  isSettingUpFor: (service: string, old: readonly ServiceSpec[]) => boolean;
+  /** Names of the services whose running task is setting up its data, may be converting it, or waits for that. */
+  busy: readonly string[];
 }
 
 export interface UndoPlan {
@@ -40,8 +40,6 @@ export interface UndoPlan {
    * Services that keep their new image because it has already run on their data: a database can't always be downgraded.
    */
   upgraded: ApiService[];
-  /** Databases that stay to finish their set-up, because their previous version would start on the half-made files. */
-  settingUp: ApiService[];
   /** Services whose restart stays paused, as some replicas have their new task already. */
   paused: ApiService[];
 }
@@ -57,17 +55,18 @@ export interface UndoPlan {
  */
 export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): UndoPlan {
   const { services } = stack;
-  const { specs, updated, created, removed, failed, downgrades, unproven, isSettingUpFor } = deployment;
+  const { specs, updated, created, removed, failed, downgrades, unproven, busy } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
   // A restart that swarm hasn't paused has to be undone, or it would go on to the other replicas.
   const paused = failing.filter((service) => {
     const previous = updated.get(service.ID);
     return previous && service.UpdateStatus?.State === 'paused' && isPartlyRestarted(service, previous, stack);
   });
-  const wantsToStay = (service: ApiService): boolean => failureActionOf(service, specs) !== 'rollback';
-  // If the `failure_action` of every failed service keeps the new version, the other services keep it too.
+  const wantsToStay = (service: ApiService): boolean =>
+    busy.includes(service.Spec.Name) || failureActionOf(service, specs) !== 'rollback';
+  // If every failed service keeps the new version, the other services keep it too.
   if (failing.length > 0 && failing.every(wantsToStay))
-    return { reverted: [], discarded: [], restored: [], upgraded: [], settingUp: [], paused };
+    return { reverted: [], discarded: [], restored: [], upgraded: [], paused };
 
   const hasNoWayBack = ({ Spec }: ApiService): boolean =>
     unproven.includes(Spec.Name) &&
@@ -80,16 +79,13 @@ export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): Un
       ? !wantsToStay(service) && !hasNoWayBack(service)
       : !isSameVersion(previous, service.Spec);
   });
-  const settingUp = services
-    .filter((service) => changed.includes(service) || created.has(service.Spec.Name))
-    .filter(({ ID, Spec }) => isSettingUpFor(Spec.Name, [updated.get(ID) ?? [], removed].flat()));
   const upgraded = changed.filter(({ ID, Spec }) => downgrades.includes(Spec.Name) && !failed.has(ID));
-  const reverted = changed.filter((service) => !upgraded.includes(service) && !settingUp.includes(service));
+  const reverted = changed.filter((service) => !upgraded.includes(service) && !busy.includes(service.Spec.Name));
 
   const fresh = services.filter(
     (service) =>
       created.has(service.Spec.Name) &&
-      !settingUp.includes(service) &&
+      !busy.includes(service.Spec.Name) &&
       !(failed.has(service.ID) && wantsToStay(service)),
   );
   // A new service with data only goes if its predecessor can take the data back.
@@ -107,7 +103,7 @@ export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): Un
   const discarded = removable.filter(
     (service) => isNewVersion(service) || returning.some((old) => excludes(service.Spec, old)),
   );
-  return { reverted, discarded, restored, upgraded, settingUp, paused };
+  return { reverted, discarded, restored, upgraded, paused };
 }
 
 /** @param specs those of the deployment, as swarm fills in `pause` */

@@ -6,7 +6,6 @@ import { randomUUID } from 'node:crypto';
 import { stripVTControlCharacters } from 'node:util';
 import type { ApiSwarmFile } from '../../docker/types';
 import { printable } from '../../text/printable';
-import { isHalfSetUpFix } from '../data/half-set-up';
 
 /** Label of the record; its value is the version of the format. */
 export const UNFINISHED_LABEL = 'pulumi-swarm.unfinished';
@@ -84,6 +83,9 @@ export function stillUnfinished(
   return steps.length === 0 && repaired.length > 0 ? undefined : { ...stored, steps };
 }
 
+/** The words by which an error says that a task is still busy with its data. */
+export const LEFT_RUNNING = 'was left running';
+
 const LONGEST_LINE = 400;
 const MOST_LINES = 20;
 
@@ -93,8 +95,8 @@ export function causeIn(error: string): string {
     .trim()
     .replace(/\n {2}fix: [^]*/, '')
     .split('\n')
-    // Advice to delete files must not outlast their mark.
-    .filter((line) => !isHalfSetUpFix(line));
+    // Advice, such as "to repeat the set-up, delete…", must not outlast its reason. Log lines are indented further.
+    .filter((line) => !/^ {0,4}to \w/.test(line));
   const causes = heading.includes(': ') ? [] : rest.map((line) => line.replace(/^ {2}/, ''));
   // The heading of a failed release would only repeat that of `status`.
   const lines = causes.length > 0 && heading.endsWith(' has failed') ? causes : [heading, ...causes];

@@ -7,6 +7,7 @@ import { isAnyJob } from '../services/mode';
 import { stackOf } from '../services/refusals';
 import { type SwarmSnapshot } from '../services/replicas';
 import { mounts } from '../volumes/local';
+import { timesOf } from '../services/health-checks';
 
 interface Stack {
   name: string;
@@ -62,14 +63,6 @@ function hostNames(server: ServiceSpec, client: ServiceSpec): string[] {
   return (server.TaskTemplate.Networks ?? [])
     .filter(({ Target }) => client.TaskTemplate.Networks?.some((network) => network.Target === Target))
     .flatMap(({ Aliases = [] }) => [server.Name, ...Aliases]);
-}
-
-/** Returns the settings of a health check in seconds. Source of the defaults, for which Docker sends 0: Dockerfile reference. */
-export function timesOf({ Interval = 0, Timeout = 0, Retries = 0 }: Healthcheck = {}): Record<
-  'interval' | 'timeout' | 'retries',
-  number
-> {
-  return { interval: Interval / 1e9 || 30, timeout: Timeout / 1e9 || 30, retries: Retries || 3 };
 }
 
 /**

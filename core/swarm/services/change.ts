@@ -76,6 +76,11 @@ export function storageOf({ ContainerSpec }: Pick<TaskSpec, 'ContainerSpec'>): s
   );
 }
 
+/** True for what the manual calls a service with data. */
+export function hasData({ TaskTemplate }: ServiceSpec): boolean {
+  return storageOf(TaskTemplate).length > 0;
+}
+
 /**
  * Returns true if the services can't exist at the same time: they have the same name, publish the same port, or write
  * to the same volume.

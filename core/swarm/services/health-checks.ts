@@ -2,39 +2,85 @@
  * Keeps swarm from killing a task that docker compose would let finish. Swarm stops a container once it is unhealthy
  * (moby, daemon/cluster/executor/container/controller.go, Start), also in the middle of a migration.
  */
-import type { ContainerSpec, ServiceSpec } from '../../docker/types';
+import type { Healthcheck } from '../../docker/machine-types';
+import type { ApiContainer, ContainerSpec, ServiceSpec, TaskSpec } from '../../docker/types';
 import { isAnyJob } from './mode';
 
 const MILLISECOND = 1e6;
+const SECOND = 1e9;
 const HOUR = 3600e9;
 
-/** Nanoseconds that are added to `start_period`. Their last digits distinguish them from the user's own value. */
-const ADDED = { firstStart: HOUR + 587, job: HOUR + 589 };
+/**
+ * Nanoseconds that are added to `start_period`. Their last digits distinguish them from the user's own value. 30 days
+ * stand for "no limit", and leave a JavaScript number exact.
+ */
+const ADDED = { start: 720 * HOUR + 591, job: HOUR + 589, startUpTo040: HOUR + 587 };
+
+/** Swarm sends no request before a check has passed. Docker 26 waits a whole `interval` unless this is set. */
+const START_INTERVAL = SECOND + 591;
 
 /** Fingerprints leave the addition out, so a service only gets or loses it when its tasks are replaced anyway. */
-export function withTimeToStart(service: ServiceSpec, isFirstStart: boolean): ServiceSpec {
+export function withTimeToStart(service: ServiceSpec, needsTime: boolean): ServiceSpec {
   const spec = withoutTimeToStart(service);
   const check = spec.TaskTemplate.ContainerSpec?.Healthcheck;
-  if (check?.Test?.[0] === 'NONE' || !(isFirstStart || isAnyJob(spec))) return spec;
-  const { Test = [], StartPeriod = 0 } = check ?? {};
+  if (check?.Test?.[0] === 'NONE' || !(needsTime || isAnyJob(spec))) return spec;
+  const { Test = [], StartPeriod = 0, StartInterval = START_INTERVAL } = check ?? {};
   // A job that is stopped as unhealthy may exit with 0, and count as complete. Docker ignores the words after NONE.
   if (isAnyJob(spec))
     return withCheck(spec, { ...check, Test: ['NONE', ...Test], StartPeriod: StartPeriod + ADDED.job });
   // Docker takes the other settings from the image, and ignores a check without a test.
-  return withCheck(spec, { ...check, StartPeriod: StartPeriod + ADDED.firstStart });
+  return withCheck(spec, { ...check, StartPeriod: StartPeriod + ADDED.start, StartInterval });
 }
 
 export function withoutTimeToStart(spec: ServiceSpec): ServiceSpec {
-  const { StartPeriod = 0, Test = [], ...others } = spec.TaskTemplate.ContainerSpec?.Healthcheck ?? {};
-  const added = Object.values(ADDED).find((time) => StartPeriod >= time && (StartPeriod - time) % MILLISECOND === 0);
-  if (added === undefined) return spec;
+  return hasTimeToStart(spec.TaskTemplate) ? withCheck(spec, declaredCheck(spec.TaskTemplate)) : spec;
+}
+
+export function hasTimeToStart(task: TaskSpec): boolean {
+  return addedTime(task) > 0;
+}
+
+/**
+ * Returns for how many seconds a container had run at its last check, and after how many its declared check would have
+ * called it unhealthy. All times are from the node's clock, so a slow launch or a late read doesn't count.
+ */
+export function startTimesOf(
+  task: TaskSpec,
+  ofImage: Healthcheck,
+  { State }: ApiContainer,
+): Record<'age' | 'allowed', number> {
+  const check = { ...ofImage, ...declaredCheck(task) };
+  const { interval, retries } = timesOf(check);
+  const { Start = '', End = '' } = State.Health?.Log?.at(-1) ?? {};
+  const secondsSince = (time = ''): number => (Date.parse(End) - Date.parse(time)) / 1000;
+  const allowed = (check.StartPeriod ?? 0) / SECOND + retries * (interval + secondsSince(Start));
+  return { age: secondsSince(State.StartedAt), allowed };
+}
+
+/** Returns the settings of a health check in seconds. Source of the defaults, for which Docker sends 0: Dockerfile reference. */
+export function timesOf({ Interval = 0, Timeout = 0, Retries = 0 }: Healthcheck = {}): Record<
+  'interval' | 'timeout' | 'retries',
+  number
+> {
+  return { interval: Interval / SECOND || 30, timeout: Timeout / SECOND || 30, retries: Retries || 3 };
+}
+
+function addedTime({ ContainerSpec }: TaskSpec): number {
+  const period = ContainerSpec?.Healthcheck?.StartPeriod ?? 0;
+  return Object.values(ADDED).find((time) => period >= time && (period - time) % MILLISECOND === 0) ?? 0;
+}
+
+function declaredCheck(task: TaskSpec): Healthcheck | undefined {
+  const { StartPeriod = 0, StartInterval, Test = [], ...others } = task.ContainerSpec?.Healthcheck ?? {};
+  const added = addedTime(task);
   const ownTest = added === ADDED.job && Test[0] === 'NONE' ? Test.slice(1) : Test;
   const own = {
     ...others,
     ...(ownTest.length > 0 && { Test: ownTest }),
     ...(StartPeriod > added && { StartPeriod: StartPeriod - added }),
+    ...(StartInterval !== undefined && StartInterval !== START_INTERVAL && { StartInterval }),
   };
-  return withCheck(spec, Object.keys(own).length > 0 ? own : undefined);
+  return Object.keys(own).length > 0 ? own : undefined;
 }
 
 function withCheck(spec: ServiceSpec, Healthcheck: ContainerSpec['Healthcheck']): ServiceSpec {

@@ -21,6 +21,11 @@ export function isEnded(task: ApiTask): boolean {
   return ENDED_STATES.includes(task.Status.State);
 }
 
+/** True if a task's process runs or has run. A task that waits for its restart delay has a container too. */
+export function hasStarted(task: ApiTask): boolean {
+  return hasContainer(task) && (isEnded(task) || ['starting', 'running'].includes(task.Status.State));
+}
+
 /** True if a task has got as far as its container, which has a log. */
 export function hasContainer(task: ApiTask | undefined): boolean {
   return Boolean(task?.Status.ContainerStatus?.ContainerID);

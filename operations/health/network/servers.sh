@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # servers.sh <target>...: looks into the networks of containers, with programs of the node.
 #   <pid>: prints `<pid> sockets <line of /proc/net/tcp>` for each listener, and once without a line.
+#   Prints `<pid> has a socket` if that process itself has one.
 #   <pid>/<address>,.../<port>/<site>/<path>: asks as a proxy does. Prints `<target> answer`, with the HTTP status,
 #   ok (no status), hangs or refused.
 set -u
@@ -48,6 +49,7 @@ wait
 for target; do
   [[ $target != */* && -r /proc/$target/net/tcp ]] || continue
   echo "$target sockets "
+  find "/proc/$target/fd" -lname 'socket:*' -printf "$target has a socket\n" -quit 2>/dev/null
   # A kernel without IPv6 has no tcp6.
   sed -n "/ 0A /s/^/$target sockets /p" "/proc/$target/net/tcp"{,6} 2>/dev/null || true
 done

@@ -121,6 +121,7 @@ async function tryOn(
       meshAddress: meshAddressOf(server.task),
       listeners: parseListeners(sockets.join('\n')),
       answers: new Map(answers),
+      hasOwnSocket: lines.includes(`${pid} has a socket`) || undefined,
     };
     return { ...server, reading };
   });

@@ -26,24 +26,24 @@ export class CrashWatch {
       ({ ID, Status }) => Status.State === 'running' && first.get(ID)?.Status.State !== 'running',
     );
     for (const { ID } of started) if (!runningSince.has(ID)) runningSince.set(ID, now);
+    const unwatched = new Set([...first.values()].filter(isCrash).map(({ ID }) => ID));
     const watched = snapshot.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
     const verdicts = judgeConvergence(watched, tasks, snapshot.nodes).services.map(({ name, places }) => {
-      const counted = [...places].map(([place, own]) => [place, withoutOldCrashes(own, first)] as const);
-      return [name, judgeCrashes(new Map(counted), now, { tasks: snapshot.tasks, runningSince })] as const;
+      const counted = [...places].map(([place, own]) => [place, withoutOldCrashes(own, unwatched)] as const);
+      return [
+        name,
+        judgeCrashes(new Map(counted), now, { tasks: snapshot.tasks, runningSince, excused: unwatched }),
+      ] as const;
     });
     return new Map(verdicts);
   }
 }
 
 /**
- * Drops the crashes from before the watch, unless such a crash is the latest of all: the new task still has to run for
- * longer than that crashed task did. Old and new crashes aren't added up, as the user may have fixed the cause while
- * the next task was already running.
+ * Drops the crashes from before the watch, unless such a crash is the latest of all: the new task still gets a trial.
+ * Old and new crashes aren't added up, as the user may have fixed the cause while the next task was already running.
  */
-function withoutOldCrashes(tasks: readonly ApiTask[], first: ReadonlyMap<string, ApiTask>): ApiTask[] {
+function withoutOldCrashes(tasks: readonly ApiTask[], unwatched: ReadonlySet<string>): ApiTask[] {
   const last = lastOf(tasks.filter(isCrash));
-  return tasks.filter((task) => {
-    const before = first.get(task.ID);
-    return task === last || !before || !isCrash(before);
-  });
+  return tasks.filter((task) => task === last || !unwatched.has(task.ID));
 }

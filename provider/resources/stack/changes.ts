@@ -21,7 +21,7 @@ import { changedBy } from '../../run/drift';
 import { deepDiff, isResolved } from '../../run/inputs';
 import { changesOtherPolicies } from './data/stored-record';
 import { networkOf } from './state/observe';
-import { downtimeLines } from './downtime';
+import { downtimeLines, upgradeLines } from './downtime';
 import { type StackInputs, type StackOutputs } from './state/properties';
 import { rebalanceLines } from './rebalance';
 import { tagLines } from './tags';
@@ -64,6 +64,8 @@ function atPlaceInState({ keys, kind }: Pick<StackChange, 'keys' | 'kind'>): Pic
   return place.length < keys.length ? { keys: place, kind: 'update' } : { keys, kind };
 }
 
+const RETRY = 'retrying the last deployment, which failed or was interrupted; tasks that run its changes already stay';
+
 /**
  * Returns the changes of a stack as lines, without secrets.
  * @param secretPaths paths of the secrets in the old and new inputs
@@ -91,10 +93,11 @@ export function describeStack(
   const wholeServices = Object.keys(outputs.deployed).map((name) => ['services', name]);
   const lines = [
     ...(rolledBackTo === undefined ? [] : [`is rolled back to release ${rolledBackTo}; up deploys what the files say`]),
-    ...(hasFailed ? ['retrying the last deployment, which failed or was interrupted'] : []),
+    ...(hasFailed ? [RETRY] : []),
     ...(outputs.isUnchecked ? ['no manager answered in the last refresh: checking its services'] : []),
     ...downtimeLines(news, old, changes, isSecret),
     ...changeLines(changes, telling),
+    ...upgradeLines(news, old, changes),
     ...(outputs.isLost ? ['its swarm is gone; its services only start again where their data is'] : []),
     ...(hasFailed || outputs.isLost
       ? []

@@ -2,6 +2,7 @@
 import { diffStacks, isKept } from '../../../core/compose/diff';
 import { type SwarmObject, swarmObjects } from '../../../core/compose/objects';
 import { wavesOf } from '../../../core/compose/order';
+import { wishToGoBack } from '../../../core/compose/start-first';
 import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
 import type { ApiService, ServiceSpec } from '../../../core/docker/types';
 import { isOpenToAll, portName, servicePorts } from '../../../core/hosts/published-ports';
@@ -83,7 +84,7 @@ async function planOf(
   access: ReleaseAccess,
   context: OperationContext,
 ): Promise<ReleasePlan<Record<string, Fingerprint>, DataGuard>> {
-  const { name, model, contents, nameKey, root, predecessors, timeoutSeconds } = deployment;
+  const { name, model, contents, nameKey, root, predecessors, limits, startFirst = false } = deployment;
   const { environment, onManager } = access;
   const objects = swarmObjects(model, name, contents, nameKey);
   const [{ logins, images }, found, ids, limitLogs, history] = await Promise.all([
@@ -105,6 +106,7 @@ async function planOf(
   const others = new Interims(run, access, context);
   const forced = [...forceUpdateValues(found, deployment).keys()];
   const waves = wavesOf(model.services).map((wave) => wave.map((service) => `${name}_${service}`));
+  const staying = Object.entries(model.services).filter(([, one]) => !wishToGoBack(one, model, startFirst));
   let placements: Placement[] = [];
   return {
     stack: name,
@@ -115,7 +117,8 @@ async function planOf(
     logins,
     root,
     predecessors,
-    timeoutSeconds,
+    limits,
+    upgradable: name === HTTPS_STACK ? [] : staying.map(([service]) => `${name}_${service}`),
     routes: run.firstContact.intent && run.firstContact.declaredRoutes,
     current,
     isUnwanted: isUnwantedIn(deployment),

@@ -6,6 +6,7 @@ import type { RegistryLogin } from '../../../core/registries';
 import type { DataRecord } from '../../../core/swarm/data/record';
 import type { Fingerprint } from '../../../core/swarm/services/fingerprint';
 import type { VolumePolicies } from '../../../core/swarm/volumes/local';
+import type { StackLimits } from '../../../operations/access/limits';
 
 /** A stack and everything that its deployment needs. */
 export interface Deployment {
@@ -38,10 +39,12 @@ export interface Deployment {
   commit?: Promise<string | undefined>;
   /** Key for the hashes in the names of secrets. */
   nameKey: string;
-  /** Timeout in seconds; starts again with each task that begins to run. */
+  /** Seconds to wait for the removal of a network. */
   limitSeconds: number;
-  /** `convergeTimeoutSeconds`, if the stack sets it. */
-  timeoutSeconds?: number;
+  /** Default: the stack sets none. */
+  limits?: StackLimits;
+  /** Default: false. */
+  startFirst?: boolean;
   /** Default: all ports are open to all. */
   portRules?: PortRules;
 }

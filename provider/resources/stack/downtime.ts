@@ -1,19 +1,28 @@
-/** Says in a preview which sites a change will pause, and why. */
+/** Says in a preview which sites a change will pause, and what becomes of a slow upgrade. */
 import { isDeepStrictEqual } from 'node:util';
 import type { StackChange } from '../../../core/compose/diff';
 import { uses } from '../../../core/compose/diff/describe';
 import { parseDuration } from '../../../core/compose/units';
 import type { ServiceModel, StackModel } from '../../../core/compose/model';
-import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst, writtenOnNode } from '../../../core/compose/start-first';
+import {
+  hasMeshPort,
+  isAwayDuringUpdate,
+  reasonToStopFirst,
+  wishToGoBack,
+  writtenOnNode,
+} from '../../../core/compose/start-first';
 import { NANOSECONDS_PER_SECOND } from '../../../core/docker/types';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { mapValues, ownValue } from '../../../core/records';
+import { isBuiltOnNodes } from '../../../core/registries';
 import { UNKNOWN } from '../../../core/state/values';
+import type { DataEntry } from '../../../core/swarm/data/record';
 import { replacesMeshPorts } from '../../../core/swarm/services/mesh-ports';
 import { LONGEST_SAFE_GRACE_SECONDS } from '../../../core/swarm/services/slow-stop';
 import type { Existing, PreviewInputs } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
 import type { StackInputs, StackOutputs } from './state/properties';
+import { isPullAsked, storageIn } from './tags';
 
 type Before = Existing<StackInputs, StackOutputs>;
 
@@ -77,6 +86,31 @@ export function downtimeLines(
       ? [`may pause ${subject} until its new server listens: ${name} has no healthcheck in the file`]
       : [];
   });
+}
+
+/** Returns a line for each service with data whose image changes. The base of a built image is only known later. */
+export function upgradeLines(news: PreviewInputs<StackInputs>, old: Before, changes: readonly StackChange[]): string[] {
+  const model = knownModel(news, old);
+  if (!model || old.outputs.name === HTTPS_STACK) return [];
+  const lines: string[] = [];
+  for (const [name, service] of Object.entries(model.services)) {
+    const isChanged = changes.some(({ keys }) => isDeepStrictEqual(keys, ['services', name, 'image']));
+    const isPulled = isPullAsked(old, news) && !isBuiltOnNodes(service.image);
+    const hasData = storageIn(old.outputs.name, model, service).length > 0 || isRecorded(name, old.outputs);
+    if (!(isChanged || isPulled) || !hasData || service.deploy.mode.endsWith('-job')) continue;
+    const wish = wishToGoBack(service, model, getResolved(news.startFirst) === true);
+    const slow = isBuiltOnNodes(service.image)
+      ? 'gets another base image and isn’t ready in time'
+      : 'isn’t ready in time';
+    const result = wish ? `it goes back, as it has ${wish}` : 'it keeps running, as it may be converting its data';
+    lines.push(`if ${name} ${slow}, ${result}`);
+  }
+  return lines;
+}
+
+/** The record also has the data in the `VOLUME`s of an image. */
+function isRecorded(service: string, { name, data = '[]' }: StackOutputs): boolean {
+  return (JSON.parse(data) as DataEntry[]).some((entry) => entry.service === `${name}_${service}`);
 }
 
 /** True if a service with several tasks is stopped for its update; see `mayOverlap`. */

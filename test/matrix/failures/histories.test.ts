@@ -13,6 +13,7 @@ jest.setTimeout(40 * 60_000);
 it.each([
   '1+1: scale-by-hand web 1, remove-by-hand worker, prune, up, up-refresh, move-tags, rename-stack shop, remove-node node2, source, up',
   '1+0 above: variable db, up, change-image, up, correct, prune-volumes db-restarted',
+  '1+0: source, slow-upgrade up',
 ])('%s', async (history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });

@@ -6,6 +6,7 @@ import { SimulatedWorld } from '../../support/histories/simulated-world';
 const violationOf = historyPlayer(() => new SimulatedWorld());
 
 it.each([
+  ['a slow conversion is not interrupted', '1+0: source, slow-upgrade pulumi-up, up'],
   ['a drained proxy is no fault', '1+1: drain node2, up'],
   ['a restart brings a pruned image back', '1+0: add-node, up, prune, restart web'],
   ['a release keeps off a node that leaves in the same run', '1+1: remove-node node2, source, up'],

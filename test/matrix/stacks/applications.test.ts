@@ -166,11 +166,11 @@ it('a set-up outlasts the time limit, and finishes before the next release repla
   const declare = (hostname: string, seconds: number): void => {
     const db = postgres({ volumes, hostname, healthcheck: undefined, command: '-c listen_addresses=localhost' });
     project.setStack('slow', { db }, { data: {} });
-    project.set(['stacks', 'slow', 'convergeTimeoutSeconds'], seconds);
+    project.set(['stacks', 'slow', 'startTimeoutSeconds'], seconds);
   };
   project.write('slow.sh', 'sleep 150; psql --command "CREATE TABLE orders AS SELECT 4711"');
   declare('first', 30);
-  expect(await fail(`${UP} --only slow`)).toContain('it was not seen to listen within 30 s');
+  expect(await fail(`${UP} --only slow`)).toContain('slow_db was left running, as it may be setting up its data');
   declare('second', 300);
   await succeed(`${UP} --only slow`);
   expect(await succeed('npx pulumi-swarm exec slow_db -- psql -U postgres -c "TABLE orders"')).toContain('4711');
@@ -179,11 +179,8 @@ it('a set-up outlasts the time limit, and finishes before the next release repla
 describe('on a volume that only containers mount, as with NFS', () => {
   const volumes = [`data:${DATA}`, './far.sh:/docker-entrypoint-initdb.d/far.sh:ro'];
   const db = postgres({ volumes, deploy: { placement: { constraints: ['node.hostname == node1'] } } });
-  const storageIn = (folder: string) => {
-    const o = `lowerdir=${folder}/lower,upperdir=${folder}/files,workdir=${folder}/work`;
-    return { data: { driver_opts: { type: 'overlay', device: 'overlay', o } } };
-  };
-  const storage = storageIn('/srv/far');
+  const o = 'lowerdir=/srv/far/lower,upperdir=/srv/far/files,workdir=/srv/far/work';
+  const storage = { data: { driver_opts: { type: 'overlay', device: 'overlay', o } } };
   const stop = (name: string): Promise<unknown> =>
     machines.run(1, `docker service scale -d ${name}=0; while docker ps | grep -q ${name}; do sleep 1; done`);
 
@@ -200,36 +197,5 @@ describe('on a volume that only containers mount, as with NFS', () => {
     project.setStack('far', { db }, storage);
     await succeed(`${UP} --only far`);
     expect(await succeed('npx pulumi-swarm exec far_db -- psql -U postgres -c "TABLE kept"')).toContain('4711');
-  });
-
-  it('a released database is followed after its storage was emptied', async () => {
-    await stop('far_db');
-    await machines.run(1, 'find /srv/far/files -mindepth 1 -delete');
-    project.write('far.sh', 'sleep 20; psql --command "CREAT TABLE orders ()"');
-    expect(await fail(`${UP} --only far`)).toMatch(/sets up a new database[^]*may be half set up/);
-    expect(await fail(`${UP} --only far`)).toMatch(/no service was changed[^]*may be half set up/);
-  });
-
-  it('a new database is followed although its entrypoint announces no set-up', async () => {
-    await machines.run(1, 'mkdir -p /srv/quiet/lower /srv/quiet/files /srv/quiet/work');
-    project.write('start.sh', 'echo starting; exec docker-entrypoint.sh postgres >/dev/null');
-    const own = { entrypoint: ['sh', '/start.sh'], volumes: [...volumes, './start.sh:/start.sh:ro'] };
-    project.setStack('quiet', { db: { ...db, ...own } }, storageIn('/srv/quiet'));
-    expect(await fail(`${UP} --only quiet`)).toMatch(/syntax error[^]*may be half set up/);
-  });
-
-  it('a helper on a new folder passes, and so does a script that exits before it starts its server', async () => {
-    await machines.run(1, 'for one in late dumps; do cd /srv && mkdir -p $one/lower $one/files $one/work; done');
-    const firstTry = '[ -e /tries/one ] || { touch /tries/one; echo not yet; exit 1; }';
-    project.write('late.sh', `${firstTry}; exec docker-entrypoint.sh postgres >/dev/null 2>&1`);
-    project.write('dump.sh', `while true; do date | tee ${DATA}/dump; sleep 30; done`);
-    const script = { ...db, entrypoint: ['sh', '/start.sh'], healthcheck: undefined };
-    const services = {
-      db: { ...script, volumes: [`data:${DATA}`, 'tries:/tries', './late.sh:/start.sh:ro'] },
-      helper: { ...script, volumes: [`dumps:${DATA}`, './dump.sh:/start.sh:ro'] },
-    };
-    project.setStack('late', services, { ...storageIn('/srv/late'), dumps: storageIn('/srv/dumps').data, tries: {} });
-    await succeed(`${UP} --only late`);
-    expect(await succeed('npx pulumi-swarm exec late_db -- psql -U postgres -c "SELECT 4711"')).toContain('4711');
   });
 });

@@ -45,6 +45,7 @@ export interface Attempt {
 
 /** True if all changes were made, and only the check at the end has failed. */
 const isVerdict = (text: string): boolean => text.includes('error: not everything in ');
+const isLeftConverting = (text: string): boolean => /_db2? was left running, as it may be converting/.test(text);
 const hasNoWorkingNode = ({ files, off }: Situation): boolean =>
   files.nodes.every(({ name, availability }) => off.has(name) || availability === 'drain');
 const isAnyOff = ({ now }: Attempt): boolean => now.files.nodes.some(({ name }) => now.off.has(name));
@@ -79,6 +80,7 @@ export const OBSTACLES: typeof MISTAKES = {
   'no node takes tasks': ({ now }) => hasNoWorkingNode(now),
   'volumes.md: a service whose volume is gone only starts empty if the user agrees': ({ areRowsGone, text }) =>
     areRowsGone && text.includes(`to start empty: ${START_EMPTY}=`),
+  'releases.md: up fails at its limit while a service may be converting its data': ({ text }) => isLeftConverting(text),
   'images can’t be pulled': ({ now }) => now.isRegistryAway,
   'recovery.md: up ends with an error while a pinned service waits for a dead node': ({ now, before, stacks, text }) =>
     isVerdict(text) && now.off.has(before.dataNode ?? '') && stacks.some(({ id }) => id === 'shop'),
@@ -161,6 +163,8 @@ function isReleased(stack: Stack, view: View): boolean {
 export const LOSSES: Record<string, (lost: Answer, attempt: Attempt) => boolean> = {
   'hosts.md: a port that the files still publish gets its new rule at once': ({ port, client }, { now }) =>
     servicesOf(now.files).some((service) => service.port?.number === port && !admits(service, client)),
+  'releases.md: a stack keeps its new version while a service may be converting its data': ({ role }, { text }) =>
+    role !== 'blog' && isLeftConverting(text),
   'https.md: a site waits for the proxies if its service has made way for a successor': ({ port }, attempt) => {
     const { stacks, before, after } = attempt;
     const old = serviceWithRole(before, 'web')?.Spec;

@@ -140,6 +140,16 @@ export class LabWorld implements World {
     await this.run(node, `echo ${row} >>${rootOf(id)}${required(data).folder}/rows`);
   }
 
+  async slowDownConversions({ node, id, code, data }: Container): Promise<void> {
+    await this.run(node, `echo ${code} >${rootOf(id)}${required(data).folder}/slow`);
+  }
+
+  async endConversions({ node }: Container): Promise<boolean> {
+    const remove = (name: string): string => `find /var/lib/docker/volumes -name ${name} -print -delete`;
+    const removed = await this.run(node, `${remove('slow')}; ${remove('converting')}; sleep 3`);
+    return removed.some((path) => path.endsWith('/converting'));
+  }
+
   /** Pulumi takes some seconds to start, and a release about half a minute. */
   atMoment(moment: number, act: () => void): () => void {
     const timer = setTimeout(act, 4000 + moment * 2000);

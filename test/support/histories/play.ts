@@ -7,7 +7,7 @@ import { type CommandResult, ENVIRONMENT, Project, type RunOptions } from './pro
 import { Rules } from './rules';
 import { KINDS, Situation, type Step } from './steps';
 import { Violation } from './violation';
-import { serviceWithRole, type World } from './world';
+import { type Container, serviceWithRole, type World } from './world';
 
 /** One fix may uncover the next problem, but a user shouldn't need more commands than this. */
 const MOST_FIXES = 2;
@@ -58,6 +58,8 @@ class Player {
   private pushes = 0;
   /** How the last `up` has ended, if the next one has to refresh. The command knows that by itself. */
   private interruption?: 'killed' | 'outage';
+  /** The database before a slow upgrade, while that runs. */
+  private converting?: Container;
 
   constructor(
     private readonly now: Situation,
@@ -144,10 +146,27 @@ class Player {
     if (kind.startsWith('pulumi-up')) await this.pulumiUp(kind.endsWith('refresh'));
     if (kind === 'up-only') await this.up(['--only', now.stack(subject).name]);
     if (kind === 'up-killed') await this.up([], { killAt: Number(subject) });
+    if (kind === 'slow-upgrade') await this.slowUpgrade(subject);
     if (kind === 'rollback') rules.afterRollback(subject, await this.change(kind, [now.stack(subject).name, '--yes']));
     if (kind === 'restart')
       rules.afterOtherCommand(await this.change(kind, [serviceWithRole(rules.view, subject)?.Spec.Name ?? subject]));
     if (kind === 'drift') rules.afterDrift(await this.change(kind, []));
+  }
+
+  /** @param kind of the step that deploys */
+  private async slowUpgrade(kind: string): Promise<void> {
+    await this.world.push(`push-${++this.pushes}`);
+    this.converting = this.rules.view.containers.find(({ data }) => data);
+    if (this.converting) await this.world.slowDownConversions(this.converting);
+    await this.command(kind, []);
+  }
+
+  /** Lets a slow conversion end with the run that has begun it, so that the rules hold for what is left. */
+  private async endConversions({ status }: CommandResult): Promise<void> {
+    const database = this.converting;
+    this.converting = undefined;
+    if (database && (await this.world.endConversions(database)) && status === 0)
+      throw new Violation(1, 'up has succeeded while the database was converting its data');
   }
 
   /** Does what guarantees.md, "Plain Pulumi and the command", leaves to the user. */
@@ -181,6 +200,7 @@ class Player {
   /** Runs a command, and looks at what it has done. */
   private async change(command: string, options: readonly string[], how?: RunOptions): Promise<CommandResult> {
     const result = await this.run(command, options, how);
+    await this.endConversions(result);
     await this.observe('command');
     return result;
   }

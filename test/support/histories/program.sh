@@ -17,6 +17,12 @@ stop() {
   exit 0
 }
 trap stop TERM
+# While the file `slow` names another version, a database converts its data before it listens.
+if [ "$ROLE" = db ]; then
+  [ ! -e "$data/converting" ] || echo half-converted >>"$data/rows"
+  while [ "$(cat "$data/slow" 2>/dev/null || echo "$CODE")" != "$CODE" ]; do touch "$data/converting" && sleep 1; done
+  rm -f "$data/converting"
+fi
 case $ROLE in
   db) mkdir -p "$data" && hostname >"$data/writer" && echo "$data" >/www/folder ;;
   worker | cache | blog) hostname >/tmp/scratch ;;

@@ -39,6 +39,7 @@ export class Rows {
     const [database, second] = containers.filter(({ role }) => role === 'db');
     if (!database) return;
     if (second ?? database.data?.hadTwoWriters) throw new Violation(4, 'the volume has had two writers');
+    if (database.data?.rows.includes('half-converted')) throw new Violation(4, 'a conversion was interrupted');
     if (this.loss === 'pruned' && cause === 'command')
       throw new Violation(4, 'a command has started the database without its rows');
     if (this.loss) this.loss = 'recreated';

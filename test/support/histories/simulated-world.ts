@@ -56,6 +56,8 @@ export class SimulatedWorld implements World {
   private readonly pulled = new Map<string, string>();
   /** The tasks whose process serves requests. */
   private readonly servers = new WeakMap<Task, Container>();
+  /** The version of the database from which conversions are slow, and the tasks that have begun one. */
+  private slow?: { code: string; tasks: Map<Task, Container> };
   private readonly listeners: Server[] = [];
   private isRegistryAway = false;
   private readonly clock = setInterval(() => {
@@ -137,6 +139,20 @@ export class SimulatedWorld implements World {
 
   addRow({ node, id }: Container, row: string): void {
     appendRow(required(this.machine(node).tasks.find((task) => this.servers.get(task)?.id === id)), row);
+  }
+
+  slowDownConversions({ code }: Container): void {
+    this.slow = { code, tasks: new Map() };
+  }
+
+  endConversions(): boolean {
+    const converting = [...(this.slow?.tasks ?? [])];
+    this.slow = undefined;
+    for (const [task, container] of converting) {
+      task.server = 200;
+      this.servers.set(task, container);
+    }
+    return converting.length > 0;
   }
 
   /** The moment is that after so many changes, before the run learns that the last one was made. */
@@ -238,14 +254,20 @@ export class SimulatedWorld implements World {
     const { Secrets = [] } = spec.ContainerSpec ?? {};
     const secret = textOf(machine.membership?.swarm.objects.secrets.get(Secrets[0]?.SecretID ?? ''));
     const place = { id: task.entry().ID, node: nodeOf(machine), service: service.Spec.Name };
-    this.servers.set(task, { ...place, role, code, variable, secret });
+    const container = { ...place, role, code, variable, secret };
+    if (role === 'db' && this.slow && code !== this.slow.code) {
+      this.slow.tasks.set(task, container);
+      return { server: 'deaf' };
+    }
+    this.servers.set(task, container);
     return {};
   }
 
   private writeFiles(task: Task, { tasks }: SimulatedMachine): void {
-    const { id, role = '' } = this.servers.get(task) ?? {};
+    const { id, role = '' } = this.servers.get(task) ?? this.slow?.tasks.get(task) ?? {};
     if (['worker', 'cache', 'blog'].includes(role)) task.container?.write('/tmp/scratch', id);
     if (role !== 'db') return;
+    if ([...(this.slow?.tasks.keys() ?? [])].some((other) => other !== task)) appendRow(task, 'half-converted');
     const fileOf = (one: Task): string => `${dataFolderOf(one)}/writer`;
     task.container?.write(fileOf(task), id);
     if (tasks.some((other) => other !== task && other.container?.read(fileOf(other)) === id))

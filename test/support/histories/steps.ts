@@ -356,6 +356,15 @@ const COMMANDS: typeof EDITS = {
   'pulumi-up-refresh': UP_REFRESH,
   // The argument says how far the run comes; see World.atMoment.
   'up-killed': { weight: 3, isDull: hasNoEdits, choices: () => ['1', '2', '3', '4', '6', '8', '11', '15'] },
+  // Pulls a new version of the database, which converts its data for longer than the run waits.
+  'slow-upgrade': {
+    weight: 2,
+    choices: () => ['up', 'pulumi-up'],
+    apply: (now) => {
+      now.stack('shop').pull = now.fresh('pull');
+      now.sinceUp = ['pull'];
+    },
+  },
   rollback: { weight: 4, isDull: (now) => !now.hasReleased, choices: stacks },
   restart: { weight: 1.5, choices: servers },
   status: { weight: 0.5 },

@@ -70,6 +70,10 @@ export interface World {
   removeService(service: ApiService): Done;
   scaleService(service: ApiService, replicas: number): Done;
   addRow(database: Container, row: string): Done;
+  /** Lets any other version of this database convert its data before it listens, until {@link endConversions}. */
+  slowDownConversions(database: Container): Done;
+  /** @returns true if a conversion had begun */
+  endConversions(database: Container): Promise<boolean> | boolean;
   /** Calls `act` during the run that begins now, the later the greater `moment` is. @returns a function that cancels that */
   atMoment(moment: number, act: () => void): () => void;
   /** Waits until the swarm has come to rest, and looks at it. */

@@ -80,7 +80,7 @@ export class Scene {
         volumes,
         nameKey: 'key',
         limitSeconds,
-        timeoutSeconds: limitSeconds,
+        limits: { convergeTimeoutSeconds: limitSeconds },
         registries: logins,
       },
       ...(previous !== '' && { previous: modelOf(previous) }),
@@ -98,8 +98,12 @@ export class Scene {
     return dataAccess(this.run, this.swarm, this.context);
   }
 
-  async restart(name: string, timeoutSeconds = 60): Promise<ServiceConvergence | undefined> {
-    const restart = { stack: stackOf(this.service(name).Spec), names: [name], timeoutSeconds };
+  async restart(name: string, seconds = 60): Promise<ServiceConvergence | undefined> {
+    const restart = {
+      stack: stackOf(this.service(name).Spec),
+      names: [name],
+      limits: { convergeTimeoutSeconds: seconds },
+    };
     return (await restartServices(restart, this.access, this.context))[0];
   }
 
@@ -116,7 +120,7 @@ export class Scene {
         : history.releases.find((one) => one.number === number);
     if (!to) throw new RangeError('no release');
     await rollBackStack(
-      { stack: 'app', history, to, registries: {}, timeoutSeconds: 20, ...limits },
+      { stack: 'app', history, to, registries: {}, limits: { convergeTimeoutSeconds: 20 }, ...limits },
       this.access,
       this.context,
     );

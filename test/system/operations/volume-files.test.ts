@@ -176,12 +176,6 @@ describe('the files of an unnamed volume', () => {
     expect(shell('find root2 -type f')).toBe('');
   });
 
-  it('unmark_remote leaves the marks of other volumes', () => {
-    expect(shell('touch m.db m.db%2F17 m.db2; files unmark_remote m.db; files unmark_remote m.db; ls m.*')).toBe(
-      'm.db2',
-    );
-  });
-
   it('set_aside leaves an empty folder, and keeps the files among the kept copies of a volume', () => {
     const original = list('from');
     const kept = shell('mkdir -p volumes/shop/_data; files set_aside from volumes/shop/_data');

@@ -24,7 +24,7 @@ it.each([
   ['a service that writes to a folder of its node', { volumes: ['/srv/uploads:/uploads'] }],
 ])('add names the volume that pauses %s, and not the volume of its database', async (_, web) => {
   expect(await add(web)).toMatch(
-    /each release.*\n {2}shop_web: \/uploads\n\S[^]*order: start-first.*\nNever .*database[^]*start_interval: 2s/,
+    /each release.*\n {2}shop_web: \/uploads\n\S[^]*order: start-first.*\nNever .*database/,
   );
 });
 

@@ -41,6 +41,11 @@ it('a crash just before the watch has to be outlasted, but makes the next one no
   expect(watch([6, [first, runningSince(5)]], [31, later], [72, later])).toEqual(['waiting', 'waiting', 'outlasted']);
 });
 
+it('an old worker that has ended during the release costs ten seconds', () => {
+  const tasks = [crashed(-600, 0), runningSince(5)];
+  expect(watch([6, tasks], [15, tasks])).toEqual(['waiting', 'outlasted']);
+});
+
 it('a crash of last week does not make today’s a second one', () => {
   const tasks = [crashed(-700_000, -600_000), crashed(-599_990, 0), runningSince(5)];
   expect(watch([6, tasks], [126, tasks])).toEqual(['waiting', 'outlasted']);

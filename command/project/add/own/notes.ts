@@ -122,9 +122,6 @@ export function downtimeNotes(stack: string, model: StackModel, built: readonly 
     'avoid the pause with this setting of the service in the compose file:',
     '  deploy: { update_config: { order: start-first } }',
     "Never do that with a database's files, including SQLite: they can be damaged.",
-    'If the service or its image has a health check, the pause lasts until that passes.',
-    'To check sooner than after a whole interval (Docker 25 or later):',
-    '  healthcheck: { start_period: 1m, start_interval: 2s }',
   ];
 }
 

@@ -87,6 +87,8 @@ export interface ServiceConvergence {
   early: boolean;
   /** True if its tasks run, but don't listen or answer. */
   isServerFault?: true;
+  /** True if it has only failed because the run waits no longer. */
+  isOverdue?: true;
 }
 
 export interface Convergence {
@@ -113,13 +115,15 @@ export function judgeConvergence(
   nodes: readonly ApiNode[],
   deployed: Deployed = {},
 ): Convergence {
-  const judged = services
-    .map((service) => judgeService(service, tasks, nodes, deployed))
-    .sort((one, other) => (one.name < other.name ? -1 : 1));
+  const judged = services.map((service) => judgeService(service, tasks, nodes, deployed));
+  return convergenceOf(judged.sort((one, other) => (one.name < other.name ? -1 : 1)));
+}
+
+export function convergenceOf(services: ServiceConvergence[]): Convergence {
   return {
-    services: judged,
-    converged: judged.every(({ converged }) => converged),
-    failed: judged.some(({ failed }) => failed),
+    services,
+    converged: services.every(({ converged }) => converged),
+    failed: services.some(({ failed }) => failed),
   };
 }
 

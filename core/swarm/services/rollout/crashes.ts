@@ -26,6 +26,8 @@ export interface Circumstances {
    * makes the wait too long or too short by the error of its node's clock.
    */
   runningSince?: ReadonlyMap<string, number>;
+  /** Ids of the crashed tasks whose successors get the shortest trial. Default: none. */
+  excused?: ReadonlySet<string>;
 }
 
 /** True if a task's process has started and ended with an error. A job's task is left to its restart policy. */
@@ -61,7 +63,7 @@ function judgePlace(
   place: string,
   own: readonly ApiTask[],
   now: number,
-  { tasks = [], runningSince }: Circumstances,
+  { tasks = [], runningSince, excused }: Circumstances,
 ): CrashVerdict {
   const crashes = own.filter(isCrash);
   const crash = lastOf(crashes);
@@ -73,7 +75,8 @@ function judgePlace(
   if (own.some((task) => isComplete(task) && task.CreatedAt > crash.CreatedAt)) return { kind: 'outlasted', ...found };
   // No successor will come: the service was scaled down, or it has failed because of its restart policy.
   if (crash.DesiredState !== 'running' && !own.some(isWanted)) return { kind: 'none' };
-  const trial = Math.min(Math.max(2 * Math.max(...crashes.map(lifeOf)), SHORTEST_TRIAL_MS), LONGEST_TRIAL_MS);
+  const lives = crashes.filter(({ ID }) => !excused?.has(ID)).map(lifeOf);
+  const trial = Math.min(Math.max(2 * Math.max(...lives), SHORTEST_TRIAL_MS), LONGEST_TRIAL_MS);
   const successor = own.find((task) => isWanted(task) && task.Status.State === 'running');
   const since = successor ? (runningSince?.get(successor.ID) ?? changedAt(successor)) : now;
   const left = trial - Math.max(now - since, 0);

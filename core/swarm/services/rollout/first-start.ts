@@ -1,6 +1,6 @@
 /** Decides which services of a deployment start for the first time, and what the ends of their tasks mean. */
 import type { ApiService, ApiTask, ServiceSpec } from '../../../docker/types';
-import type { HealthFault } from '../../causes/container';
+import { type HealthFault, wasKilled } from '../../causes/container';
 import { type Inventory, mountedData, serviceNamed } from '../../data/inventory';
 import { runsClient, suggestsDatabase } from '../../data/paths';
 import type { DataPlan } from '../../data/plan';
@@ -8,23 +8,16 @@ import { currentRelease, type History } from '../../releases/history';
 import { isServer, type SiteRoute } from '../../releases/servers';
 import { imageOf } from '../../releases/undo';
 import { isScheduled } from '../../schedules/marks';
+import { hasData } from '../change';
 import { isJob } from '../mode';
-import { commandOf, hasHealthCheck } from '../tasks';
+import type { SwarmSnapshot } from '../replicas';
+import { commandOf, hasHealthCheck, isEnded } from '../tasks';
 import { judgeService } from './convergence';
 import { crashingServices } from './crash-loops';
-
-export interface FirstStarts {
-  specs: readonly ServiceSpec[];
-  /** The other services of the deployment. */
-  others: readonly ServiceSpec[];
-  /** The stack and its disks before the deployment. */
-  inventory: Inventory;
-  /** The services of the current release. */
-  released: readonly ServiceSpec[];
-}
+import { isCrash } from './crashes';
 
 /**
- * Finds the services that have never worked, and those that the user lets start without their data. The new services of
+ * Names the services that have never worked, and those that the user lets start without their data. The new services of
  * a released stack only count if one of them has data to set up, so that other broken releases fail quickly.
  * @param now milliseconds since 1970
  */
@@ -32,7 +25,7 @@ export function findFirstStarts(
   { plan, inventory }: { plan: DataPlan; inventory: Inventory },
   history: History,
   now: number,
-): FirstStarts {
+): string[] {
   const current = currentRelease(history);
   const crashing = crashingServices(inventory, now).map(({ name }) => name);
   const hasWorked = ({ Name }: ServiceSpec): boolean => {
@@ -45,29 +38,41 @@ export function findFirstStarts(
   const isSetUp = !current || added.some((spec) => mountedData({ spec }).length > 0);
   const isEmptied = ({ Name }: ServiceSpec): boolean =>
     plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
-  const specs = plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec));
-  const others = plan.specs.filter((spec) => !specs.includes(spec));
-  return { specs, others, inventory, released: current?.services ?? [] };
+  return plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec)).map(({ Name }) => Name);
 }
 
 /**
  * Returns when a service counts as ready for a task that has crashed; undefined if the task can't have been waiting for it.
  * Without a health check, a database runs long before it opens its port.
+ * @param started names of the services whose tasks the deployment starts
  */
 export function readinessOf(
   { ID, Spec }: ApiService,
   crash: ApiTask,
-  { specs }: FirstStarts,
+  started: ReadonlySet<string>,
   routes: readonly SiteRoute[],
 ): 'runs' | 'listens' | 'completes' | undefined {
   if (ID === crash.ServiceID || isScheduled(Spec)) return undefined;
-  const isFirstStart = specs.some(({ Name }) => Name === Spec.Name);
-  if (isJob(Spec.Mode)) return isFirstStart ? 'completes' : undefined;
+  const isStarted = started.has(Spec.Name);
+  if (isJob(Spec.Mode)) return isStarted ? 'completes' : undefined;
   // A worker has the variables of the database, but the image of the application.
   const isOtherProgram = imageOf(Spec) !== crash.Spec.ContainerSpec?.Image;
   if (isOtherProgram && suggestsDatabase(Spec) && !runsClient(commandOf(Spec.TaskTemplate))) return 'listens';
-  if (!isFirstStart) return undefined;
-  return isServer(Spec, routes) ? 'listens' : 'runs';
+  if (!isStarted) return undefined;
+  return hasData(Spec) || isServer(Spec, routes) ? 'listens' : 'runs';
+}
+
+/**
+ * Lists the tasks that have crashed during a release which didn't change their services, as a worker does when its queue
+ * is replaced. A kill has another cause.
+ * @param touched names of the changed services
+ */
+export function crashesBeside(touched: ReadonlySet<string>, before: SwarmSnapshot, after: SwarmSnapshot): ApiTask[] {
+  const changedIds = after.services.filter(({ Spec }) => touched.has(Spec.Name)).map(({ ID }) => ID);
+  const endedBefore = new Set(before.tasks.filter(isEnded).map(({ ID }) => ID));
+  return after.tasks.filter(
+    (task) => isCrash(task) && !wasKilled(task) && !endedBefore.has(task.ID) && !changedIds.includes(task.ServiceID),
+  );
 }
 
 /** Says why a task is still starting. A worker never passes the check of a web server's image, so its fix can't wait for the time limit. */

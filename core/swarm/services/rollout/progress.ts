@@ -13,6 +13,8 @@ export interface ProgressOptions {
   limitSeconds: number;
   /** True if new tasks must keep running during the monitoring period of an update, and outlast a crash. */
   lasting: boolean;
+  /** Ids of the tasks that have crashed while they were waiting for another service. Default: none. */
+  excused?: ReadonlySet<string>;
 }
 
 /** The final state of the services, or a description of what is still missing. */
@@ -37,7 +39,7 @@ export class Progress {
     if (convergence.failed) return { done: convergence };
     this.note(convergence, now);
     const crashesOf = ({ places }: ServiceConvergence): CrashVerdict =>
-      judgeCrashes(places, now, { tasks, runningSince: this.runningSince });
+      judgeCrashes(places, now, { tasks, runningSince: this.runningSince, excused: this.options.excused });
     const judged = withFailures(convergence, (service) => {
       const crashes = crashesOf(service);
       return crashes.kind === 'repeated' ? `${crashes.place} failed ${crashes.count} times` : undefined;
@@ -57,9 +59,9 @@ export class Progress {
     const pauses = convergence.services.map(({ delay, monitor }) => delay + monitor);
     const allowedSeconds = this.options.limitSeconds + Math.max(...pauses, 0);
     if (pending.length > 0 && now - this.furtherAt > allowedSeconds * 1000) {
-      const reason = `no progress for ${this.options.limitSeconds} s (convergeTimeoutSeconds)`;
+      const reason = `no progress for ${this.options.limitSeconds} s (startTimeoutSeconds)`;
       const stuck = withFailures(convergence, (service) => (pending.includes(service) ? reason : undefined));
-      return { done: { ...stuck, services: stuck.services.map(withFixForIdleUpdate) } };
+      return { done: { ...stuck, services: stuck.services.map(asOverdue) } };
     }
     const missing = pending
       .filter(({ converged }) => !converged)
@@ -84,13 +86,11 @@ export class Progress {
   }
 }
 
-/** Swarm waits without a limit for the task that it has created, even if another one has its place (swarmkit updater.go, updateTask). */
-function withFixForIdleUpdate(service: ServiceConvergence): ServiceConvergence {
-  if (!service.isUpdateIdle) return service;
-  return {
-    ...service,
-    fix: service.fix ?? 'swarm has stopped replacing its tasks; check that all nodes are ready, then run this again',
-  };
+function asOverdue(service: ServiceConvergence): ServiceConvergence {
+  if (!service.failed) return service;
+  // Swarm waits without a limit for the task that it has created, even if another one has its place (swarmkit updater.go, updateTask).
+  const ofIdleUpdate = 'swarm has stopped replacing its tasks; check that all nodes are ready, then run this again';
+  return { ...service, isOverdue: true, fix: service.fix ?? (service.isUpdateIdle && ofIdleUpdate) };
 }
 
 /** Marks each service as failed for which `reasonFor` returns a reason. */

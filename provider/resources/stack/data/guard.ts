@@ -17,15 +17,12 @@ import { mounts, policyOf } from '../../../../core/swarm/volumes/local';
 import { nodesText } from '../../../../core/swarm/volumes/location';
 import { outlineOf, volumesIn } from '../../../../core/swarm/volumes/outline';
 import { nearest } from '../../../../core/text/suggest';
-import { DEFAULT_CONVERGE_SECONDS } from '../../../../operations/access/limits';
 import type { Logins } from '../../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../../operations/access/services';
 import { DataGuard, type AttemptedChange, refuseLosses } from '../../../../operations/data/guard';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { readRecords, storeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
-import { abandonSetUps } from '../../../../operations/release/set-ups';
-import { SetUpWatch } from '../../../../operations/services/set-up';
 import { viewServices } from '../../../../operations/stacks/view';
 import type { OperationContext } from '../../../protocol/resource';
 import type { RunParts } from '../../../run/run';
@@ -165,7 +162,7 @@ export function reportData(inventory: Inventory, context: OperationContext): voi
     context[severity === 'advice' ? 'info' : 'warn'](withFix(message, fix));
 }
 
-/** Moves the files of unnamed volumes to named ones, which outlast the stack, marks unfinished set-ups, and removes its record. */
+/** Moves the files of unnamed volumes to named ones, which outlast the stack, and removes its record. */
 export async function secureBeforeRemoval(
   stored: DataRecord,
   access: DataAccess,
@@ -182,9 +179,6 @@ export async function secureBeforeRemoval(
   const touched = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
   const attempted = isDestroy ? undefined : attemptedChange(stack, 'removing it (it keeps running)', environment);
   const guard = await DataGuard.check({ record, snapshot, specs: [], touched, attempted }, access, context);
-  const setUps = new SetUpWatch(stack, DEFAULT_CONVERGE_SECONDS, access, context);
-  await setUps.resume(snapshot);
-  await abandonSetUps(setUps.unfinished, setUps, access, context);
   if (await guard.secure({ leavesStopped: true })) await guard.writeRecord();
   await storeRecord(stack, undefined, onManager, signal);
 }

@@ -122,8 +122,8 @@ export class Interims {
   /** Swarm replaces the tasks of a service whose ports change. */
   private async change(spec: ServiceSpec, change: (now: ServiceSpec) => ServiceSpec): Promise<void> {
     const stack = stackOf(spec) ?? '';
-    const { registries, convergeTimeoutSeconds: timeoutSeconds } = this.run.stacks.settingsSoFar.get(stack) ?? {};
-    const restart = { stack, names: [spec.Name], registries, timeoutSeconds, change };
+    const settings = this.run.stacks.settingsSoFar.get(stack);
+    const restart = { stack, names: [spec.Name], registries: settings?.registries, limits: settings, change };
     await restartServices(restart, this.access, this.context).catch((error: unknown) => {
       // The current stack may have changed already, so this must not pass for a refusal of that stack.
       const isRefusal = error instanceof ReleaseRefusal || error instanceof DataRefusal;

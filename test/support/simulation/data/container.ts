@@ -64,13 +64,6 @@ export class SimulatedContainer {
     return folder?.read(rest);
   }
 
-  /** Returns undefined if the path is missing. Folders have no time. */
-  modifiedAt(path: string): number | undefined {
-    const { folder, rest } = this.locate(path);
-    const found = folder?.find(rest);
-    return found && (found instanceof Folder ? 0 : (found.time ?? 0));
-  }
-
   /** Also creates the source of a bind mount, if the test hasn't. @param path in the container */
   write(path: string, text = ''): void {
     const { mount, folder, rest } = this.locate(path);

@@ -5,8 +5,6 @@ export interface File {
   text: string;
   /** Counts all writes, as the simulated clock may stand still between two of them. */
   changedAt: number;
-  /** Milliseconds since 1970. Default: 0. */
-  time?: number;
 }
 
 let writes = 0;
@@ -51,7 +49,7 @@ export class Folder {
   }
 
   write(path: string, text = ''): void {
-    this.put(path, { text, changedAt: ++writes, time: Date.now() });
+    this.put(path, { text, changedAt: ++writes });
   }
 
   /** Replaces whatever is at the path, and creates the missing parents. */

@@ -1,5 +1,4 @@
 /** Simulates the Engine API for containers, volumes and pulls. */
-import type { ServerResponse } from 'node:http';
 import type { ApiMount, ApiVolume } from '../../../../core/docker/types';
 import { isBuiltOnNodes } from '../../../../core/registries';
 import { Refusal } from '../docker/refusal';
@@ -9,7 +8,7 @@ import { processOf } from '../machines/servers';
 import { SimulatedContainer } from './container';
 import { volumeNamed } from './volumes';
 
-type Call = Omit<SwarmCall, 'swarm'> & { machine: SimulatedMachine; response?: ServerResponse };
+type Call = Omit<SwarmCall, 'swarm'> & { machine: SimulatedMachine };
 
 interface ContainerBody {
   Image: string;
@@ -41,17 +40,6 @@ export const DATA_ROUTES: Record<string, (call: Call) => unknown> = {
     if (State === 'running') return { Id, Image: ImageID, Mounts, ...processOf(Id, call.machine) };
     if (State === 'exited') throw new Refusal(404, 'the ends of processes are not simulated');
     return { Id, Image: ImageID, State: { Running: false, Pid: 0 }, NetworkSettings: { Networks: null }, Mounts };
-  },
-  'GET /containers/*/top': (call) => {
-    const { state, request } = containerOf(call);
-    if (state !== 'running') throw new Refusal(409, `container ${call.id} is not running`);
-    const names = call.machine.membership?.swarm.workload.processes.get(request.image) ?? ['postgres'];
-    return { Processes: names.map((name, index) => [String(index + 1), name]) };
-  },
-  'HEAD /containers/*/archive': (call) => {
-    const time = containerOf(call).modifiedAt(call.query.get('path') ?? '');
-    if (time === undefined) throw new Refusal(404, '');
-    call.response?.setHeader('X-Docker-Container-Path-Stat', btoa(JSON.stringify({ mtime: new Date(time) })));
   },
   'DELETE /containers/*': (call) => {
     const container = containerOf(call);

@@ -29,10 +29,6 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
     existing(files, posix.dirname(path)).write(posix.basename(path));
     return [];
   },
-  unmark_remote: (files, path) => {
-    files.remove(path);
-    return [];
-  },
   set_aside: (files, path, beside) => {
     const kept = keepBeside(files, beside, existing(files, path));
     files.put(path, new Folder());

@@ -25,8 +25,6 @@ interface Call {
   /** Parsed JSON, or the text of an archive. */
   body: unknown;
   headers: IncomingMessage['headers'];
-  /** Absent for {@link readAtOnce}. */
-  response?: ServerResponse;
 }
 
 /** Creates the server of an engine. It doesn't listen: connections are passed to it as events. */
@@ -60,7 +58,6 @@ async function serve(
       filters,
       body,
       headers,
-      response,
     });
     await simulation.faults.after(machine, route);
     response.end(answer === undefined || Buffer.isBuffer(answer) ? answer : JSON.stringify(answer));

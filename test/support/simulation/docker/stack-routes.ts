@@ -25,8 +25,7 @@ export const STACK_ROUTES: Partial<Record<string, (call: SwarmCall) => unknown>>
   'GET /services': ({ swarm, filters: { label } }) =>
     [...swarm.workload.services.values()].filter(({ Spec }) => isLabelled(Spec.Labels, label)),
   'GET /services/*': ({ swarm, id }) => swarm.workload.find(id),
-  'GET /tasks/*/logs': ({ swarm, id }) =>
-    Buffer.from(swarm.workload.logs.get(id) ?? swarm.workload.programs?.log ?? ''),
+  'GET /tasks/*/logs': ({ swarm }) => Buffer.from(swarm.workload.programs?.log ?? ''),
   'GET /services/*/logs': () => undefined,
   'POST /services/create': ({ swarm, body }) => {
     const spec = swarm.objects.resolve(body as ServiceSpec);

@@ -16,8 +16,11 @@ export interface Ending {
   status?: number;
 }
 
-/** The HTTP status with which a process answers. `deaf`: it listens on no port. `hangs`: it listens, but never answers. */
-export type ServerBehaviour = number | 'deaf' | 'hangs';
+/**
+ * The HTTP status with which a process answers. `deaf`: it listens on no port. `hangs`: it listens, but never answers.
+ * `local`: it only has a Unix socket.
+ */
+export type ServerBehaviour = number | 'deaf' | 'hangs' | 'local';
 
 /** The exit status that Docker records for a container that ran when the power went. */
 const POWER_CUT_STATUS = 255;
@@ -53,13 +56,14 @@ export class Task {
   setUpTime = 0;
   /** The exit status of its process when it is stopped as unhealthy. */
   statusIfUnhealthy = 137;
+  /** In milliseconds since the epoch. */
+  startedAt = 0;
   /** The task template from which it was created. */
   readonly spec: TaskSpec;
   private readonly iteration: number | undefined;
   private readonly id = randomId();
   private readonly createdAt = timestamp();
   private changedAt: string | undefined;
-  private startedAt = 0;
   private refusal = '';
 
   constructor(

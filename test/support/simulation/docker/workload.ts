@@ -52,10 +52,6 @@ export class Workload {
   readonly endings = new Map<string, Ending[]>();
   /** Milliseconds until the process of an image listens, and passes a health check. Default: 0. */
   readonly setUpTimes = new Map<string, number>();
-  /** The names of the processes in the containers of an image. Default: PostgreSQL's server. */
-  readonly processes = new Map<string, string[]>();
-  /** What a task has printed, by its id. Default: as `programs` says. */
-  readonly logs = new Map<string, string>();
   /** Milliseconds that the job of an image takes. Default: as the pace says. */
   readonly jobTimes = new Map<string, number>();
   /** Milliseconds that the process of an image takes to stop, if its grace period allows. Default: as the pace says. */

@@ -9,10 +9,13 @@ const pidOf = (container = ''): number => parseInt(container.slice(0, 7), 16) + 
 
 /** Returns what the Engine API says about the process of a running container. */
 export function processOf(container: string, machine: SimulatedMachine): object {
-  const { isUnhealthy } = taskWith(machine, String(pidOf(container))) ?? {};
-  const Health = { Status: 'unhealthy', FailingStreak: 3, Log: [{ ExitCode: 1, Output: 'not ready' }] };
+  const { isUnhealthy, isStarting, startedAt = 0 } = taskWith(machine, String(pidOf(container))) ?? {};
+  // Failures within the start period don't count.
+  const counted = isUnhealthy ? { Status: 'unhealthy', FailingStreak: 3 } : { Status: 'starting', FailingStreak: 0 };
+  const [StartedAt, now] = [startedAt, Date.now()].map((time) => new Date(time).toISOString());
+  const Health = { ...counted, Log: [{ Start: now, End: now, ExitCode: 1, Output: 'not ready' }] };
   return {
-    State: { Running: true, Pid: pidOf(container), ...(isUnhealthy && { Health }) },
+    State: { Running: true, Pid: pidOf(container), StartedAt, ...(isStarting && { Health }) },
     NetworkSettings: { Networks: { own: { IPAddress: '10.0.1.5' } } },
   };
 }
@@ -27,7 +30,7 @@ function tasksInSwarm({ membership }: SimulatedMachine): Task[] {
 
 /** Returns the lines of /proc/net/tcp. A server listens on all ports that its service publishes, and a database in any case. */
 function socketsOf(task: Task | undefined): string[] {
-  if (!task || task.server === 'deaf' || task.isSettingUp) return [];
+  if (!task || task.server === 'deaf' || task.server === 'local' || task.isSettingUp) return [];
   const { Spec } = task.service;
   const ports = Spec.EndpointSpec?.Ports ?? (suggestsDatabase(Spec) ? [{ TargetPort: 5432 }] : []);
   return ports.map(
@@ -35,7 +38,8 @@ function socketsOf(task: Task | undefined): string[] {
   );
 }
 
-const answerOf = ({ server }: Task): string => (server === 'deaf' ? 'refused' : String(server));
+const answerOf = ({ server, isSettingUp }: Task): string =>
+  server === 'deaf' || server === 'local' || isSettingUp ? 'refused' : String(server);
 
 /** Makes a script from a function that returns the lines for one parameter. */
 function forEach(linesOf: (machine: SimulatedMachine, parameter: string) => string[]): Script['run'] {
@@ -53,9 +57,9 @@ export const SERVER_SCRIPTS: Script[] = [
     run: forEach((machine, target) => {
       const task = taskWith(machine, target);
       if (!task) return [];
-      return target.includes('/')
-        ? [`${target} answer ${answerOf(task)}`]
-        : ['', ...socketsOf(task)].map((line) => `${target} sockets ${line}`);
+      if (target.includes('/')) return [`${target} answer ${answerOf(task)}`];
+      const own = task.server === 'local' && !task.isSettingUp ? [`${target} has a socket`] : [];
+      return [...['', ...socketsOf(task)].map((line) => `${target} sockets ${line}`), ...own];
     }),
   },
   {

@@ -166,7 +166,7 @@ it('a task that a node without overlay networks rejects asks for a restart of Do
 });
 
 it('a task that is still preparing at the time limit is waiting for its image', () => {
-  const errors = ['no progress for 300 s (convergeTimeoutSeconds)'];
-  expect(fixForErrors(errors, 'preparing')).toMatch(/pulls the image.*raise convergeTimeoutSeconds/);
+  const errors = ['no progress for 300 s (startTimeoutSeconds)'];
+  expect(fixForErrors(errors, 'preparing')).toMatch(/pulls the image.*raise startTimeoutSeconds/);
   expect(fixForErrors(errors, 'pending')).toBeUndefined();
 });

@@ -13,9 +13,15 @@ it.each([
   expect(shareOf({ Options: { type, o, device } })).toBe(share);
 });
 
-it.each([undefined, 'the NFS folder /srv'])('the record of a failure has no advice to delete files (%s)', (remote) => {
+it.each([false, true])('the record of a failure has no advice to delete files (remote: %s)', (isRemote) => {
   const node = { Spec: { Labels: {} }, Description: { Hostname: 'n1' } } as ApiNode;
   const place = { kind: 'volume', source: 'app_data' } as const;
-  const { cause, fixes } = describeHalfSetUp([{ place, node, markers: [], remote }], 'dev');
+  const { cause, fixes } = describeHalfSetUp([{ place, node, markers: [], isRemote }], 'dev');
   expect(causeIn(['the release of app has failed', cause, ...fixes].join('\n  '))).toBe(cause);
+});
+
+it('the record of a failure has no advice to go back, but log lines that look like advice', () => {
+  const lines = ['app_db has failed', '  last log lines:', '    to do: convert', 'app_db keeps running'];
+  const error = ['the release of app has failed', ...lines, 'to follow it: logs', 'to go back: rollback'].join('\n  ');
+  expect(causeIn(error)).toBe(lines.join('\n'));
 });

@@ -1,10 +1,12 @@
 /** What docker compose lets new services and jobs do, on a simulated swarm. */
+import { setTimeout } from 'node:timers/promises';
 import { EngineApi } from '../../../../core/docker/engine-api';
 import type { ApiContainer } from '../../../../core/docker/types';
 import { withoutTimeToStart } from '../../../../core/swarm/services/health-checks';
 import { declaredServices } from '../../../../operations/health/declared';
 import { judgeServices } from '../../../../operations/health/workloads/services';
 import { readHistory } from '../../../../operations/stacks/history';
+import { required } from '../../../support/histories/files';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import type { Workload } from '../../../support/simulation/docker/workload';
@@ -39,6 +41,19 @@ async function secondsToFail(work: Promise<unknown>, message: string | RegExp): 
   return (Date.now() - start) / 1000;
 }
 
+/** Returns the restarts of each service, of which `status` warns. */
+async function restarts(): Promise<unknown[]> {
+  const history = await data.access.onManager((manager) => readHistory(manager, 'app', data.access));
+  const services = declaredServices({ name: 'app', hasFailed: true }, history);
+  const judged = judgeServices(services, { snapshot: await data.app.look(), nodes: [], now: Date.now() });
+  return judged.map((service) => service.restarts);
+}
+
+function reportHealth(Health: ApiContainer['State']['Health']): void {
+  const container = { Image: 'postgres:17', State: { Running: true, Health } } as ApiContainer;
+  jest.spyOn(EngineApi.prototype, 'container').mockResolvedValue(container);
+}
+
 /** Lets the tasks of the images `web:…` exit after a second, for so long from now on. */
 function crashFor(seconds: number): void {
   const end = Date.now() + seconds * 1000;
@@ -71,22 +86,12 @@ describe('a database that takes a minute to set itself up', () => {
     expect(taskIds()).toHaveLength(1);
   });
 
-  it.each(['release', 'restart'] as const)('has its own check again after a %s', async (change) => {
-    workload.setUpTimes.clear();
-    await data.up({ healthcheck: { ...CHECK, start_period: '90s' } });
-    await data[change]();
-    expect(checkOf('app_db')).toMatchObject({ StartPeriod: 90e9 });
-  });
-
   it.each([{}, { healthcheck: CHECK }])('is awaited by an application that exits until then: %j', async (settings) => {
     data.others = { web: { image: 'web:1', ports: ['80:80'] }, worker: { image: 'web:1' } };
     crashFor(60);
     await data.up(settings);
     expect(taskIds().length).toBeGreaterThan(15);
-    const history = await data.access.onManager((manager) => readHistory(manager, 'app', data.access));
-    const services = declaredServices({ name: 'app', hasFailed: true }, history);
-    const judged = judgeServices(services, { snapshot: await data.app.look(), nodes: [], now: Date.now() });
-    expect(judged.map(({ restarts }) => restarts)).toEqual([undefined, undefined, undefined]);
+    expect(await restarts()).toEqual([undefined, undefined, undefined]);
     expect(data.app.scene.warnings).toEqual([]);
   });
 
@@ -109,6 +114,67 @@ describe('a database that takes a minute to set itself up', () => {
     data.others = { web: { image: 'web:2' } };
     crashFor(Infinity);
     expect(await secondsToFail(data.up(), 'rolled back to the previous version')).toBeLessThan(30);
+  });
+});
+
+it('a web service may exit until any new service with data listens, also one with its own image', async () => {
+  data.db = { image: 'web:1', volumes: [] };
+  data.others = { files: { image: 'web:1', volumes: ['data:/files'], command: 'serve' } };
+  workload.setUpTimes.set('web:1', 45_000);
+  const end = Date.now() + 45_000;
+  workload.programs = {
+    restartDelay: 5000,
+    start: ({ service }) => (service.Spec.Name === 'app_db' && Date.now() < end ? { ending: { after: 1000 } } : {}),
+  };
+  await data.up();
+  expect(taskIds().length).toBeGreaterThan(7);
+  expect(data.app.scene.warnings).toEqual([]);
+});
+
+it('a service without data has its own check again after its first release', async () => {
+  data.db = { image: 'web:1' };
+  await data.up({ healthcheck: { ...CHECK, start_period: '90s' } });
+  await data.release();
+  expect(checkOf('app_db')).toEqual({ Test: ['CMD-SHELL', 'pg_isready'], Interval: 5e9, StartPeriod: 90e9 });
+});
+
+describe('an unchanged worker that exits while its queue is away', () => {
+  const release = (V: string): Promise<unknown> => data.up({ environment: { V } });
+
+  beforeEach(async () => {
+    data.db = { image: 'store:1', volumes: ['data:/data'], ports: ['5672:5672'] };
+    data.others = { worker: { image: 'web:1', depends_on: ['db'] } };
+    await release('1');
+    await setTimeout(600_000);
+    const worker = data.app.scene.simulation.machines
+      .flatMap(({ tasks }) => tasks)
+      .find(({ image }) => image === 'web:1');
+    const age = Date.now() - Date.parse(required(worker).entry().CreatedAt);
+    required(worker).ending = { after: age + 2000 };
+  });
+
+  it.each([0, 25])('costs no long wait and no warning if the queue listens after %d s', async (seconds) => {
+    workload.setUpTimes.set('store:1', seconds * 1000);
+    crashFor(seconds);
+    const start = Date.now();
+    await release('2');
+    expect((Date.now() - start) / 1000).toBeLessThan(seconds + 25);
+    expect(workload.list().filter(({ Status }) => Status.State === 'failed').length).toBeGreaterThan(seconds / 10);
+    expect([data.app.scene.warnings, await restarts()]).toEqual([[], [undefined, undefined]]);
+  });
+
+  it('is excused if its next task only ends once the queue listens', async () => {
+    workload.setUpTimes.set('store:1', 8000);
+    workload.programs = { restartDelay: 5000, start: () => ({}) };
+    workload.endings.set('web:1', [{ after: 4000 }]);
+    await release('2');
+    expect(workload.list().filter(({ Status }) => Status.State === 'failed')).toHaveLength(2);
+    expect(data.app.scene.warnings).toEqual([]);
+  });
+
+  it('fails the run if it keeps crashing', async () => {
+    crashFor(Infinity);
+    expect(await secondsToFail(release('2'), /app_worker.*failed \d times/)).toBeLessThan(60);
   });
 });
 
@@ -151,7 +217,7 @@ it('broken services don’t excuse each other', async () => {
 it('a first start doesn’t wait for a check whose program is missing', async () => {
   workload.setUpTimes.set('postgres:17', Infinity);
   const Health = { FailingStreak: 0, Log: [{ ExitCode: 127, Output: 'curl: not found' }] };
-  jest.spyOn(EngineApi.prototype, 'container').mockResolvedValue({ State: { Running: true, Health } } as ApiContainer);
+  reportHealth(Health);
   expect(await secondsToFail(data.up({ healthcheck: CHECK }), 'check fails: curl: not found')).toBeLessThan(15);
 });
 
@@ -162,7 +228,7 @@ it.each([
   data.addImage('postgres:17', [PGDATA], { Healthcheck: { Test: ['CMD', 'ready'], Interval: 5e9 } });
   workload.setUpTimes.set('postgres:17', 30_000);
   const Health = { FailingStreak: 0, Log: [{ ExitCode: 1, Output: 'no response' }] };
-  jest.spyOn(EngineApi.prototype, 'container').mockResolvedValue({ State: { Running: true, Health } } as ApiContainer);
+  reportHealth(Health);
   const status = jest.spyOn(data.app.scene.context, 'status');
   await data.up(settings);
   expect(status.mock.calls.join('\n')).toMatch(expected);

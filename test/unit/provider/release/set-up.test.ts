@@ -1,19 +1,19 @@
-/** No release passes on a database whose set-up has ended early, on a simulated swarm. */
+/** A set-up fails a release only if a run has seen its task end, on a simulated swarm. */
+import { gzipSync } from 'node:zlib';
+import { STACK_LABEL } from '../../../../core/compose/objects';
 import { EngineApi } from '../../../../core/docker/engine-api';
-import type { ApiTask } from '../../../../core/docker/types';
-import { describeEarlyEnd, judgeDatabase } from '../../../../core/swarm/services/rollout/set-up';
-import { findingText } from '../../../../operations/health/findings';
-import { setUpFindings } from '../../../../operations/health/workloads/set-ups';
-import { readHistory } from '../../../../operations/stacks/history';
+import { required } from '../../../support/histories/files';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { type DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { HALF, outcomeOf, SetUpScene } from '../../../support/simulation/data/set-up-scene';
 import type { Workload } from '../../../support/simulation/docker/workload';
-import type { SimulatedMachine } from '../../../support/simulation/machines/machine';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
 );
+
+const UNKNOWN = expect.stringContaining('it is unknown whether app_db has finished its set-up') as string;
+const ON_NFS = { data: { driver_opts: { type: 'nfs', device: ':/srv' } } };
 
 let scene: SetUpScene;
 let data: DataScene;
@@ -28,56 +28,56 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-function logEndOfSetUp(): void {
-  jest
-    .spyOn(EngineApi.prototype, 'taskLogs')
-    .mockResolvedValue('PostgreSQL init process complete; ready for start up.\n');
-}
+const warnings = (): string[] => data.app.scene.warnings;
 
-describe.each(['postgres:17', 'store:1'])('a first task of %s that is killed', (image) => {
-  const kill = (): unknown => workload.endings.set(image, [{ after: 3000, status: 137 }]);
+describe('a first task that is killed', () => {
+  const kill = (image = 'postgres:17'): unknown => workload.endings.set(image, [{ after: 3000, status: 137 }]);
 
   beforeEach(() => {
-    data.db = { ...data.db, image };
-    workload.setUpTimes.set(image, 10_000);
+    workload.setUpTimes.set('postgres:17', 10_000);
   });
 
-  /** Lets a first deployment fail, after its task has written a file. @returns the files of that node */
-  async function killAfterWriting(): Promise<SimulatedMachine['files']> {
+  it('fails the run on a new volume, and each further run until the printed file is gone', async () => {
     kill();
-    const { ending } = await scene.startAndWrite();
-    const { files } = data.machine();
-    expect(await ending).toMatch(
+    expect(await scene.upAndWrite()).toMatch(
       /killed during its first start.*app_db is removed again.*app_data on n. may be half set up.*\n +fix: `journalctl`/,
     );
-    expect(workload.services.size).toBe(0);
-    return files;
-  }
-
-  it('fails the run on a new volume, and each further run until the printed file is gone', async () => {
-    const files = await killAfterWriting();
     const refusal = await outcomeOf(data.up());
     expect(workload.services.size).toBe(0);
     expect(refusal).toMatch(/app_data on n. may be half set up[^]*to repeat the set-up, first: .*volumes .*app_data/);
-    files.remove(/ -- rm '?([^\s']+)/.exec(refusal)?.[1] ?? '');
+    scene.removeMark(refusal);
     await data.up();
     expect(data.rows(PGDATA)).toBe('rows');
   });
 
-  it('blocks no further run if it has written nothing', async () => {
+  it('is only a crash if it has written nothing', async () => {
     kill();
-    expect(await outcomeOf(data.up())).not.toContain('half set up');
     await data.up();
+    expect(warnings()).toEqual([expect.stringContaining('app_db crashed once')]);
   });
 
   it('is only a crash on a volume that has files', async () => {
-    await data.up();
-    data.write(PGDATA);
+    await scene.upAndWrite();
     workload.remove(data.app.scene.service('app_db').ID);
     kill();
     await data.release();
-    expect(data.app.scene.warnings.join()).toContain('app_db crashed once');
+    expect(warnings().join()).toContain('app_db crashed once');
   });
+
+  it('is only a crash of a service that is no database', async () => {
+    kill('store:1');
+    expect(await scene.upAndWrite(() => data.up({ image: 'store:1' }))).toBe('passed');
+    expect(warnings()).toEqual([expect.stringContaining('app_db crashed once')]);
+  });
+});
+
+it('a new database that exits at each start is no set-up to wait for, and its correction gets no warning', async () => {
+  workload.setUpTimes.set('postgres:17', 60_000);
+  workload.crashes.set('postgres:17', 3000);
+  expect(await outcomeOf(data.up())).toMatch(/failed \d times\b(?!.*setting up).*\n +fix: (?!to wait)/);
+  await scene.pass(20);
+  workload.crashes.clear();
+  expect([await scene.upAndWrite(() => data.release()), warnings()]).toEqual(['passed', []]);
 });
 
 describe('a set-up of a minute whose script fails after 40 s', () => {
@@ -85,226 +85,175 @@ describe('a set-up of a minute whose script fails after 40 s', () => {
     scene.breakScript();
   });
 
-  it('fails the run, although nothing waits for it', async () => {
-    expect(await scene.upAndWrite()).toMatch(HALF);
+  it('fails the run with the log of that task, although nothing waits for it', async () => {
+    jest
+      .spyOn(EngineApi.prototype, 'taskLogs')
+      .mockImplementation((id) => Promise.resolve(id === workload.list()[0]?.ID ? 'ERROR: syntax error' : 'ready'));
+    const failure = await scene.upAndWrite();
+    expect([failure, failure]).toEqual([expect.stringMatching(HALF), expect.stringContaining('syntax error')]);
     await expect(data.up()).rejects.toThrow(/no service was changed.*may be half set up/);
   });
 
-  it('fails the run although the database can’t be asked', async () => {
-    jest.spyOn(EngineApi.prototype, 'container').mockRejectedValue(new Error('busy'));
-    expect(await scene.upAndWrite()).toMatch(HALF);
+  it('fails the run after a first task that has written nothing', async () => {
+    workload.endings.get('postgres:17')?.unshift({ after: 2000, status: 1 });
+    const ending = outcomeOf(data.up());
+    await scene.pass(20);
+    data.write(PGDATA);
+    expect(await ending).toMatch(HALF);
   });
 
-  it.each([
-    ['up', 10],
-    ['up', 7200],
-    ['release', 10],
-    ['restart', 10],
-    ['restart', 100],
-  ] as const)('fails the next %s, %d s after a run that didn’t see it', async (change, seconds) => {
+  it.each(['up', 'release', 'restart'] as const)('fails the next %s that sees its end', async (change) => {
     await scene.leaveUnwatched();
-    await scene.pass(seconds);
     const failure = await outcomeOf(data[change]());
     expect(failure).toMatch(HALF);
     scene.removeMark(failure);
     await data.up();
   });
 
-  it('is not forgotten by a run while its node is down', async () => {
+  it('gets one warning if no run has seen its end', async () => {
     await scene.leaveUnwatched();
-    const machine = data.machine();
-    await scene.pass(50);
-    machine.setPower('off');
-    await scene.pass(60);
-    expect(await outcomeOf(data.up())).toContain(`its node ${machine.name} is down`);
-    machine.setPower('on');
-    await scene.pass(60);
-    expect(await outcomeOf(data.up())).toMatch(HALF);
-  });
-
-  it('blocks no restart of another service', async () => {
-    await scene.leaveUnwatched();
-    await scene.pass(50);
-    await data.app.scene.restart('app_other');
-    expect(await outcomeOf(data.up())).toMatch(HALF);
-  });
-
-  it('may try again if it has written nothing', async () => {
+    await scene.pass(120);
     await data.up();
-    expect(data.app.scene.warnings.join()).toContain('app_db crashed once');
-  });
-});
-
-describe('a set-up that an earlier run has left', () => {
-  beforeEach(async () => {
-    workload.setUpTimes.set('postgres:17', 60_000);
-    await scene.leaveUnwatched();
-    workload.setUpTimes.clear();
+    await data.release();
+    expect([data.rows(PGDATA), warnings()]).toEqual(['rows', [UNKNOWN]]);
   });
 
-  it.each(['release', 'restart'] as const)('may finish before a %s replaces its task', async (change) => {
-    const start = (): number => Date.parse(data.app.tasks()[0]?.CreatedAt ?? '');
-    const first = start();
-    await data[change]();
-    expect(start() - first).toBeGreaterThanOrEqual(60_000);
-    expect(data.app.scene.warnings).toEqual([]);
+  it('gets a warning on NFS, where its files can’t be seen', async () => {
+    data.app.volumes = ON_NFS;
+    expect(await outcomeOf(data.up())).toBe('passed');
+    expect(warnings()).toEqual([UNKNOWN, expect.stringContaining('app_db crashed once')]);
   });
 
-  it('is not interrupted at the time limit', async () => {
-    data.inputs = { convergeTimeoutSeconds: 20 };
-    const tasks = data.app.tasks();
-    expect(await outcomeOf(data.release())).toMatch(/listen within 20 s[^]*docker service rm app_db/);
-    expect(data.app.tasks()).toEqual(tasks);
-  });
-
-  async function status(name = 'app', hasPendingRun = false): Promise<string> {
-    const history = await data.access.onManager((manager) => readHistory(manager, 'app', data.access));
-    const declared = { name: 'test', stacks: [{ name, urn: '', hasFailed: true }], hasPendingRun };
-    return setUpFindings(declared, new Map([['app', history]]), await data.app.look())
-      .map(findingText)
-      .join();
-  }
-
-  it('is named by status, until a run has seen its end', async () => {
-    expect(await status()).toMatch(/^warning: app_db: may still be setting up/);
-    expect([await status('other'), await status('other', true)]).toEqual(['', await status()]);
-    await data.up();
-    expect(await status()).toBe('');
-  });
-
-  it('is cut short by a restart of Docker, for which no script is blamed', () => {
-    const task = { ...data.app.tasks()[0], Status: { State: 'failed', Err: 'No such container: app_db.1' } };
-    expect(describeEarlyEnd(task as ApiTask).cause).toContain('was stopped');
-  });
-
-  it('is not cut short by a task whose container could not start', () => {
-    const task = { ...data.app.tasks()[0], Status: { State: 'failed', Err: 'starting container failed: no network' } };
-    const evidence = { task: task as ApiTask, isEarlier: true, showsEnd: false, watchedMs: 0, hasFiles: true };
-    expect(judgeDatabase(evidence, 300, Date.now())).toBe('wrote nothing');
-  });
-
-  it('is cut short by an update by hand', async () => {
-    await data.crash();
-    expect(await status()).toMatch(/^app_db: may be half set up/);
-    expect(await outcomeOf(data.up())).toMatch(HALF);
-  });
-
-  it('is cut short by the removal of its service', async () => {
-    workload.remove(data.app.scene.service('app_db').ID);
-    await scene.pass(20);
-    expect(await outcomeOf(data.up())).toMatch(/was stopped during its first start.*may be half set up/);
-  });
-
-  it.each(['service', 'stack'])('is marked if its %s leaves the program', async (part) => {
+  it('only marks its own folder of a volume that has another database', async () => {
+    data.addImage('postgres:16', [PGDATA], { Env: [`PGDATA=${PGDATA}`] });
+    const deploy = { placement: { constraints: ['node.hostname == n4'] } };
+    data.others = { old: { ...data.db, image: 'postgres:16', environment: { PGDATA: `${PGDATA}/16` }, deploy } };
     data.app.services = data.others;
-    await (part === 'service' ? data.app.up(data.policies) : data.app.run.down());
-    expect(data.app.scene.warnings.join()).toContain('may be half set up');
-    expect(await outcomeOf(data.up())).toMatch(/no service was changed.*may be half set up/);
+    await data.app.up(data.policies);
+    data.app.scene.simulation.containerOf('app_old').write(`${PGDATA}/16/table`, 'rows');
+    const folder = `${PGDATA}/17`;
+    expect(await scene.upAndWrite(() => data.up({ environment: { PGDATA: folder } }), folder)).toMatch(HALF);
+    expect(await outcomeOf(data.up())).toContain('the folder 17 of the volume app_data');
   });
-
-  it('is finished if the log of its ended task says so', async () => {
-    await scene.pass(70);
-    await data.crash();
-    logEndOfSetUp();
-    await data.up();
-    expect([data.rows(PGDATA), data.app.scene.warnings]).toEqual(['rows', []]);
-  });
-
-  it('only gets a warning if its task has run for hours', async () => {
-    await scene.pass(7200);
-    await data.crash();
-    await data.up();
-    expect(data.rows(PGDATA)).toBe('rows');
-    expect(data.app.scene.warnings.join()).toContain('nothing shows that app_db has finished');
-  });
-});
-
-it('a set-up that a failed run has seen finish stays finished', async () => {
-  workload.endings.set('postgres:17', [{ after: 40_000, status: 137 }]);
-  await scene.leaveUnwatched();
-  await scene.pass(60);
-  await data.up();
-  expect(data.rows(PGDATA)).toBe('rows');
 });
 
 describe('a set-up that takes longer than the time limit', () => {
-  const OVERDUE = 'it was not seen to listen within 100 s';
-
-  beforeEach(() => {
-    data.inputs = { convergeTimeoutSeconds: 100 };
+  beforeEach(async () => {
+    data.inputs = { startTimeoutSeconds: 100 };
     workload.setUpTimes.set('postgres:17', 180_000);
+    expect(await scene.upAndWrite()).toMatch(
+      /no progress for 100 s.*app_db was left running, as it may be setting up its data.*\n +fix: to wait for it again/,
+    );
+    workload.setUpTimes.clear();
   });
 
-  it('fails the run, and goes on until the next one passes', async () => {
-    expect(await scene.upAndWrite()).toContain(OVERDUE);
+  it('goes on until the next run passes', async () => {
     await data.up();
-    expect([workload.list().length, data.app.scene.warnings]).toEqual([1, []]);
+    expect([workload.list().length, warnings()]).toEqual([1, []]);
   });
 
-  it('is no takeover for a next run that has no state of it, and changes it', async () => {
-    await scene.upAndWrite();
-    workload.setUpTimes.clear();
-    await data.release();
-    expect([workload.list().length, data.rows(PGDATA)]).toEqual([2, 'rows']);
+  it('keeps running after six restarts that no run has seen, and the next run passes', async () => {
+    await scene.pass(100);
+    for (let restarts = 0; restarts < 6; restarts++) await data.crash();
+    const tasks = data.app.tasks();
+    await data.up();
+    expect([data.app.tasks(), data.rows(PGDATA), warnings()]).toEqual([tasks, 'rows', [UNKNOWN]]);
   });
 
-  it('is named when the next wave begins', async () => {
-    const report = jest.fn();
-    Object.assign(data.app.scene.context, { report });
-    data.others = { web: { image: 'web:1', depends_on: ['db'] } };
-    await scene.upAndWrite();
-    expect(report).toHaveBeenCalledWith({
-      state: 'done',
-      label: 'app_db',
-      detail: '1 of 1 task running; setting up its data',
-    });
+  it.each(['release', 'restart'] as const)('finishes before a %s replaces its task', async (change) => {
+    const start = (): number => Date.parse(data.app.tasks()[0]?.CreatedAt ?? '');
+    const first = start();
+    await scene.pass(30);
+    await data[change]();
+    expect(start() - first).toBeGreaterThanOrEqual(180_000);
+    expect(warnings()).toEqual([]);
   });
 
-  it('fails the next run too if its script fails later', async () => {
-    workload.endings.set('postgres:17', [{ after: 170_000, status: 3 }]);
-    expect(await scene.upAndWrite()).toContain(OVERDUE);
-    await scene.pass(600);
-    expect(await outcomeOf(data.up())).toMatch(HALF);
+  it('is not interrupted at the time limit of a change', async () => {
+    data.inputs = { startTimeoutSeconds: 20 };
+    const tasks = data.app.tasks();
+    expect(await outcomeOf(data.release())).toMatch(/set-up of app_db.*after 20 s[^]*docker service rm app_db/);
+    expect(data.app.tasks()).toEqual(tasks);
   });
 
-  it('is followed for a released service that starts empty', async () => {
-    workload.setUpTimes.clear();
-    await scene.upAndWrite();
-    const { volumes } = data.machine();
-    workload.remove(data.app.scene.service('app_db').ID);
-    await scene.pass(20);
-    volumes.delete('app_data');
-    workload.setUpTimes.set('postgres:17', 180_000);
-    workload.endings.set('postgres:17', [{ after: 170_000, status: 3 }]);
-    expect(await scene.upAndWrite(() => data.agreeing(() => data.release()))).toContain(OVERDUE);
-    await scene.pass(600);
-    expect(await outcomeOf(data.up())).toMatch(HALF);
+  it('is taken up from the record of 0.4.0', async () => {
+    const { ID: id, NodeID: nodeId = '' } = required(data.app.tasks()[0]);
+    const place = { kind: 'volume', source: 'app_data' };
+    const record = [
+      { service: 'app_files', places: {}, earlierTasks: [], firstTasks: [{ id: 'other', nodeId }] },
+      {
+        service: 'app_db',
+        folders: [place],
+        places: { [nodeId]: [place] },
+        earlierTasks: [],
+        firstTasks: [{ id, nodeId }],
+      },
+    ];
+    const labels = { [STACK_LABEL]: 'app', 'pulumi-swarm.set-ups': '1' };
+    await data.access.onManager(({ api }) =>
+      api.configCreate('app.set-ups.old', gzipSync(JSON.stringify(record)), labels),
+    );
+    expect((await data.app.scene.history()).setUps).toEqual([
+      { service: 'app_db', folders: [place], places: [place], taskId: id },
+    ]);
+    await data.up();
+    expect([(await data.app.scene.history()).setUps, warnings()]).toEqual([undefined, []]);
   });
 });
 
-describe('a service with the image of a database that never listens', () => {
+describe('a released database that starts empty, as agreed', () => {
+  beforeEach(async () => {
+    await scene.upAndWrite();
+    scene.breakScript();
+  });
+
+  it('goes back to its old volume after a failed script, and the new one is marked', async () => {
+    const deploy = (): Promise<void> => data.agreeing(() => data.up({ volumes: [`logs:${PGDATA}`] }));
+    expect(await scene.upAndWrite(deploy)).toMatch(/rolled back[^]*app_logs on n. may be half set up/);
+    expect(data.rows(PGDATA)).toBe('rows');
+  });
+});
+
+it('a mark that 0.4.0 has left for a remote volume still stops the stack', async () => {
+  data.app.volumes = ON_NFS;
+  data.machine('n4').files.write('/var/lib/pulumi-swarm.half-set-up.%2Fsrv');
+  const refusal = await outcomeOf(data.up());
+  expect(refusal).toMatch(/if the volume app_data was empty before: delete .* only then run: .* -- rm /);
+  scene.removeMark(refusal);
+  await data.up();
+});
+
+describe('a service with the image of a database that opens no port', () => {
+  async function secondsToPass(deploy: () => Promise<unknown>): Promise<number> {
+    const start = Date.now();
+    await deploy();
+    expect(warnings()).toEqual([]);
+    return (Date.now() - start) / 1000;
+  }
+
+  const withFiles =
+    (changes = {}) =>
+    async () => {
+      expect(await scene.upAndWrite(() => data.up(changes))).toBe('passed');
+    };
+
   beforeEach(() => {
     workload.servers.set('postgres:17', 'deaf');
   });
 
-  async function secondsToPass(deploy: () => Promise<unknown>): Promise<number> {
-    const start = Date.now();
-    await deploy();
-    expect(data.app.scene.warnings).toEqual([]);
-    return (Date.now() - start) / 1000;
-  }
-
-  async function upWithFiles(): Promise<void> {
-    expect(await scene.upAndWrite()).toBe('passed');
-  }
-
-  it('is released once its log reports the end of the set-up', async () => {
-    logEndOfSetUp();
-    expect(await secondsToPass(upWithFiles)).toBeLessThan(30);
+  it('is released once its main process has a socket', async () => {
+    workload.servers.set('postgres:17', 'local');
+    workload.setUpTimes.set('postgres:17', 20_000);
+    expect(await secondsToPass(withFiles())).toBeGreaterThanOrEqual(20);
   });
 
-  it('is released at once with another command', async () => {
-    expect(await secondsToPass(() => data.up({ command: 'tail -f /dev/null' }))).toBeLessThan(30);
+  it.each(['tail -f /dev/null', '/backup.sh'])('is released at once with the command %s', async (command) => {
+    expect(await secondsToPass(withFiles({ command }))).toBeLessThan(15);
+  });
+
+  it('is released at once if its image has another command', async () => {
+    data.addImage('postgres:17', [PGDATA], { Entrypoint: ['docker-entrypoint.sh'], Cmd: ['/backup.sh'] });
+    expect(await secondsToPass(withFiles())).toBeLessThan(15);
   });
 
   it('is released after a minute without a file', async () => {
@@ -314,6 +263,6 @@ describe('a service with the image of a database that never listens', () => {
   it('is released with the database whose volume it shares', async () => {
     data.addImage('postgres:16', [PGDATA]);
     data.others = { maindb: { ...data.db, image: 'postgres:16' } };
-    expect(await secondsToPass(upWithFiles)).toBeLessThan(30);
+    expect(await secondsToPass(withFiles())).toBeLessThan(15);
   });
 });

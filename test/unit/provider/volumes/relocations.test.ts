@@ -78,7 +78,7 @@ describe.each<[string, () => Promise<string>, string[], RegExp]>([
   ['a drain', drain, [], /limits\.drainSeconds.*the drain was taken back/],
   ['the removal of a node', () => app.setWorkers({ n5: {} }), [], /the drain was taken back/],
   ['an update', update, [], /20 s for it \(limits\.drainSeconds\)/],
-  ['a move', move, ['data:/data'], /17 s for it \(convergeTimeoutSeconds\)/],
+  ['a move', move, ['data:/data'], /17 s for it \(answerTimeoutSeconds\)/],
 ])('%s', (_, step, volumes, ending) => {
   const refusal = async (): Promise<string> => {
     const tasks = app.tasks();

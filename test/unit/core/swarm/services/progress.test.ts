@@ -59,7 +59,7 @@ describe('a deployment', () => {
   it('has failed when no further task comes up within the limit, not counting swarm’s update delays', () => {
     const stuck = follow(service, () => tasks(service, 1), { limitSeconds: 60 });
     expect(stuck.after).toBe(60 + 5 + 1);
-    const errors = ['no progress for 60 s (convergeTimeoutSeconds)'];
+    const errors = ['no progress for 60 s (startTimeoutSeconds)'];
     expect(stuck.outcome).toMatchObject({ done: { failed: true, services: [{ failed: true, errors }] } });
     const slow = web(2, { Delay: 600 * SECOND });
     expect(follow(slow, () => tasks(slow, 1), { limitSeconds: 60 }).after).toBe(600 + 60 + 5 + 1);

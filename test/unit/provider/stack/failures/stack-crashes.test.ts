@@ -47,7 +47,8 @@ it('a good release takes the five seconds of monitoring, and reads nothing more 
   const container = jest.spyOn(EngineApi.prototype, 'container');
   expect(await secondsOf(app.up())).toBe(5);
   // One read every 400 ms, and those before the wait: of the stack, and of the swarm for its reservations.
-  expect(tasks).toHaveBeenCalledTimes(17);
+  // One after it finds the tasks of other services that have ended meanwhile.
+  expect(tasks).toHaveBeenCalledTimes(18);
   expect(container).not.toHaveBeenCalled();
   expect(app.scene.warnings).toEqual([]);
 });

@@ -38,7 +38,7 @@ describe('a running stack', () => {
     const text = 'services: {web: {image: "web:2"}}';
     const refusal = await refusalOf(scene.deploy(text, { limitSeconds: 10 }));
     expect(refusal).toContain('app_web 0/1 running, 1 pending (no suitable node (insufficient resources on 5 nodes))');
-    expect(refusal).toContain('no progress for 10 s (convergeTimeoutSeconds)');
+    expect(refusal).toContain('no progress for 10 s (startTimeoutSeconds)');
     expect(refusal).toContain('rolled back to the previous version: app_web');
     expect(running()).toEqual(['web:1']);
   });

@@ -1,0 +1,81 @@
+/** Excuses the crashes of services that wait for another service to start, over all waves of a deployment. */
+import type { ApiTask } from '../../core/docker/types';
+import { wasKilled } from '../../core/swarm/causes/container';
+import { listensForOthers, type SiteRoute } from '../../core/swarm/releases/servers';
+import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { readinessOf } from '../../core/swarm/services/rollout/first-start';
+import { groupTasks, hasContainer, isEnded, isFailed, isWanted, lastOf } from '../../core/swarm/services/tasks';
+import { serversOf, tryServers } from '../health/network/servers';
+import type { Investigation } from './diagnose';
+
+export interface ExcuseTerms {
+  /** Names of the services whose crashes may be excused: those at their first start, and those that stay as they are. */
+  excusable: ReadonlySet<string>;
+  /** Names of the services whose tasks the deployment starts. */
+  started: ReadonlySet<string>;
+  /** The tasks before the deployment. */
+  found: readonly ApiTask[];
+  routes: readonly SiteRoute[];
+  /** How long a starting task excuses the crashes of others. */
+  limitSeconds: number;
+}
+
+export class CrashExcuses {
+  /** Ids of the crashed tasks that were only waiting for another service. */
+  readonly excused = new Set<string>();
+  /** Ids of the tasks that weren't ready when a task crashed, by the id of that task. */
+  private readonly awaited = new Map<string, string[]>();
+
+  constructor(
+    private readonly terms: ExcuseTerms,
+    private readonly investigation: Investigation,
+  ) {}
+
+  /**
+   * Leaves out the crashes that have happened while another service wasn't ready, unless that service has failed too.
+   * The last crash of each replica stays, so that its successor has to outlast it.
+   */
+  async withoutExcusedCrashes(tasks: readonly ApiTask[], swarm: SwarmSnapshot): Promise<ApiTask[]> {
+    const ids = swarm.services.filter(({ Spec }) => this.terms.excusable.has(Spec.Name)).map(({ ID }) => ID);
+    const old = new Set(this.terms.found.filter(isEnded).map(({ ID }) => ID));
+    const crashes = tasks
+      .filter(({ ID }) => !old.has(ID))
+      .filter((task) => ids.includes(task.ServiceID) && isFailed(task) && hasContainer(task) && !wasKilled(task))
+      .sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt));
+    const unseen = crashes.filter(({ ID }) => !this.awaited.has(ID));
+    await Promise.all(unseen.map(async (crash) => this.awaited.set(crash.ID, await this.findUnready(crash, swarm))));
+    const sound = swarm.tasks.filter((task) => (task.JobIteration ? !isFailed(task) : !isEnded(task)));
+    const hadReason = (crash?: ApiTask): boolean =>
+      sound.some(({ ID }) => this.awaited.get(crash?.ID ?? '')?.includes(ID));
+    const replicas = [
+      ...groupTasks(crashes, ({ ServiceID, Slot, NodeID = '' }) => `${ServiceID} ${Slot ?? NodeID}`).values(),
+    ];
+    this.excused.clear();
+    // The database may have opened its port between a task's attempt to connect and its end.
+    for (const own of replicas)
+      for (const [index, crash] of own.entries())
+        if (hadReason(crash) || hadReason(own[index - 1])) this.excused.add(crash.ID);
+    const last = replicas.map(lastOf);
+    return tasks.filter((task) => !this.excused.has(task.ID) || last.includes(task));
+  }
+
+  /** Returns the ids of the tasks that a crashed task may have been waiting for. Goes by the leader's clock. */
+  private async findUnready(crash: ApiTask, swarm: SwarmSnapshot): Promise<string[]> {
+    const { started, routes, limitSeconds } = this.terms;
+    const since = Date.parse(crash.UpdatedAt) - limitSeconds * 1000;
+    const young = swarm.tasks.filter(
+      (task) => isWanted(task) && !task.Status.Err && Date.parse(task.CreatedAt) > since,
+    );
+    const unready = swarm.services.map(async (service): Promise<ApiTask[]> => {
+      const readiness = readinessOf(service, crash, started, routes);
+      const tasks = readiness ? young.filter(({ ServiceID }) => ServiceID === service.ID) : [];
+      const servers = readiness === 'listens' ? serversOf(service, { ...swarm, tasks }) : [];
+      const tried = await tryServers(servers, [], this.investigation);
+      return [
+        ...tasks.filter(({ Status }) => Status.State !== 'running' || readiness === 'completes'),
+        ...tried.flatMap(({ task, reading }) => (listensForOthers(reading) ? [] : task)),
+      ];
+    });
+    return (await Promise.all(unready)).flat().map(({ ID }) => ID);
+  }
+}

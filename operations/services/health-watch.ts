@@ -1,0 +1,65 @@
+/** Follows the health checks of starting tasks that swarm doesn't stop (core/swarm/services/health-checks.ts). */
+import type { Healthcheck } from '../../core/docker/machine-types';
+import type { ApiContainer, ApiNode, ApiTask } from '../../core/docker/types';
+import { failingHealthCheck } from '../../core/swarm/causes/container';
+import { hasTimeToStart, startTimesOf } from '../../core/swarm/services/health-checks';
+import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import { describeWait } from '../../core/swarm/services/rollout/first-start';
+import { onNode } from '../health/network/routes';
+import type { Investigation } from './diagnose';
+
+/** Pause between two reads of a container. */
+const READ_MS = 2000;
+
+/** Most tasks fail their first checks, so those are no news. */
+const QUIET_SECONDS = 10;
+
+interface Reading {
+  /** In milliseconds since 1970. */
+  at: number;
+  found?: { container: ApiContainer; ofImage: Healthcheck };
+}
+
+export class HealthWatch {
+  /** By the id of the task. */
+  private readonly readings = new Map<string, Reading>();
+
+  /** @param goesBack returns true for a service that fails as soon as its declared check would have stopped it */
+  constructor(
+    private readonly goesBack: (service: string) => Promise<boolean>,
+    private readonly access: Investigation,
+  ) {}
+
+  /** Says what a service waits for. Fails it if its check can never pass, or it has to go back. */
+  async judge(service: ServiceConvergence, nodes: readonly ApiNode[]): Promise<ServiceConvergence> {
+    const tasks = [...service.places.values(), service.suspect ?? []].flat();
+    const task = tasks.find(({ Status }) => Status.State === 'starting');
+    const node = nodes.find(({ ID }) => ID === task?.NodeID);
+    if (service.failed || !task || !node || !hasTimeToStart(task.Spec)) return service;
+    const found = await this.read(task, node);
+    const fault = found && failingHealthCheck(found.container, task);
+    if (!fault) return service;
+    const { age, allowed } = startTimesOf(task.Spec, found.ofImage, found.container);
+    if (age > allowed && (await this.goesBack(service.name))) {
+      const errors = [`its health check has not passed within ${Math.round(allowed)} s`, ...service.errors];
+      const knownCause = failingHealthCheck(found.container, task, 'healthcheck.start_period');
+      return { ...service, failed: true, suspect: task, errors, knownCause };
+    }
+    if (age < QUIET_SECONDS) return service;
+    if (fault.lacksProgram) return { ...service, failed: true, isOverdue: true, suspect: task };
+    return { ...service, waitsFor: describeWait(task, fault) };
+  }
+
+  /** A node that doesn't answer leaves the service to the time limit. */
+  private async read(task: ApiTask, node: ApiNode): Promise<Reading['found']> {
+    const last = this.readings.get(task.ID);
+    if (last && Date.now() - last.at < READ_MS) return last.found;
+    const found = await onNode(node, this.access, async ({ api }, signal) => {
+      const container = await api.container(task.Status.ContainerStatus?.ContainerID ?? '', { signal });
+      const ofImage = last?.found?.ofImage ?? (await api.image(container.Image, { signal })).Config?.Healthcheck;
+      return { container, ofImage: ofImage ?? {} };
+    }).catch(() => undefined);
+    this.readings.set(task.ID, { at: Date.now(), found });
+    return found;
+  }
+}
