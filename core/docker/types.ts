@@ -99,7 +99,6 @@ export interface ContainerSpec {
   Secrets?: { SecretID: string; SecretName: string; File?: { Name?: string } }[];
   Configs?: { ConfigID: string; ConfigName: string; File?: { Name?: string } }[];
   User?: string;
-  /** The period is in nanoseconds. */
   Healthcheck?: Healthcheck;
   Sysctls?: Record<string, string>;
   /** Nanoseconds between the signal to end and the end by force. */

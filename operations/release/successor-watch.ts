@@ -10,7 +10,11 @@ import type { ApiNode, ApiService, ApiTask } from '../../core/docker/types';
 import { causeInContainer } from '../../core/swarm/causes/container';
 import { isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { canRollBackAtOnce } from '../../core/swarm/releases/undo';
-import type { Convergence, ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
+import {
+  type Convergence,
+  convergenceOf,
+  type ServiceConvergence,
+} from '../../core/swarm/services/rollout/convergence';
 import { startingSuccessors } from '../../core/swarm/services/rollout/successors';
 import type { ConnectedMachine } from '../access/access';
 import { NoManager } from '../access/no-manager';
@@ -76,7 +80,7 @@ export class SuccessorWatch {
       const found = this.unhealthy.get(service.id);
       return found ? { ...service, ...found, failed: true, early: false, fix: undefined } : service;
     });
-    return { ...convergence, services, failed: services.some(({ failed }) => failed) };
+    return convergenceOf(services);
   }
 
   /** Errors are left to the release, which asks the same machines, and undoes an update that swarm has paused. */

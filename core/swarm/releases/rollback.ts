@@ -6,7 +6,7 @@ import type { ApiMount, ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '.
 import { type Exposure, isOpenToAll, portName, runningPorts, type ServicePort } from '../../hosts/published-ports';
 import type { LabelledRoute } from '../../https/route-labels';
 import { ownVolume } from '../data/image-volumes';
-import { changeOf, storageOf } from '../services/change';
+import { changeOf, hasData } from '../services/change';
 import { fingerprintService } from '../services/fingerprint';
 import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
 import { isJob } from '../services/mode';
@@ -191,7 +191,7 @@ function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): s
 /** Keeps the current start-first order, so that returning to a release from before `startFirst` causes no downtime. */
 function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   const { UpdateConfig, RollbackConfig } = now;
-  const mustRunAlone = storageOf(spec.TaskTemplate).length > 0 || Boolean(spec.TaskTemplate.Placement?.MaxReplicas);
+  const mustRunAlone = hasData(spec) || Boolean(spec.TaskTemplate.Placement?.MaxReplicas);
   const isTaken = UpdateConfig?.Order === 'start-first' && !spec.UpdateConfig && !mustRunAlone;
   if (!isTaken) return spec;
   // Swarm fills in `pause`, with which a failed rollback wouldn't be undone.

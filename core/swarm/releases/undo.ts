@@ -1,6 +1,6 @@
 /** Decides which services go back after a failed deployment, so that the stack is left with one version. */
 import type { ApiService, ServiceSpec } from '../../docker/types';
-import { excludes, storageOf } from '../services/change';
+import { excludes, hasData, storageOf } from '../services/change';
 import { fingerprintService, isSame } from '../services/fingerprint';
 import { isAnyJob, isJob } from '../services/mode';
 import type { SwarmSnapshot } from '../services/replicas';
@@ -91,9 +91,7 @@ export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): Un
   // A new service with data only goes if its predecessor can take the data back.
   const canHandBack = (spec: ServiceSpec): boolean =>
     removed.some((old) => sharesStorage(spec, old)) && !downgrades.includes(spec.Name);
-  const removable = fresh.filter(
-    ({ ID, Spec }) => failed.has(ID) || storageOf(Spec.TaskTemplate).length === 0 || canHandBack(Spec),
-  );
+  const removable = fresh.filter(({ ID, Spec }) => failed.has(ID) || !hasData(Spec) || canHandBack(Spec));
   const staying = services.filter((service) => !reverted.includes(service) && !removable.includes(service));
   const restored = removed.filter((old) => !isAnyJob(old) && !staying.some(({ Spec }) => excludes(Spec, old)));
   const hadVersion = services.some(({ Spec }) => !created.has(Spec.Name)) || restored.length > 0;

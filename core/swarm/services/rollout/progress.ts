@@ -1,6 +1,6 @@
 /** Decides when a deployment is finished or stuck. */
 import type { ApiTask } from '../../../docker/types';
-import type { Convergence, ServiceConvergence } from './convergence';
+import { type Convergence, convergenceOf, type ServiceConvergence } from './convergence';
 import { type CrashVerdict, describeTrial, judgeCrashes } from './crashes';
 
 export interface ProgressOptions {
@@ -95,12 +95,12 @@ function asOverdue(service: ServiceConvergence): ServiceConvergence {
 
 /** Marks each service as failed for which `reasonFor` returns a reason. */
 function withFailures(
-  convergence: Convergence,
+  { services }: Convergence,
   reasonFor: (service: ServiceConvergence) => string | undefined,
 ): Convergence {
-  const services = convergence.services.map((service) => {
+  const judged = services.map((service) => {
     const reason = reasonFor(service);
     return reason === undefined ? service : { ...service, failed: true, errors: [reason, ...service.errors] };
   });
-  return { ...convergence, services, failed: services.some(({ failed }) => failed) };
+  return convergenceOf(judged);
 }

@@ -94,6 +94,12 @@ describe('a set-up of a minute whose script fails after 40 s', () => {
     await expect(data.up()).rejects.toThrow(/no service was changed.*may be half set up/);
   });
 
+  it('fails the run in a folder of the node', async () => {
+    for (const { files } of data.app.scene.simulation.machines) files.makeFolder('/srv/db');
+    const failure = await scene.upAndWrite(() => data.up({ volumes: [`/srv/db:${PGDATA}`] }));
+    expect(failure).toMatch(/app_db is removed again.*to repeat the set-up, first: empty the folder \/srv\/db on/);
+  });
+
   it('fails the run after a first task that has written nothing', async () => {
     workload.endings.get('postgres:17')?.unshift({ after: 2000, status: 1 });
     const ending = outcomeOf(data.up());
