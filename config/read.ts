@@ -11,7 +11,7 @@ import { backupProblems, backupSettings } from './backup';
 import { checkpointWarnings } from './checkpoints';
 import type { Environment, NodeSettings } from './environment';
 import { withDatesAsWritten } from './file/dates';
-import { asMissingSecret, encryptedPaths, encryptedProblems, missingSecret } from './file/encrypted';
+import { addedVariables, asMissingSecret, encryptedPaths, encryptedProblems, missingSecret } from './file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from './file/environment-file';
 import { neededNames } from './file/names';
 import { withHomeFolder } from './file/paths';
@@ -66,7 +66,8 @@ export function readEnvironment(
   check?: Check,
 ): Environment {
   const onDisk = fileText === undefined ? undefined : environmentOnDisk(file, fileText);
-  const encrypted = fileText === undefined && !isArguments ? undefined : encryptedPaths(onDisk);
+  const added = fileText === undefined ? [] : addedVariables(value, onDisk);
+  const encrypted = fileText === undefined && !isArguments ? undefined : [...encryptedPaths(onDisk), ...added];
   const settings = withSharedFiles(file, withDatesAsWritten(value, onDisk));
   const given = settings.value;
   const invalid = [...schemaProblems(environmentSchema, given), ...encryptedProblems(encrypted ?? [])];

@@ -2,7 +2,7 @@ import { withFix } from '../../core/errors';
 import type { Problem } from '../../core/problem';
 import { backup } from '../../core/settings/backup';
 import type { Properties } from '../../core/settings/definition';
-import { placesOf, type Keys } from './edit';
+import { placesOf, valueAt, type Keys } from './edit';
 import { isEncrypted } from './environment-file';
 import { pathText } from './places';
 import { keysOfSecret, secretSetLine } from './secret-names';
@@ -17,6 +17,19 @@ const SECRETS_OF_BACKUPS = Object.keys(backup.inputs).filter((name) => (backup.i
  */
 export function encryptedPaths(value: unknown): Keys[] {
   return placesOf(value, isEncrypted);
+}
+
+/**
+ * Lists the variables of stacks that Pulumi has added to those of the file, as it does from an ESC environment (pulumi,
+ * pkg/workspace/config.go, mergeConfig). Any of them may be a secret there.
+ * @param given the value that Pulumi passes
+ * @param written the same value as it stands in the file
+ */
+export function addedVariables(given: unknown, written: unknown): Keys[] {
+  const namesAt = (keys: Keys): string[] => Object.keys(valueAt(given, keys) ?? {});
+  return namesAt(['stacks'])
+    .flatMap((stack) => namesAt(['stacks', stack, 'variables']).map((name) => ['stacks', stack, 'variables', name]))
+    .filter((keys) => valueAt(written, keys) === undefined);
 }
 
 /** Reports encrypted values in places where they would be stored and shown as plain text. */

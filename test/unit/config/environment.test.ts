@@ -209,6 +209,13 @@ describe('the stacks of an environment', () => {
     expect(await valueOf(stack?.secrets?.token)).toEqual(secret('xyz'));
   });
 
+  it('keep a variable secret that Pulumi has added to those of the file, as from ESC', async () => {
+    const fileText = `config:\n  swarm:environment:${text.replace(', PASSWORD: { secure: v1:abc }', '')}`;
+    const [stack] = readEnvironment({ name: 'test', file: 'Pulumi.test.yaml', fileText, value: decrypted() }).stacks;
+    expect(await valueOf(stack?.variables.IMAGE)).toBe('httpd:1');
+    expect(await valueOf(stack?.variables.PASSWORD)).toEqual(secret('hunter2'));
+  });
+
   it('keep all variables secret when the file that shows which are encrypted is missing', async () => {
     const [stack] = readEnvironment({ name: 'test', file: 'Pulumi.test.yaml', value: decrypted() }).stacks;
     expect(await valueOf(stack?.variables.IMAGE)).toEqual(secret('httpd:1'));
