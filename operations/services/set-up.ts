@@ -127,6 +127,8 @@ export class SetUpWatch {
     const service = serviceNamed(setUp.service, swarm);
     const servers = service ? runningTasks([task], [node]).map((running) => ({ ...running, service, task })) : [];
     const [server] = await tryServers(servers, [], { machineOf: this.access.machineOf, signal: this.context.signal });
+    // The program doesn't declare that node, so waiting would show nothing.
+    if (server?.lacksLogin) return 'not followed';
     const listens = listensForOthers(server?.reading) || server?.reading?.hasOwnSocket === true;
     const contents = listens ? [] : await this.readContents(setUp, node);
     const hasFiles = contents.includes('files');

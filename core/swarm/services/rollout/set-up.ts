@@ -56,7 +56,7 @@ export interface SetUpEvidence {
 }
 
 /** After `wrote nothing`, the next task is the first. */
-export type SetUpState = 'finished' | 'under way' | 'cut short' | 'wrote nothing' | 'no database' | 'unknown';
+export type SetUpState = 'finished' | 'under way' | 'cut short' | 'wrote nothing' | 'not followed' | 'unknown';
 
 /** A database writes its first file within seconds. */
 const FIRST_FILE_SECONDS = 60;
@@ -67,7 +67,7 @@ export function judgeSetUp({ listens, hasEnded, contents, isAmbiguous, seconds }
   if (contents.includes('files')) return hasEnded ? 'cut short' : 'under way';
   if (contents.includes('unknown')) return hasEnded ? 'unknown' : 'under way';
   if (hasEnded) return 'wrote nothing';
-  return seconds > FIRST_FILE_SECONDS ? 'no database' : 'under way';
+  return seconds > FIRST_FILE_SECONDS ? 'not followed' : 'under way';
 }
 
 /** The usual advice for a crash names the service's log, which goes with the service. */

@@ -7,6 +7,8 @@ import type * as simulatedTime from '../../../support/simulated-time';
 import { type DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { HALF, outcomeOf, SetUpScene } from '../../../support/simulation/data/set-up-scene';
 import type { Workload } from '../../../support/simulation/docker/workload';
+import { Scene } from '../../../support/simulation/scene';
+import { StackRun } from '../../../support/simulation/stack-run';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -218,6 +220,20 @@ describe('a released database that starts empty, as agreed', () => {
     expect(await scene.upAndWrite(deploy)).toMatch(/rolled back[^]*app_logs on n. may be half set up/);
     expect(data.rows(PGDATA)).toBe('rows');
   });
+});
+
+it('a new database on a node without a login is not waited for', async () => {
+  const bare = await Scene.start();
+  bare.simulation.imageConfigs.set('postgres:17', { Volumes: { [PGDATA]: {} } });
+  for (const { name, address, pulledImages } of bare.simulation.machines.slice(0, 4)) {
+    bare.run.checked.addNode(address, { name, connection: { host: name, privateKey: 'a key' } });
+    pulledImages.add('postgres:17');
+  }
+  const db = { ...data.db, deploy: { placement: { constraints: ['node.hostname != n4', 'node.role == worker'] } } };
+  const first = { image: 'postgres:17', command: 'bash', volumes: [`other:${PGDATA}`] };
+  const start = Date.now();
+  await new StackRun(bare).up(JSON.stringify({ services: { first, db }, volumes: { data: {}, other: {} } }));
+  expect(Date.now() - start).toBeLessThan(30_000);
 });
 
 it('a mark that 0.4.0 has left for a remote volume still stops the stack', async () => {
