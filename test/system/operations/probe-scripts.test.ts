@@ -76,9 +76,10 @@ it('a task’s own network shows its listeners, and the status of each site', ()
     '0',
     ...Object.keys(results).map(targetOf),
   ]);
-  expect(lines.filter((line) => !line.startsWith(`${servers.pid} sockets`))).toEqual(
-    Object.entries(results).map(([port, result]) => `${targetOf(port)} answer ${result}`),
-  );
+  expect(lines.filter((line) => !line.startsWith(`${servers.pid} sockets`))).toEqual([
+    `${servers.pid} has a socket`,
+    ...Object.entries(results).map(([port, result]) => `${targetOf(port)} answer ${result}`),
+  ]);
   expect(portsOf(parseListeners(lines.join('\n').replaceAll(/^\d+ sockets/gm, '')))).toEqual([1, 2, 3, 4, 5, 6]);
 }, 30_000);
 
