@@ -13,3 +13,14 @@ export interface ComponentOptions extends pulumi.ComponentResourceOptions {
 export function resourceName(name: string, { namePrefix = '' }: ComponentOptions = {}): string {
   return namePrefix + name;
 }
+
+/**
+ * Options of the resources that come and go with a published port or a built image. If they inherited `protect` or
+ * `retainOnDelete` from their environment, a changed port would be refused, or stay open.
+ */
+export const ALWAYS_DELETABLE = { protect: false, retainOnDelete: false } as const;
+
+/** Options of a key whose comment names its environment: a new comment would replace the key. */
+export function keepingKey(options: ComponentOptions = {}): pulumi.CustomResourceOptions {
+  return { ...options, ignoreChanges: [...(options.ignoreChanges ?? []), 'comment'] };
+}

@@ -15,6 +15,7 @@ import type { EnvironmentArgs } from './args';
 import { FORMER_PROVIDERS, withFormerNames } from './former-names';
 import { serveHttps } from './https';
 import { declareIntent } from './intent';
+import { withFormerStackName } from './renamed-stack';
 
 /** The outputs of an environment in one object; see the properties of {@link Environment}. */
 export interface EnvironmentOutputs {
@@ -67,7 +68,8 @@ export class Environment extends pulumi.ComponentResource {
     const { name, engine, limits, hosts: settings, registries, volumes, portRules, login } = environment;
     const { namePrefix = isNamed ? `${name}-` : '', ...options } = (isNamed ? last : first) ?? {};
     // With one type for both, the former names of prefixed resources would be the current ones of an unprefixed environment.
-    super(namePrefix === '' ? 'swarm:index:Environment' : 'swarm:index:NamedEnvironment', name, {}, options);
+    const type = namePrefix === '' ? 'swarm:index:Environment' : 'swarm:index:NamedEnvironment';
+    super(type, name, {}, withFormerStackName(environment, options));
     const aliases = !isNamed && login ? [...FORMER_PROVIDERS] : [];
     const provider = new Provider(resourceName('swarm', { namePrefix }), { login }, { parent: this, aliases });
     const child = { ...withFormerNames(this, namePrefix), provider };
@@ -101,7 +103,8 @@ export class Environment extends pulumi.ComponentResource {
     const { stacks, access: https } = serveHttps(
       environment,
       machines.map(({ machine }) => machine),
-      child,
+      // A run that the preflight refuses must not have changed the authority.
+      { ...child, dependsOn: preflight },
     );
     const applications = new Applications(
       {

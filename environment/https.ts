@@ -1,7 +1,7 @@
 /** The parts of HTTPS that depend on resources: the internal authority, and the addresses of the proxies. */
 import * as pulumi from '@pulumi/pulumi';
 import type { Machine } from '../components/machines';
-import { resourceName, type ComponentOptions } from '../components/options';
+import { keepingKey, resourceName, type ComponentOptions } from '../components/options';
 import { KeyPair } from '../components/resources';
 import type { StackDeclaration } from '../components/stacks';
 import type { Environment } from '../config';
@@ -23,7 +23,11 @@ export function serveHttps(
   if (!hasAuthority) return { stacks, access };
 
   const comment = `Internal authority of ${name}`;
-  const root = new KeyPair(resourceName('https-authority', options), { comment, use: 'authority' }, options);
+  const root = new KeyPair(
+    resourceName('https-authority', options),
+    { comment, use: 'authority' },
+    keepingKey(options),
+  );
   const authority = { [FILES.rootCertificate]: root.publicKey, [FILES.rootKey]: root.privateKey };
   return {
     stacks: stacks.map((stack) =>

@@ -36,6 +36,7 @@ import { FailureRecord } from './run/changes/failure-record';
 import { Importer } from './run/importer';
 import { withLogins } from './run/inputs';
 import { withSwarmLock } from './run/changes/lock';
+import { withTakeoverGuard } from './run/changes/takeover-guard';
 import { allowsLostManagers, areMachinesDeleted } from './run/outages/override';
 import { withOwnerCheck } from './run/owner-check';
 import { PowerCheck } from './run/outages/power-check';
@@ -58,10 +59,12 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
   const login = new ProviderLogin();
   const power = new PowerCheck(run.access);
   const failureRecord = new FailureRecord(run);
+  const progress = new Progress();
+  const shared = [progress.unfinished, run.objects.declared, run.objects.handled];
   // Pulumi is the holder, so that all providers of its run share the lock.
   run.access.lock.holder = holderFor(process.ppid);
   const resources = [
-    new KeyPairResource(),
+    new KeyPairResource(run),
     new StaticAddressResource(run.access),
     new HostKeyResource(run.access),
     new PreflightResource(run, power),
@@ -82,13 +85,14 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     const wrapped = Object.assign(withOwnerCheck(locked, run), {
       stateEncoding: withConnectionLines(login.stateEncoding(resource.stateEncoding)),
     } satisfies Pick<AnyResource, 'stateEncoding'>);
-    return resource.token === 'swarm:index:Node' ? withStoredManagers(wrapped, new StoredSwarms()) : wrapped;
+    const isNode = resource.token === 'swarm:index:Node';
+    return withTakeoverGuard(isNode ? withStoredManagers(wrapped, new StoredSwarms()) : wrapped, run);
   };
   return {
     name: 'swarm',
     version,
     schema: () => schema(version),
-    progress: new Progress(),
+    progress,
     retired: ['swarm:index:AdvertiseAddress'],
     resources: (resources as unknown as AnyResource[]).map(wrap),
     functions: {
@@ -100,14 +104,17 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
         if (found) run.environment.recordFallbackMembers(membersAmong(machines, found));
       },
     },
-    configurationKeys: ['login'],
+    configurationKeys: ['login', 'organization'],
     configure: (variables, name) => {
       const notes = process.env[NOTES_VARIABLE];
       if (notes) run.failures.shareThrough(notes, name);
       importer.configure(variables);
       login.configure(variables);
+      run.state.configure(variables);
+      for (const set of shared) set.open(process.ppid);
     },
     close: async () => {
+      for (const set of shared) set.close();
       await run.access.close();
       await run.images.close();
     },

@@ -5,6 +5,7 @@ import { loginType } from '../core/settings/connection';
 import {
   describe,
   setting,
+  text,
   type NamedType,
   type Properties,
   type Property,
@@ -23,12 +24,16 @@ const ALSO_REQUIRED: Readonly<Record<string, readonly string[]>> = { Connection:
 /** The schema as JSON. */
 export function schema(version: string): string {
   const login = setting(loginType, 'Login of machines whose connection has none.');
+  const organization = setting(
+    text,
+    'Organization of the stack in Pulumi Cloud, whose state the provider reads. Default: your default organization.',
+  );
   return JSON.stringify({
     name: 'swarm',
     version,
     description: 'Docker Swarm as real Pulumi resources: engines, the cluster, nodes and stacks.',
     types: Object.fromEntries(types.map((type) => [`swarm:index:${type.name}`, namedType(type)])),
-    provider: { inputProperties: propertiesOf({ login }) },
+    provider: { inputProperties: propertiesOf({ login, organization }) },
     resources: Object.fromEntries(
       Object.entries(resources).map(([name, definition]) => [`swarm:index:${name}`, resourceType(definition)]),
     ),

@@ -1,10 +1,11 @@
 /** Forgets an environment, and leaves everything on its machines running (docs/import.md). */
+import { takeFromHint } from '../../core/agreements';
 import { align } from '../../core/text/columns';
 import { commandLine, page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
 import { markOf, ownerName, withMark } from '../../core/swarm/owner';
-import { ForeignSwarm, takeFromHint } from '../../operations/access/ownership';
+import { ForeignSwarm } from '../../operations/access/ownership';
 import { changeVersioned } from '../../operations/access/services';
 import { withEnvironment, type RunningEnvironment, ownerNamed } from '../open';
 import { allResourcesOf } from '../project/pulumi/state';

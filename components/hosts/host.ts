@@ -3,7 +3,7 @@ import { MEMBERS_SUFFIX } from '../../core/failure-notes';
 import { joinScripts, type HostScript } from '../../core/hosts/script';
 import { isDeferred } from '../deferred';
 import { replacedWith, type Machine } from '../machines';
-import { resourceName, type ComponentOptions } from '../options';
+import { ALWAYS_DELETABLE, resourceName, type ComponentOptions } from '../options';
 import {
   Engine,
   Host as HostResource,
@@ -73,7 +73,8 @@ export class Host extends pulumi.ComponentResource {
       this.memberSetup = this.run(name + MEMBERS_SUFFIX, memberConcerns, limits, this.memberSetup ?? setup);
     // Before the engine, and so before the node joins and any stack publishes a port.
     this.portFilter =
-      args.portFilter && new PortFilter(name, { ...host, ...args.portFilter }, { ...child, dependsOn: setup });
+      args.portFilter &&
+      new PortFilter(name, { ...host, ...args.portFilter }, { ...child, ...ALWAYS_DELETABLE, dependsOn: setup });
     this.engine = new Engine(
       name,
       { name: machine.name, connection, ...engine, managers, limits },

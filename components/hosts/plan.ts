@@ -2,7 +2,7 @@ import type * as pulumi from '@pulumi/pulumi';
 import type { HostScript } from '../../core/hosts/script';
 import { NFS_PORT } from '../../core/hosts/settings';
 import type { Machine } from '../machines';
-import { resourceName, type ComponentOptions } from '../options';
+import { keepingKey, resourceName, type ComponentOptions } from '../options';
 import {
   KeyPair,
   type DockerDisk,
@@ -162,7 +162,7 @@ export class HostPlan {
 
 function userKey(user: string, environment: string, options?: ComponentOptions): UserKeyArgs {
   const comment = `${user} on the hosts of ${environment}`;
-  const { publicKey, privateKey } = new KeyPair(resourceName(`ssh-${user}`, options), { comment }, options);
+  const { publicKey, privateKey } = new KeyPair(resourceName(`ssh-${user}`, options), { comment }, keepingKey(options));
   return { user, publicKey, privateKey };
 }
 

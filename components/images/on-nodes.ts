@@ -3,6 +3,7 @@ import type * as pulumi from '@pulumi/pulumi';
 import { mapValues } from '../../core/records';
 import type { Host } from '../hosts';
 import { replacedWith } from '../machines';
+import { ALWAYS_DELETABLE } from '../options';
 import { type Limits, type ManagerEndpoint, NodeImage, type RegistryLoginArgs } from '../resources';
 import { type ImageArgs, tagOf } from './image';
 
@@ -85,7 +86,7 @@ export function buildOnNodes(
   });
   const bringTo = (host: Host): NodeImage[] => {
     const { name, connection, madeBy } = host.machine;
-    const options = { parent: host, deletedWith: madeBy, ...replacedWith(host.machine) };
+    const options = { parent: host, deletedWith: madeBy, ...replacedWith(host.machine), ...ALWAYS_DELETABLE };
     const made = new Map<string, NodeImage>();
     for (const image of images) {
       const dependsOn = [host.engine, ...image.engines, ...image.builtOn.flatMap((base) => made.get(base) ?? [])];

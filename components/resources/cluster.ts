@@ -32,7 +32,7 @@ export class Cluster extends pulumi.CustomResource {
       locked: undefined,
       unlockKey: undefined,
     };
-    // A new cluster that is created first would adopt the old swarm, which is then removed.
+    // A new cluster that is created first would only take the old swarm over.
     const own = { additionalSecretOutputs: ['unlockKey'], deleteBeforeReplace: true };
     super('swarm:index:Cluster', name, { ...outputs, ...inputs }, pulumi.mergeOptions(own, options));
   }

@@ -23,8 +23,8 @@ export class Node extends pulumi.CustomResource {
       managers: managersWithSecrets(args.managers, args.connection),
     };
     const outputs = { nodeId: undefined, state: undefined, hostname: undefined, engineVersion: undefined };
-    // Both nodes would be the same machine: if the new one is created first, it leaves the swarm with the old one. The provider
-    // says so too, but Pulumi doesn't ask it about replacements that the user requests with `pulumi up --replace`.
+    // Both nodes are the same machine, so a new one that is created first would only take the old one over. The provider says
+    // so too, but Pulumi doesn't ask it about replacements that the user requests with `pulumi up --replace`.
     super('swarm:index:Node', name, { ...outputs, ...inputs }, { deleteBeforeReplace: true, ...options });
   }
 }

@@ -20,6 +20,17 @@ export class Provider extends pulumi.ProviderResource {
     };
     // Without the key on this computer, a preview would show a change of the login.
     const own = { ignoreChanges: login && lacksKey(login) ? ['login'] : [] };
-    super('swarm', name, { login: secret }, pulumi.mergeOptions(own, options));
+    super('swarm', name, { login: secret, organization: cloudOrganization() }, pulumi.mergeOptions(own, options));
+  }
+}
+
+/** Returns the stack's organization in Pulumi Cloud; undefined for a state in a folder or bucket. */
+function cloudOrganization(): string | undefined {
+  try {
+    const organization = pulumi.getOrganization();
+    return organization === 'organization' ? undefined : organization;
+  } catch {
+    // Mocks, and folders in Pulumi's legacy layout, have none.
+    return undefined;
   }
 }

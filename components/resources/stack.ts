@@ -38,8 +38,8 @@ export class Stack extends pulumi.CustomResource {
       registries: args.registries && pulumi.secret(args.registries),
       managers: managersWithSecrets(args.managers),
     };
-    // Both stacks have the same name: if the new one is created first, it is removed with the old one. The provider says so too,
-    // but Pulumi doesn't ask it about replacements that the user requests with `pulumi up --replace`.
+    // Both stacks have the same name, so a new one that is created first would only take the old one over. The provider says
+    // so too, but Pulumi doesn't ask it about replacements that the user requests with `pulumi up --replace`.
     super('swarm:index:Stack', name, { services: undefined, ...inputs }, { deleteBeforeReplace: true, ...options });
   }
 }

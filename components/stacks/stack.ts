@@ -12,7 +12,7 @@ import type { EnvFileFormat, MountKind } from '../../core/settings/values';
 import { guestStackRefusal } from '../../core/swarm/owner';
 import { outlineOf, type StackOutline, type StackOutlines } from '../../core/swarm/volumes/outline';
 import { knownOverrides, knownTexts, namesFiles, ownText } from '../deferred';
-import { resourceName, type ComponentOptions } from '../options';
+import { ALWAYS_DELETABLE, resourceName, type ComponentOptions } from '../options';
 import {
   Claim,
   type ClaimArgs,
@@ -166,7 +166,7 @@ export class ComposeStack extends pulumi.ComponentResource {
     );
     const claims = (args.claims ?? []).map((claimed) => {
       const claim = { name: claimed, stack: name, stacks: args.stacks ?? { [name]: [] }, outlines: outlines ?? own };
-      return new Claim(resourceName(claimed, options), claim, { parent: this, dependsOn }).name;
+      return new Claim(resourceName(claimed, options), claim, { parent: this, dependsOn, ...ALWAYS_DELETABLE }).name;
     });
     const stack = new Stack(
       resourceName(resource, options),

@@ -1,15 +1,9 @@
 /** Keeps an environment from changing another environment's swarm, and from deleting objects that it didn't create. */
+import { hasAgreed, ownerToTakeFrom, withAgreement } from '../../core/agreements';
 import { commandLine, subcommandLine } from '../../core/command-line';
 import { type ApiSwarm } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
-import { quote } from '../../core/ssh/shell';
 import { markOf, ownerName, type Owner } from '../../core/swarm/owner';
-
-/** Set to the name of a swarm's owner, `project/environment`, to take the swarm from it. */
-const TAKE_FROM = 'SWARM_TAKE_FROM';
-
-/** Set to the name of the environment to remove its swarm even if that deletes services that it didn't create. */
-const SERVICE_LOSS = 'SWARM_ALLOW_SERVICE_LOSS';
 
 /** A swarm has the mark of another environment. */
 export class ForeignSwarm extends Error {
@@ -20,7 +14,7 @@ export class ForeignSwarm extends Error {
   ) {
     const { environment } = owner;
     const [project, other] = mark.split('/');
-    const take = `${takeFromHint(mark)} ${commandLine('up', environment)}`;
+    const take = withAgreement({ takeFrom: mark }, environment, commandLine('up', environment));
     super(
       withFix(
         `${machine} is in the swarm of the environment ${other ?? ''} of the project ${project ?? ''}, ` +
@@ -38,23 +32,13 @@ export class ForeignSwarm extends Error {
 /** @param machine a manager of the swarm @throws ForeignSwarm */
 export function assertOwnedBy(owner: Owner, machine: string, { Spec }: Pick<ApiSwarm, 'Spec'>): void {
   const mark = markOf(Spec);
-  if (mark === undefined || mark === ownerName(owner) || mark === process.env[TAKE_FROM]) return;
+  if (mark === undefined || mark === ownerName(owner) || mark === ownerToTakeFrom()) return;
   throw new ForeignSwarm(machine, mark, owner);
-}
-
-/** Returns the variable with which a run takes a swarm from this owner. */
-export function takeFromHint(mark: string): string {
-  return `${TAKE_FROM}=${/^[\w./-]+$/.test(mark) ? mark : quote(mark)}`;
-}
-
-/** Returns true if the user takes a swarm from its owner in this run. */
-export function isTakingFromOwner(): boolean {
-  return Boolean(process.env[TAKE_FROM]);
 }
 
 /** Returns true if the user allows removing the swarm together with objects that the environment didn't create. */
 export function allowsServiceLoss(environment: string): boolean {
-  return process.env[SERVICE_LOSS] === environment;
+  return hasAgreed('SWARM_ALLOW_SERVICE_LOSS', environment);
 }
 
 /**
@@ -74,7 +58,7 @@ export function serviceLossError(environment: string, foreign: readonly string[]
     withFix(
       `removing the swarm would delete ${count} that ${environment} didn’t create: ${foreign.join(', ')}; no node was removed`,
       keep,
-      `or accept the loss: ${SERVICE_LOSS}=${environment} ${again}`,
+      `or accept the loss: ${withAgreement('SWARM_ALLOW_SERVICE_LOSS', environment, again)}`,
     ),
   );
 }

@@ -30,7 +30,8 @@ export function mayRunHere(holder: Holder): boolean {
   return holder.computer === thisComputer() && stateOf(holder) !== 'ended';
 }
 
-function exists(pid: number): boolean {
+/** True if a process of this computer has this id. */
+export function exists(pid: number): boolean {
   try {
     return process.kill(pid, 0);
   } catch (error) {

@@ -19,9 +19,7 @@ export function withStoredManagers(resource: AnyResource, stored: Pick<StoredSwa
     delete: async (old, context) => {
       const swarm = await swarmOf(old.inputs, context.urn);
       if (!swarm) return resource.delete(old, context);
-      // The node may still belong to the provider of that release, whose process has seen nothing of this run.
-      const isRenamed = swarm.laterNodes.some(({ nodeId }) => nodeId === old.outputs.nodeId);
-      if (!isRenamed) await resource.delete({ ...old, inputs: withManagers(old.inputs, swarm) }, context);
+      await resource.delete({ ...old, inputs: withManagers(old.inputs, swarm) }, context);
     },
   } satisfies Partial<AnyResource>);
 }

@@ -7,15 +7,13 @@ import { grouped } from '../../core/records';
 import { withoutLoginAndProxy } from '../../core/ssh/login';
 import { withoutConnectionLines } from '../../core/state/connection-encoding';
 import { environmentOf, nameOf, projectOf } from '../../core/state/urn';
-import { SIGNATURE_KEY, type PropertyMap } from '../../core/state/values';
+import { SIGNATURE_KEY } from '../../core/state/values';
 import { type ManagerEndpoint } from '../../core/swarm/endpoints';
-import { readWithRetries, type ExportedResource, exportState } from '../run/export-state';
+import { readWithRetries, type ExportedResource, exportState } from '../run/stored-state';
 
 export interface StoredSwarm {
   /** Without logins and jump hosts. */
   managers: ManagerEndpoint[];
-  /** Outputs of those of its nodes that are stored in a later format. */
-  laterNodes: PropertyMap[];
 }
 
 /** Reads the state at most once in a run. */
@@ -58,8 +56,7 @@ function swarmsById(resources: readonly ExportedResource[]): Map<string, StoredS
   return new Map(
     [...swarms].map(([clusterId, own]) => {
       const byName = grouped(own.flatMap(managersIn), ({ name }) => name);
-      const laterNodes = own.flatMap(({ inputs, outputs }) => (inputs?.managers && outputs?.nodeId ? [outputs] : []));
-      return [clusterId, { managers: [...byName.values()].flatMap((same) => same.slice(0, 1)), laterNodes }];
+      return [clusterId, { managers: [...byName.values()].flatMap((same) => same.slice(0, 1)) }];
     }),
   );
 }

@@ -5,13 +5,14 @@
  */
 import { StepError } from '../../core/errors';
 import { nameOf, typeOf } from '../../core/state/urn';
+import { SharedSet } from './shared-set';
 
 const FIX = 'correct the failure, then run the command again';
 
 export class Progress {
   private readonly declared = new Set<string>();
   /** Declared resources that haven't been found unchanged, created or updated yet. */
-  private readonly unfinished = new Set<string>();
+  readonly unfinished = new SharedSet('unfinished');
   /** Resources that are deleted in the middle of the run, before their replacement or that of a dependency. */
   private readonly replaced = new Set<string>();
   private readonly deleted = new Set<string>();
@@ -57,11 +58,18 @@ export class Progress {
 
   /** @throws StepError if the resource has left the program while another one isn't done */
   beforeDeletion(urn: string, id = urn): void {
-    const [other] = this.unfinished;
+    const other = this.findUnfinished();
     if (other !== undefined && !this.declared.has(urn) && !this.replaced.has(identityOf(urn, id))) {
       throw refusal(urn, 'deleting it', `${labelOf(this.failed ?? other)} has failed or was skipped`);
     }
     this.deleted.add(urn);
+  }
+
+  /** A process without declared resources may be deleting those of a moved environment, whose successors are in another one. */
+  private findUnfinished(): string | undefined {
+    const sets = this.declared.size > 0 ? [this.unfinished.own] : this.unfinished.readOthers();
+    const [first] = sets.find((urns) => urns.size > 0) ?? [];
+    return first;
   }
 }
 

@@ -102,7 +102,7 @@ export interface Resource<Inputs, Outputs> {
   diff(old: Existing<Inputs, Outputs>, news: PreviewInputs<Inputs>, context: DiffContext): Diff;
   /** Returns the outputs as far as they are known before the deployment. @param old set for an update */
   preview(news: PreviewInputs<Inputs>, old?: Existing<Inputs, Outputs>): WithUnknowns<Outputs>;
-  /** Warns in a preview of what the creation or update may refuse. Never connects to a machine. Default: no warnings. */
+  /** Warns in a preview of what the run may refuse, and throws what it will refuse. Never connects to a machine. Default: no warnings. */
   warnInPreview?(
     news: PreviewInputs<Inputs>,
     old: Existing<Inputs, Outputs> | undefined,
@@ -141,6 +141,13 @@ export interface Resource<Inputs, Outputs> {
   blocksDeletions?(inputs: PreviewInputs<Inputs>): boolean;
   update(old: Existing<Inputs, Outputs>, inputs: Inputs, context: OperationContext): Promise<Outputs>;
   delete(old: Existing<Inputs, Outputs>, context: OperationContext): Promise<void>;
+  /**
+   * Returns the texts that identify what `delete` removes. It isn't called while another resource of this type has the
+   * same texts. Default: a deletion removes nothing that resources could share.
+   */
+  objectOf?(inputs: PreviewInputs<Inputs>, outputs: Partial<Outputs>): unknown[];
+  /** Returns true if `delete` only completes the work of a replacement, and so always has to be called. Default: false. */
+  hasSuccessor?(inputs: Inputs): boolean;
   /** Returns the paths of the outputs to encrypt, given those of the secret inputs. Default: the same paths. */
   secretOutputs?(
     secretInputs: ReadonlySet<PropertyPath>,

@@ -11,12 +11,11 @@ export type FilterState = Pick<PortFilterInputs, 'rules' | 'ports'>;
  * deletes the resources that have left the program, which it does last. In a destroy it stays empty.
  */
 export class CheckedResources {
-  private readonly urnsById = new Map<string, string>();
   private readonly nodes = new Map<string, MachineEndpoint>();
   private readonly portFilters = new Map<string, FilterState>();
   private hasProgram = false;
 
-  /** Called when Pulumi checks or compares a node or Preflight, which it doesn't do in a destroy. */
+  /** Called when the run shows that the program has the swarm, as by a check of a node or of Preflight. */
   markAsUpdate(): void {
     this.hasProgram = true;
   }
@@ -24,16 +23,6 @@ export class CheckedResources {
   /** False in a destroy. Pulumi doesn't tell a provider which of its commands is running. */
   get isUpdate(): boolean {
     return this.hasProgram;
-  }
-
-  /** Records which resource manages the node, stack or swarm with this id. */
-  addResource(id: string, urn: string): void {
-    this.urnsById.set(id, urn);
-  }
-
-  /** Returns true if another resource now manages the node, stack or swarm, so that deleting `urn` must not remove it. */
-  belongsToOtherResource(id: string, urn: string): boolean {
-    return (this.urnsById.get(id) ?? urn) !== urn;
   }
 
   /** @param address the node's advertise address, in its canonical spelling */

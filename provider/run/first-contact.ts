@@ -16,6 +16,8 @@ export class FirstContact {
   intent: Intent | undefined;
   /** The managers that Preflight is given, for resources that know only their own machine. */
   managers: readonly MachineEndpoint[] = [];
+  /** Host and port of Preflight's machines, which a preview knows before their host keys. */
+  readonly sshAddresses = new Set<string>();
   /** Names of the machines that have passed their first preflight in this run. */
   readonly newMachines = new Set<string>();
   /** The check of the owner, which all resources share. */

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { StepError } from '../../core/errors';
 import { type Problem } from '../../core/problem';
-import { isRecordOrList } from '../../core/records';
+import { isRecord, isRecordOrList } from '../../core/records';
 import { type Connection, usesOpenSsh } from '../../core/ssh/connection';
 import { withLoginOf } from '../../core/ssh/login';
 import { childPath, containsUnknown, UNKNOWN, type Unknown } from '../../core/state/values';
@@ -86,9 +86,15 @@ export function stackNameFailures(name: WithUnknowns<string>, property: string):
   return [{ property, reason: `${name} is not a valid stack name: use lower-case letters, digits, - and _` }];
 }
 
-/** Returns a text that identifies a machine, whatever its node is called. Clones of one image may share a host key. */
-export function machineOf(connection: Connection | undefined): string {
-  return JSON.stringify([connection?.host, connection?.port, connection?.hostKey]);
+/** Returns the host and port of a connection; undefined while the host is unknown. */
+export function sshAddressOf(connection: unknown): string | undefined {
+  if (!isRecord(connection) || typeof connection.host !== 'string') return undefined;
+  return JSON.stringify([connection.host, connection.port]);
+}
+
+/** Returns what identifies the machine of a connection. Boards from one image may have the same host key. */
+export function machineOf(connection: WithUnknowns<Connection>): unknown[] {
+  return [sshAddressOf(connection), connection === UNKNOWN ? undefined : connection.hostKey];
 }
 
 /** Checks the connections of a list of machines. */

@@ -12,6 +12,11 @@ export class Membership {
   private readonly refusals = new Map<string, string>();
   private readonly replaced = new Set<string>();
   private readonly activeByName = new Map<string, boolean>();
+  /**
+   * The clusters that Pulumi has checked, but not compared or created since, by URN. If it turns to the nodes instead, it is
+   * about to delete the cluster for a replacement.
+   */
+  readonly checkedClusters = new Map<string, { isProtected: boolean }>();
 
   /** Records from a node's `check` whether it is to take tasks. */
   declareActive(machine: string, isActive: boolean): void {

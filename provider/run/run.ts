@@ -13,8 +13,10 @@ import { DeclaredStacks } from './declared-stacks';
 import { EngineLogs } from './engine-logs';
 import { FirstContact } from './first-contact';
 import { HandOver } from './hand-over';
+import { ManagedObjects } from './managed-objects';
 import { Membership } from './membership';
 import { Notices } from './notices';
+import { StoredState } from './stored-state';
 
 export class Run {
   readonly environment = new DeclaredEnvironment();
@@ -30,9 +32,14 @@ export class Run {
   readonly restored = new Map<string, readonly RestoredBackup[]>();
   readonly downNodes: DownNodes;
   readonly images: ImageSupply;
+  readonly objects: ManagedObjects;
 
   /** @param access the connections to the machines */
-  constructor(readonly access = new Access()) {
+  constructor(
+    readonly access = new Access(),
+    readonly state = new StoredState(),
+  ) {
+    this.objects = new ManagedObjects(state);
     this.downNodes = new DownNodes(access, (address) => this.environment.machineAt(address));
     this.images = new ImageSupply(access, this.downNodes, this.failures);
   }

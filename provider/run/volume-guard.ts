@@ -1,4 +1,5 @@
 /** Keeps nodes in the swarm that have the only copy of a volume in use. */
+import { withAgreement } from '../../core/agreements';
 import { commandLine } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
@@ -9,7 +10,7 @@ import { folderMove, moveCommand, policyLine, restoreCommand } from '../../core/
 import { isFolder, policyOf, type VolumePolicies, volumesText } from '../../core/swarm/volumes/local';
 import { nodesText, servicesWithDataOnlyOn, type StatefulService } from '../../core/swarm/volumes/location';
 import { type OperationContext } from '../protocol/resource';
-import { allowsVolumeLoss, VOLUME_OVERRIDE } from './outages/override';
+import { allowsVolumeLoss } from './outages/override';
 
 /** Nodes that are about to leave the swarm. */
 export interface Departure {
@@ -59,6 +60,6 @@ function waysOut(environment: string, volume: string, nodes: readonly ApiNode[])
   const save = nodes.every(isReady)
     ? `move the volume first (${moveCommand(environment, volume)})`
     : `start the machine and move the volume, or restore its backup on another node if it has one (${restoreCommand(environment, volume)})`;
-  const override = `${VOLUME_OVERRIDE}=${environment} ${commandLine('up', environment)}`;
+  const override = withAgreement('SWARM_ALLOW_VOLUME_LOSS', environment, commandLine('up', environment));
   return `${isFolder(volume) ? folderMove(volume) : save}; or give up its data with ${policyLine(volume, 'disposable')}; or continue now and restore it later (${override})`;
 }

@@ -5,6 +5,7 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import { hardwareAddresses, metaData, networkConfig, userData } from '../../components/machines/virtualbox/seed';
 import { KeyPairResource } from '../../provider/resources/key-pair/resource';
+import { Run } from '../../provider/run/run';
 import { skipFor } from './needs';
 
 const PROJECT = path.join(__dirname, '../..');
@@ -168,7 +169,7 @@ export interface MachineSettings {
 
 /** Returns the settings and user data that the program passes to the script for a machine. */
 export async function machineSettings(name: string, address: string): Promise<MachineSettings> {
-  const { outputs: hostKey } = await new KeyPairResource().create({ comment: name });
+  const { outputs: hostKey } = await new KeyPairResource(new Run()).create({ comment: name }, { urn: '' });
   const mac = hardwareAddresses(address);
   const settings = {
     ...GROUP,

@@ -1,5 +1,6 @@
 import * as lb from '@pulumi/aws/lb';
 import * as pulumi from '@pulumi/pulumi';
+import { ALWAYS_DELETABLE } from '../../options';
 import type { AwsChildOptions } from './options';
 import type { PublishedPort } from './security-groups';
 
@@ -56,7 +57,7 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
     );
     this.targetGroups = args.ports.map((published) => [
       published,
-      this.forward(`${name}-${published.port}`, published.port, balancer, args, child),
+      this.forward(`${name}-${published.port}`, published.port, balancer, args, { ...child, ...ALWAYS_DELETABLE }),
     ]);
     this.dnsName = balancer.dnsName;
     this.registerOutputs({ dnsName: this.dnsName });
@@ -94,7 +95,7 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
     for (const [{ port, machines }, group] of this.targetGroups) {
       if (machines && !machines.includes(machine)) continue;
       const settings = { targetGroupArn: group.arn, targetId: instanceId };
-      new lb.TargetGroupAttachment(`${name}-${port}`, settings, child);
+      new lb.TargetGroupAttachment(`${name}-${port}`, settings, { ...child, ...ALWAYS_DELETABLE });
     }
   }
 }

@@ -1,6 +1,7 @@
 import * as ec2 from '@pulumi/aws/ec2';
 import * as vpc from '@pulumi/aws/vpc';
 import type * as pulumi from '@pulumi/pulumi';
+import { ALWAYS_DELETABLE } from '../../options';
 import type { AwsChildOptions } from './options';
 
 /** A port that is open to the outside. */
@@ -45,6 +46,8 @@ interface Rule {
   protocol: string;
   port?: number;
   from: ec2.SecurityGroup | string;
+  /** True for the rule of a published port. */
+  isPublished?: boolean;
 }
 
 /** Encapsulating Security Payload (IPsec), which carries encrypted overlay networks. */
@@ -95,6 +98,7 @@ export class SecurityGroups {
         protocol,
         port,
         from,
+        isPublished: true,
       })),
     ];
   }
@@ -120,6 +124,7 @@ export class SecurityGroups {
       protocol,
       port,
       from: group,
+      isPublished: true,
     }));
     this.allow(this.member, toNodes);
     return group;
@@ -132,7 +137,7 @@ export class SecurityGroups {
   }
 
   private allow(group: ec2.SecurityGroup, rules: readonly Rule[]): void {
-    for (const { name, description, protocol, port, from } of rules) {
+    for (const { name, description, protocol, port, from, isPublished } of rules) {
       const settings = {
         securityGroupId: group.id,
         description,
@@ -141,7 +146,8 @@ export class SecurityGroups {
         toPort: port,
         ...sourceOf(from),
       };
-      this.registered.push(new vpc.SecurityGroupIngressRule(`${this.name}-${name}`, settings, this.child));
+      const options = isPublished ? { ...this.child, ...ALWAYS_DELETABLE } : this.child;
+      this.registered.push(new vpc.SecurityGroupIngressRule(`${this.name}-${name}`, settings, options));
     }
   }
 
@@ -164,6 +170,7 @@ function publishRules(ports: readonly PublishedPort[]): Rule[] {
       protocol,
       port,
       from: source,
+      isPublished: true,
     })),
   );
 }

@@ -78,15 +78,11 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   /** Two machines that create the same repository at once would leave one that can't be read. */
   private readonly preparing = new Mutex();
 
-  /** The machines that have backups in this run's program; none in a destroy. */
-  private readonly declared = new Set<string>();
-
   constructor(
     private readonly run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'notices' | 'restored'>,
   ) {}
 
   check({ connection, limits, ...inputs }: PreviewInputs<BackupInputs>): CheckResult {
-    this.declared.add(machineOf(getResolved(connection)));
     const known = Object.entries(inputs).filter(([, value]) => getResolved(value) !== undefined);
     const problems = checkBackup(Object.fromEntries(known) as Partial<BackupInputs>, '');
     return {
@@ -163,8 +159,6 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
 
   /** The backups stay in their repository. */
   async delete({ inputs }: Existing<BackupInputs, BackupOutputs>, context: OperationContext): Promise<void> {
-    // After a replacement, another resource has set up the same files. The script recognizes a rename by itself.
-    if (this.declared.has(machineOf(inputs.connection))) return;
     const ssh = await connectIfReachable(
       this.run,
       inputs,
@@ -179,6 +173,10 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
       timeoutSeconds: installSeconds,
       signal: context.signal,
     });
+  }
+
+  objectOf({ connection }: PreviewInputs<BackupInputs>): unknown[] {
+    return machineOf(connection);
   }
 
   secretOutputs(): ReadonlySet<PropertyPath> {

@@ -1,4 +1,5 @@
 /** Decisions of the Cluster resource, without any access to machines. */
+import { ownerToTakeFrom } from '../../../core/agreements';
 import { type SwarmRotation } from '../../../core/docker/engine-api';
 import { mapValues } from '../../../core/records';
 import { clusterSpec } from '../../../core/settings/cluster';
@@ -6,7 +7,6 @@ import { type ClusterSpec } from '../../../core/settings/values';
 import { UNKNOWN, type PropertyMap, type Unknown } from '../../../core/state/values';
 import { type ClusterSettings } from '../../../core/swarm/cluster-settings';
 import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
-import { isTakingFromOwner } from '../../../operations/access/ownership';
 import { type Diff, type Existing, type PreviewInputs, type WithUnknowns } from '../../protocol/resource';
 import { getResolved, isResolved, valueDiff } from '../../run/inputs';
 import { allowsLostManagers } from '../../run/outages/override';
@@ -57,7 +57,7 @@ export function quorumDiff(urn: string): Diff['changes'] {
 /** Returns a change unless the swarm is known to have this environment's mark. */
 export function ownerDiff({ owner }: ClusterOutputs, news: PreviewInputs<ClusterInputs>): Diff['changes'] {
   // The state doesn't know that another environment has taken the swarm since.
-  return isTakingFromOwner() ? { owner: { kind: 'update' } } : valueDiff('owner', owner, news.owner);
+  return ownerToTakeFrom() !== undefined ? { owner: { kind: 'update' } } : valueDiff('owner', owner, news.owner);
 }
 
 /** Returns which tokens and keys have to be rotated because their setting has changed; undefined if none. */

@@ -69,8 +69,8 @@ export function encryptionLines(old: ExistingCluster, declared: Wanted): string[
 
 export class Encryption {
   constructor(
-    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'firstContact'>,
-    private readonly stored = new StoredStacks(),
+    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'firstContact' | 'state'>,
+    private readonly stored = new StoredStacks(run.state),
   ) {}
 
   /** Names the stacks that a change of the setting pauses. */

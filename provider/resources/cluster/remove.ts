@@ -13,6 +13,7 @@ import { type ClusterInputs } from './properties';
  */
 export async function removeSwarm(
   access: Access,
+  clusterId: string,
   { managers }: ClusterInputs,
   context: OperationContext,
 ): Promise<void> {
@@ -20,6 +21,9 @@ export async function removeSwarm(
   for (const manager of managers) {
     const swarm = candidates.find(({ name }) => name === manager.name)?.swarm;
     if (!swarm?.ControlAvailable) continue;
+    // A manager without quorum doesn't tell its swarm.
+    const isInOtherSwarm = Boolean(swarm.Cluster?.ID) && swarm.Cluster?.ID !== clusterId;
+    if (isInOtherSwarm) continue;
     const machine = await access.connect(manager, context);
     const nodes = await machine.api.nodes({}, { signal: context.signal });
     const living = nodes.filter(({ ID, Status }) => ID !== swarm.NodeID && Status.State !== 'down');

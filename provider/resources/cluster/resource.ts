@@ -67,6 +67,7 @@ import { warnOfMtu } from './mtu';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 import { ensureQuorum } from './recovery';
 import { removeSwarm } from './remove';
+import { assertNotRenamed } from './renamed';
 import { expectedSpec, settingsToApply, swarmSpec } from './spec';
 
 /** A swarm. The id of the resource is that of the swarm. */
@@ -74,13 +75,16 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   readonly token = 'swarm:index:Cluster';
 
   constructor(
-    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices'>,
+    private readonly run: RunParts<
+      'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices' | 'state'
+    >,
     private readonly importer: Importer,
     private readonly encryption = new Encryption(run),
   ) {}
 
   check(inputs: PreviewInputs<ClusterInputs>, { urn }: CheckContext): CheckResult {
     const { managers } = inputs;
+    this.run.membership.checkedClusters.set(urn, { isProtected: inputs.protect !== false });
     const problems = checkClusterSettings(knownSettings(inputs), settingPath);
     const derived: PropertyMap = { managerAddresses: addressesOf(managers), owner: ownerName(ownerOf(urn)) };
     if (managers === UNKNOWN) return { failures: problems.map(toCheckFailure), derived };
@@ -96,7 +100,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   diff(old: Existing<ClusterInputs, ClusterOutputs>, news: PreviewInputs<ClusterInputs>, context: DiffContext): Diff {
     const { inputs, outputs } = old;
     this.run.firstContact.isStored = true;
-    this.run.checked.addResource(outputs.clusterId, context.urn);
+    this.run.membership.checkedClusters.delete(context.urn);
     this.run.access.knownManagers.addFormer(outputs.clusterId, everyManager(inputs, outputs));
     const fixed = this.rebuildingChanges(old, news, context);
     const isRebuilt = Object.keys(fixed).length > 0;
@@ -131,7 +135,9 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     old: Existing<ClusterInputs, ClusterOutputs> | undefined,
     context: OperationContext,
   ): Promise<void> {
+    this.run.membership.checkedClusters.delete(context.urn);
     if (old) await this.encryption.announce(old, news.encryptNetworks, context);
+    else await assertNotRenamed(this.run.state, context.urn);
   }
 
   preview(
@@ -156,11 +162,11 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   }
 
   async create(inputs: ClusterInputs, context: OperationContext): Promise<{ id: string; outputs: ClusterOutputs }> {
+    this.run.membership.checkedClusters.delete(context.urn);
     await formSwarm(this.run, inputs, context);
     await this.encryption.create(inputs, context);
     const outputs = await this.converge(inputs, undefined, context);
     warnOfMtu(outputs, inputs, context);
-    this.run.checked.addResource(outputs.clusterId, context.urn);
     return { id: outputs.clusterId, outputs };
   }
 
@@ -220,9 +226,11 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   }
 
   async delete({ inputs, outputs }: Existing<ClusterInputs, ClusterOutputs>, context: OperationContext): Promise<void> {
-    // If the resource was renamed in the program, the new one manages the swarm now.
-    if (this.run.checked.belongsToOtherResource(outputs.clusterId, context.urn)) return;
-    await removeSwarm(this.run.access, inputs, context);
+    await removeSwarm(this.run.access, outputs.clusterId, inputs, context);
+  }
+
+  objectOf(_inputs: unknown, { clusterId }: Partial<ClusterOutputs>): unknown[] {
+    return [clusterId];
   }
 
   secretOutputs(secretInputs: ReadonlySet<PropertyPath>): ReadonlySet<PropertyPath> {

@@ -10,11 +10,14 @@ import {
   type Diff,
   type Existing,
   type Found,
+  type OperationContext,
   type PreviewInputs,
   type Resource,
   type WithUnknowns,
 } from '../../protocol/resource';
 import { valueDiff } from '../../run/inputs';
+import { type RunParts } from '../../run/run';
+import { assertNoFormerAuthority } from './former-authority';
 
 export interface KeyPairOutputs extends Pick<KeyPairInputs, 'comment'> {
   /** `ssh-ed25519 AAAA… comment`, as in authorized_keys and known_hosts; or the certificate of an authority. */
@@ -26,6 +29,8 @@ export interface KeyPairOutputs extends Pick<KeyPairInputs, 'comment'> {
 /** The id is the public key without its comment, or the fingerprint of an authority. The pair exists in the state only. */
 export class KeyPairResource implements Resource<KeyPairInputs, KeyPairOutputs> {
   readonly token = 'swarm:index:KeyPair';
+
+  constructor(private readonly run: RunParts<'firstContact' | 'state'>) {}
 
   check({ comment }: PreviewInputs<KeyPairInputs>): CheckResult {
     const bad = typeof comment === 'string' && /[\n\r\0]/.test(comment);
@@ -44,15 +49,23 @@ export class KeyPairResource implements Resource<KeyPairInputs, KeyPairOutputs> 
     return { comment, publicKey: UNKNOWN, privateKey: UNKNOWN };
   }
 
-  async create({ comment, use }: KeyPairInputs): Promise<{ id: string; outputs: KeyPairOutputs }> {
+  async warnInPreview({ use }: PreviewInputs<KeyPairInputs>, _old: unknown, { urn }: OperationContext): Promise<void> {
+    if (use === 'authority') await assertNoFormerAuthority(this.run, urn);
+  }
+
+  async create(
+    { comment, use }: KeyPairInputs,
+    { urn }: Pick<OperationContext, 'urn'>,
+  ): Promise<{ id: string; outputs: KeyPairOutputs }> {
     if (use === 'authority') {
+      await assertNoFormerAuthority(this.run, urn);
       const { certificate, privateKey } = createRoot(comment);
       const id = new X509Certificate(certificate).fingerprint256;
-      return Promise.resolve({ id, outputs: { comment, publicKey: certificate, privateKey } });
+      return { id, outputs: { comment, publicKey: certificate, privateKey } };
     }
     const { public: publicKey, private: privateKey } = generatePair(comment);
     const [type = '', key = ''] = publicKey.split(' ');
-    return Promise.resolve({ id: `${type} ${key}`, outputs: { comment, publicKey, privateKey } });
+    return { id: `${type} ${key}`, outputs: { comment, publicKey, privateKey } };
   }
 
   /** A key pair exists in the state only. */

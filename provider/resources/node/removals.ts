@@ -1,16 +1,12 @@
 /** Removes nodes from the swarm; the last one removes the swarm. */
+import { type ApiNode } from '../../../core/docker/types';
 import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import { planRemoval } from '../../../core/swarm/membership/plan';
 import { type MembershipStep } from '../../../core/swarm/membership/steps';
 import { stackOf } from '../../../core/swarm/services/refusals';
 import { foreignContents } from '../../../core/swarm/takeover/stacks';
-import {
-  type RunOnManager,
-  type ConnectedMachine,
-  type Access,
-  type SwarmTarget,
-} from '../../../operations/access/access';
+import { type RunOnManager, type ConnectedMachine, type SwarmTarget } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS, withDefaultLimits } from '../../../operations/access/limits';
 import { waitDown, changeManagersAlone } from '../../../operations/access/nodes';
 import { allowsServiceLoss, serviceLossError } from '../../../operations/access/ownership';
@@ -23,6 +19,7 @@ import { StoredStacks } from '../stack/state/stored-stacks';
 import { swarmIdOf } from './certificate';
 import { allowedSteps, hasOtherRunningNodes, isLastManager, unreachableManagersFirst } from './decide';
 import { executeSteps, type StepTarget } from './execute';
+import { isSwarmDeclared, lastManagerError } from './last-manager';
 import { listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
 import { prepareRelief } from './relief';
@@ -40,7 +37,9 @@ export class Removals {
   private foreignCheck: Promise<void> | undefined;
 
   constructor(
-    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices'>,
+    private readonly run: RunParts<
+      'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices' | 'objects' | 'state'
+    >,
   ) {}
 
   async leave(old: Existing<NodeInputs, NodeOutputs>, context: OperationContext): Promise<void> {
@@ -72,18 +71,16 @@ export class Removals {
     if (ended) return;
     const { run } = this;
     if (!inputs.isMade && (!run.checked.isUpdate || this.run.firstContact.isRepairingSwarm)) {
-      await (this.foreignCheck ??= assertNothingForeign(
-        this.run.access,
-        inputs,
-        run.checked.isUpdate ? 'up' : 'down',
-        context,
-      ));
+      await (this.foreignCheck ??= assertNothingForeign(run, inputs, run.checked.isUpdate ? 'up' : 'down', context));
     }
     const target: Removal = { ...inputs, machine, nodeId };
     if (this.run.membership.isBeingReplaced(inputs.clusterId)) {
       if (machine) await executeSteps(this.run.access, [{ kind: 'leave', force: true }], target, context);
       return;
     }
+    // The preparations may already change services.
+    if (role === 'manager' && run.checked.isUpdate)
+      this.assertSwarmStays(target, await listNodes(run, target, context));
     const prepare = (): Promise<void> => prepareRemoval(run, inputs, [...this.leaving], context);
     if (machine && run.checked.isUpdate) {
       target.afterDrain = await prepareRelief(run, inputs, nodeId, context, [...this.leaving]);
@@ -113,11 +110,8 @@ export class Removals {
   private async changeManagers(target: Removal, context: OperationContext): Promise<Observation<MembershipStep[]>> {
     const { name, nodeId, machine } = target;
     const observed = await listNodes(this.run, target, context);
+    this.assertSwarmStays(target, observed);
     if (isLastManager(observed, nodeId)) {
-      const successors = this.run.access.knownManagers
-        .declared(target.clusterId)
-        .filter((manager) => manager.name !== name);
-      if (successors.length > 0) throw lastManagerError(name, successors.map((manager) => manager.name).join(', '));
       // Other removals need a manager until their last step.
       const left = hasOtherRunningNodes(observed, nodeId) || this.leaving.size > 1;
       if (left) return { pending: `this is the last manager; other nodes left: ${observed.length - 1}` };
@@ -129,6 +123,12 @@ export class Removals {
     const turn = 1 + steps.findLastIndex(({ kind }) => kind === 'setRole' || kind === 'endSwarm');
     await executeSteps(this.run.access, steps.slice(0, turn), target, context);
     return { done: steps.slice(turn) };
+  }
+
+  /** @throws StepError for the last manager of a swarm that the program still has */
+  private assertSwarmStays({ name, nodeId, clusterId }: Removal, observed: readonly ApiNode[]): void {
+    if (isLastManager(observed, nodeId) && isSwarmDeclared(this.run, clusterId))
+      throw lastManagerError(name, this.run.access.knownManagers.declared(clusterId));
   }
 
   /**
@@ -161,15 +161,6 @@ export class Removals {
   }
 }
 
-function lastManagerError(machine: string, successors: string): StepError {
-  return new StepError({
-    machine,
-    step: 'removing the node',
-    cause: `it is the last manager, and without it the swarm would be lost: ${successors} not joined yet`,
-    fix: 'find out why no other manager could join, then run it again',
-  });
-}
-
 /**
  * Returns the error for a removal after the cluster has refused the change of the managers; Pulumi still tries the
  * removals.
@@ -184,7 +175,7 @@ function refusedChangeError(machine: string, cause: string): StepError {
  * @throws Error with all that belongs to somebody else
  */
 async function assertNothingForeign(
-  access: Access,
+  { access, state }: RunParts<'access' | 'state'>,
   swarm: SwarmTarget & { clusterId: string },
   action: 'up' | 'down',
   context: OperationContext,
@@ -194,7 +185,7 @@ async function assertNothingForeign(
   const contents = await access.onManager(swarm, context, (manager) => readContents(manager, context));
   // The environment's stacks are usually gone by now. Those that a program doesn't order after the nodes may not be.
   const hasStacks = contents.services.some(({ Spec }) => stackOf(Spec) !== undefined);
-  const own = hasStacks ? await new StoredStacks().namesIn(context.urn, swarm.clusterId).catch(() => []) : [];
+  const own = hasStacks ? await new StoredStacks(state).namesIn(context.urn, swarm.clusterId).catch(() => []) : [];
   const foreign = foreignContents(contents, own);
   if (foreign.length > 0) throw serviceLossError(environment, foreign, action);
 }

@@ -34,12 +34,14 @@ import {
   getResolved,
 } from '../../run/inputs';
 import type { RunParts } from '../../run/run';
+import { checkForcedReplacement } from '../cluster/forced-replacement';
 import { changeMember } from './change';
 import { isLost, outputsOf, addressChangeError, withDefaults } from './decide';
 import { describeNode } from './describe';
 import type { Duplicates } from './duplicates';
 import { importNode } from './import';
 import { joinSwarm } from './join';
+import { assertNotOnlyManager } from './last-manager';
 import { readNode, isMember, readOutputs } from './observe';
 import type { NodeInputs, NodeOutputs } from './properties';
 import { Removals } from './removals';
@@ -51,7 +53,16 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
 
   constructor(
     private readonly run: RunParts<
-      'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'membership' | 'notices'
+      | 'access'
+      | 'checked'
+      | 'downNodes'
+      | 'environment'
+      | 'failures'
+      | 'firstContact'
+      | 'membership'
+      | 'notices'
+      | 'objects'
+      | 'state'
     >,
     private readonly duplicates: Duplicates,
     private readonly importer: Importer,
@@ -68,7 +79,6 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     }
     if (isPresent(name)) this.run.membership.declareActive(name, (availability ?? 'active') === 'active');
     if (isPresent(clusterId) && isPresent(managers)) this.run.access.knownManagers.declare(clusterId, managers);
-    if (isPresent(address)) this.run.checked.addResource(nodeAt(address), urn);
     const problems = [
       ...(isResolved(name) ? [...checkNodeName(name, 'name'), ...this.duplicates.check(urn, 'name', name)] : []),
       ...(isPresent(address)
@@ -94,6 +104,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     context?: DiffContext,
   ): Diff {
     this.run.checked.markAsUpdate();
+    if (news.clusterId === UNKNOWN) checkForcedReplacement(this.run, outputs.clusterId);
     const wanted = withDefaults(news);
     const identity = {
       ...valueDiff('clusterId', outputs.clusterId, news.clusterId, { replace: true }),
@@ -149,6 +160,10 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     };
   }
 
+  async warnInPreview(news: PreviewInputs<NodeInputs>, old: unknown, { urn }: OperationContext): Promise<void> {
+    if (!old) await assertNotOnlyManager(this.run, news, urn);
+  }
+
   async create(given: NodeInputs, context: OperationContext): Promise<{ id: string; outputs: NodeOutputs }> {
     const inputs = withLogins(given);
     await this.removals.waitForRemovalAt(inputs.address);
@@ -193,13 +208,17 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   }
 
   async delete({ inputs, ...old }: Existing<NodeInputs, NodeOutputs>, context: OperationContext): Promise<void> {
-    if (this.isRenamed(old.outputs, context.urn)) {
+    if (this.isRenamed(old.outputs)) {
       context.info(`${inputs.name} stays in the swarm: the machine was renamed`);
       return;
     }
     const nodeId = await this.resolveId(old.outputs.nodeId, withLogins(inputs), context);
     if (nodeId === undefined) return;
     await this.removals.leave({ ...old, inputs: withLogins(inputs), outputs: { ...old.outputs, nodeId } }, context);
+  }
+
+  objectOf({ clusterId, address }: PreviewInputs<NodeInputs>): unknown[] {
+    return [clusterId, typeof address === 'string' ? canonicalAddress(address) : undefined];
   }
 
   /** Returns the stored id; after a killed join, the id that the swarm has given, or undefined if it has given none. */
@@ -212,14 +231,10 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
 
   /**
    * Returns true if the machine stays a node under another name. If two machines swap their names, Pulumi replaces one
-   * node before the provider has seen the other, so this also compares the names from Preflight, which knows all
-   * machines.
+   * node before another resource has taken it over, but Preflight knows all machines.
    */
-  private isRenamed({ address, name }: NodeOutputs, urn: string): boolean {
-    const { run } = this;
-    return (
-      run.checked.belongsToOtherResource(nodeAt(address), urn) || (run.environment.machineAt(address) ?? name) !== name
-    );
+  private isRenamed({ address, name }: NodeOutputs): boolean {
+    return (this.run.environment.machineAt(address) ?? name) !== name;
   }
 }
 
@@ -228,11 +243,6 @@ function formerManagers({ inputs, outputs }: Omit<Existing<NodeInputs, NodeOutpu
   const { name, address, connection } = inputs;
   const { managers } = withLogins<Partial<NodeInputs>>(inputs);
   return managers ?? (outputs.role === 'manager' ? [{ name, address, connection }] : []);
-}
-
-/** Returns the id by which the resources of a run recognise a node. */
-function nodeAt(address: string): string {
-  return `node at ${address}`;
 }
 
 function oneOf(property: string, value: unknown, choices: unknown[]): CheckFailure[] {

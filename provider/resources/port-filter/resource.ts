@@ -1,5 +1,6 @@
 /** `swarm:index:PortFilter`: the firewall rules on one machine for ports that services publish. */
 import { isDeepStrictEqual } from 'node:util';
+import { EngineApi } from '../../../core/docker/engine-api';
 import { StepError } from '../../../core/errors';
 import { NO_RULES } from '../../../core/hosts/published-ports';
 import { portOrRange } from '../../../core/hosts/rules';
@@ -24,6 +25,7 @@ import {
   connectionFailures,
   getResolved,
   identityDiff,
+  machineOf,
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
@@ -185,7 +187,8 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const { name } = inputs;
     if (this.pending.has(name)) return;
     const successor = this.declared.get(name) as PortFilterInputs | undefined;
-    const isInUse = getResolved(this.run.environment.members)?.some((member) => member.name === name) ?? false;
+    const members = getResolved(this.run.environment.members) ?? [...this.run.checked.nodesSoFar.values()];
+    const isInUse = members.some((member) => member.name === name);
     const ssh = await connectForRefresh(this.run, successor ?? inputs, context);
     if (!ssh) {
       // No later run would remove the rules, so the delete has to fail if the machine stays in the environment.
@@ -196,10 +199,21 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
       // Each failed release leaves an old resource, so Pulumi may delete several filters of this machine at once.
       const mutex = this.run.access.mutexes.get(`port filter of ${name}`);
       await mutex.run(context.signal, () => this.installAlone(ssh, successor, context));
+    } else if (!isInUse && (await isInSwarm(ssh, context))) {
+      // Its node has `retainOnDelete`. Without the rules, the closed ports of the retained stacks would be open.
+      context.info('the machine is still in a swarm, so it keeps its rules for published ports');
     } else {
       const ids = new Set([inputs, { name, ...appliedOf(old) }].map(filterId));
       for (const id of ids) await run(ssh, inputs, filterRemoval('own', id), context);
     }
+  }
+
+  objectOf({ connection }: PreviewInputs<PortFilterInputs>): unknown[] {
+    return machineOf(connection);
+  }
+
+  hasSuccessor({ name }: PortFilterInputs): boolean {
+    return this.declared.has(name);
   }
 
   secretOutputs(): ReadonlySet<PropertyPath> {
@@ -300,6 +314,12 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
 function needsTransition(old: FilterSettings, wanted: FilterSettings): boolean {
   const isRemoved = (rule: unknown): boolean => !wanted.rules.allow.some((one) => isDeepStrictEqual(one, rule));
   return filterId(wanted) !== filterId(old) || old.rules.allow.some(isRemoved);
+}
+
+/** False if Docker doesn't answer: a failed first run may not have installed it. */
+async function isInSwarm(ssh: SshConnection, { signal }: OperationContext): Promise<boolean> {
+  const info = await new EngineApi(ssh).info({ signal }).catch(() => undefined);
+  return info !== undefined && ['active', 'locked'].includes(info.Swarm.LocalNodeState);
 }
 
 function appliedOf({ inputs: { rules, ports }, outputs }: ExistingFilter): FilterState {

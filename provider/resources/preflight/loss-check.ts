@@ -9,7 +9,7 @@ import { holdingsIn, ifLostForGood, unfinishedRestore } from '../../../core/swar
 import { findLoss } from '../../../operations/access/loss';
 import { NoManager } from '../../../operations/access/no-manager';
 import { type OperationContext } from '../../protocol/resource';
-import { type ExportedResource, exportState, readWithRetries } from '../../run/export-state';
+import { type ExportedResource } from '../../run/stored-state';
 import { type RunParts } from '../../run/run';
 import { type PreflightMachine } from './properties';
 
@@ -18,7 +18,7 @@ export class LossCheck {
   private isDone = false;
   private stored?: Promise<ExportedResource[]>;
 
-  constructor(private readonly run: RunParts<'access' | 'firstContact'>) {}
+  constructor(private readonly run: RunParts<'access' | 'firstContact' | 'state'>) {}
 
   /**
    * Costs one question to a manager as long as the swarm works.
@@ -64,7 +64,7 @@ export class LossCheck {
 
   /** Without the state, the guard of each stack still keeps its services from starting empty. */
   private resources({ urn }: OperationContext): Promise<ExportedResource[]> {
-    return (this.stored ??= readWithRetries(exportState, environmentOf(urn)).then(
+    return (this.stored ??= this.run.state.read(urn).then(
       (all) => {
         const { provider } = all.find((one) => one.urn === urn) ?? {};
         // A program may have several environments, each with its own provider.

@@ -22,7 +22,7 @@ import {
   type Resource,
   type WithUnknowns,
 } from '../../protocol/resource';
-import { assertNotImported, machineFailures, getResolved, toCheckFailure } from '../../run/inputs';
+import { assertNotImported, machineFailures, getResolved, sshAddressOf, toCheckFailure } from '../../run/inputs';
 import { PowerCheck } from '../../run/outages/power-check';
 import { type Run } from '../../run/run';
 import { membersAmong } from '../host/member';
@@ -53,7 +53,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   constructor(
     private readonly run: Pick<
       Run,
-      'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'images'
+      'access' | 'checked' | 'downNodes' | 'environment' | 'failures' | 'firstContact' | 'images' | 'state'
     >,
     private readonly power = new PowerCheck(run.access),
     private readonly loss = new LossCheck(run),
@@ -69,6 +69,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
       volumePolicies: getResolved(volumes),
     });
     this.run.firstContact.managers = managersAmong(known);
+    for (const address of sshAddressesOf(machines)) this.run.firstContact.sshAddresses.add(address);
     this.run.downNodes.managers = managersAmong(known);
     this.run.images.declare(known);
     return { failures: [...machineFailures(machines, 'machines'), ...addressFailures(machines)] };
@@ -289,6 +290,12 @@ function addressFailures(machines: PreviewInputs<PreflightInputs>['machines']): 
     const address = machine === UNKNOWN ? undefined : getResolved(machine.address);
     return address === undefined ? [] : checkAddress(address, `machines[${index}].address`).map(toCheckFailure);
   });
+}
+
+function sshAddressesOf(machines: PreviewInputs<PreflightInputs>['machines']): string[] {
+  if (machines === UNKNOWN) return [];
+  const known = machines.filter((machine) => machine !== UNKNOWN);
+  return known.map(({ connection }) => sshAddressOf(connection)).filter((address) => address !== undefined);
 }
 
 function managersAmong(machines: readonly PreflightMachine[]): PreflightMachine[] {

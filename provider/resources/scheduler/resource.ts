@@ -41,13 +41,9 @@ export interface SchedulerOutputs extends Checked {
 export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOutputs> {
   readonly token = 'swarm:index:Scheduler';
 
-  /** The timers in this run's program; none in a destroy. */
-  private readonly declared = new Set<string>();
-
   constructor(private readonly run: RunParts<'access' | 'downNodes' | 'failures' | 'notices'>) {}
 
   check({ connection, limits, stack, timeZones }: PreviewInputs<SchedulerInputs>): CheckResult {
-    this.declared.add(placeOf({ connection: getResolved(connection), stack: getResolved(stack) }));
     const zones = (getResolved(timeZones) ?? []).flatMap((zone) => timeZoneProblem(zone) ?? []);
     return {
       failures: [
@@ -105,12 +101,14 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
   }
 
   async delete({ inputs }: Existing<SchedulerInputs, SchedulerOutputs>, context: OperationContext): Promise<void> {
-    // After a rename, another resource has set up the same files.
-    if (this.declared.has(placeOf(inputs))) return;
     const consequence =
       'the timer for scheduled jobs was not removed; it starts jobs only while the machine is a manager';
     const ssh = await connectIfReachable(this.run, inputs, consequence, context);
     if (ssh) await runScripts(ssh, [noTimer(inputs.stack)], withDefaultLimits(inputs.limits).installSeconds, context);
+  }
+
+  objectOf({ connection, stack }: PreviewInputs<SchedulerInputs>): unknown[] {
+    return [...machineOf(connection), stack];
   }
 
   secretOutputs(): ReadonlySet<PropertyPath> {
@@ -131,10 +129,6 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
     await setUp(ssh, [timerPart(inputs)], withDefaultLimits(inputs.limits).installSeconds, context);
     return { name, installed: hashOf(stack) };
   }
-}
-
-function placeOf({ connection, stack }: Partial<SchedulerInputs>): string {
-  return JSON.stringify([machineOf(connection), stack]);
 }
 
 function hashOf(stack: string): string {

@@ -87,6 +87,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       | 'notices'
       | 'restored'
       | 'stacks'
+      | 'state'
     >,
     private readonly importer: Importer,
     private readonly renames = new RenameGuard(run),
@@ -100,7 +101,6 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const { urn } = context;
     const stillSecret = this.formerSecrets.among(inputs.variables, context);
     const secretPaths = new Set([...context.secretPaths, ...stillSecret]);
-    if (isResolved(inputs.name)) this.run.checked.addResource(idOf(inputs.name), urn);
     const { configs = {}, secrets = {}, managers } = inputs;
     const failures = [
       ...machineFailures(managers, 'managers'),
@@ -251,8 +251,6 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
 
   async delete(old: Existing<StackInputs, StackOutputs>, context: OperationContext): Promise<void> {
     const { id, inputs, outputs } = old;
-    // If the resource was renamed in the program, the new one manages the stack now.
-    if (this.run.checked.belongsToOtherResource(idOf(id), context.urn)) return;
     await this.run.handOver.track(id, async () => {
       this.deleted.push(old);
       if (outputs.isLost) return;
@@ -265,6 +263,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       );
       await removeStack(this.run, id, inputs, context);
     });
+  }
+
+  objectOf({ clusterId, name }: PreviewInputs<StackInputs>): unknown[] {
+    return [clusterId, name];
   }
 
   secretOutputs(
@@ -365,11 +367,6 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       throw new IncompleteError(name, { ...outputs, ...unfinished }, error as Error);
     }
   }
-}
-
-/** Returns the id by which the resources of a run recognise a stack. */
-function idOf(name: string): string {
-  return `stack ${name}`;
 }
 
 function newNameKey(): string {

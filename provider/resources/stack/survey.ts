@@ -34,7 +34,7 @@ export interface Surveyed {
 }
 
 interface Target {
-  run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'notices' | 'stacks'>;
+  run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'notices' | 'stacks' | 'state'>;
   swarm: SwarmTarget & Pick<Successor, 'claims' | 'round'>;
 }
 

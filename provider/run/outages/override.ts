@@ -1,18 +1,14 @@
 /** Environment variables that let one run continue without managers that can't be reached, or without volumes. */
+import { hasAgreed, withAgreement } from '../../../core/agreements';
 import { commandLine, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import { harmsText, type Harm } from '../../../core/swarm/takeover/harm';
 import { type OperationContext } from '../../protocol/resource';
 
-/** Set to the name of the environment, so that it can't apply to another one by accident. */
-const OVERRIDE = 'SWARM_ALLOW_QUORUM_LOSS';
-
-/** Set to the name of the environment to let nodes leave with the only copy of a volume. */
-export const VOLUME_OVERRIDE = 'SWARM_ALLOW_VOLUME_LOSS';
-
+/** Returns true if the user lets nodes leave with the only copy of a volume. */
 export function allowsVolumeLoss(urn: string): boolean {
-  return process.env[VOLUME_OVERRIDE] === environmentOf(urn);
+  return hasAgreed('SWARM_ALLOW_VOLUME_LOSS', environmentOf(urn));
 }
 
 /** Set by `make down` to the name of an environment whose machines are deleted too. */
@@ -25,7 +21,7 @@ export function areMachinesDeleted(urn: string): boolean {
 
 /** Returns true if the user allows this run to continue without the managers that can't be reached. */
 export function allowsLostManagers(urn: string): boolean {
-  return process.env[OVERRIDE] === environmentOf(urn);
+  return hasAgreed('SWARM_ALLOW_QUORUM_LOSS', environmentOf(urn));
 }
 
 /** Returns true if the user allows the loss of quorum, and logs a warning then. @param cause what would lose it */
@@ -41,7 +37,7 @@ export function allowsQuorumLoss(cause: string, { urn, warn }: Pick<OperationCon
  */
 export function overrideHint(urn: string): string {
   const environment = environmentOf(urn);
-  const command = `${OVERRIDE}=${environment} ${commandLine('up', environment)}`;
+  const command = withAgreement('SWARM_ALLOW_QUORUM_LOSS', environment, commandLine('up', environment));
   return `, or continue without them if they are permanently lost: ${command}`;
 }
 
@@ -50,13 +46,13 @@ const TAKEOVER = 'SWARM_ALLOW_TAKEOVER';
 
 /** Returns true if the user accepts what a takeover does. */
 export function allowsTakeover(urn: string): boolean {
-  return process.env[TAKEOVER] === environmentOf(urn);
+  return hasAgreed(TAKEOVER, environmentOf(urn));
 }
 
 /** Returns how to accept a takeover, as the end of a fix. */
 export function takeoverHint(urn: string): string {
   const environment = environmentOf(urn);
-  return `${TAKEOVER}=${environment} ${commandLine('up', environment)}`;
+  return withAgreement(TAKEOVER, environment, commandLine('up', environment));
 }
 
 /**

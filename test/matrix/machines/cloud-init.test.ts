@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import * as aws from '../../../components/machines/aws/machine';
 import * as virtualbox from '../../../components/machines/virtualbox/seed';
 import { KeyPairResource } from '../../../provider/resources/key-pair/resource';
+import { Run } from '../../../provider/run/run';
 import { describeWithVirtualBox } from '../../support/virtualbox';
 
 describeWithVirtualBox('cloud-init', (computer) => {
@@ -10,7 +11,7 @@ describeWithVirtualBox('cloud-init', (computer) => {
     fs.writeFileSync(computer.at('told'), text);
     return computer.inspect('cloud-init', 'schema', '--config-file', '/mnt/told', '--schema-type', type);
   };
-  const keyPair = async () => (await new KeyPairResource().create({ comment: 'node1' })).outputs;
+  const keyPair = async () => (await new KeyPairResource(new Run()).create({ comment: 'node1' }, { urn: '' })).outputs;
 
   it('accepts the user data of a machine on AWS', async () => {
     expect(check(aws.userData(await keyPair()))).toContain('Valid schema');

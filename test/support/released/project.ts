@@ -40,7 +40,7 @@ export class Project {
 
   /** @param stack name of the Pulumi stack */
   constructor(
-    readonly stack: string,
+    public stack: string,
     private readonly options: ProjectOptions = {},
   ) {
     const { root = projectRoot, program, isolated } = options;
@@ -78,6 +78,11 @@ export class Project {
     for (const [place, value] of Object.entries(secrets)) {
       await this.pulumi('config', 'set', '--secret', '--path', `swarm:environment.${place}`, value);
     }
+  }
+
+  async renameStack(name: string): Promise<void> {
+    await this.pulumi('stack', 'rename', name);
+    this.stack = name;
   }
 
   /** Runs an operation. @throws Error with Pulumi's output if it fails */

@@ -14,6 +14,7 @@ import {
 } from '../../../provider/protocol/resource';
 import { provider } from '../../../provider/provider';
 import { Run } from '../../../provider/run/run';
+import { StoredState } from '../../../provider/run/stored-state';
 import { DirectApi } from './docker/direct-api';
 import { type SimulatedNode } from './environment';
 import { type SimulatedMachine } from './machines/machine';
@@ -99,7 +100,7 @@ export class Deployment {
     const definition = provider(
       '0.0.0',
       () => Promise.resolve(importSource),
-      new Run(new MemoryAccess(this.simulation)),
+      new Run(new MemoryAccess(this.simulation), new StoredState(() => Promise.resolve([]))),
     );
     return this.apply(definition.resources, wanted).finally(() => definition.close?.());
   }

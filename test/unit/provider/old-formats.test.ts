@@ -2,7 +2,7 @@ import { SIGNATURE_KEY, type PropertyMap } from '../../../core/state/values';
 import { withStoredManagers } from '../../../provider/old-formats/missing-managers';
 import { StoredSwarms } from '../../../provider/old-formats/stored-swarms';
 import { type AnyResource, type OperationContext } from '../../../provider/protocol/resource';
-import { type ExportedResource } from '../../../provider/run/export-state';
+import { type ExportedResource } from '../../../provider/run/stored-state';
 
 const urn = 'urn:pulumi:home::swarm::swarm:index:Node::n9';
 const context = { urn } as OperationContext;
@@ -90,19 +90,10 @@ describe('a node that has stored no managers', () => {
     expect(await read(own)).toEqual({ id: 'id', inputs: own, outputs: own });
   });
 
-  it.each([
-    ['leaves the swarm when it is deleted', 'another id', 1],
-    ['stays in the swarm if a later version has stored it under another name', 'its id', 0],
-  ])('%s', async (_, nodeId, deletions) => {
+  it('gets them for its deletion', async () => {
     const remove = jest.fn();
-    const later = {
-      urn: '',
-      type: 'swarm:index:Node',
-      inputs: { managers: [] },
-      outputs: { clusterId: 'ours', nodeId },
-    };
-    const resource = withStoredManagers({ delete: remove } as unknown as AnyResource, stored(later));
-    await resource.delete({ id: 'id', inputs, outputs: { nodeId: 'its id' } }, context);
-    expect(remove).toHaveBeenCalledTimes(deletions);
+    const resource = withStoredManagers({ delete: remove } as unknown as AnyResource, stored(cluster([machine('n1')])));
+    await resource.delete({ id: 'id', inputs, outputs: {} }, context);
+    expect(remove.mock.calls).toMatchObject([[{ inputs: { managers: [machine('n1', { proxy })] } }, context]]);
   });
 });

@@ -1,4 +1,5 @@
 /** Tells the user what `init --from` has found, what it couldn't write down, and what to do before `up`. */
+import { takeFromHint } from '../../../../core/agreements';
 import { page, subcommandLine } from '../../../../core/command-line';
 import { looksSecret } from '../../../../core/compose/from-swarm/variables';
 import { isUserDefined } from '../../../../core/compose/swarm-spec';
@@ -9,7 +10,6 @@ import { blobOf, fingerprint } from '../../../../core/ssh/keys/host-key';
 import { markOf, type Owner, ownerName } from '../../../../core/swarm/owner';
 import { checkNodes } from '../../../../core/swarm/rules';
 import { stackOf } from '../../../../core/swarm/services/refusals';
-import { takeFromHint } from '../../../../operations/access/ownership';
 import type { FoundSwarm, Plan, PlannedNode } from './plan';
 import { isTakenOver } from './settings-text';
 

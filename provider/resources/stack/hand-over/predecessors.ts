@@ -15,13 +15,15 @@ import { StoredStacks } from '../state/stored-stacks';
 export type Successor = Pick<StackInputs, 'name'> & Partial<Pick<StackInputs, 'clusterId' | 'claims' | 'round'>>;
 
 export class Predecessors {
-  private readonly stored = new StoredStacks();
+  private readonly stored: StoredStacks;
 
   constructor(
     private readonly successor: Successor,
-    private readonly run: RunParts<'handOver' | 'stacks'>,
+    private readonly run: RunParts<'handOver' | 'stacks' | 'state'>,
     private readonly context: OperationContext,
-  ) {}
+  ) {
+    this.stored = new StoredStacks(run.state);
+  }
 
   /** Returns the services that have a port or volume of the successor, and have left the program. */
   async among(services: readonly ApiService[]): Promise<ApiService[]> {

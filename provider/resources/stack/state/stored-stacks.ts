@@ -4,22 +4,22 @@
  * deployed by hand.
  */
 import { stackEncoding } from '../../../../core/state/stack-encoding';
-import { environmentOf, isOfEnvironment, typeOf } from '../../../../core/state/urn';
+import { isOfEnvironment, typeOf } from '../../../../core/state/urn';
 import { outlineOf, type StackOutlines } from '../../../../core/swarm/volumes/outline';
-import { readWithRetries, exportState, type ExportedResource } from '../../../run/export-state';
+import { type ExportedResource, type StoredState } from '../../../run/stored-state';
 
 /** Reads the state at most once in a run. */
 export class StoredStacks {
   private resources?: Promise<ExportedResource[]>;
 
-  constructor(private readonly read = exportState) {}
+  constructor(private readonly state: Pick<StoredState, 'read'>) {}
 
   /**
    * Returns the swarm's stacks that would be among the `outlines` of the stack `urn` if the program still declared them.
    * @param round the input of the stack `urn`
    */
   async beside(urn: string, clusterId: string, round?: number): Promise<StackOutlines> {
-    const resources = await (this.resources ??= readWithRetries(this.read, environmentOf(urn)));
+    const resources = await (this.resources ??= this.state.read(urn));
     const stacks = resources.flatMap(({ urn: other, inputs = {} }) => {
       const { name, clusterId: swarm } = inputs;
       const [own, theirs] = [roundOf(urn, round), roundOf(other, inputs.round)];
@@ -32,7 +32,7 @@ export class StoredStacks {
 
   /** Returns the stacks with data whose swarm is gone. */
   async lost(urn: string): Promise<StackOutlines> {
-    const resources = await (this.resources ??= readWithRetries(this.read, environmentOf(urn)));
+    const resources = await (this.resources ??= this.state.read(urn));
     const stacks = resources.flatMap(({ type, inputs = {}, outputs }) =>
       type === 'swarm:index:Stack' && outputs?.isLost === true && typeof inputs.name === 'string'
         ? [[inputs.name, outlineOf(inputs.name, stackEncoding.decode(inputs).model)] as const]
@@ -43,7 +43,7 @@ export class StoredStacks {
 
   /** Returns the names of all stacks of a swarm. */
   async namesIn(urn: string, clusterId: string): Promise<string[]> {
-    const resources = await (this.resources ??= readWithRetries(this.read, environmentOf(urn)));
+    const resources = await (this.resources ??= this.state.read(urn));
     return resources.flatMap(({ type, inputs: { name, clusterId: swarm } = {} }) =>
       type === 'swarm:index:Stack' && swarm === clusterId && typeof name === 'string' ? name : [],
     );

@@ -100,7 +100,7 @@ class Trial {
       type: 'swarm:index:Stack',
       inputs: { name, clusterId: simulation.swarm.id },
     });
-    const stored = new StoredStacks(() => Promise.resolve(['app', 'watch'].map(stack)));
+    const stored = new StoredStacks({ read: () => Promise.resolve(['app', 'watch'].map(stack)) });
     return new ClusterResource(run, new Importer(() => Promise.resolve(importSource)), new Encryption(run, stored));
   }
 }

@@ -77,7 +77,7 @@ it('a stored stack only counts as removed for a stack whose list would have it',
     stack('late', component, 1),
   ];
   const all = [own, separate, late, stack('released', component), stack('bare', '')];
-  const stored = new StoredStacks(() => Promise.resolve(all));
+  const stored = new StoredStacks({ read: () => Promise.resolve(all) });
   const beside = async ({ urn, inputs }: typeof own): Promise<string[]> =>
     Object.keys(await stored.beside(urn, 'c', inputs.round));
   expect(await beside(own)).toEqual(['own', 'separate']);

@@ -4,6 +4,7 @@ import { readlink } from 'node:fs/promises';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
 import { exportArguments, type ExportedState, type StoredResource } from '../../core/state/exported';
+import { environmentOf, projectOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
 
 /** Limit for the export, which takes about a second for 1,000 nodes in a folder. */
@@ -35,4 +36,29 @@ export async function readWithRetries(read: typeof exportState, stack: string): 
       if (attempt === ATTEMPTS) throw error;
     }
   }
+}
+
+/** The state of the Pulumi stack that this run is for. */
+export class StoredState {
+  /** On Pulumi Cloud, a stack's short name would mean the user's default organization. */
+  private organization?: string;
+
+  constructor(private readonly exportOnce = exportState) {}
+
+  /** @param configuration of the provider */
+  configure(configuration: Record<string, string>): void {
+    this.organization = configuration['swarm:config:organization'];
+  }
+
+  /** @param urn of any resource of the stack */
+  read(urn: string): Promise<ExportedResource[]> {
+    const stack = environmentOf(urn);
+    const name = this.organization === undefined ? stack : `${this.organization}/${projectOf(urn)}/${stack}`;
+    return readWithRetries(this.exportOnce, name);
+  }
+}
+
+/** False for the old half of a replacement. */
+export function isCurrent(resource: ExportedResource): boolean {
+  return !resource.delete && !resource.pendingReplacement;
 }

@@ -1,0 +1,40 @@
+/** The environment variables by which a user allows one run what is otherwise refused. */
+import { quote } from './ssh/shell';
+
+/** Each is set to the name of the environment, so that it can't apply to another one by accident. */
+const AGREEMENTS = [
+  'SWARM_ALLOW_TAKEOVER',
+  'SWARM_ALLOW_QUORUM_LOSS',
+  'SWARM_ALLOW_VOLUME_LOSS',
+  'SWARM_ALLOW_EMPTY_VOLUMES',
+  'SWARM_ALLOW_SERVICE_LOSS',
+] as const;
+
+type Agreement = (typeof AGREEMENTS)[number];
+
+/** Set to the name of a swarm's owner, `project/environment`, to take the swarm from it. */
+const TAKE_FROM = 'SWARM_TAKE_FROM';
+
+export function hasAgreed(agreement: Agreement, environment: string): boolean {
+  return process.env[agreement] === environment;
+}
+
+/** Returns the owner that this run may take a swarm from; undefined if there is none. */
+export function ownerToTakeFrom(): string | undefined {
+  const owner = process.env[TAKE_FROM];
+  return owner === '' ? undefined : owner;
+}
+
+/** Returns the variable with which a run takes a swarm from this owner. */
+export function takeFromHint(owner: string): string {
+  return `${TAKE_FROM}=${/^[\w./-]+$/.test(owner) ? owner : quote(owner)}`;
+}
+
+/** Returns a command line with an agreement, and with those that this run has: without them, it would be refused earlier. */
+export function withAgreement(added: Agreement | { takeFrom: string }, environment: string, command: string): string {
+  const owner = typeof added === 'string' ? ownerToTakeFrom() : added.takeFrom;
+  const needed = AGREEMENTS.filter((agreement) => agreement === added || hasAgreed(agreement, environment));
+  const variables = needed.map((agreement) => `${agreement}=${environment}`);
+  if (owner !== undefined) variables.unshift(takeFromHint(owner));
+  return [...variables, command].join(' ');
+}

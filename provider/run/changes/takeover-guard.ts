@@ -1,0 +1,41 @@
+/** Keeps a deletion from removing what another resource has taken over (../managed-objects.ts). */
+import { type AnyResource } from '../../protocol/resource';
+import { objectOf, swarmObject } from '../managed-objects';
+import { type RunParts } from '../run';
+
+/** Wraps a resource. This comes before the other wrappers, as a deletion that removes nothing needs no machine. */
+export function withTakeoverGuard(
+  resource: AnyResource,
+  { objects, checked }: RunParts<'objects' | 'checked'>,
+): AnyResource {
+  if (!resource.objectOf) return resource;
+  return Object.assign(Object.create(resource) as AnyResource, {
+    check: (inputs, context) => {
+      objects.noteCheck(context.urn);
+      return resource.check(inputs, context);
+    },
+    diff: (old, news, context) => {
+      objects.declare(context.urn, objectOf(resource, news, old.outputs));
+      return resource.diff(old, news, context);
+    },
+    create: async (inputs, context) => {
+      // A creation that fails may have taken the object over too.
+      objects.declare(context.urn, objectOf(resource, inputs));
+      const created = await resource.create(inputs, context);
+      objects.declare(context.urn, objectOf(resource, inputs, created.outputs));
+      return created;
+    },
+    delete: async (old, context) => {
+      const object = objectOf(resource, old.inputs, old.outputs);
+      if (object === undefined || resource.hasSuccessor?.(old.inputs)) return resource.delete(old, context);
+      if ((await objects.release(resource, context.urn, object)) === 'keep') {
+        context.info('nothing is removed, as another resource manages it now');
+        return;
+      }
+      // The process for the old resources of a moved environment sees no program, and would act as in a destroy.
+      const { clusterId } = old.outputs;
+      if (typeof clusterId === 'string' && objects.declared.has(swarmObject(clusterId))) checked.markAsUpdate();
+      await resource.delete(old, context);
+    },
+  } satisfies Partial<AnyResource>);
+}

@@ -1,0 +1,79 @@
+/**
+ * Several resources can stand for one object, such as a stack or a node: after a rename or a new parent, Pulumi creates a
+ * resource that takes the object over, and deletes the old resource later. Only the last of them to be deleted removes it.
+ *
+ * A mark on the object couldn't decide that. If a move fails halfway and is taken back, Pulumi deletes the resource that has
+ * marked the object last, and lets the unchanged one write nothing.
+ */
+import { grouped } from '../../core/records';
+import { withoutConnectionLines } from '../../core/state/connection-encoding';
+import { type PropertyMap } from '../../core/state/values';
+import { type AnyResource } from '../protocol/resource';
+import { SharedSet } from '../protocol/shared-set';
+import { type ExportedResource, isCurrent, type StoredState } from './stored-state';
+
+type ResourceType = Pick<AnyResource, 'token' | 'objectOf'>;
+
+/** Knows which objects the resources of the program and of the state stand for, across the provider processes of a run. */
+export class ManagedObjects {
+  /** The objects that the program has. */
+  readonly declared = new SharedSet('objects');
+  /** URNs of the resources that this run has checked or deleted. What the state says of them is outdated. */
+  readonly handled = new SharedSet('resources');
+  private readonly objectsByUrn = new Map<string, string>();
+  private stored?: Promise<ExportedResource[]>;
+  /** The resources of the state by type, and then by their object. */
+  private readonly storedByObject = new Map<string, Map<string, ExportedResource[]>>();
+
+  constructor(private readonly state: Pick<StoredState, 'read'>) {}
+
+  /** Pulumi checks a resource again before it replaces it, so the resource gives up its object here. */
+  noteCheck(urn: string): void {
+    this.handled.add(urn);
+    const object = this.objectsByUrn.get(urn);
+    if (object !== undefined) this.declared.delete(object);
+    this.objectsByUrn.delete(urn);
+  }
+
+  /** Ignores an unchecked resource: Pulumi also compares resources that have left the program, if it replaces a dependency. */
+  declare(urn: string, object: string | undefined): void {
+    if (object === undefined || !this.handled.own.has(urn)) return;
+    this.objectsByUrn.set(urn, object);
+    this.declared.add(object);
+  }
+
+  /** Records the deletion of a resource. @returns whether its object is to be removed */
+  async release(type: ResourceType, urn: string, object: string): Promise<'remove' | 'keep'> {
+    if (this.declared.has(object)) return 'keep';
+    // With `--target`, only the state knows the other resources. A state that can't be exported must not block a destroy.
+    const stored = await (this.stored ??= this.state.read(urn).catch(() => []));
+    this.handled.add(urn);
+    const others = this.byObject(type, stored).get(object) ?? [];
+    const isStillManaged = this.declared.has(object) || others.some((other) => !this.handled.has(other.urn));
+    return isStillManaged ? 'keep' : 'remove';
+  }
+
+  private byObject(type: ResourceType, stored: ExportedResource[]): Map<string, ExportedResource[]> {
+    const known = this.storedByObject.get(type.token);
+    if (known) return known;
+    const resources = stored.filter((one) => one.type === type.token && isCurrent(one));
+    const byObject = grouped(
+      resources,
+      ({ inputs = {}, outputs }) => objectOf(type, withoutConnectionLines(inputs), outputs) ?? 'unknown',
+    );
+    this.storedByObject.set(type.token, byObject);
+    return byObject;
+  }
+}
+
+/** Returns the object of a resource; undefined while it is unknown. */
+export function objectOf(type: ResourceType, inputs: PropertyMap, outputs: PropertyMap = {}): string | undefined {
+  const parts = type.objectOf?.(inputs, outputs);
+  if (!parts?.every((part) => typeof part === 'string' || typeof part === 'number')) return undefined;
+  return JSON.stringify([type.token, ...parts]);
+}
+
+/** Returns the object of a Cluster. */
+export function swarmObject(clusterId: string): string {
+  return JSON.stringify(['swarm:index:Cluster', clusterId]);
+}
