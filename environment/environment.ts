@@ -15,7 +15,8 @@ import type { EnvironmentArgs } from './args';
 import { FORMER_PROVIDERS, withFormerNames } from './former-names';
 import { serveHttps } from './https';
 import { declareIntent } from './intent';
-import { withFormerStackName } from './renamed-stack';
+import { passProtectionDown } from './protection';
+import { aliasFormerStackName } from './renamed-stack';
 
 /** The outputs of an environment in one object; see the properties of {@link Environment}. */
 export interface EnvironmentOutputs {
@@ -69,7 +70,12 @@ export class Environment extends pulumi.ComponentResource {
     const { namePrefix = isNamed ? `${name}-` : '', ...options } = (isNamed ? last : first) ?? {};
     // With one type for both, the former names of prefixed resources would be the current ones of an unprefixed environment.
     const type = namePrefix === '' ? 'swarm:index:Environment' : 'swarm:index:NamedEnvironment';
-    super(type, name, {}, withFormerStackName(environment, options));
+    const transformations = [
+      ...(options.transformations ?? []),
+      aliasFormerStackName(environment),
+      passProtectionDown(),
+    ];
+    super(type, name, {}, { ...options, transformations });
     const aliases = !isNamed && login ? [...FORMER_PROVIDERS] : [];
     const provider = new Provider(resourceName('swarm', { namePrefix }), { login }, { parent: this, aliases });
     const child = { ...withFormerNames(this, namePrefix), provider };

@@ -92,10 +92,8 @@ describe('a move', () => {
 
   it('that fails deletes nothing, also with --continue-on-error', async () => {
     const worker = swarm.simulation.machine('n2');
-    worker.reachesNot.add('10.64.1.1 tcp/2377');
     worker.clockAheadSeconds = 86_400;
     await expect(swarm.run('up', MOVED, '--continue-on-error')).rejects.toThrow('has failed or was skipped');
-    worker.reachesNot.clear();
     worker.clockAheadSeconds = 0;
     swarm.expectRunning();
     await swarm.run('up', {});

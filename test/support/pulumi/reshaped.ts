@@ -89,7 +89,7 @@ export class Reshaped {
       db: {
         image: 'db:1',
         volumes: ['data:/data'],
-        deploy: { ...QUICK, placement: { constraints: ['node.role == worker'] } },
+        deploy: { ...QUICK, placement: { constraints: machines > 1 ? ['node.role == worker'] : [] } },
       },
       report: { image: 'report:1', deploy: { mode: 'replicated-job' } },
     };

@@ -4,9 +4,12 @@ import { importSource } from '../../../environment/import-source';
 import { type ProviderDefinition } from '../../../provider/protocol/definition';
 import { provider } from '../../../provider/provider';
 import { Run } from '../../../provider/run/run';
+import { StoredState } from '../../../provider/run/stored-state';
 import { MemoryAccess } from '../../support/simulation/in-process';
 import { Simulation } from '../../support/simulation/simulation';
 import { contextOf, FakeSwarm } from '../../support/provider/swarm';
+
+const noState = new StoredState(() => Promise.resolve([]));
 
 describe('a refresh of a swarm of which no manager answers', () => {
   const context = contextOf('dev');
@@ -21,7 +24,7 @@ describe('a refresh of a swarm of which no manager answers', () => {
 
   beforeEach(() => {
     context.said.length = 0;
-    ({ resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(swarm.access)));
+    ({ resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(swarm.access, noState)));
   });
 
   it('shows the stacks in their last known state and as unchecked, and says why', async () => {
@@ -57,7 +60,7 @@ describe('a refresh of a swarm of which no manager answers', () => {
 describe('a refresh of a swarm whose machines are off', () => {
   const context = contextOf('dev');
   const swarm = new FakeSwarm({ node1: 'unreachable', node2: 'unreachable' });
-  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(swarm.access));
+  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(swarm.access, noState));
   const managers = swarm.managers as unknown as PropertyMap[];
   const machines = managers.map((manager) => ({ ...manager, role: 'manager' }));
   const inputsOf = (token: string): PropertyMap =>
@@ -98,7 +101,7 @@ describe('a refresh of a swarm whose machines are off', () => {
 describe('a removal from a swarm of which no manager answers', () => {
   const context = contextOf('dev');
   const swarm = new FakeSwarm({ node1: 'unreachable' });
-  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(swarm.access));
+  const { resources } = provider('0.0.0', () => Promise.resolve(importSource), new Run(swarm.access, noState));
   const stack = resources.find(({ token }) => token === 'swarm:index:Stack');
   const managers = swarm.managers as unknown as PropertyMap[];
   const inputs = { name: 'web', clusterId: 'ours', managers, limits: { quorumSeconds: 0 } };
@@ -131,7 +134,7 @@ describe('a removal from a swarm of which no manager answers', () => {
       address,
       connection: { host: address, privateKey: 'k' },
     }));
-    const resource = provider('0.0.0', () => Promise.resolve(importSource), new Run(access)).resources.find(
+    const resource = provider('0.0.0', () => Promise.resolve(importSource), new Run(access, noState)).resources.find(
       ({ token }) => token === stack?.token,
     );
     process.env.SWARM_MACHINES_GO = 'dev';

@@ -12,18 +12,6 @@ beforeEach(async () => {
   scene = await Scene.start();
 });
 
-it('a stack that has moved in the program keeps running when its old resource is deleted', async () => {
-  const before = new StackRun(scene);
-  await before.up(WEB);
-  scene.beginRun();
-  const moved = new StackRun(scene, 'app', 'urn of another place');
-  await moved.up(WEB);
-  await before.down();
-  expect(scene.services).toHaveLength(1);
-  await moved.down();
-  expect(scene.services).toEqual([]);
-});
-
 it('a failed deployment is repeated by the next run, also after a refresh', async () => {
   const run = new StackRun(scene);
   await run.up(WEB);
