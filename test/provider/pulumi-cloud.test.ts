@@ -5,6 +5,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { createInterface } from 'node:readline';
+import { stringify } from 'yaml';
 import { needs } from '../support/needs';
 import { projectRoot } from '../support/plugin';
 import { SECRETS_PROVIDER } from '../support/pulumi/secrets-keeper';
@@ -107,6 +108,28 @@ describe('a project that has no passphrase, as released versions began it in Pul
     expect(read(FILE)).toBe(before);
     expect(JSON.parse(run('pulumi stack ls --json', { PULUMI_ACCESS_TOKEN: 'acme,bob,cleo' }))).toHaveLength(1);
   });
+});
+
+it('the provider reads the state of the stack’s organization, which need not be the default one', () => {
+  const member = { PULUMI_ACCESS_TOKEN: 'bob,acme' };
+  const project = path.basename(folder);
+  const plugins = { providers: [{ name: 'swarm', path: path.join(projectRoot, 'provider') }] };
+  const runtime = { name: 'nodejs', options: { typescript: false } };
+  write('Pulumi.yaml', stringify({ name: project, runtime, plugins }));
+  write('index.js', `require(${JSON.stringify(path.join(projectRoot, 'program.js'))});`);
+  fs.symlinkSync(path.join(projectRoot, 'node_modules'), path.join(folder, 'node_modules'));
+  write(
+    FILE,
+    `${SETTINGS}    ssh: { privateKeyFile: absent }\n    nodes: [{ name: n1, role: manager, address: 192.0.2.1 }]\n`,
+  );
+  for (const organization of ['bob', 'acme']) run(`pulumi stack init ${organization}/home`, member);
+  // Only this state shows that the stack was renamed.
+  const type = 'swarm:index:Cluster';
+  const resources = [{ urn: `urn:pulumi:home::${project}::${type}::old`, type, outputs: { owner: `${project}/old` } }];
+  const state = JSON.parse(run('pulumi stack export --stack acme/home', member)) as { deployment: object };
+  const renamed = { ...state, deployment: { ...state.deployment, resources } };
+  run('pulumi stack import --stack acme/home', member, JSON.stringify(renamed));
+  expect(() => run('pulumi preview --stack acme/home', member)).toThrow('old was renamed to home');
 });
 
 it('the values of a project with a passphrase outlive down, and the loss of the stack', () => {

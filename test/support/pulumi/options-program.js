@@ -15,4 +15,5 @@ const environment =
   name === undefined
     ? new Environment(options)
     : new Environment(name, JSON.parse(pulumi.runtime.getConfig('swarm:environment')), options);
+Object.assign(exports, environment.outputs);
 exports.rootCertificate = environment.access.https?.rootCertificate;

@@ -63,3 +63,14 @@ it('a deleted resource is created again only from inputs that this run has check
   progress.checked(urn('n1'), true);
   await expect(progress.change(urn('n1'), true, succeeding)).resolves.toBeUndefined();
 });
+
+it('a process that has only old resources deletes none while their successors in another process are unfinished', async () => {
+  const [moved, former, beside] = [new Progress(), new Progress(), new Progress()];
+  for (const { unfinished } of [moved, former, beside]) unfinished.open(process.pid);
+  moved.checked(urn('successor'), true);
+  beside.checked(urn('of another environment'), false);
+  expect([mayDelete(former, 'old'), mayDelete(beside, 'old')]).toEqual([false, true]);
+  await moved.change(urn('successor'), true, succeeding);
+  expect(mayDelete(former, 'old')).toBe(true);
+  for (const { unfinished } of [moved, former, beside]) unfinished.close();
+});
