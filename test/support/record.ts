@@ -33,6 +33,8 @@ export interface Registration {
   /** Resources whose replacement also replaces this one, sorted. */
   replacedWith?: string[];
   deletedBeforeReplaced?: boolean;
+  protect?: true;
+  retainOnDelete?: true;
   /** Inputs whose changes are ignored. */
   ignoreChanges?: string[];
 }
@@ -125,6 +127,8 @@ function readRequest(request: RegisterResourceRequest): Registration {
     ...(request.getDeletedwith() ? { deletedWith: shortName(request.getDeletedwith()) } : {}),
     ...(request.getReplaceWithList().length > 0 ? { replacedWith: shortNames(request.getReplaceWithList()) } : {}),
     ...(request.getDeletebeforereplace() ? { deletedBeforeReplaced: true } : {}),
+    ...(request.getProtect() ? { protect: true } : {}),
+    ...(request.getRetainondelete() ? { retainOnDelete: true } : {}),
     ...(request.getIgnorechangesList().length > 0 ? { ignoreChanges: request.getIgnorechangesList() } : {}),
   };
 }

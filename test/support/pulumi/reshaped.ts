@@ -100,7 +100,7 @@ export class Reshaped {
       ssh: { privateKeyFile: key.path },
       nodes: lan.machines
         .slice(0, machines)
-        .map(({ hostKey: _, ...machine }, index) => ({ ...machine, role: index === 0 ? 'manager' : 'worker' })),
+        .map(({ hostKey: _hostKey, ...machine }, index) => ({ ...machine, role: index === 0 ? 'manager' : 'worker' })),
       cluster,
       hosts: { sshKeys: ['root'], firewall: { publishedPorts: 'closed', allow: [{ port }] } },
       volumes: { default: 'pinned' },
