@@ -15,7 +15,7 @@ import type { EnvironmentArgs } from './args';
 import { FORMER_PROVIDERS, withFormerNames } from './former-names';
 import { serveHttps } from './https';
 import { declareIntent } from './intent';
-import { passProtectionDown } from './protection';
+import { keepLoadBalancer, passProtectionDown } from './protection';
 import { aliasFormerStackName } from './renamed-stack';
 
 /** The outputs of an environment in one object; see the properties of {@link Environment}. */
@@ -74,6 +74,7 @@ export class Environment extends pulumi.ComponentResource {
       ...(options.transformations ?? []),
       aliasFormerStackName(environment),
       passProtectionDown(),
+      keepLoadBalancer(),
     ];
     super(type, name, {}, { ...options, transformations });
     const aliases = !isNamed && login ? [...FORMER_PROVIDERS] : [];

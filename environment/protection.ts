@@ -7,16 +7,32 @@ import * as pulumi from '@pulumi/pulumi';
 
 type Protection = Pick<pulumi.ResourceOptions, 'protect' | 'retainOnDelete'>;
 
+/** The components that are named after the environment, or have children that opt out. Their other children keep them. */
+const GROUPS = /^swarm:(index:(Named)?Environment|swarm:Swarm|hosts:Host|stacks:ComposeStack|machines:Aws\w*)$/;
+
 /** Returns a transformation for an environment and all below it. */
 export function passProtectionDown(): pulumi.ResourceTransformation {
   const byComponent = new Map<pulumi.Resource | undefined, Protection>();
   return ({ resource, type, props, opts }) => {
     const inherited = byComponent.get(opts.parent) ?? {};
     const { protect = inherited.protect, retainOnDelete = inherited.retainOnDelete, ...others } = opts;
-    const isOwnComponent = type.startsWith('swarm:') && resource instanceof pulumi.ComponentResource;
-    if (!isOwnComponent) return { props, opts: { ...others, protect, retainOnDelete } };
+    if (!GROUPS.test(type)) return { props, opts: { ...others, protect, retainOnDelete } };
     byComponent.set(resource, { protect, retainOnDelete });
     return { props, opts: { ...others, protect: onlyFalse(protect), retainOnDelete: onlyFalse(retainOnDelete) } };
+  };
+}
+
+/**
+ * Returns a transformation that lets protected stacks depend on the parts of a load balancer. These can't be protected, as they
+ * go with their port, and even a refused destroy deletes all that no protected resource needs.
+ */
+export function keepLoadBalancer(): pulumi.ResourceTransformation {
+  const parts: pulumi.Resource[] = [];
+  return ({ resource, type, props, opts }) => {
+    if (type.startsWith('aws:lb/')) parts.push(resource);
+    if (type !== 'swarm:index:Stack' || opts.protect !== true) return undefined;
+    const { dependsOn } = pulumi.mergeOptions({ dependsOn: opts.dependsOn }, { dependsOn: [...parts] });
+    return { props, opts: { ...opts, dependsOn } };
   };
 }
 

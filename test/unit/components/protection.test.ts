@@ -38,3 +38,11 @@ describe.each(['protect', 'retainOnDelete'] as const)('%s', (option) => {
     expect(options).toEqual([true, undefined, true]);
   });
 });
+
+it('a protected stack needs all that goes with its port, so that no destroy deletes it', async () => {
+  const recording = await record(() => new Environment('shop', onAws(8081), { protect: true }));
+  const needed = recording.registrations.filter(({ protect }) => protect).flatMap(({ dependsOn }) => dependsOn);
+  const ofPort = recording.ids.filter((id) => id.includes('8081'));
+  expect(ofPort).toHaveLength(6);
+  expect(needed).toEqual(expect.arrayContaining(ofPort));
+});
