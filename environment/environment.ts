@@ -16,7 +16,7 @@ import { FORMER_PROVIDERS, withFormerNames } from './former-names';
 import { serveHttps } from './https';
 import { declareIntent } from './intent';
 import { keepLoadBalancer, passProtectionDown } from './protection';
-import { aliasFormerStackName } from './renamed-stack';
+import { followRenames } from './renames';
 
 /** The outputs of an environment in one object; see the properties of {@link Environment}. */
 export interface EnvironmentOutputs {
@@ -72,7 +72,7 @@ export class Environment extends pulumi.ComponentResource {
     const type = namePrefix === '' ? 'swarm:index:Environment' : 'swarm:index:NamedEnvironment';
     const transformations = [
       ...(options.transformations ?? []),
-      aliasFormerStackName(environment),
+      followRenames(environment, options),
       passProtectionDown(),
       keepLoadBalancer(),
     ];

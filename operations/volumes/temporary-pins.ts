@@ -17,6 +17,7 @@ import {
   mayBeRescheduled,
   type StatefulService,
   statefulServices,
+  statefulServices,
 } from '../../core/swarm/volumes/location';
 import {
   hasReplicaLimit,
@@ -118,19 +119,24 @@ export function pinLabelsOf(services: readonly StatefulService[]): LabelledNodes
  * Unpins the services that run on their nodes again. The others stay pinned, which loses nothing: their next
  * deployment unpins them.
  * @param waitSeconds time for services to start. Default: none
+ * @param awaited ids of services that stay pinned, but get that time too. Default: none
  */
 export async function removeTemporaryPins(
   onManager: RunOnManager,
   isSelected: Selection,
   context: Context,
   waitSeconds = 0,
+  awaited: readonly string[] = [],
 ): Promise<void> {
   const deadline = Date.now() + waitSeconds * 1000;
   const wait = { step: 'services to run with their volumes', intervalMs: 500 };
   const running = await pollUntilDone(wait, context, async (): Promise<Observation<StatefulService[]>> => {
     const snapshot = await readSwarm(onManager, context);
     const due = servicesNeedingPins(snapshot).filter(isSelected).filter(mayBeUnpinned);
-    const starting = due.filter(
+    const pinned = statefulServices(snapshot).filter(
+      ({ service, nodes }) => awaited.includes(service.ID) && nodes.every(takesTasks),
+    );
+    const starting = [...due, ...pinned].filter(
       ({ service }) => !judgeConvergence([service], snapshot.tasks, snapshot.nodes).converged,
     );
     if (starting.length === 0 || Date.now() >= deadline) return { done: due.filter((one) => !starting.includes(one)) };

@@ -1,28 +1,59 @@
-/** Recognises `pulumi stack rename` in a preview, which would otherwise announce a new swarm. */
+/** Explains renames and moves in a preview, in which Pulumi announces a new swarm. */
 import { ownerToTakeFrom, withAgreement } from '../../../core/agreements';
-import { commandLine } from '../../../core/command-line';
+import { commandLine, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import { environmentOf, nameOf } from '../../../core/state/urn';
-import { type StoredState } from '../../run/stored-state';
+import { environmentOf, nameOf, ownerOf } from '../../../core/state/urn';
+import { ownerName } from '../../../core/swarm/owner';
+import { type OperationContext } from '../../protocol/resource';
+import { type RunParts } from '../../run/run';
+import { onSameMachines } from '../../run/stored-environment';
+import { type ExportedResource } from '../../run/stored-state';
 
-/**
- * @param urn of a new Cluster
- * @throws Error if it is named after the Pulumi stack, and the state has the swarm under the stack's former name
- */
-export async function assertNotRenamed(state: StoredState, urn: string): Promise<void> {
+/** Looks for the predecessor of a new Cluster in the state. @throws Error if the Pulumi stack was renamed */
+export async function explainNewCluster(
+  run: RunParts<'firstContact' | 'state'>,
+  { urn, warn }: OperationContext,
+): Promise<void> {
+  // The real run doesn't need the state: it asks the swarm.
+  const stored = await run.state.read(urn).catch(() => []);
+  assertNotRenamed(stored, urn);
+  if (!onSameMachines(run, stored).some((one) => isCluster(one) && one.urn !== urn)) return;
+  warn(
+    withFix(
+      'the state has this swarm under another name or parent: `up` takes it over with its stacks and their data, ' +
+        'and restarts the services that have secrets',
+      `to change nothing, give the environment an alias (${page('library.md')}, "Options and names")`,
+    ),
+  );
+}
+
+/** Warns if a Cluster has kept its own name through a rename of its Pulumi stack. @param owner as the state has it */
+export function warnOfFormerOwner(owner: string | undefined, { urn, warn }: OperationContext): void {
+  if (owner === undefined || owner === ownerName(ownerOf(urn)) || ownerToTakeFrom() !== undefined) return;
+  warn(withFix(`\`up\` will be refused, as the swarm still belongs to ${owner}`, finishingFix(owner, urn)));
+}
+
+/** @throws Error if the Cluster is named after the Pulumi stack, and the state has it under the stack's former name */
+function assertNotRenamed(stored: readonly ExportedResource[], urn: string): void {
   const environment = environmentOf(urn);
   if (nameOf(urn) !== environment || ownerToTakeFrom() !== undefined) return;
-  // Without the state, the real run finds the former name in the swarm.
-  const stored = await state.read(urn).catch(() => []);
-  for (const cluster of stored.filter(({ type }) => type === 'swarm:index:Cluster')) {
+  for (const cluster of stored.filter(isCluster)) {
     const former = nameOf(cluster.urn);
     const { owner, clusterId } = cluster.outputs ?? {};
     if (former === environment || typeof owner !== 'string' || !owner.endsWith(`/${former}`)) continue;
-    const command = withAgreement({ takeFrom: owner }, environment, commandLine('up', environment));
     const hasMadeMachines = stored.some(({ inputs = {} }) => inputs.clusterId === clusterId && inputs.isMade === true);
     const fix = hasMadeMachines
       ? `its machines are named after it, and would be replaced with all their data; go back: pulumi stack rename ${former} --stack ${environment}`
-      : `finish the rename: ${command}`;
+      : finishingFix(owner, urn);
     throw new Error(withFix(`${former} was renamed to ${environment}, but its swarm still belongs to ${owner}`, fix));
   }
+}
+
+function finishingFix(owner: string, urn: string): string {
+  const environment = environmentOf(urn);
+  return `finish the rename: ${withAgreement({ takeFrom: owner }, environment, commandLine('up', environment))}`;
+}
+
+function isCluster({ type }: ExportedResource): boolean {
+  return type === 'swarm:index:Cluster';
 }

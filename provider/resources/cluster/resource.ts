@@ -67,7 +67,7 @@ import { warnOfMtu } from './mtu';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 import { ensureQuorum } from './recovery';
 import { removeSwarm } from './remove';
-import { assertNotRenamed } from './renamed';
+import { explainNewCluster, warnOfFormerOwner } from './renamed';
 import { expectedSpec, settingsToApply, swarmSpec } from './spec';
 
 /** A swarm. The id of the resource is that of the swarm. */
@@ -136,8 +136,9 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     context: OperationContext,
   ): Promise<void> {
     this.run.membership.checkedClusters.delete(context.urn);
-    if (old) await this.encryption.announce(old, news.encryptNetworks, context);
-    else await assertNotRenamed(this.run.state, context.urn);
+    if (!old) return explainNewCluster(this.run, context);
+    warnOfFormerOwner(old.outputs.owner, context);
+    await this.encryption.announce(old, news.encryptNetworks, context);
   }
 
   preview(

@@ -1,10 +1,9 @@
 /** An authority's key exists only in the state, so a resource with a new name or parent can't take it over. */
 import { page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import { withoutConnectionLines } from '../../../core/state/connection-encoding';
-import { sshAddressOf } from '../../run/inputs';
 import { allowsTakeover, takeoverHint } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
+import { onSameMachines } from '../../run/stored-environment';
 
 /**
  * @param urn of a new authority
@@ -13,14 +12,7 @@ import { type RunParts } from '../../run/run';
 export async function assertNoFormerAuthority(run: RunParts<'firstContact' | 'state'>, urn: string): Promise<void> {
   if (run.firstContact.sshAddresses.size === 0 || allowsTakeover(urn)) return;
   const stored = await run.state.read(urn).catch(() => []);
-  // Each environment has a provider of its own.
-  const providers = new Set<string | undefined>();
-  for (const { type, inputs = {}, provider } of stored) {
-    if (type !== 'swarm:index:Node') continue;
-    const address = sshAddressOf(withoutConnectionLines(inputs).connection);
-    if (address !== undefined && run.firstContact.sshAddresses.has(address)) providers.add(provider);
-  }
-  const authorities = stored.filter(({ inputs, provider }) => inputs?.use === 'authority' && providers.has(provider));
+  const authorities = onSameMachines(run, stored).filter(({ inputs }) => inputs?.use === 'authority');
   if (authorities.every((authority) => authority.urn === urn)) return;
   throw new Error(
     withFix(

@@ -100,7 +100,8 @@ export async function prepareDeparture(
 }
 
 /**
- * Labels a machine that has joined again for the services that were pinned to it, if it still has their volumes.
+ * Labels a machine that has joined again for the services that were pinned to it, if it still has their volumes, and
+ * waits for them.
  * @param found names of the volumes on the machine
  */
 export async function restorePins(
@@ -113,7 +114,7 @@ export async function restorePins(
   if (found.size === 0) return;
   const onManager: RunOnManager = (work) => access.onManager(inputs, context, work);
   const wait = withDefaultLimits(inputs.limits).readySeconds;
-  await access.mutexes.get(VOLUME_LABELS).run(context.signal, async () => {
+  const pinned = await access.mutexes.get(VOLUME_LABELS).run(context.signal, async () => {
     const snapshot = await readSwarm(onManager, context);
     const joined = snapshot.nodes.filter(({ ID }) => ID === nodeId);
     const isJoined = (name: string): boolean => joined.some((node) => isNamed(node, { name }));
@@ -128,6 +129,7 @@ export async function restorePins(
         .map((volume): [string, ApiNode[]] => [liveLabel(volume), nodes]),
     );
     await labelNodes(onManager, new Map([...pinLabelsOf(returning), ...live]), context);
+    return returning.filter(({ service }) => pinOf(service.Spec)?.kind === 'pinned').map(({ service }) => service.ID);
   });
-  await removeTemporaryPins(onManager, withDataOn(nodeId), context, wait);
+  await removeTemporaryPins(onManager, withDataOn(nodeId), context, wait, pinned);
 }

@@ -67,6 +67,22 @@ describe('an environment', () => {
   );
 });
 
+describe('a protected environment with a name of its own', () => {
+  const swarm = new Reshaped({ name: 'home', protect: true });
+  const renamed = { name: 'work', protect: true, aliases: [{ name: 'home' }] };
+
+  it('keeps all its resources when it is renamed with an alias', async () => {
+    const { changes } = await swarm.run('up', renamed);
+    expect(changes.filter((change) => !change.startsWith('update '))).toEqual([]);
+    swarm.expectRunning();
+  });
+
+  it('learns from the preview how to finish a rename of the Pulumi stack', async () => {
+    await swarm.project.renameStack('live');
+    expect((await swarm.run('preview', renamed)).text).toContain('finish the rename: SWARM_TAKE_FROM=swarm/prod ');
+  });
+});
+
 describe('a move', () => {
   const swarm = new Reshaped();
   /** Leaves the old and the new resources in the state. */
@@ -75,6 +91,10 @@ describe('a move', () => {
     expect(changes).toContain('create swarm:index:Stack app');
     expect(changes).not.toContain('delete swarm:index:Stack app');
   };
+
+  it('is explained by the preview', async () => {
+    expect((await swarm.run('preview', MOVED)).text).toContain('the state has this swarm under another name or parent');
+  });
 
   it('can be taken back halfway', async () => {
     await begin();

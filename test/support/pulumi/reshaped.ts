@@ -14,6 +14,7 @@ export interface Shape {
   namePrefix?: string;
   hasParent?: boolean;
   hasAlias?: boolean;
+  aliases?: { name: string }[];
   createsFirst?: boolean;
   protect?: boolean;
   retainOnDelete?: boolean;

@@ -100,6 +100,15 @@ describe.each([
     expect([await app.setWorkers({ n4: {}, n5: {} }), app.runsOn()]).toEqual(['', ['n4']]);
   });
 
+  it('has joined again only once its service runs', async () => {
+    app.services.db = database({}, { healthcheck: { test: ['CMD', 'ready'] } });
+    await app.up(policies);
+    process.env.SWARM_ALLOW_VOLUME_LOSS = 'test';
+    expect(await app.setWorkers({ n5: {} })).toBe('');
+    app.scene.simulation.swarm.workload.setUpTimes.set('db:1', 20_000);
+    expect([await app.setWorkers({ n4: {}, n5: {} }), app.runsOn()]).toEqual(['', ['n4']]);
+  });
+
   it('is not replaced by a reinstalled machine of its name; on request, its service waits', async () => {
     app.services.db = database(on('node.hostname == n4'));
     await app.up(policies);
