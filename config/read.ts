@@ -10,8 +10,9 @@ import { addressWarnings } from './addresses';
 import { backupProblems, backupSettings } from './backup';
 import { checkpointWarnings } from './checkpoints';
 import type { Environment, NodeSettings } from './environment';
+import { addedVariables, misplacedSecrets } from './esc';
 import { withDatesAsWritten } from './file/dates';
-import { addedVariables, asMissingSecret, encryptedPaths, encryptedProblems, missingSecret } from './file/encrypted';
+import { asMissingSecret, encryptedPaths, encryptedProblems, missingSecret } from './file/encrypted';
 import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from './file/environment-file';
 import { neededNames } from './file/names';
 import { withHomeFolder } from './file/paths';
@@ -65,8 +66,11 @@ export function readEnvironment(
   { name, file, fileText, value, isArguments }: EnvironmentSource,
   check?: Check,
 ): Environment {
-  const onDisk = fileText === undefined ? undefined : environmentOnDisk(file, fileText);
+  const parsed = fileText === undefined ? {} : parseFile(file, fileText);
+  const onDisk = environmentIn(parsed);
   const added = fileText === undefined ? [] : addedVariables(value, onDisk);
+  // Under `environment`, a file imports environments of Pulumi ESC.
+  if (parsed.environment !== undefined) added.push(...misplacedSecrets(value, onDisk));
   const encrypted = fileText === undefined && !isArguments ? undefined : [...encryptedPaths(onDisk), ...added];
   const settings = withSharedFiles(file, withDatesAsWritten(value, onDisk));
   const given = settings.value;
@@ -213,9 +217,9 @@ function withSharedFiles(file: string, value: unknown): MergedSettings {
   }
 }
 
-function environmentOnDisk(file: string, fileText: string): unknown {
+function parseFile(file: string, fileText: string): Record<string, unknown> {
   try {
-    return environmentIn(parseEnvironmentFile(fileText));
+    return parseEnvironmentFile(fileText);
   } catch (error) {
     if (error instanceof EnvironmentFileError) throw new EnvironmentError([`${file}: ${error.message}`]);
     throw error;

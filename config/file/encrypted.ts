@@ -2,7 +2,7 @@ import { withFix } from '../../core/errors';
 import type { Problem } from '../../core/problem';
 import { backup } from '../../core/settings/backup';
 import type { Properties } from '../../core/settings/definition';
-import { placesOf, valueAt, type Keys } from './edit';
+import { placesOf, type Keys } from './edit';
 import { isEncrypted } from './environment-file';
 import { pathText } from './places';
 import { keysOfSecret, secretSetLine } from './secret-names';
@@ -17,19 +17,6 @@ const SECRETS_OF_BACKUPS = Object.keys(backup.inputs).filter((name) => (backup.i
  */
 export function encryptedPaths(value: unknown): Keys[] {
   return placesOf(value, isEncrypted);
-}
-
-/**
- * Lists the variables of stacks that Pulumi has added to those of the file, as it does from an ESC environment (pulumi,
- * pkg/workspace/config.go, mergeConfig). Any of them may be a secret there.
- * @param given the value that Pulumi passes
- * @param written the same value as it stands in the file
- */
-export function addedVariables(given: unknown, written: unknown): Keys[] {
-  const namesAt = (keys: Keys): string[] => Object.keys(valueAt(given, keys) ?? {});
-  return namesAt(['stacks'])
-    .flatMap((stack) => namesAt(['stacks', stack, 'variables']).map((name) => ['stacks', stack, 'variables', name]))
-    .filter((keys) => valueAt(written, keys) === undefined);
 }
 
 /** Reports encrypted values in places where they would be stored and shown as plain text. */
@@ -60,5 +47,9 @@ export function canBeSecret(path: Keys): boolean {
   if (section === 'images' && kind === 'secrets') return path.length === 4;
   if (section === 'https') return path.length === 4 ? path[3] === 'privateKey' : path[3] === 'users';
   if (section === 'backup') return SECRETS_OF_BACKUPS.includes(String(name));
+  // A label, a build argument or an option of the daemon may be called `password`, too.
+  const isLogin = section === 'ssh' || section === 'registries' || (section === 'nodes' && kind !== 'labels');
+  // Directly below a section, the schema reports a wrong key better: `shh.password`.
+  if (!isLogin && path.length > 2) return false;
   return ['password', 'privateKey', 'privateKeyPassword', 'sudoPassword'].includes(String(path.at(-1)));
 }

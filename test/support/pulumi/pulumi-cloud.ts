@@ -5,10 +5,12 @@
  *
  * Usage: `unshare --net node --import tsx pulumi-cloud.ts`. Prints the variables for Pulumi as a line of JSON, and ends
  * with its standard input. An access token is a list of organizations, the default one first: `bob,acme`.
+ * A further argument names a JSON file with what Pulumi ESC answers when a stack opens its environments.
  */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
@@ -100,6 +102,9 @@ function answerFor(stack: Stack, [action, id]: string[], body: Body, organizatio
 async function answerTo(request: IncomingMessage): Promise<object> {
   const { method = '', url = '', headers } = request;
   const bytes = await buffer(request);
+  if (url.startsWith('/api/esc/')) {
+    return method === 'POST' ? { id: 'opened' } : (JSON.parse(readFileSync(process.argv[2] ?? '', 'utf8')) as object);
+  }
   const text = (headers['content-encoding'] === 'gzip' ? gunzipSync(bytes) : bytes).toString();
   const organizations = (headers.authorization ?? '').replace(/^\S+ /, '').split(',');
   return answer(method, new URL(url, 'http://localhost'), organizations, JSON.parse(text || '{}') as Body);

@@ -1,0 +1,70 @@
+/**
+ * Finds the secrets that come from Pulumi ESC. Pulumi adds the keys of an ESC environment that the file lacks (pulumi,
+ * pkg/workspace/config.go, mergeConfig), and passes the program the result without saying which parts are secrets.
+ */
+import { spawnSync } from 'node:child_process';
+import * as pulumi from '@pulumi/pulumi';
+import { placesOf, valueAt, type Keys } from './file/edit';
+import { canBeSecret } from './file/encrypted';
+import { CONFIG_KEY } from './file/environment-file';
+import { pathText } from './file/places';
+
+const ANSWER_MS = 120_000;
+
+/**
+ * Lists the variables of stacks that Pulumi has added to those of the file. Any of them may be a secret.
+ * @param given the value that Pulumi passes
+ * @param written the same value as it stands in the file
+ */
+export function addedVariables(given: unknown, written: unknown): Keys[] {
+  const namesAt = (keys: Keys): string[] => Object.keys(valueAt(given, keys) ?? {});
+  return namesAt(['stacks'])
+    .flatMap((stack) => namesAt(['stacks', stack, 'variables']).map((name) => ['stacks', stack, 'variables', name]))
+    .filter((keys) => valueAt(written, keys) === undefined);
+}
+
+/**
+ * Lists the secrets that Pulumi has added at keys that aren't kept secret. Only texts are secrets in Pulumi's configuration.
+ * @param given the value that Pulumi passes
+ * @param written the same value as it stands in the file
+ * @param hasSecret is slow, so it is asked about a section before the section's keys, and only once about each
+ */
+export function misplacedSecrets(given: unknown, written: unknown, hasSecret = hasSecretInPulumi): Keys[] {
+  const answers = new Map<string, boolean>();
+  const ask = (keys: Keys): boolean => {
+    const answer = answers.get(configPath(keys)) ?? hasSecret(keys);
+    answers.set(configPath(keys), answer);
+    return answer;
+  };
+  const isAdded = (keys: Keys): boolean => valueAt(written, keys) === undefined;
+  return placesOf(given, (value) => typeof value === 'string')
+    .filter((keys) => isAdded(keys) && !canBeSecret(keys))
+    .filter((keys) => placesDownTo(keys).filter(isAdded).every(ask));
+}
+
+/** Lists the sections around a place, the outermost first, and then the place itself. */
+function placesDownTo(keys: Keys): Keys[] {
+  return Array.from({ length: keys.length + 1 }, (_, length) => keys.slice(0, length));
+}
+
+/**
+ * True if the value at these keys is or contains a secret. Only warns if Pulumi can't answer, as with a passphrase that
+ * was typed at its prompt: plain settings from ESC have to work then, too.
+ */
+function hasSecretInPulumi(keys: Keys): boolean {
+  const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
+  const args = ['config', 'get', '--path', configPath(keys), '--json', '--stack', stack, '--non-interactive'];
+  const { status, stdout, stderr, error } = spawnSync('pulumi', args, { encoding: 'utf8', timeout: ANSWER_MS });
+  // Not parsed, as diagnostics may follow the JSON.
+  if (status === 0) return !/^ {2}"secret": false/m.test(stdout);
+  void pulumi.log.warn(
+    `${pathText([CONFIG_KEY, ...keys])}: a secret from Pulumi ESC may be stored as plain text here, because ` +
+      `\`pulumi config get\` failed: ${error?.message ?? stderr.trim()}`,
+  );
+  return false;
+}
+
+/** Formats a place for `pulumi config --path`. */
+function configPath(keys: Keys): string {
+  return CONFIG_KEY + keys.map((key) => `[${JSON.stringify(key)}]`).join('');
+}
