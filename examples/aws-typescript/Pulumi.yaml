@@ -4,4 +4,4 @@ runtime: nodejs
 plugins:
   providers:
     - name: swarm
-      path: ./node_modules/pulumi-swarm/provider
+      path: .

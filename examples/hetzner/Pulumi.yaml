@@ -3,4 +3,4 @@ runtime: nodejs
 plugins:
   providers:
     - name: swarm
-      path: ./node_modules/pulumi-swarm/provider
+      path: .

@@ -6,4 +6,4 @@ runtime:
 plugins:
   providers:
     - name: swarm
-      path: ./node_modules/pulumi-swarm/provider
+      path: .

@@ -3,7 +3,7 @@ runtime: yaml
 plugins:
   providers:
     - name: swarm
-      path: ./node_modules/pulumi-swarm/provider
+      path: .
 
 variables:
   privateKey:

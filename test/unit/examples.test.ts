@@ -1,11 +1,13 @@
 /** The programs that docs/library.md shows are those of examples/, which other tests run. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import * as path from 'node:path';
+import { providerScript } from '../../command/project/init/project-files';
 import { filesIn } from '../support/project-files';
 
 const read = (file: string): string => readFileSync(path.join(__dirname, '../..', file), 'utf8');
 
 const FILES = [
+  'aws-typescript/pulumi-resource-swarm',
   'aws-typescript/index.ts',
   'aws-typescript/visit-counter.ts',
   'aws-typescript/index.test.ts',
@@ -21,6 +23,16 @@ it.each(FILES)('docs/library.md shows examples/%s as it is', (file) => {
   const blocks = read('docs/library.md').split(/^```\w*\n/m);
   expect(blocks).toContain(read(`examples/${file}`));
 });
+
+it.each(filesIn('examples').filter((file) => file.endsWith('/Pulumi.yaml')))(
+  '%s finds the provider as a project from init does',
+  (file) => {
+    const script = path.join(file, '../pulumi-resource-swarm');
+    expect(read(file)).toContain('path: .\n');
+    expect(read(script)).toBe(providerScript('./node_modules/pulumi-swarm'));
+    expect(statSync(path.join(__dirname, '../..', script)).mode & 0o100).toBe(0o100);
+  },
+);
 
 it('workflows name each action by its commit, as a tag can be moved', () => {
   const workflows = filesIn('.github', 'examples', 'test/golden/ci').filter((file) => file.endsWith('.yml'));

@@ -68,6 +68,7 @@ export const DURATIONS: Durations = {
   'no-checkpoints': 150,
   'node-images': 900,
   'not-listening': 900,
+  'fresh-checkout': 200,
   'npm-versions': 900,
   odroid: 2360,
   'older-aliases': 250,

@@ -1,8 +1,10 @@
 /** Creates the files that `init` writes. */
 import { isIP } from 'node:net';
+import * as path from 'node:path';
 import { page } from '../../../core/command-line';
 import { checkAddress } from '../../../core/swarm/rules';
 import { yamlText } from '../../../core/swarm/takeover/harm';
+import type { NewFile } from '../new-files';
 import { PROGRAMS } from '../pulumi/program';
 import { IGNORED } from './gitignore';
 import { mayBePublic } from './public-hosts';
@@ -36,10 +38,12 @@ export interface ProjectFolder {
   packageFolder: string;
   /** True if package.json makes .js files ECMAScript modules. */
   isModule: boolean;
+  /** True if the folder has no Pulumi.yaml yet. */
+  isNew: boolean;
 }
 
 /** Returns the contents of a new project's files, by path. */
-export function projectFiles(settings: ProjectSettings, folder: ProjectFolder): Record<string, string> {
+export function projectFiles(settings: ProjectSettings, folder: ProjectFolder): Record<string, string | NewFile> {
   return { ...projectFrame(settings, exampleSettings(settings), folder), [EXAMPLE.file]: EXAMPLE.text };
 }
 
@@ -47,8 +51,8 @@ export function projectFiles(settings: ProjectSettings, folder: ProjectFolder): 
 export function projectFrame(
   settings: Pick<ProjectSettings, 'environment' | 'backend'>,
   lines: string,
-  { project, packageFolder, isModule }: ProjectFolder,
-): Record<string, string> {
+  { project, packageFolder, isModule, isNew }: ProjectFolder,
+): Record<string, string | NewFile> {
   return {
     'Pulumi.yaml': `name: ${project}
 description: Docker Swarm clusters and their stacks, one environment per stack configuration
@@ -60,12 +64,22 @@ main: index.js
 plugins:
   providers:
     - name: swarm
-      path: ${packageFolder}/provider
+      path: .
 ${settings.backend === undefined ? '' : `backend:\n  url: ${JSON.stringify(settings.backend)}\n`}`,
+    // An existing Pulumi.yaml may name the provider in the package.
+    ...(isNew && { 'pulumi-resource-swarm': { content: providerScript(packageFolder), mode: 0o755 } }),
     'index.js': isModule ? PROGRAMS.module : PROGRAMS.commonJs,
     [`Pulumi.${settings.environment}.yaml`]: environmentFile(settings.environment, lines, packageFolder),
     '.gitignore': IGNORED.map((line) => `${line}\n`).join(''),
   };
+}
+
+/** Returns the script by which Pulumi starts the package's provider. */
+export function providerScript(packageFolder: string): string {
+  return `#!/bin/sh
+# Pulumi.yaml names this folder for the provider, as \`pulumi install\` fails on a folder that doesn't exist yet.
+exec "\${0%/*}/${path.normalize(packageFolder)}/provider/pulumi-resource-swarm" "$@"
+`;
 }
 
 const COMPOSE = `# An example: a web page on port 80 of every node.

@@ -14,6 +14,7 @@ import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
 import { completeGitignore } from './gitignore';
 import { allowPackageSource } from './npmrc';
 import { KINDS, projectFiles, projectFrame, type ProjectFolder, type ProjectSettings } from './project-files';
+import { sdkStep } from './pnpm';
 import { askForMachines, EXAMPLE_MANAGER, EXAMPLE_WORKERS, listed } from './questions';
 import { keepTarballIn } from './tarball';
 import { CI_SYSTEMS } from './workflows';
@@ -60,7 +61,7 @@ export function addInit(program: Command): void {
     .action(async (environment: string | undefined, { ci, ...options }: InitOptions) => {
       const folder = process.cwd();
       const projectFolder = inspectFolder(folder);
-      const onlyCi = ci && environment === undefined && Object.keys(options).length === 0 && isProject(folder);
+      const onlyCi = ci && environment === undefined && Object.keys(options).length === 0 && !projectFolder.isNew;
       const next = onlyCi ? undefined : await createProject(projectFolder, environment ?? 'production', options);
       keepTarballIn(folder);
       allowPackageSource(folder);
@@ -76,16 +77,12 @@ function fromHome(file: string): string {
   return file.startsWith(home) ? `~/${file.slice(home.length)}` : file;
 }
 
-function isProject(folder: string): boolean {
-  return existsSync(path.join(folder, 'Pulumi.yaml'));
-}
-
 /** @returns the next steps */
 async function createProject(projectFolder: ProjectFolder, environment: string, options: InitOptions): Promise<string> {
   const folder = process.cwd();
   if (!/^[\w.-]+$/.test(environment))
     throw new UsageError(`'${environment}' is not a valid environment name; use letters, digits, dots and hyphens`);
-  const isNew = !isProject(folder);
+  const { isNew } = projectFolder;
   const { from } = options;
   const { backend, files, needed, notice, next } =
     from === undefined
@@ -148,7 +145,7 @@ async function draftFromSwarm(
   if (existsSync(path.join(folder, file)))
     throw new UsageError(withFix(`${file} exists already`, 'name another environment, or move that file away'));
   const backend = sharedBackend(state);
-  const project = (isProject(folder) ? readProjectFile(folder).name : undefined) ?? projectFolder.project;
+  const project = (projectFolder.isNew ? undefined : readProjectFile(folder).name) ?? projectFolder.project;
   // Loaded on demand, as it includes the schema of environments.
   const { describeSwarm } = await import('./from');
   const source = { from, others: listed(`${managers} ${workers}`), user, key };
@@ -185,6 +182,7 @@ function inspectFolder(folder: string): ProjectFolder {
     project: path.basename(folder).replace(/[^\w.-]+/g, '-') || 'swarm',
     packageFolder: packageIn(folder),
     isModule,
+    isNew: !existsSync(path.join(folder, 'Pulumi.yaml')),
   };
 }
 
@@ -254,6 +252,6 @@ function nextSteps(environment: string, verb: string, { kind, sudo }: Pick<Proje
   const password = sudo ? `  npx ${PACKAGE} secret set ${environment} ssh.sudoPassword  # if sudo needs one\n` : '';
   return `
 Next: ${verb} Pulumi.${environment}.yaml, then
-${aws}${password}  npx ${PACKAGE} preview ${environment}
+${sdkStep(process.cwd())}${aws}${password}  npx ${PACKAGE} preview ${environment}
   npx ${PACKAGE} up ${environment}`;
 }

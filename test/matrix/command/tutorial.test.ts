@@ -224,7 +224,8 @@ it('step 7 grows to three managers that each serve the site, and the database ke
 });
 
 it('before step 8, another checkout says where the state is, and makes neither state nor passphrase', async () => {
-  const copy = 'mkdir ~/early && cp Pulumi.* index.js package.json ~/early && ln -s "$PWD/node_modules" ~/early/';
+  const copy =
+    'mkdir ~/early && cp Pulumi.* pulumi-resource-swarm index.js package.json ~/early && ln -s "$PWD/node_modules" ~/early/';
   await expect(reader.run(`${copy} && cd ~/early && npx pulumi-swarm up`)).rejects.toThrow(
     /the state of production is not in this checkout.*\n.*npx pulumi-swarm state move/,
   );

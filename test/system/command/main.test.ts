@@ -1,6 +1,6 @@
 /** What the command `pulumi-swarm` says and writes by itself; test/provider/package.test.ts has it bring up a swarm. */
 import { spawnSync } from 'node:child_process';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
 import { createProgram } from '../../../command/main';
@@ -132,6 +132,33 @@ describe('init', () => {
     write(file, 'other');
     expect(await run('init', 'home')).toBe(1);
     expect(said.at(-1)).toContain(`${file} exists already`);
+  });
+
+  it('names a folder for the provider that a checkout has before its packages are installed', async () => {
+    await run('init', 'home');
+    expect(parse(read('Pulumi.yaml'))).toHaveProperty('plugins.providers', [{ name: 'swarm', path: '.' }]);
+    expect(read('pulumi-resource-swarm')).toContain('/node_modules/pulumi-swarm/provider/pulumi-resource-swarm"');
+  });
+
+  it('adds no script for the provider to an existing project', async () => {
+    write('Pulumi.yaml', 'plugins: { providers: [{ name: swarm, path: ./node_modules/pulumi-swarm/provider }] }');
+    expect(await run('init', 'home')).toBe(0);
+    expect(readdirSync(folder())).not.toContain('pulumi-resource-swarm');
+  });
+
+  it('asks for Pulumi’s SDK only while pnpm hides it from the project', async () => {
+    const asks = async (): Promise<boolean | undefined> => {
+      await run('init', 'home');
+      return said.at(-1)?.includes('pnpm add @pulumi/pulumi');
+    };
+    expect(await asks()).toBe(false);
+    const installed = path.join(folder(), 'node_modules/pulumi-swarm');
+    rmSync(installed, { recursive: true });
+    write('node_modules/.pnpm/pulumi-swarm/package.json', '{}');
+    symlinkSync('.pnpm/pulumi-swarm', installed);
+    expect(await asks()).toBe(true);
+    write('node_modules/@pulumi/pulumi/package.json', '{}');
+    expect(await asks()).toBe(false);
   });
 
   it('writes a module where package.json says that the files are', async () => {
