@@ -21,6 +21,8 @@ import { type Answer, serviceWithRole, SITE_PORT } from './world';
 
 /** The variable by which a user agrees that a service starts without its data. */
 export const START_EMPTY = 'SWARM_ALLOW_EMPTY_VOLUMES';
+/** The variable by which a user accepts what a takeover changes. */
+export const TAKE_OVER = 'SWARM_ALLOW_TAKEOVER';
 
 /** A run of `up`, with all that the test knows of it. */
 export interface Attempt {
@@ -31,6 +33,10 @@ export interface Attempt {
   isRefresh: boolean;
   /** True for plain `pulumi up`. */
   isPlain: boolean;
+  /** Type and name of the resources after `--replace`, as in `Node::node1`. */
+  replaced: string[];
+  /** True if the environment had another parent in the last complete deployment, or in an attempt since. */
+  isMoving: boolean;
   /** The files of the last complete deployment, and of each attempt since. */
   earlier: Files[];
   /** True if a service was changed by hand since the last refresh. */
@@ -102,6 +108,21 @@ export const OBSTACLES: typeof MISTAKES = {
             CLIENTS.some((client) => admits(old, client) && !admits(service, client)),
         ),
     ),
+  'library.md: a move without an alias only changes the authority or services if the user agrees': (attempt) => {
+    const { isMoving, now, earlier, hasDrift, text } = attempt;
+    const hasEdits = earlier.some(
+      (files) => !isDeepStrictEqual({ ...files, hasParent: true }, { ...now.files, hasParent: true }),
+    );
+    const hasCause = now.files.hasSite !== false || hasEdits || hasDrift;
+    return isMoving && hasCause && !now.agreesToTakeover && text.includes(`${TAKE_OVER}=`);
+  },
+  'library.md: a move without an alias needs all machines': (attempt) => attempt.isMoving && isAnyOff(attempt),
+  'library.md: --replace is refused for a protected swarm': ({ replaced, text }) =>
+    replaced.some((one) => one.startsWith('Cluster::')) && text.includes('the swarm is protected'),
+  'library.md: --replace is refused for the only manager': ({ replaced, before }) => {
+    const [first, second] = nodesOf(before).filter(({ Spec }) => Spec.Role === 'manager');
+    return first !== undefined && !second && replaced.includes(`Node::${nameOf(first)}`);
+  },
   'stacks.md: two stacks take two runs to swap their ports': ({ now, before }) => arePortsSwapped(now.files, before),
   'operations.md: a change by hand takes up --refresh': ({ hasDrift, isRefresh, text }) =>
     hasDrift && !isRefresh && isVerdict(text) && text.includes('--refresh'),
@@ -118,9 +139,10 @@ export const OBSTACLES: typeof MISTAKES = {
     before,
     text,
   }) => {
-    const rest = ({ nodes, hasSite, stacks: all }: Files): unknown => [
+    const rest = ({ nodes, hasSite, hasParent, stacks: all }: Files): unknown => [
       nodes,
       hasSite,
+      hasParent,
       all.map((stack) =>
         stack.id === stacks[0]?.id ? [stack.name, stack.services.flatMap(({ port }) => port ?? [])] : stack,
       ),

@@ -51,6 +51,8 @@ export interface Files {
   stacks: Stack[];
   /** Default: true. */
   hasSite?: boolean;
+  /** True if the program has the environment under a component, without an alias. */
+  hasParent?: true;
 }
 
 /** The web services of both stacks move among these ports, so that one can get the former port of the other. */

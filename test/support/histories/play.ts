@@ -1,7 +1,7 @@
 /** Plays one history: a first `up`, its steps, and in the end the repair of rule 6. */
 import { type Installation } from '../installation';
 import { nameOf, nodesOf } from './differences';
-import { arePortsSwapped, START_EMPTY } from './exceptions';
+import { arePortsSwapped, START_EMPTY, TAKE_OVER } from './exceptions';
 import { type History } from './history';
 import { type CommandResult, ENVIRONMENT, Project, type RunOptions } from './project';
 import { Rules } from './rules';
@@ -102,6 +102,7 @@ class Player {
     for (let fixes = 0; result.status !== 0 || !isDeployed;) {
       if (result.status !== 0 && ++fixes > MOST_FIXES) throw new Violation(6, 'the printed fixes don’t help');
       const { words, startsEmpty } = result.status === 0 ? { words: ['up'], startsEmpty: false } : fixIn(result.text);
+      now.agreesToTakeover ||= result.text.includes(`${TAKE_OVER}=${ENVIRONMENT} `);
       const [command = '', ...options] = words.filter((word) => word !== ENVIRONMENT);
       const how = startsEmpty ? { variables: { [START_EMPTY]: ENVIRONMENT } } : {};
       if (startsEmpty) rules.rows.giveUp(`push-${this.pushes}`);
@@ -139,11 +140,12 @@ class Player {
     if (how === 'db-restarted') await this.changeWorld('scale-by-hand', ['db', String(replicas)]);
   }
 
-  private async command(kind: string, [subject = '']: string[]): Promise<void> {
+  private async command(kind: string, [subject = '', owner]: string[]): Promise<void> {
     const { now, rules } = this;
     if (kind === 'up') await this.up([]);
     if (kind === 'up-refresh') await this.up(['--refresh']);
     if (kind.startsWith('pulumi-up')) await this.pulumiUp(kind.endsWith('refresh'));
+    if (kind === 'replace') await this.replace(subject, owner);
     if (kind === 'up-only') await this.up(['--only', now.stack(subject).name]);
     if (kind === 'up-killed') await this.up([], { killAt: Number(subject) });
     if (kind === 'slow-upgrade') await this.slowUpgrade(subject);
@@ -151,6 +153,16 @@ class Player {
     if (kind === 'restart')
       rules.afterOtherCommand(await this.change(kind, [serviceWithRole(rules.view, subject)?.Spec.Name ?? subject]));
     if (kind === 'drift') rules.afterDrift(await this.change(kind, []));
+  }
+
+  /** Is an ordinary `pulumi up` if the state has no such resource yet. @param owner a node, or the id of a stack */
+  private async replace(type: string, owner?: string): Promise<void> {
+    const stack = this.now.files.stacks.find(({ id }) => id === owner);
+    const urns = await this.project.urnsOf(type, stack?.name ?? owner);
+    await this.pulumiUp(
+      false,
+      urns.flatMap((urn) => ['--replace', urn]),
+    );
   }
 
   /** @param kind of the step that deploys */
@@ -170,19 +182,22 @@ class Player {
   }
 
   /** Does what guarantees.md, "Plain Pulumi and the command", leaves to the user. */
-  private async pulumiUp(isRefresh: boolean): Promise<void> {
+  private async pulumiUp(isRefresh: boolean, options: readonly string[] = []): Promise<void> {
     const how = { isPlain: true };
     if (this.interruption === 'killed') await this.run('cancel', ['--yes'], how);
-    await this.up(['--skip-preview', ...(isRefresh || this.interruption ? ['--refresh'] : [])], how);
+    await this.up(['--skip-preview', ...(isRefresh || this.interruption ? ['--refresh'] : []), ...options], how);
   }
 
   private async up(options: readonly string[], how?: RunOptions): Promise<CommandResult> {
     const isOnly = options.includes('--only');
     const stacks = this.now.files.stacks.filter(({ name }) => !isOnly || options.includes(name));
     this.rules.beforeUp(stacks, `push-${this.pushes}`);
-    const result = await this.change('up', [...options, '--yes'], how);
+    const takesOver = this.now.agreesToTakeover && this.rules.isMoving;
+    const variables = { ...how?.variables, ...(takesOver && { [TAKE_OVER]: ENVIRONMENT }) };
+    const replaced = options.filter((word) => word.startsWith('urn:')).map((urn) => urn.replace(/.*:index:/, ''));
+    const result = await this.change('up', [...options, '--yes'], { ...how, variables });
     this.rules.afterUp(
-      { stacks, isOnly, isRefresh: options.includes('--refresh'), isPlain: how?.isPlain ?? false },
+      { stacks, isOnly, isRefresh: options.includes('--refresh'), isPlain: how?.isPlain ?? false, replaced },
       result,
     );
     if (result.wasKilled) this.interruption = 'killed';
@@ -234,11 +249,12 @@ class Player {
 
 const COMMAND = String.raw`npx pulumi-swarm (up \w+(?: --refresh)?|restart \w+ [\w-]+)`;
 
-/** Returns the command that a text gives for an empty start, as histories have no backups; or else its first fix. */
+/** Returns the command that a text gives for an empty start, as histories have no backups; or for a takeover; or else its first fix. */
 function fixIn(text: string): { words: string[]; startsEmpty: boolean } {
   const [, empty] = new RegExp(`to start empty: ${START_EMPTY}=${ENVIRONMENT} ${COMMAND}`).exec(text) ?? [];
   const [, first] = new RegExp(`fix: .*?${COMMAND}`).exec(text) ?? [];
-  const command = empty ?? (text.includes('fix: run `up` with --refresh') ? 'up --refresh' : first);
+  const [, takeover] = new RegExp(`${TAKE_OVER}=${ENVIRONMENT} ${COMMAND}`).exec(text) ?? [];
+  const command = empty ?? takeover ?? (text.includes('fix: run `up` with --refresh') ? 'up --refresh' : first);
   if (command === undefined) throw new Violation(6, 'no command is printed as the fix');
   return { words: command.split(' '), startsEmpty: empty !== undefined };
 }

@@ -17,6 +17,11 @@ export const ENVIRONMENT = 'production';
 const FILE = `Pulumi.${ENVIRONMENT}.yaml`;
 const PROGRAM = readFileSync(path.join(__dirname, 'program.sh'), 'utf8').replaceAll(/^#.*\n/gm, '');
 
+const WITH_PARENT = `const { ComponentResource } = require('@pulumi/pulumi');
+const { Environment } = require('pulumi-swarm');
+module.exports = new Environment({ parent: new ComponentResource('my:index:Platform', 'platform') }).outputs;
+`;
+
 const COMMAND = 'node_modules/.bin/pulumi-swarm';
 /** As in command.md, "Plain Pulumi". */
 const PLAIN_PULUMI = `eval "$(${COMMAND} env)" && exec pulumi "$@"`;
@@ -53,11 +58,15 @@ export class Project {
     private readonly world: World,
   ) {
     symlinkSync(path.join(installation.folder, 'node_modules'), path.join(this.folder, 'node_modules'));
-    for (const file of ['Pulumi.yaml', 'index.js', 'package.json'])
+    for (const file of ['Pulumi.yaml', 'package.json'])
       cpSync(path.join(installation.folder, file), path.join(this.folder, file));
   }
 
   write(files: Files): void {
+    writeFileSync(
+      path.join(this.folder, 'index.js'),
+      files.hasParent ? WITH_PARENT : this.installation.read('index.js'),
+    );
     const file = path.join(this.folder, FILE);
     const encryption = existsSync(file)
       ? (parse(readFileSync(file, 'utf8')) as object)
@@ -100,6 +109,15 @@ export class Project {
     cancel?.();
     if (status === null && killAt === undefined) throw new Error(`${args.join(' ')} hangs:\n${text}`);
     return { status: status ?? 1, stdout, text, wasKilled: status === null };
+  }
+
+  /** Lists the URNs in the state that have a type such as `Node`. @param owner the name of their node or stack */
+  async urnsOf(type: string, owner?: string): Promise<string[]> {
+    const { status, stdout, text } = await this.run(['stack', 'export', '--stack', ENVIRONMENT], { isPlain: true });
+    if (status !== 0) throw new Error(`the state can’t be exported:\n${text}`);
+    const { deployment } = JSON.parse(stdout) as { deployment: { resources: { urn: string }[] } };
+    const wanted = new RegExp(`swarm:index:${type}::${owner ?? ''}\\b`);
+    return deployment.resources.map(({ urn }) => urn).filter((urn) => wanted.test(urn));
   }
 
   async onScreen(args: readonly string[], variables: Record<string, string> = {}): Promise<OnScreen> {

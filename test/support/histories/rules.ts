@@ -59,6 +59,11 @@ export class Rules {
     );
   }
 
+  /** See {@link Attempt}. */
+  get isMoving(): boolean {
+    return this.earlier.some(({ hasParent }) => hasParent !== this.now.files.hasParent);
+  }
+
   /** To be called before `up`. @param code the version that the tags have now */
   beforeUp(stacks: readonly Stack[], code: string): void {
     const [shop, old] = [stacks, this.deployed.stacks].map((all) => all.find(({ id }) => id === 'shop'));
@@ -74,7 +79,7 @@ export class Rules {
 
   /** Checks rules 1, 3 and 5. */
   afterUp(
-    run: Pick<Attempt, 'stacks' | 'isOnly' | 'isRefresh' | 'isPlain'>,
+    run: Pick<Attempt, 'stacks' | 'isOnly' | 'isRefresh' | 'isPlain' | 'replaced'>,
     { status, wasKilled, text }: CommandResult,
   ): void {
     const { now, earlier, hasDrift, before, view: after } = this;
@@ -83,6 +88,7 @@ export class Rules {
       now,
       earlier,
       hasDrift,
+      isMoving: this.isMoving,
       areRowsGone: this.rows.loss !== undefined,
       text,
       before,
@@ -95,6 +101,8 @@ export class Rules {
     // Whether such a pass leaves a state that no later run can read is a matter of timing.
     if (/continuing without[^]*(Duplicate resource URN|snapshot integrity)/.test(text))
       throw new Violation(6, 'a pass after the failure has put the state at risk');
+    if (before.swarm && !after.swarm && now.off.size === 0)
+      throw new Violation(status === 0 ? 1 : 3, 'up has ended the swarm');
     requireNone(1, 'a closed port answers', exposures(this.earlier, after));
     if (status === 0) this.afterSuccess(attempt);
     else if (wasKilled) this.isUnfinished = true;

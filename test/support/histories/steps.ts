@@ -39,6 +39,8 @@ export class Situation {
   /** Names of the machines without power. */
   readonly off = new Set<string>();
   isRegistryAway = false;
+  /** True if the user accepts what the last change of the parent takes over, such as a new internal authority. */
+  agreesToTakeover = false;
   /** The kinds of the steps since the last whole `up`. */
   sinceUp: string[] = [];
   /** True if there may be a release to take back. */
@@ -308,6 +310,16 @@ const EDITS: Record<string, Omit<Kind, 'group'>> = {
     choices: (now) => twoOf(withRole(now, 'manager')),
     apply: (now, ...names) => names.map((name) => (now.node(name).role = 'worker')),
   },
+  // Moves the environment under a component, or out of it again.
+  parent: {
+    weight: 3,
+    choices: () => ['', 'agreed'],
+    apply: (now, how) => {
+      if (now.files.hasParent) delete now.files.hasParent;
+      else now.files.hasParent = true;
+      now.agreesToTakeover = how === 'agreed';
+    },
+  },
 };
 
 const WORLD: typeof EDITS = {
@@ -364,6 +376,20 @@ const COMMANDS: typeof EDITS = {
       now.stack('shop').pull = now.fresh('pull');
       now.sinceUp = ['pull'];
     },
+  },
+  // Plain `pulumi up --replace`, for the resources of a type that belong to a stack or a node.
+  replace: {
+    weight: 2,
+    choices: (now) => [
+      'Cluster',
+      ...pairs(['Stack'], [...stacks(now), ...(hasSite(now) ? ['https'] : [])]),
+      ...pairs(['Node', 'Host', 'Engine', 'PortFilter', 'NodeImage'], running(now)),
+      ...pairs(
+        ['Scheduler'],
+        withRole(now, 'manager').filter((name) => !now.off.has(name)),
+      ),
+    ],
+    apply: noteUp,
   },
   rollback: { weight: 4, isDull: (now) => !now.hasReleased, choices: stacks },
   restart: { weight: 1.5, choices: servers },
