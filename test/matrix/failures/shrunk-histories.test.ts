@@ -44,6 +44,8 @@ it.each([
   ['an agreed empty start creates the folder of an image’s VOLUME', '1+0 above: prune-volumes db-restarted'],
   ['a port stays until its site works', '1+0: only-port, up, add-stack, break-start blog memory, only-site, pulumi-up'],
   ['a renamed stack comes back if its successor fails', '1+0: rename-stack shop, break-source deaf, pulumi-up'],
+  ['a new parent removes nothing', '1+0: parent agreed, pulumi-up'],
+  ['the only manager isn’t replaced', '1+0: replace Node node1'],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });

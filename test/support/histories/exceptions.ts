@@ -79,9 +79,10 @@ export const MISTAKES: Record<string, (attempt: Attempt) => boolean> = {
 /** Rule 5: the reasons for which a valid release may fail. */
 export const OBSTACLES: typeof MISTAKES = {
   'the swarm has no quorum': ({ before, earlier }) => !before.swarm && earlier.length > 0,
-  'quorum.md: a change that would lose quorum is refused': ({ now: { files, off } }) => {
+  'quorum.md: a change that would lose quorum is refused': ({ now: { files, off }, replaced }) => {
     const managers = files.nodes.filter(({ role }) => role === 'manager');
-    return managers.filter(({ name }) => off.has(name)).length * 2 > managers.length;
+    const absent = managers.filter(({ name }) => off.has(name) || replaced.includes(`Node::${name}`));
+    return off.size > 0 && absent.length * 2 > managers.length;
   },
   'no node takes tasks': ({ now }) => hasNoWorkingNode(now),
   'volumes.md: a service whose volume is gone only starts empty if the user agrees': ({ areRowsGone, text }) =>
