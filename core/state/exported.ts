@@ -10,6 +10,8 @@ export interface StoredResource<Properties = object> {
   custom?: boolean;
   /** The id that its provider has given it. */
   id?: string;
+  /** Time of its creation, RFC 3339. */
+  created?: string;
   inputs?: Properties;
   outputs?: Properties;
   parent?: string;

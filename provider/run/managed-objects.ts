@@ -14,6 +14,9 @@ import { type ExportedResource, isCurrent, type StoredState } from './stored-sta
 
 type ResourceType = Pick<AnyResource, 'token' | 'objectOf'>;
 
+/** `taken back`: the program has returned to an older resource, whose state lacks what the deleted one has changed. */
+type Fate = 'removed' | 'kept' | 'taken back';
+
 /** Knows which objects the resources of the program and of the state stand for, across the provider processes of a run. */
 export class ManagedObjects {
   /** The objects that the program has. */
@@ -42,15 +45,15 @@ export class ManagedObjects {
     this.declared.add(object);
   }
 
-  /** Records the deletion of a resource. @returns whether its object is to be removed */
-  async release(type: ResourceType, urn: string, object: string): Promise<'remove' | 'keep'> {
-    if (this.declared.has(object)) return 'keep';
+  /** Records the deletion of a resource. @returns what becomes of its object */
+  async release(type: ResourceType, urn: string, object: string): Promise<Fate> {
     // With `--target`, only the state knows the other resources. A state that can't be exported must not block a destroy.
     const stored = await (this.stored ??= this.state.read(urn).catch(() => []));
+    const sharing = this.byObject(type, stored).get(object) ?? [];
+    const isReplaced = this.objectsByUrn.has(urn);
     this.handled.add(urn);
-    const others = this.byObject(type, stored).get(object) ?? [];
-    const isStillManaged = this.declared.has(object) || others.some((other) => !this.handled.has(other.urn));
-    return isStillManaged ? 'keep' : 'remove';
+    if (this.declared.has(object)) return !isReplaced && isNewest(urn, sharing) ? 'taken back' : 'kept';
+    return sharing.every((one) => this.handled.has(one.urn)) ? 'removed' : 'kept';
   }
 
   private byObject(type: ResourceType, stored: ExportedResource[]): Map<string, ExportedResource[]> {
@@ -64,6 +67,13 @@ export class ManagedObjects {
     this.storedByObject.set(type.token, byObject);
     return byObject;
   }
+}
+
+/** True if there are several resources, and this one was created last. */
+function isNewest(urn: string, resources: readonly ExportedResource[]): boolean {
+  const timeOf = (resource?: ExportedResource): number => Date.parse(resource?.created ?? '');
+  const own = resources.find((one) => one.urn === urn);
+  return resources.length > 1 && resources.every((other) => other === own || timeOf(other) < timeOf(own));
 }
 
 /** Returns the object of a resource; undefined while it is unknown. */

@@ -68,6 +68,8 @@ export const DURATIONS: Durations = {
   'no-checkpoints': 150,
   'node-images': 900,
   'not-listening': 900,
+  'pulumi-work': 180,
+  'simulated-options': 260,
   'fresh-checkout': 200,
   'npm-versions': 900,
   odroid: 2360,

@@ -18,7 +18,7 @@ export async function assertNoFormerAuthority(run: RunParts<'firstContact' | 'st
     withFix(
       'under its new name or parent, the environment would get a new internal authority, which no device trusts',
       `give the environment an alias (${page('library.md')}, "Options and names"); ` +
-        'if this was no preview, first take the change back for one `up`',
+        'if this was no preview, first take the change back for one `up --refresh`',
       `or accept a new authority: ${takeoverHint(urn)}`,
     ),
   );

@@ -1,4 +1,7 @@
 /** Keeps a deletion from removing what another resource has taken over (../managed-objects.ts). */
+import { commandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
+import { environmentOf } from '../../../core/state/urn';
 import { type AnyResource } from '../../protocol/resource';
 import { objectOf, swarmObject } from '../managed-objects';
 import { type RunParts } from '../run';
@@ -9,6 +12,7 @@ export function withTakeoverGuard(
   { objects, checked }: RunParts<'objects' | 'checked'>,
 ): AnyResource {
   if (!resource.objectOf) return resource;
+  let isRefreshed = false;
   return Object.assign(Object.create(resource) as AnyResource, {
     check: (inputs, context) => {
       objects.noteCheck(context.urn);
@@ -25,10 +29,16 @@ export function withTakeoverGuard(
       objects.declare(context.urn, objectOf(resource, inputs, created.outputs));
       return created;
     },
+    read: (old, context) => {
+      isRefreshed = true;
+      return resource.read(old, context);
+    },
     delete: async (old, context) => {
       const object = objectOf(resource, old.inputs, old.outputs);
       if (object === undefined || resource.hasSuccessor?.(old.inputs)) return resource.delete(old, context);
-      if ((await objects.release(resource, context.urn, object)) === 'keep') {
+      const fate = await objects.release(resource, context.urn, object);
+      if (fate === 'taken back' && !isRefreshed) throw staleStateError(context.urn);
+      if (fate !== 'removed') {
         context.info('nothing is removed, as another resource manages it now');
         return;
       }
@@ -38,4 +48,13 @@ export function withTakeoverGuard(
       await resource.delete(old, context);
     },
   } satisfies Partial<AnyResource>);
+}
+
+function staleStateError(urn: string): Error {
+  return new Error(
+    withFix(
+      'an unfinished move or rename was taken back, and what it has changed on the machines is still there',
+      `compare the machines with the program: ${commandLine('up', environmentOf(urn), '--refresh')}`,
+    ),
+  );
 }

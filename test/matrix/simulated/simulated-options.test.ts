@@ -96,9 +96,15 @@ describe('a move', () => {
     expect((await swarm.run('preview', MOVED)).text).toContain('the state has this swarm under another name or parent');
   });
 
-  it('can be taken back halfway', async () => {
+  it('can be taken back halfway, by a refresh that also closes a port which it has opened', async () => {
+    await swarm.configure({ port: 8082 });
+    swarm.variables.SWARM_ALLOW_TAKEOVER = 'prod';
     await begin();
-    await swarm.run('up', {});
+    delete swarm.variables.SWARM_ALLOW_TAKEOVER;
+    expect(swarm.openAmong(8081, 8082)).toEqual([8082]);
+    await swarm.configure();
+    await expect(swarm.run('up', {})).rejects.toThrow(/was taken back.*\n.*ARGS=--refresh/);
+    await swarm.run('up', {}, '--refresh');
     swarm.expectRunning();
     await swarm.expectUnchanged();
   });
@@ -125,7 +131,7 @@ describe('a move', () => {
     await expect(swarm.run('up', MOVED)).rejects.toThrow('n2 has the only copy of the volume app_data');
     expect(swarm.footprint.nodes).toEqual(swarm.first.nodes);
     await swarm.configure();
-    await swarm.run('up', {});
+    await swarm.run('up', {}, '--refresh');
     delete swarm.variables.SWARM_ALLOW_TAKEOVER;
   });
 
@@ -202,7 +208,7 @@ describe('an environment with an internal authority', () => {
   it('moves only with an alias, which keeps the authority', async () => {
     for (const command of ['preview', 'up'] as const)
       await expect(swarm.run(command, MOVED)).rejects.toThrow('would get a new internal authority');
-    await swarm.run('up', {});
+    await swarm.run('up', {}, '--refresh');
     await swarm.run('up', { ...MOVED, hasAlias: true });
     expect(await keys()).toEqual(before);
     swarm.expectRunning();

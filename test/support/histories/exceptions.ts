@@ -118,6 +118,8 @@ export const OBSTACLES: typeof MISTAKES = {
     return isMoving && hasCause && !now.agreesToTakeover && text.includes(`${TAKE_OVER}=`);
   },
   'library.md: a move without an alias needs all machines': (attempt) => attempt.isMoving && isAnyOff(attempt),
+  'library.md: an unfinished move is taken back with --refresh': ({ isMoving, isRefresh, text }) =>
+    isMoving && !isRefresh && text.includes('an unfinished move or rename was taken back'),
   'library.md: --replace is refused for a protected swarm': ({ replaced, text }) =>
     replaced.some((one) => one.startsWith('Cluster::')) && text.includes('the swarm is protected'),
   'library.md: --replace is refused for the only manager': ({ replaced, before }) => {
@@ -184,6 +186,8 @@ function isReleased(stack: Stack, view: View): boolean {
 
 /** Rule 3: the reasons for which a failed run may end an answer. */
 export const LOSSES: Record<string, (lost: Answer, attempt: Attempt) => boolean> = {
+  'library.md: --replace removes a stack before it deploys it again': ({ role }, { replaced, stacks }) =>
+    stacks.some(({ id, name }) => id === (role === 'blog' ? 'blog' : 'shop') && replaced.includes(`Stack::${name}`)),
   'hosts.md: a port that the files still publish gets its new rule at once': ({ port, client }, { now }) =>
     servicesOf(now.files).some((service) => service.port?.number === port && !admits(service, client)),
   'releases.md: a stack keeps its new version while a service may be converting its data': ({ role }, { text }) =>

@@ -58,7 +58,9 @@ export class Project {
     private readonly world: World,
   ) {
     symlinkSync(path.join(installation.folder, 'node_modules'), path.join(this.folder, 'node_modules'));
-    for (const file of ['Pulumi.yaml', 'package.json'])
+    // The `init` of a released package writes no script for the provider.
+    const files = ['Pulumi.yaml', 'package.json', 'pulumi-resource-swarm'];
+    for (const file of files.filter((name) => existsSync(path.join(installation.folder, name))))
       cpSync(path.join(installation.folder, file), path.join(this.folder, file));
   }
 
