@@ -17,7 +17,6 @@ import {
   mayBeRescheduled,
   type StatefulService,
   statefulServices,
-  statefulServices,
 } from '../../core/swarm/volumes/location';
 import {
   hasReplicaLimit,

@@ -12,7 +12,7 @@ import { type ExportedResource } from '../../run/stored-state';
 /** Looks for the predecessor of a new Cluster in the state. @throws Error if the Pulumi stack was renamed */
 export async function explainNewCluster(
   run: RunParts<'firstContact' | 'state'>,
-  { urn, warn }: OperationContext,
+  { urn, warn }: Pick<OperationContext, 'urn' | 'warn'>,
 ): Promise<void> {
   // The real run doesn't need the state: it asks the swarm.
   const stored = await run.state.read(urn).catch(() => []);
@@ -28,7 +28,10 @@ export async function explainNewCluster(
 }
 
 /** Warns if a Cluster has kept its own name through a rename of its Pulumi stack. @param owner as the state has it */
-export function warnOfFormerOwner(owner: string | undefined, { urn, warn }: OperationContext): void {
+export function warnOfFormerOwner(
+  owner: string | undefined,
+  { urn, warn }: Pick<OperationContext, 'urn' | 'warn'>,
+): void {
   if (owner === undefined || owner === ownerName(ownerOf(urn)) || ownerToTakeFrom() !== undefined) return;
   warn(withFix(`\`up\` will be refused, as the swarm still belongs to ${owner}`, finishingFix(owner, urn)));
 }
