@@ -80,6 +80,8 @@ export interface MachineState {
   portOwners?: ReadonlyMap<string, string>;
   /** Set if it has the certificate of a member of a swarm. */
   isMember?: true;
+  /** Set if it is in no swarm, but still has the rules of `hosts.firewall`, which admit only the nodes of its former swarm. */
+  hasStaleFirewall?: true;
   /** True if it is already a manager of a swarm. */
   managesSwarm?: boolean;
   /** By name of the module, or of the option if there is no module. */

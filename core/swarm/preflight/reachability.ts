@@ -14,6 +14,8 @@ export interface Member extends MachineRole {
   isNew: boolean;
   /** Its active firewalls. Default: none. */
   firewalls?: readonly Firewall[];
+  /** Set if it has the rules of a former swarm. The set-up replaces them, so connections to it are not tested. */
+  hasStaleFirewall?: true;
   /** The network interface with its address, if that is known. */
   device?: string;
 }
@@ -68,7 +70,9 @@ export function probesOf(members: readonly Member[], settings: ReachabilitySetti
   );
 }
 
-function answeredPorts({ role, taken, firewalls = [] }: Member, settings: ReachabilitySettings): SwarmPort[] {
+function answeredPorts(member: Member, settings: ReachabilitySettings): SwarmPort[] {
+  const { role, taken, firewalls = [], hasStaleFirewall } = member;
+  if (hasStaleFirewall) return [];
   if (settings.setupOpensFirewalls && firewalls.length > 0) return [];
   return swarmPorts(role, settings).filter((port) => port.startsWith('tcp/') || taken.has(port));
 }
@@ -122,6 +126,18 @@ export function firewallFindings(
       ];
     }),
   );
+}
+
+export function staleFirewallNotes(members: readonly Member[]): Finding[] {
+  return members
+    .filter(({ isNew, hasStaleFirewall }) => isNew && hasStaleFirewall)
+    .map(({ name }) => ({
+      machine: name,
+      severity: 'note',
+      what: 'it has the firewall rules of a former swarm',
+      why: 'connections to it were not checked',
+      fix: 'nothing: the set-up replaces these rules',
+    }));
 }
 
 /** Summarizes the failed tests of one port. */

@@ -10,6 +10,7 @@ import {
   firewallFindings,
   probesOf,
   reachabilityFindings,
+  staleFirewallNotes,
   type Member,
   type Probe,
   type ReachabilitySettings,
@@ -104,9 +105,10 @@ class ConnectionCheck {
           this.processes.set(name, process);
           const taken = await process.listen(token, seconds, checksPorts ? swarmPorts(role, this.settings) : []);
           const device = interfaceWith(state, address);
-          this.members.push({ name, address, role, isNew, taken, firewalls: state.firewalls, device });
+          const { firewalls, hasStaleFirewall } = state;
+          this.members.push({ name, address, role, isNew, taken, firewalls, hasStaleFirewall, device });
           if (device !== undefined && address === choice.address) this.senders.set(name, address);
-          const answersAt = taken.has(dataPath) ? dataPath : 'icmp/0';
+          const answersAt = taken.has(dataPath) && !hasStaleFirewall ? dataPath : 'icmp/0';
           this.ends.push({ name, address, process, answersAt, interfaceMtu: interfaceMtu(state, address) });
         }),
       ),
@@ -135,6 +137,7 @@ class ConnectionCheck {
     return [
       ...reachabilityFindings(probes, failures, this.settings),
       ...firewallFindings(this.members, failures, this.settings),
+      ...staleFirewallNotes(this.members),
       ...ofSources,
       ...this.notes,
     ];

@@ -134,6 +134,7 @@ printf 'user=' && id -u || echo
 echo "distribution=${ID-linux} ${VERSION_ID-}"
 printf 'programs=' && has dockerd apt-get dnf perl python3 /usr/libexec/platform-python && echo
 printf 'firewalls=' && active_firewalls && echo
+[ ! -d /etc/pulumi-swarm/firewall ] || echo hasOwnFirewall=yes
 printf 'clock=' && date +%s || echo
 echo "diskFreeKilobytes=$(free_under /var/lib)"
 echo "dataRootFreeKilobytes=$(free_under "$DATA_ROOT")"

@@ -76,6 +76,7 @@ export function parseMachineState(output: string, times: { sentAt: number; answe
     namesNotFound: isKnown('names') ? under('notFound.').map(([name]) => name) : undefined,
     portOwners: isKnown('ports') ? portOwners : undefined,
     ...(values.has('isMember') && { isMember: true }),
+    ...(values.has('hasOwnFirewall') && !values.has('isMember') && { hasStaleFirewall: true }),
     managesSwarm: managesSwarm || (isKnown('role') ? false : undefined),
     features: isKnown('features') ? (new Map(under('feature.')) as Map<string, FeatureState>) : undefined,
   };

@@ -4,6 +4,7 @@ import {
   firewallFindings,
   probesOf,
   reachabilityFindings,
+  staleFirewallNotes,
   summarize,
   type Member,
   type Probe,
@@ -27,6 +28,12 @@ const member = (name: string, changes: Partial<Member> = {}): Member => {
 const asked = (questions: Probe[]): string[] => questions.map(({ from, to, port }) => `${from} → ${to} ${port}`);
 
 describe('the reachability probes', () => {
+  it('go only outwards from a machine with the rules of a former swarm, which gets a note', () => {
+    const members = [member('1'), member('2', { hasStaleFirewall: true })];
+    expect(asked(probesOf(members, plain))).toEqual(['2 → 1 tcp/7946', '2 → 1 udp/7946', '2 → 1 udp/4789']);
+    expect(staleFirewallNotes(members)).toMatchObject([{ machine: '2', severity: 'note' }]);
+  });
+
   it('go from each member to each other one, with one more port for managers', () => {
     expect(asked(probesOf([member('1', { role: 'manager' }), member('2')], plain))).toEqual([
       '1 → 2 tcp/7946',
