@@ -19,7 +19,7 @@ import {
 import { grouped, isRecord } from '../../../core/records';
 import { secretPlaces } from '../../../core/state/stack-encoding';
 import { type PropertyPath } from '../../../core/state/values';
-import { hostnameOf } from '../../../core/swarm/membership/nodes';
+import { addressOf, hostnameOf } from '../../../core/swarm/membership/nodes';
 import { type PreviewInputs } from '../../protocol/resource';
 import { getResolved } from '../../run/inputs';
 import { type FilterState } from '../../run/checked-resources';
@@ -115,7 +115,9 @@ export function assertFiltered(
   const isProxied = nodes.some(({ Description }) => proxiesMeshPorts(Description.Engine.EngineVersion));
   assertFilterDeclared(stack, ports, run, isProxied);
   const filtering = new Set([...run.checked.portFiltersSoFar.keys()].map((name) => name.toLowerCase()));
-  const unfiltered = nodes.map(hostnameOf).filter((name) => !filtering.has(name.toLowerCase()));
+  // A boot may have reset a host name.
+  const names = nodes.map((node) => run.checked.nodesSoFar.get(addressOf(node))?.name ?? hostnameOf(node));
+  const unfiltered = names.filter((name) => !filtering.has(name.toLowerCase()));
   if (ports.length === 0 || unfiltered.length === 0) return;
   throw refusal(
     stack,
