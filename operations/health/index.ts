@@ -1,6 +1,6 @@
 /** Reads everything that the verdict on an environment needs. Each file beside this one judges one part. */
 import { STACK_LABEL } from '../../core/compose/objects';
-import { historiesAmong, type History } from '../../core/swarm/releases/history';
+import { currentRelease, historiesAmong, type History } from '../../core/swarm/releases/history';
 import { type UnfinishedDeployment, stillUnfinished } from '../../core/swarm/releases/unfinished';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import type { SwarmAccess } from '../access/access';
@@ -100,6 +100,7 @@ export async function examine(
     signal: access.signal,
     logIn: (node) => (isDown(node.name) ? Promise.reject(new Error('its node is down')) : access.logIn(node)),
   };
+  const unusedPorts = [...histories.values()].flatMap((history) => currentRelease(history)?.unusedPorts ?? []);
   const filtering = declared.filteringNodes.filter(({ name }) => !isDown(name));
   const [
     nodes,
@@ -121,7 +122,7 @@ export async function examine(
     withDiagnoses(swarm.services, snapshot, access),
     readMissingImages(snapshot, access, (name) => names.has(name)),
     readPausedTasks(snapshot, access),
-    readReachability(snapshot, declared.exposures, access),
+    readReachability(snapshot, declared.exposures, access, unusedPorts),
     Promise.all(filtering.map((node) => readFilterProblems(node, access, declared.isReplacingFilters))),
     readJobHealth(snapshot, access),
     Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, quick))),

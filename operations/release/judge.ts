@@ -9,12 +9,13 @@ import {
   type SiteRoute,
   workingUrls,
 } from '../../core/swarm/releases/servers';
+import { answeringPorts } from '../../core/swarm/releases/unused-ports';
 import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import type { Convergence } from '../../core/swarm/services/rollout/convergence';
 import { answerSecondsOf, type StackLimits } from '../access/limits';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
-import { serversOf, tryServers } from '../health/network/servers';
+import { serversOf, type TriedServer, tryServers } from '../health/network/servers';
 import type { Investigation } from '../services/diagnose';
 import { type ServerDemands, ServerWatch } from '../services/server-watch';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
@@ -34,13 +35,18 @@ export interface Baseline {
   working: readonly string[];
   /** Why a service didn't listen or answer, by its name. */
   faults: ReadonlyMap<string, Cause>;
+  /** Ids of the published ports that have answered. */
+  answeredPorts: readonly string[];
+  /** Ids of the ports that need not answer after the change. */
+  optionalPorts: readonly string[];
 }
 
-/** @param services names */
+/** @param services names @param mayBeUnused ids of the ports that need not answer, unless they do now */
 export async function readBaseline(
   services: readonly string[],
   swarm: SwarmSnapshot,
   access: Pick<Investigation, 'machineOf' | 'signal'>,
+  mayBeUnused: readonly string[] = [],
 ): Promise<Baseline> {
   const routes = routesAmong(swarm.services);
   const servers = swarm.services.flatMap((service) =>
@@ -48,25 +54,34 @@ export async function readBaseline(
   );
   const [worked, failed, faults] = [new Set<string>(), new Set<string>(), new Map<string, Cause>()];
   const working: string[] = [];
-  for (const { service, reading } of await tryServers(servers, routes, access, BEFORE_SECONDS)) {
+  const tried = await tryServers(servers, routes, access, BEFORE_SECONDS);
+  const answeredPorts = answeredPortsOf(tried);
+  const optionalPorts = mayBeUnused.filter((id) => !answeredPorts.includes(id));
+  for (const { service, reading } of tried) {
     if (!reading) continue;
     for (const [url, answer] of reading.answers)
       if (typeof answer === 'number') (workingUrls(reading).includes(url) ? worked : failed).add(url);
-    const fault = serverFault(service, routes, reading, new Set());
+    const fault = serverFault(service, routes, reading, new Set(), optionalPorts);
     if (fault) faults.set(service.Spec.Name, fault);
     else working.push(service.Spec.Name);
   }
-  return { routes, worked, failed, working, faults };
+  return { routes, worked, failed, working, faults, answeredPorts, optionalPorts };
+}
+
+export function answeredPortsOf(tried: readonly TriedServer[]): string[] {
+  return tried.flatMap(({ service, reading }) => answeringPorts(service.Spec, reading?.listeners ?? []));
 }
 
 /** Demands that whatever has worked before works again. */
-export function asBefore({ routes, worked, faults }: Baseline, limits?: StackLimits): ServerDemands {
-  return { routes, worked, excused: new Set(faults.keys()), seconds: answerSecondsOf(limits) };
+export function asBefore({ routes, worked, faults, optionalPorts }: Baseline, limits?: StackLimits): ServerDemands {
+  return { routes, worked, optionalPorts, excused: new Set(faults.keys()), seconds: answerSecondsOf(limits) };
 }
 
 export interface Verdict extends Convergence {
   /** What was seen in the running tasks. */
   readings: ServerReading[];
+  /** Ids of the published ports that have answered. */
+  answeredPorts: string[];
 }
 
 /** Waits until the services work, or one has failed. Says so if no task of a server could be tried. */
@@ -86,5 +101,9 @@ export async function judgeTasks(
     const [{ error = 'its tasks can’t be inspected', lacksLogin }] = tries;
     context[lacksLogin ? 'info' : 'warn'](`it is unknown whether ${name} answers: ${error}`);
   }
-  return { ...convergence, readings: servers.results.flatMap(({ reading }) => reading ?? []) };
+  return {
+    ...convergence,
+    readings: servers.results.flatMap(({ reading }) => reading ?? []),
+    answeredPorts: answeredPortsOf(servers.results),
+  };
 }

@@ -35,6 +35,8 @@ export interface ReleasePlan<Result = unknown, Guard = DataGuard | undefined> {
   upgradable?: readonly string[];
   /** The routes that the sites will have. Default: those that they have now. */
   routes?: readonly SiteRoute[];
+  /** Ids of the ports that need not answer, unless they do before the release. Default: none. */
+  optionalPorts?: readonly string[];
   /** The release that should run now. Default: none. */
   current?: Release;
   /** The compose file, to find line numbers for messages. Default: none. */
@@ -70,6 +72,8 @@ export interface Passed extends Placed {
   inventory?: Inventory;
   /** The URLs of the stack's sites that work, or have worked at an earlier release. */
   workingUrls: string[];
+  /** Ids of the published ports that have answered before or during the release. */
+  answeredPorts: string[];
   /** Ids of the tasks that have crashed while the release was starting another service. */
   excusedTasks: string[];
 }

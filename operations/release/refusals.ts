@@ -54,7 +54,7 @@ export async function checkOrRefuse(plan: ReleasePlan, access: DataAccess, conte
   const names = running.map(({ Spec }) => Spec.Name);
   const [guard, baseline] = await Promise.all([
     plan.checkData(),
-    readBaseline([...names, ...predecessors], swarm, nodeAccess),
+    readBaseline([...names, ...predecessors], swarm, nodeAccess, plan.optionalPorts),
   ]);
   if (guard) refuseHalfSetUp(plan, guard, access.environment);
   const touched = guard?.change.touched ?? new Set(specs.map(({ Name }) => Name));

@@ -2,6 +2,7 @@
 import type { ReleaseAccess } from '.';
 import { subcommandLine } from '../../core/command-line';
 import type { ApiService, ServiceSpec } from '../../core/docker/types';
+import { currentRelease } from '../../core/swarm/releases/history';
 import { withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { forceUpdateOf } from '../../core/swarm/services/rebalance';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
@@ -13,6 +14,7 @@ import type { StackView } from '../access/services';
 import type { StepContext } from '../context';
 import { checkServices } from '../data/guard';
 import type { DataAccess } from '../data/reader';
+import { readHistory } from '../stacks/history';
 import { readStack } from '../stacks/view';
 import { unpinServices, pinServicesWithData } from './pins';
 import { release } from './index';
@@ -48,9 +50,10 @@ async function planOf(
   const isNamed = ({ Spec }: ApiService): boolean => names.includes(Spec.Name);
   const specsIn = ({ services }: StackView): ServiceSpec[] =>
     services.filter(isNamed).map(({ Spec }) => withoutUpdateStop(change?.(Spec) ?? Spec));
-  const [before, logins] = await Promise.all([
+  const [before, logins, history] = await Promise.all([
     readStack(stack, onManager, context),
     onManager((manager) => loginsFor(manager, registries, context)),
+    stack === undefined ? undefined : onManager((manager) => readHistory(manager, stack, context)),
   ]);
   const command = subcommandLine('restart', environment, names[0] ?? '');
   const attempted = { machine: names.join(', '), step: 'restarting it (nothing was changed)', command };
@@ -61,6 +64,7 @@ async function planOf(
     limits,
     specs: specsIn(before),
     waves: [names],
+    optionalPorts: history && currentRelease(history)?.unusedPorts,
     isUnwanted: () => false,
     forcedIn: ({ services }) =>
       new Map(services.filter(isNamed).map((service) => [service.Spec.Name, forceUpdateOf(service) + 1])),

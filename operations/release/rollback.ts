@@ -124,6 +124,7 @@ async function planOf(
     ...change,
     limits,
     current: currentRelease(history),
+    optionalPorts: to.unusedPorts,
     waves: to.waves.filter((wave) => names.some((name) => wave.includes(name))),
     isUnwanted: ({ Spec }) => removed.includes(Spec.Name),
     // A node that was a member at the time of the release has got either the image or the label then.

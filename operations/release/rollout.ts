@@ -164,7 +164,7 @@ export class Rollout<Result> {
 
   async record(): Promise<Result> {
     const { plan, checked, context } = this;
-    const { services = [], readings = [] } = this.verdict ?? {};
+    const { services = [], readings = [], answeredPorts = [] } = this.verdict ?? {};
     for (const id of this.begun.all.stoppedIds) await overwriteStoppedPreviousSpec(this.access.onManager, id, context);
     for (const { id, tasks, running } of services) if (tasks.length > running) await this.dropSurplusTasks(id);
     await this.prune((service) => plan.isUnwanted(service) && !plan.spared?.includes(service.Spec.Name));
@@ -176,6 +176,7 @@ export class Rollout<Result> {
       inventory,
       excusedTasks: [...new Set([...(this.begun.watches.excuses?.excused ?? []), ...beside])],
       workingUrls: urlsToRecord(plan, checked, readings, context),
+      answeredPorts: [...checked.baseline.answeredPorts, ...answeredPorts],
     });
   }
 

@@ -16,6 +16,8 @@ export interface ServerDemands {
   routes: readonly SiteRoute[];
   /** The URLs that have worked before, and so must not answer with a server error. */
   worked: ReadonlySet<string>;
+  /** Ids of the ports that need not answer. */
+  optionalPorts: readonly string[];
   /** Names of the services that aren't tried. */
   excused: ReadonlySet<string>;
   /** Time from the start of the last task until all servers work. */
@@ -109,6 +111,7 @@ export class ServerWatch {
 
   private faultOf({ service, task }: Server): Cause | undefined {
     const { reading } = this.tried.get(task.ID) ?? {};
-    return reading && serverFault(service, this.demands.routes, reading, this.demands.worked);
+    const { routes, worked, optionalPorts } = this.demands;
+    return reading && serverFault(service, routes, reading, worked, optionalPorts);
   }
 }

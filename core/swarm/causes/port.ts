@@ -18,6 +18,8 @@ export interface PortVerdict {
   cause?: string;
   fix?: string;
   warning?: string;
+  /** Set if nothing listens on a closed port that has never answered. Its release has warned of that. */
+  isUnused?: true;
   /** True if the service may still open the port by itself. */
   mayBeStarting?: true;
 }
@@ -67,7 +69,7 @@ export function unusedPort({ target, all }: PortTarget, listeners: readonly List
   if (open.length === 0) {
     return broken(
       'the service listens on no port that others can reach',
-      `${listen}; if it takes long to start, give it a healthcheck`,
+      `${listen}; if it takes long to start, give it a healthcheck; if the port is unused, remove it`,
     );
   }
   return broken(

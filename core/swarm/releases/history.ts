@@ -47,6 +47,8 @@ export interface Release {
   workingUrls?: string[];
   /** The ports that weren't open to all, such as `8080/tcp`. Absent up to 0.3.0. */
   privatePorts?: string[];
+  /** Ids of the TCP ports that have never answered (unused-ports.ts). Absent up to 0.4.0. */
+  unusedPorts?: string[];
   /** Ids of the tasks, of any stack, that have crashed while the release was starting another service. Default: none. */
   excusedTasks?: string[];
 }

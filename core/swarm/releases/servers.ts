@@ -9,6 +9,7 @@ import { onOneAddress, unusedPort } from '../causes/port';
 import { brokenRoute, type ConnectionResult, type TaskSockets } from '../causes/route';
 import { compareNames } from '../membership/nodes';
 import { isAnyJob } from '../services/mode';
+import { isAmong } from './unused-ports';
 
 /** A path of a site, and the port of the service behind it. */
 export type SiteRoute = Pick<LabelledRoute, 'name' | 'path' | 'service' | 'port'>;
@@ -64,23 +65,29 @@ export function urlsInMaintenance({ answers }: ServerReading): string[] {
 /**
  * Returns undefined if the server works.
  * @param worked the URLs that have worked before. Only they have to work now
+ * @param optionalPorts ids of the ports that need not answer
  */
 export function serverFault(
   service: ApiService,
   routes: readonly SiteRoute[],
   reading: ServerReading,
   worked: ReadonlySet<string>,
+  optionalPorts: readonly string[] = [],
 ): Cause | undefined {
   const ofSites = routesTo(service.Spec.Name, routes).flatMap(
     (route) => routeFault(route, reading) ?? siteError(route, reading, worked) ?? [],
   );
-  return portFault(service, reading) ?? ofSites[0];
+  return portFault(service, reading, optionalPorts) ?? ofSites[0];
 }
 
-function portFault(service: ApiService, { listeners, meshAddress }: ServerReading): Cause | undefined {
+function portFault(
+  service: ApiService,
+  { listeners, meshAddress }: ServerReading,
+  optionalPorts: readonly string[],
+): Cause | undefined {
   // The new version needn't listen on a port that its stack no longer declares.
   const all = runningPorts([withDeclaredPorts(service)]);
-  const port = all.find(({ protocol }) => protocol === 'tcp');
+  const port = all.find((one) => one.protocol === 'tcp' && !isAmong(one, optionalPorts));
   if (!port) return undefined;
   const isInMesh = meshAddress !== undefined && all.every(({ mode }) => mode !== 'host');
   const reachable = listeners.filter(({ address = meshAddress }) => !isInMesh || address === meshAddress);

@@ -77,10 +77,32 @@ export function portsText(ports: readonly PortStatus[], tried: readonly PortReac
   return align([['PORT', 'SERVICE', 'PUBLISHED ON', 'OPEN TO', tried.length > 0 ? 'CONNECTS' : ''], ...rows]);
 }
 
-/** Returns `ok`, or the number of nodes with each result: `no on 1, ok on 2`. Of a range, the first port stands for all. */
+/** Returns one result for a range, or `5671 unused; 5672 ok` if those of its tried ports differ. */
 function reachText({ port, service }: PortStatus, tried: readonly PortReach[]): string {
-  const own = tried.filter((one) => one.service === service && one.port === port.replace(/-\d+/, ''));
-  const results = own.map(({ state, warning }) => (state === 'broken' || warning !== undefined ? 'no' : state));
+  const [numbers = '', protocol] = port.split('/');
+  const [first = 0, last = first] = numbers.split('-').map(Number);
+  const byPort = grouped(
+    tried.filter((one) => one.service === service),
+    (one) => one.port,
+  );
+  const known = new Map<number, string>();
+  for (let number = first; number <= last; number++) {
+    const text = resultOnNodes(byPort.get(`${number}/${protocol}`) ?? []);
+    if (text !== 'unknown') known.set(number, text);
+  }
+  const [common = 'unknown', ...others] = new Set(known.values());
+  if (others.length === 0) return common;
+  return [...known].map(([number, text]) => `${number} ${text}`).join('; ');
+}
+
+function resultOf({ state, warning, isUnused }: PortReach): string {
+  if (isUnused) return 'unused';
+  return state === 'broken' || warning !== undefined ? 'no' : state;
+}
+
+/** Returns `ok`, or the number of nodes with each result: `no on 1, ok on 2`. */
+function resultOnNodes(tried: readonly PortReach[]): string {
+  const results = tried.map(resultOf);
   const counts = [...grouped(results, String)].sort(([one], [other]) => (one < other ? -1 : 1));
   if (counts.length <= 1) return results[0] ?? 'unknown';
   return counts.map(([result, { length }]) => `${result} on ${length}`).join(', ');

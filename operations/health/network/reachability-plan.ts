@@ -11,6 +11,7 @@ import {
 } from '../../../core/hosts/published-ports';
 import type { PortTarget } from '../../../core/swarm/causes/port';
 import { compareNames, isReady, nameOf } from '../../../core/swarm/membership/nodes';
+import { isAmong } from '../../../core/swarm/releases/unused-ports';
 import { isJob } from '../../../core/swarm/services/mode';
 import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { type RunningTask, runningTasks } from '../../../core/swarm/services/running-tasks';
@@ -23,6 +24,8 @@ const MOST_TASKS_OF_PORT = 3;
 export interface Port extends ServicePort, PortTarget {
   /** The rule that lets other nodes in; undefined if they are kept out on purpose. */
   openTo?: 'anybody' | 'members';
+  /** True if it is closed to other machines, and has never answered. */
+  isOptional: boolean;
   /** False for UDP, which has no answer to wait for, and for the ports in the middle of a range. */
   canBeTried: boolean;
   tasks: PortTask[];
@@ -49,11 +52,9 @@ export interface Plan {
 export function plansOf(
   snapshot: SwarmSnapshot,
   declared: readonly Exposure[],
-  isWanted: (service: string) => boolean,
+  unusedPorts: readonly string[],
 ): Plan[] {
-  const all = snapshot.services.flatMap((service) =>
-    isWanted(service.Spec.Name) ? portsOf(service, snapshot, declared) : [],
-  );
+  const all = snapshot.services.flatMap((service) => portsOf(service, snapshot, declared, unusedPorts));
   const nodes = snapshot.nodes.filter(isReady).sort((one, other) => compareNames(nameOf(one), nameOf(other)));
   return nodes.map((node, index): Plan => {
     const ports = all.filter(({ mode, tasks }) => mode !== 'host' || tasks.some((task) => task.node === node));
@@ -71,7 +72,12 @@ export function plansOf(
   });
 }
 
-function portsOf(service: ApiService, snapshot: SwarmSnapshot, declared: readonly Exposure[]): Port[] {
+function portsOf(
+  service: ApiService,
+  snapshot: SwarmSnapshot,
+  declared: readonly Exposure[],
+  unusedPorts: readonly string[],
+): Port[] {
   const own = declared.flatMap(({ ports }) => ports.filter((port) => port.service === service.Spec.Name));
   if (own.length === 0 || isJob(service.Spec.Mode)) return [];
   const tasks = snapshot.tasks.flatMap((task): PortTask[] => {
@@ -99,6 +105,7 @@ function portsOf(service: ApiService, snapshot: SwarmSnapshot, declared: readonl
       all,
       tasks,
       openTo,
+      isOptional: sources.length === 0 && isAmong(port, unusedPorts),
       canBeTried: port.protocol === 'tcp' && sampled.includes(port.published ?? 0),
     };
   });

@@ -67,15 +67,15 @@ const RETRY_CONNECTIONS = 3;
 
 /**
  * Leaves out nodes that aren't Ready, jobs, and services that aren't declared or have no running task.
- * @param isWanted by the name of a service. Default: all
+ * @param unusedPorts ids of the ports that haven't answered up to the current releases
  */
 export async function readReachability(
   snapshot: SwarmSnapshot,
   declared: readonly Exposure[],
   access: NodeAccess,
-  isWanted: (service: string) => boolean = () => true,
+  unusedPorts: readonly string[] = [],
 ): Promise<PortReach[]> {
-  const plans = plansOf(snapshot, declared, isWanted);
+  const plans = plansOf(snapshot, declared, unusedPorts);
   const probing = { ...access, listenersOf: sharedListeners(access) };
   const calls = new Map(
     plans.map(({ node, tried, direct }) => {
@@ -138,7 +138,8 @@ async function judgeFromNode(plan: Plan, quick: ResultLookup, probing: ProbeAcce
     );
     const seen = result === 'refused' ? await Promise.all(tasks.map((task) => probing.listenersOf(task, 0))) : [];
     const [unused] = seen.flatMap((listeners) => (listeners && unusedPort(port, listeners)) ?? []);
-    if (unused) decided.push([port, unused]);
+    if (unused && port.isOptional) decided.push([port, { state: 'unknown', isUnused: true }]);
+    else if (unused) decided.push([port, unused]);
     else if (result === 'ok' && cutOff.length === 0) decided.push([port, { state: 'ok' }]);
     else suspects.set(port, [...new Set([...cutOff, ...tasks])]);
   });

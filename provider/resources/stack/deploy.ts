@@ -9,6 +9,7 @@ import { isOpenToAll, portName, servicePorts } from '../../../core/hosts/publish
 import { isInterimService, withoutInterimPorts } from '../../../core/https/interim';
 import { HTTPS_STACK } from '../../../core/https/sites';
 import { currentRelease, filesOf } from '../../../core/swarm/releases/history';
+import { optionalPorts } from '../../../core/swarm/releases/unused-ports';
 import { storageOf } from '../../../core/swarm/services/change';
 import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
 import type { Fingerprint } from '../../../core/swarm/services/fingerprint';
@@ -27,6 +28,7 @@ import type { DataGuard } from '../../../operations/data/guard';
 import type { DataAccess } from '../../../operations/data/reader';
 import { release, type ReleaseAccess } from '../../../operations/release';
 import type { Passed, Placed, ReleasePlan } from '../../../operations/release/plan';
+import { findUnusedPorts } from '../../../operations/release/unused-ports';
 import { endHandovers } from '../../../operations/stacks/data-images';
 import { beginHistory, readHistory, recordRelease } from '../../../operations/stacks/history';
 import { placeDuringOutage } from '../../../operations/stacks/outage';
@@ -107,6 +109,7 @@ async function planOf(
   const forced = [...forceUpdateValues(found, deployment).keys()];
   const waves = wavesOf(model.services).map((wave) => wave.map((service) => `${name}_${service}`));
   const staying = Object.entries(model.services).filter(([, one]) => !wishToGoBack(one, model, startFirst));
+  const optional = optionalPorts(servicePorts(name, model), deployment.portRules, current);
   let placements: Placement[] = [];
   return {
     stack: name,
@@ -121,6 +124,7 @@ async function planOf(
     upgradable: name === HTTPS_STACK ? [] : staying.map(([service]) => `${name}_${service}`),
     routes: run.firstContact.intent && run.firstContact.declaredRoutes,
     current,
+    optionalPorts: optional,
     isUnwanted: isUnwantedIn(deployment),
     forcedIn: (now) => forceUpdateValues(now, deployment),
     rebuild: (machine, image) => run.images.rebuild(machine, image, context),
@@ -140,10 +144,16 @@ async function planOf(
     takePorts: (specs) => others.take(name, specs),
     returnPorts: (created) => others.giveBack(name, created),
     record: async (passed) => {
+      const unusedPorts = await findUnusedPorts(
+        { stack: name, current, optionalPorts: optional },
+        passed,
+        access,
+        context,
+      );
       await beginInterim(name, interim, onManager, context);
       return record(
         deployment,
-        { ...passed, waves, placements, objects: [...objects.values()] },
+        { ...passed, unusedPorts, waves, placements, objects: [...objects.values()] },
         run,
         onManager,
         context,
@@ -184,7 +194,7 @@ async function place(
 /** Records the release, and cleans up after it. */
 async function record(
   deployment: Deployment,
-  passed: Passed & { waves: string[][]; placements: Placement[]; objects: SwarmObject[] },
+  passed: Passed & { unusedPorts: string[]; waves: string[][]; placements: Placement[]; objects: SwarmObject[] },
   run: DeployingRun,
   onManager: RunOnManager,
   context: OperationContext,
@@ -203,6 +213,7 @@ async function record(
     services: specs.map(withoutInterimPorts),
     workingUrls,
     privatePorts,
+    unusedPorts: passed.unusedPorts,
     ...(excusedTasks.length > 0 && { excusedTasks }),
   };
   const { deployed, kept, dropped } = await onManager(async (manager) => {

@@ -22,6 +22,7 @@ const tcp = (PublishedPort: number, TargetPort = 80): ApiPort => ({ Protocol: 't
 interface Situation {
   ports?: ApiPort[];
   rules?: PortRules;
+  unusedPorts?: string[];
   /** Results by the beginning of `node2 own/8080`; a list has one for each call. Default: ok. */
   results?: Record<string, string | string[]>;
   /** Packets that each counter gains between two readings; null if the node lacks it. Default: none. */
@@ -81,6 +82,7 @@ async function probe(situation: Situation): Promise<{ found: PortReach[]; proble
       signal: new AbortController().signal,
       machineOf: (node) => Promise.resolve(machine(nameOf(node)) as ConnectedMachine),
     },
+    situation.unusedPorts,
   );
   return {
     found,
@@ -202,6 +204,19 @@ it('an unused port beside a working one gets one warning', async () => {
     [],
     ['nothing answers at port 9229/tcp of shop_web: the service doesn’t listen there'],
   ]);
+});
+
+it('a port without a listener is no finding if it is closed and has never answered', async () => {
+  const deaf: Situation = {
+    results: REFUSED,
+    sockets: '',
+    rules: { policy: 'closed', allow: [] },
+    unusedPorts: ['8080/tcp'],
+  };
+  const { found, problems } = await probe(deaf);
+  expect([problems, portWarnings(found), found[0]?.isUnused]).toEqual([[], [], true]);
+  expect((await probe({ ...deaf, rules: undefined })).problems).toHaveLength(1);
+  expect((await probe({ ...deaf, unusedPorts: [] })).problems).toHaveLength(1);
 });
 
 it('simulated machines answer, and can lose their mesh', async () => {

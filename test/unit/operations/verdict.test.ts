@@ -185,6 +185,16 @@ it('the table of ports tells broken from unknown', () => {
   ]);
 });
 
+it('the table of ports names each result of a range if they differ', () => {
+  const range = { port: '5671-5672/tcp', service: 'mq_broker', mode: 'ingress', reachedBy: 'anybody' } as const;
+  const working = { ...range, port: '5672/tcp', node: 'n1', state: 'ok' } as const;
+  const first = { ...working, port: '5671/tcp' };
+  expect(portsText([range], [first, working])).toMatch(/anybody +ok$/);
+  expect(portsText([range], [{ ...first, state: 'unknown', isUnused: true }, working])).toMatch(
+    /5671 unused; 5672 ok$/,
+  );
+});
+
 it('a paused container is a problem, unless the backup of its node runs', async () => {
   const look = web(['running']);
   const container = `home_web.1.${look.tasks[0]?.ID}`;

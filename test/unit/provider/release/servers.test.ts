@@ -88,6 +88,39 @@ describe('a server that never listens on its published port', () => {
   });
 });
 
+describe('a port that is closed to other machines', () => {
+  function releaseClosed(version: number, server: ServerBehaviour, port = '8080:80'): Promise<string[]> {
+    app.scene.simulation.swarm.workload.servers.set(`web:${version}`, server);
+    app.services = { web: { image: `web:${version}`, ports: [port] } };
+    return app.up(undefined, { portRules: { policy: 'closed', allow: [] } });
+  }
+
+  it.each(['8080:80', '80'])('fails nothing while %s has never answered, and gets one warning', async (port) => {
+    const begin = Date.now();
+    await releaseClosed(1, 'deaf', port);
+    expect(Date.now() - begin).toBeLessThan(20_000);
+    await releaseClosed(2, 'deaf', port);
+    await app.scene.restart('app_web', 10);
+    await app.scene.rollBack();
+    expect(app.scene.warnings).toEqual([expect.stringMatching(/^nothing answers yet at .*app_web/)]);
+  });
+
+  it('gets no warning if its server needs a moment', async () => {
+    setTimeout(turn, 3000, 200);
+    await releaseClosed(1, 'deaf');
+    expect(app.scene.warnings).toEqual([]);
+  });
+
+  it.each([
+    ['at the last release', 200, 'deaf'],
+    ['only since the last release', 'deaf', 200],
+  ] as const)('has to answer if it has done so %s', async (_, released, later) => {
+    await releaseClosed(1, released);
+    turn(later);
+    await expect(releaseClosed(2, 'deaf')).rejects.toThrow('nothing answers at port 8080/tcp');
+  });
+});
+
 it('a first deployment that has failed is no release, no takeover, and nothing to go back to', async () => {
   // The state doesn't learn of these runs, as after a kill.
   await expect(release(1, 'deaf', PUBLISHED)).rejects.toThrow('listens on no port');

@@ -1,0 +1,47 @@
+/**
+ * Compose files often publish a port just in case, as for a debugger. A port that is closed to other machines, and has never
+ * answered, need not answer.
+ */
+import type { ServiceSpec } from '../../docker/types';
+import { portName, type PortRules, runningPorts, type ServicePort, sourcesOf } from '../../hosts/published-ports';
+import type { Listener } from '../causes/route';
+import type { Release } from './history';
+
+/** Returns `8080/tcp`, or `shop_web:80/tcp` if swarm chooses the number. */
+export function portId(port: ServicePort): string {
+  return port.published === undefined ? `${port.service}:${port.target}/${port.protocol}` : portName(port);
+}
+
+/** Also finds a running port whose number swarm has chosen. */
+export function isAmong(port: ServicePort, ids: readonly string[]): boolean {
+  return ids.includes(portId(port)) || ids.includes(portId({ ...port, published: undefined }));
+}
+
+export function tcpPortsOf(specs: readonly ServiceSpec[]): ServicePort[] {
+  return runningPorts(specs.map((Spec) => ({ Spec }))).filter(({ protocol }) => protocol === 'tcp');
+}
+
+/** Lists the ids of a service's published ports on which its task listens. */
+export function answeringPorts(spec: ServiceSpec, listeners: readonly Listener[]): string[] {
+  return tcpPortsOf([spec])
+    .filter(({ target }) => listeners.some(({ port, isLoopback }) => port === target && !isLoopback))
+    .map(portId);
+}
+
+/** Leaves out the ports that are known to have answered up to a release. */
+export function neverAnswered(ports: readonly ServicePort[], release: Release | undefined): ServicePort[] {
+  if (!release?.unusedPorts) return [...ports];
+  const { services, unusedPorts } = release;
+  const released = tcpPortsOf(services).map(portId);
+  return ports.filter((port) => !isAmong(port, released) || isAmong(port, unusedPorts));
+}
+
+/** Lists the ids of the ports that need not answer in the release after `current`. */
+export function optionalPorts(
+  ports: readonly ServicePort[],
+  rules: PortRules | undefined,
+  current: Release | undefined,
+): string[] {
+  const closed = ports.filter((port) => sourcesOf(port, rules).length === 0);
+  return neverAnswered(closed, current).map(portId);
+}

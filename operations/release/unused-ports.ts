@@ -1,0 +1,38 @@
+/** Finds the published ports that have never answered, for the record of a release. */
+import { withFix } from '../../core/errors';
+import { describePorts } from '../../core/hosts/published-ports';
+import { isAmong, neverAnswered, portId, tcpPortsOf } from '../../core/swarm/releases/unused-ports';
+import type { StepContext } from '../context';
+import type { DataAccess } from '../data/reader';
+import { serversOf, tryServers } from '../health/network/servers';
+import { readStack } from '../stacks/view';
+import { answeredPortsOf } from './judge';
+import type { Passed, ReleasePlan } from './plan';
+
+/** Warns of the optional ports that the last release hasn't recorded as unused. @returns ids */
+export async function findUnusedPorts(
+  { stack, current, optionalPorts = [] }: Pick<ReleasePlan, 'stack' | 'current' | 'optionalPorts'>,
+  { specs, answeredPorts }: Passed,
+  { onManager, machineOf }: DataAccess,
+  context: StepContext,
+): Promise<string[]> {
+  const candidates = neverAnswered(tcpPortsOf(specs), current).filter((port) => !isAmong(port, answeredPorts));
+  if (candidates.length === 0) return [];
+  // The judge hasn't waited for these ports, and may have looked only in the first second of their tasks.
+  const view = await readStack(stack, onManager, context);
+  const servers = view.services
+    .filter(({ Spec }) => candidates.some(({ service }) => service === Spec.Name))
+    .flatMap((service) => serversOf(service, view).slice(0, 1));
+  const tried = await tryServers(servers, [], { machineOf, signal: context.signal });
+  const answering = answeredPortsOf(tried);
+  const unused = candidates.filter((port) => !isAmong(port, answering));
+  const inspected = tried.filter(({ reading }) => reading).map(({ service }) => service.Spec.Name);
+  const unreported = unused
+    .filter((port) => inspected.includes(port.service) && isAmong(port, optionalPorts))
+    .filter((port) => !isAmong(port, current?.unusedPorts ?? []));
+  for (const ports of describePorts(unreported)) {
+    const fix = 'if it is unused, remove it from `ports`; else check that its server listens there, on 0.0.0.0';
+    context.warn(withFix(`nothing answers yet at ${ports} (closed to other machines)`, fix));
+  }
+  return unused.map(portId);
+}
