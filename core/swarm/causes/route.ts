@@ -2,10 +2,13 @@
 import { page } from '../../command-line';
 import type { Cause } from './cause';
 
-/** What became of a request. `silent`: it got no connection. `hangs`: it got a connection, but no answer. */
+/**
+ * What became of a request. `silent`: it got no connection. `hangs`: it got a connection, but no answer. `tls`: the server
+ * expects a handshake.
+ */
 export type ConnectionResult = 'ok' | Failure;
 
-type Failure = 'unknown-name' | 'refused' | 'silent' | 'hangs';
+type Failure = 'unknown-name' | 'refused' | 'silent' | 'hangs' | 'tls';
 
 /** Time for a server to begin its answer: half of what nginx gives an upstream by default (proxy_read_timeout). */
 export const ANSWER_SECONDS = 30;
@@ -42,6 +45,12 @@ export function brokenRoute(
   result: Failure,
   task: TaskSockets | undefined,
 ): RouteCause {
+  if (result === 'tls') {
+    return {
+      cause: `it speaks TLS on port ${port}, but the proxies send plain HTTP`,
+      fix: `write the HTTP port of ${service} in https.sites, or turn off TLS in its server`,
+    };
+  }
   // A server that accepts nothing ends up with a full queue, and then Linux drops connections silently.
   const isQueueFull = result === 'silent' && task?.listeners.some((one) => one.port === port && one.isBusy);
   if (result === 'hangs' || isQueueFull) {

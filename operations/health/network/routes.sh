@@ -1,15 +1,18 @@
 # shellcheck shell=bash
 # routes.sh <name or address>:<port>/<site>/<path>...: asks each as a proxy does, from its network and through its DNS server,
-# with programs of the node. Prints each <name or address>:<port> with its result: ok, unknown-name, refused, silent or hangs.
+# with programs of the node. Prints each <name or address>:<port> with its result: ok, unknown-name, refused, silent, hangs or tls.
+# Runs after speaks-tls.sh.
 set -eu
 
-# ask ADDRESS PORT METHOD SITE/PATH: returns at the first byte of any answer, or when the server closes the connection.
+# ask ADDRESS PORT METHOD SITE/PATH: prints the start of any answer. Also returns when the server closes the connection.
 ask() {
+  local first='' rest=''
   exec 3<>"/dev/tcp/$1/$2" || exit
   echo connected
   trap '' PIPE
   printf '%s /%s HTTP/1.1\r\nHost: %s\r\nUser-Agent: pulumi-swarm\r\nConnection: close\r\n\r\n' "$3" "${4#*/}" "${4%%/*}" >&3
-  read -r -d '' -n 1 -u 3 _ || true
+  read -r -d '' -n 1 -u 3 first && read -r -n 11 -t 0.2 -u 3 rest
+  echo "$first$rest"
 }
 
 try() {
@@ -29,6 +32,9 @@ try() {
     # Most servers answer OPTIONS without any work. A busy one, or one that ignores the method, gets a second chance.
     [ "$result $method" != 'hangs OPTIONS' ] || method=GET seconds=$ANSWER_SECONDS tries=1
   done
+  if [[ $result == ok && ($output != *HTTP/* || $output == *' 400') ]]; then
+    if timeout 2 bash --norc -c 'speaks_tls "$@"' tls "$address" "${target#*:}" 2>/dev/null; then result=tls; fi
+  fi
   echo "$target $result"
 }
 

@@ -16,6 +16,7 @@ import { type Investigation } from '../../services/diagnose';
 import { listenersOf, networkOf } from '../../tunnel/container-port';
 import { type Finding } from '../findings';
 import routesScript from './routes.sh';
+import speaksTls from './speaks-tls.sh';
 
 /** The way from one proxy to one port of a service. */
 export interface RouteHealth {
@@ -126,7 +127,12 @@ async function connectFrom(
       RESOLV_CONF: ResolvConfPath,
       ANSWER_SECONDS: String(ANSWER_SECONDS),
     };
-    const { command, stdin } = scriptCall({ shell: 'bash', text: routesScript, variables, parameters: targets });
+    const { command, stdin } = scriptCall({
+      shell: 'bash',
+      text: speaksTls + routesScript,
+      variables,
+      parameters: targets,
+    });
     const text = await ssh.run('connecting from the proxy', command, { stdin, signal });
     return new Map(text.split('\n').map((line) => line.split(' ') as [string, ConnectionResult]));
   };

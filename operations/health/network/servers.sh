@@ -3,13 +3,13 @@
 #   <pid>: prints `<pid> sockets <line of /proc/net/tcp>` for each listener, and once without a line.
 #   Prints `<pid> has a socket` if that process itself has one.
 #   <pid>/<address>,.../<port>/<site>/<path>: asks as a proxy does. Prints `<target> answer`, with the HTTP status,
-#   ok (no status), hangs or refused.
+#   ok (no status), tls, hangs or refused. Runs after speaks-tls.sh.
 set -u
 export LC_ALL=C ANSWER_SECONDS
 
 # request METHOD TARGET: uses the first address that takes the connection.
 request() {
-  local addresses address port site path line=''
+  local addresses address port site path line='' answer=ok
   IFS=/ read -r _ addresses port site _ <<<"$2"
   path=${2#*/*/*/*/}
   trap '' PIPE
@@ -18,7 +18,9 @@ request() {
     printf '%s /%s HTTP/1.1\r\nHost: %s\r\nX-Forwarded-Proto: https\r\nAccept: */*\r\nUser-Agent: pulumi-swarm\r\nConnection: close\r\n\r\n' \
       "$1" "$path" "$site" >&3
     read -r -n 12 -u 3 line
-    if [[ $line =~ ^HTTP/1\..\ ([0-9]{3})$ ]]; then echo "${BASH_REMATCH[1]}"; else echo ok; fi
+    if [[ $line =~ ^HTTP/1\..\ ([0-9]{3})$ ]]; then answer=${BASH_REMATCH[1]}; fi
+    if [[ $answer == ok || $answer == 400 ]] && speaks_tls "$address" "$port"; then answer=tls; fi
+    echo "$answer"
     # A server logs an error if its client leaves before the end of the page.
     read -r -N 1000000 -t 0.3 -u 3 _
     return 0

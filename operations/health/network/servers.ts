@@ -18,6 +18,7 @@ import { LOOPBACK_ADDRESSES, networkOf, parseListeners } from '../../tunnel/cont
 import { meshAddressOf } from './reachability-plan';
 import { NoLogin, onNode } from './routes';
 import serversScript from './servers.sh';
+import speaksTls from './speaks-tls.sh';
 
 /** A task to try. */
 export interface Server extends RunningTask {
@@ -100,7 +101,7 @@ async function tryOn(
   const parameters = plans.flatMap(({ pid, requests }) => [pid, ...requests.map(({ target }) => target)]);
   const { command, stdin } = scriptCall({
     shell: 'bash',
-    text: serversScript,
+    text: speaksTls + serversScript,
     variables: { ANSWER_SECONDS: String(seconds) },
     parameters,
   });

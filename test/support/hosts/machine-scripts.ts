@@ -11,6 +11,7 @@ import portCounters from '../../../operations/health/network/port-counters.sh';
 import reachability from '../../../operations/health/network/reachability.sh';
 import routes from '../../../operations/health/network/routes.sh';
 import servers from '../../../operations/health/network/servers.sh';
+import speaksTls from '../../../operations/health/network/speaks-tls.sh';
 import usage from '../../../operations/health/usage.sh';
 import { provideBuildKit } from '../../../operations/images/build';
 import buildImage from '../../../operations/images/build.sh';
@@ -111,8 +112,8 @@ export async function machineScripts(): Promise<Record<string, string>> {
     relay,
     reachability: withVariables(empty('WAIT_SECONDS'), reachability),
     'port counters': portCounters,
-    routes: withVariables(empty('PROXY_PID', 'RESOLV_CONF', 'ANSWER_SECONDS'), routes),
-    servers: withVariables(empty('ANSWER_SECONDS'), servers),
+    routes: withVariables(empty('PROXY_PID', 'RESOLV_CONF', 'ANSWER_SECONDS'), speaksTls + routes),
+    servers: withVariables(empty('ANSWER_SECONDS'), speaksTls + servers),
     'missing paths': missingPaths,
     usage,
   };

@@ -5,6 +5,7 @@ import { scriptCall } from '../../../core/ssh/script';
 import reachability from '../../../operations/health/network/reachability.sh';
 import routes from '../../../operations/health/network/routes.sh';
 import serversScript from '../../../operations/health/network/servers.sh';
+import speaksTls from '../../../operations/health/network/speaks-tls.sh';
 import missingPaths from '../../../operations/release/missing-paths.sh';
 import { parseListeners, portsOf } from '../../../operations/tunnel/container-port';
 import { needs } from '../../support/needs';
@@ -71,7 +72,7 @@ it('a socket that never accepts is told from a server that says nothing, and fro
 it('a task’s own network shows its listeners, and the status of each site', () => {
   const results = { 1: 'hangs', 2: '500', 3: 'ok', 4: 'hangs', 5: '200', 9: 'refused' };
   const targetOf = (port: string) => `${servers.pid}/192.0.2.1,127.0.0.1/${port}/shop.example/api`;
-  const lines = run(serversScript, { ANSWER_SECONDS: '2' }, [
+  const lines = run(speaksTls + serversScript, { ANSWER_SECONDS: '2' }, [
     String(servers.pid),
     '0',
     ...Object.keys(results).map(targetOf),
@@ -99,7 +100,25 @@ it('any answer of a site counts, also a slow one, and only silence doesn’t', (
   };
   const variables = { PROXY_PID: String(servers.pid), RESOLV_CONF: '/dev/null', ANSWER_SECONDS: '7' };
   const targets = Object.keys(results).map((port) => `127.0.0.1:${port}/shop.example/api`);
-  expect(run(routes, variables, targets)).toEqual(
+  expect(run(speaksTls + routes, variables, targets)).toEqual(
     Object.entries(results).map(([port, result]) => `127.0.0.1:${port} ${result}`),
   );
+}, 30_000);
+
+it('a server that speaks TLS is told from one that only answers 400', async () => {
+  const program = `require('https').createServer().listen(8443);
+    require('http').createServer((_, response) => response.writeHead(400).end()).listen(8080, () => console.log());`;
+  const child = spawn('nsenter', [`--target=${servers.pid}`, '--net', process.execPath, '-e', program]);
+  try {
+    await once(child.stdout, 'data');
+    const variables = { PROXY_PID: String(servers.pid), RESOLV_CONF: '/dev/null', ANSWER_SECONDS: '7' };
+    const answers = (script: string, prefix: string): unknown[] =>
+      run(speaksTls + script, variables, [`${prefix}8080/shop.example/`, `${prefix}8443/shop.example/`]).map((line) =>
+        line.split(' ').at(-1),
+      );
+    expect(answers(routes, '127.0.0.1:')).toEqual(['ok', 'tls']);
+    expect(answers(serversScript, `${servers.pid}/127.0.0.1/`)).toEqual(['400', 'tls']);
+  } finally {
+    child.kill();
+  }
 }, 30_000);

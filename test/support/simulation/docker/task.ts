@@ -20,7 +20,7 @@ export interface Ending {
  * The HTTP status with which a process answers. `deaf`: it listens on no port. `hangs`: it listens, but never answers.
  * `local`: it only has a Unix socket.
  */
-export type ServerBehaviour = number | 'deaf' | 'hangs' | 'local';
+export type ServerBehaviour = number | 'deaf' | 'hangs' | 'local' | 'tls';
 
 /** The exit status that Docker records for a container that ran when the power went. */
 const POWER_CUT_STATUS = 255;

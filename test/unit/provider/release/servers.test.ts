@@ -161,6 +161,7 @@ describe('a site', () => {
   it.each([
     ['deaf', 'gets no answer from app_web:80: it listens on no port'],
     ['hangs', 'gets no answer from app_web:80: it listens on port 80, but gives no answer'],
+    ['tls', 'gets no answer from app_web:80: it speaks TLS on port 80, but the proxies send plain HTTP'],
     [500, 'has worked before, and now answers with status 500'],
   ] as const)('fails a release whose server is %s', async (server, cause) => {
     await release(1, 401);
