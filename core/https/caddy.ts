@@ -28,6 +28,9 @@ export const GRACE_SECONDS = 5;
 
 const NOT_FOUND = { handle: [{ handler: 'static_response', status_code: 404 }] };
 
+/** Caddy would hold back the headers of an event stream until its first event, and give a compressed part the plain file's range. */
+export const COMPRESSIBLE = [{ not: [{ header: { Accept: ['*text/event-stream*'] } }, { header: { Range: ['*'] } }] }];
+
 const BASICS = {
   // The API has no login, and every stack behind the proxy could reach it.
   admin: { disabled: true, config: { persist: false } },
@@ -107,7 +110,7 @@ function siteRoutes(site: Site, accounts: readonly object[], isBehindProxy: bool
   const longestFirst = routes.toSorted((one, other) => other.path.length - one.path.length);
   const client = isBehindProxy ? '{http.vars.client_ip}' : '{http.request.remote.host}';
   return [
-    ...responseChanges(site).map((handler) => ({ handle: [handler] })),
+    ...responseChanges(site),
     ...(allow.length > 0 ? [refusal] : []),
     ...(redirects.length > 0 ? [redirect(redirects, names[0])] : []),
     ...(accounts.length > 0 ? [login] : []),
@@ -121,9 +124,10 @@ function responseChanges({ headers, compress }: Site): object[] {
   const removed = given.flatMap(([name, value]) => (value === '' ? name : []));
   // Deferred: after the service has set its own.
   const response = { set: Object.fromEntries(set), delete: removed, deferred: true };
+  const encode = { handler: 'encode', encodings: { zstd: {}, gzip: {} }, prefer: ['zstd', 'gzip'] };
   return [
-    ...(given.length > 0 ? [{ handler: 'headers', response }] : []),
-    ...(compress ? [{ handler: 'encode', encodings: { zstd: {}, gzip: {} }, prefer: ['zstd', 'gzip'] }] : []),
+    ...(given.length > 0 ? [{ handle: [{ handler: 'headers', response }] }] : []),
+    ...(compress ? [{ match: COMPRESSIBLE, handle: [encode] }] : []),
   ];
 }
 
@@ -139,7 +143,7 @@ function proxy({ path, service, port, network }: Route, client: string): object 
     // With the network's name, an alias in another stack can't be mistaken for the service.
     upstreams: [{ dial: `${service}.${network}:${port}` }],
     // Caddy replaces X-Forwarded-For by itself, but would pass on what a client claims here.
-    headers: { request: { set: { 'X-Real-Ip': [client] }, delete: ['Forwarded'] } },
+    headers: { request: { set: { 'X-Real-Ip': [client] }, delete: ['Forwarded', 'X-Forwarded-Port'] } },
     // Swarm balances connections, and stops a task two seconds after its last new one. A connection that is kept would
     // send requests to that task until it dies.
     transport: { protocol: 'http', dial_timeout: '2s', keep_alive: { enabled: false } },

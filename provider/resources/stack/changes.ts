@@ -16,6 +16,7 @@ import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/value
 import { type Fingerprint } from '../../../core/swarm/services/fingerprint';
 import { declaredMounts, localNames, policyOf } from '../../../core/swarm/volumes/local';
 import { isForeignKey } from '../../../operations/stacks/view';
+import { isProxyCorrection } from '../../old-formats/proxy-configuration';
 import { type Existing, type PreviewInputs, type PropertyChange, type Diff } from '../../protocol/resource';
 import { changedBy } from '../../run/drift';
 import { deepDiff, isResolved } from '../../run/inputs';
@@ -37,9 +38,7 @@ export function stackChanges(
   const { model = UNKNOWN } = news;
   const secret = secretPlaces(secretPaths);
   const declared =
-    model === UNKNOWN
-      ? [{ keys: [], kind: 'update' as const }]
-      : collapseBelow(diffStacks(inputs.model ?? {}, model), secret);
+    model === UNKNOWN ? [{ keys: [], kind: 'update' as const }] : collapseBelow(modelChanges(inputs, model), secret);
   const drift = diffTrees(outputs.observed ?? outputs.deployed, outputs.deployed, (keys) => keys.length === 1);
   const propertiesOf = (property: string, changes: readonly { keys: readonly string[] }[], more: object) =>
     Object.fromEntries(
@@ -56,6 +55,11 @@ export function stackChanges(
       { input: false },
     ),
   } as Record<PropertyPath, PropertyChange>;
+}
+
+function modelChanges(old: StackInputs, model: object): StackChange[] {
+  const changes = diffStacks(old.model ?? {}, model);
+  return changes.every((change) => isProxyCorrection(old.name, change)) ? [] : changes;
 }
 
 /** Returns a change at the path of the value in the state that contains it. */
@@ -86,7 +90,7 @@ export function describeStack(
   const { inputs, outputs } = old;
   const isSecret = (keys: readonly string[]): boolean => secret.some((place) => overlap(keys, place));
   const telling: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
-  const changes = collapseBelow(diffStacks(inputs.model ?? {}, model), secret);
+  const changes = collapseBelow(modelChanges(inputs, model), secret);
   const hasFailed = Object.keys(outputs.deployed).length === 0;
   const { rolledBackTo } = outputs;
   // The state doesn't know which values of an earlier release were secret.
