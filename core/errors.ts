@@ -16,7 +16,7 @@ export type FailureKind =
 export interface FailureParts {
   /** Name of the machine in the environment file. */
   machine: string;
-  /** The failed step, as a phrase: `installing Docker`. */
+  /** The failed step, as a phrase: `installing Docker`. A refusal adds its outcome: `deploying it (nothing was changed)`. */
   step: string;
   /** Why it failed. */
   cause: string;
@@ -40,14 +40,18 @@ export class StepError extends Error {
     this.kind = parts.kind ?? 'failed';
   }
 
-  /** The message with the lines of `report`. */
+  /** The message for the screen: with the lines of `report`, or for a refusal, with its cause before its step. */
   get inLines(): string {
-    return render(this.parts, this.parts.report?.join('\n  '));
+    const { machine, step, cause, report } = this.parts;
+    if (report) return render(this.parts, report.join('\n  '));
+    const isRefusal = step.endsWith(')');
+    if (!isRefusal) return render(this.parts);
+    return render(this.parts, `${machine}: ${oneLine(cause)}`, `\n  while ${step}`);
   }
 }
 
-function render({ machine, step, cause, details = [], fix }: FailureParts, report?: string): string {
-  const failure = [report ?? `${machine}: ${step} failed: ${oneLine(cause)}`, ...details].join('\n    ');
+function render({ machine, step, cause, details = [], fix }: FailureParts, report?: string, ending = ''): string {
+  const failure = [report ?? `${machine}: ${step} failed: ${oneLine(cause)}`, ...details].join('\n    ') + ending;
   return fix ? withFix(failure, oneLine(fix)) : failure;
 }
 

@@ -17,6 +17,7 @@ import { startSecondsOf } from '../access/limits';
 import { NoManager } from '../access/no-manager';
 import { readSwarm, writeSpec } from '../access/services';
 import type { StepContext } from '../context';
+import { DataRefusal } from '../data/guard';
 import type { DataAccess } from '../data/reader';
 import { CrashExcuses } from '../services/crash-excuses';
 import type { Investigation } from '../services/diagnose';
@@ -40,7 +41,7 @@ import { Conversions } from './conversions';
 import { demandsOf, urlsToRecord } from './demands';
 import { asBefore, judgeTasks, type Verdict } from './judge';
 import type { Placed, ReleasePlan } from './plan';
-import type { Checked } from './refusals';
+import { type Checked, ReleaseRefusal } from './refusals';
 import { discardHalfSetUp, resumeSetUps } from './set-ups';
 import { SuccessorWatch } from './successor-watch';
 import { describeBusy, undoDeployment } from './undo';
@@ -58,8 +59,10 @@ export class ServicesFailed extends StepError {
   }
 }
 
-/** Returns the failure of services in several lines, for a command that is no deployment; any other error as it is. */
+/** Returns an error in several lines, for a command that is no deployment. A failure of services gets the heading. */
 export function withHeading(heading: string, error: unknown): unknown {
+  if (error instanceof ReleaseRefusal || error instanceof DataRefusal)
+    return new Error(error.inLines, { cause: error });
   if (!(error instanceof ServicesFailed)) return error;
   const { report = [] } = error.parts;
   return new Error(new StepError({ ...error.parts, report: [heading, ...report.slice(1)] }).inLines, { cause: error });

@@ -3,6 +3,7 @@ import { inspectCommand } from '../../core/command-line';
 import { ApiError } from '../../core/docker/engine-api';
 import { type ApiContainer, type ApiNode, type ApiTask } from '../../core/docker/types';
 import { freeSpaceText, isNearlyFull } from '../../core/hosts/usage';
+import { logExcerpt } from '../../core/text/log-excerpt';
 import { printable } from '../../core/text/printable';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
 import { quote } from '../../core/ssh/shell';
@@ -45,8 +46,8 @@ export interface Diagnosis {
   log: string[];
 }
 
-/** Enough for the reason, few enough to keep a table visible. */
-const LOG_LINES = 5;
+/** Enough to reach the error above a long stack trace. */
+const LOG_LINES = 100;
 
 /** Time limit for reading each piece of evidence, as the node may be unreachable. */
 const READ_SECONDS = 15;
@@ -74,7 +75,7 @@ export async function lastLogLines(task: string, ways: Pick<Investigation, 'onMa
   const text = await attempt(ways, (signal) =>
     ways.onManager(({ api }) => api.taskLogs(task, { tail: LOG_LINES, signal })),
   );
-  return text?.trim() ? text.trim().split('\n').slice(-LOG_LINES) : [];
+  return logExcerpt(text ?? '');
 }
 
 async function attempt<T>(

@@ -165,7 +165,7 @@ describe('a new swarm with Docker 29', () => {
   it('has daemon.json checked by dockerd, and reloaded without a restart', async () => {
     const before = await onBoth('pidof dockerd');
     const { text } = await up({ engine: { ...engine, daemon: { ...DAEMON, 'no-such-key': true } } });
-    expect(text).toMatch(/\(nothing was changed\) failed: dockerd rejects the file: .*no-such-key\n\s+fix: /);
+    expect(text).toMatch(/dockerd rejects the file: .*no-such-key\n.*\(nothing was changed\)\n\s+fix: /);
     succeed(await up({ engine: { ...engine, daemon: { ...DAEMON, labels: ['disk=ssd'] } } }));
     expect(await onBoth("docker info --format '{{.Labels}}'")).toEqual(['[disk=ssd]', '[disk=ssd]']);
     expect(await onBoth('pidof dockerd')).toEqual(before);

@@ -87,7 +87,7 @@ describe('a swarm with a private registry and a repository of its own', () => {
     expect(succeeded).toBe(false);
     expect(text).toMatch(
       new RegExp(
-        `node1: adding the repository of Docker \\(nothing was changed\\) failed: the key at ${mirror}/gpg has the fingerprint ${key.fingerprint}, not 0{40}\\n\\s+fix: `,
+        `node1: the key at ${mirror}/gpg has the fingerprint ${key.fingerprint}, not 0{40}\\n.*\\(nothing was changed\\)\\n\\s+fix: `,
       ),
     );
     expect(await on(state)).toEqual(before);

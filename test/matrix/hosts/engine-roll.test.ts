@@ -66,7 +66,7 @@ describe('the engines of a running swarm', () => {
     environment.configure(settings(OLD));
     expect(outcome.succeeded).toBe(false);
     expect(outcome.text).toMatch(
-      /node\d: checking daemon\.json \(nothing was changed\) failed: dockerd rejects the file: .*no-such-key\n\s+fix: /,
+      /node\d: dockerd rejects the file: .*no-such-key\n\s+while checking daemon\.json \(nothing was changed\)\n\s+fix: /,
     );
     expect(await availabilities()).toEqual(allActive);
     expect(await dockerds()).toEqual(before);

@@ -148,7 +148,7 @@ it('a database that is killed during its set-up, or whose script fails, fails th
   project.write('init.sh', 'busybox tail /dev/zero');
   const text = await fail(`${UP} --only half`);
   expect(text).toMatch(/killed during its first start[^]*memory limit[^]*half_data on node. may be half set up/);
-  expect(await fail(`${UP} --only half`)).toMatch(/no service was changed[^]*may be half set up/);
+  expect(await fail(`${UP} --only half`)).toMatch(/may be half set up[^]*no service was changed/);
   await succeed(`${printed(text, /npx pulumi-swarm volumes remove .*/)} --yes`);
   // Without a health check or a client, its task counts as running at once.
   project.setStack('half', { db: postgres({ volumes, healthcheck: undefined }) }, { data: {} });

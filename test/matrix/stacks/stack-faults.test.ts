@@ -88,8 +88,8 @@ describe('stacks on a running swarm', () => {
     });
 
     it.each(REFUSALS)('names %s before anything is changed', (_fault, message) => {
-      const line = outcome.text.split('\n').find((one) => one.includes('stack refused: deploying it'));
-      expect(line).toMatch(/stack refused: deploying it \(nothing was changed\) failed: /);
+      const line = outcome.text.split('\n').find((one) => one.includes('stack refused: '));
+      expect(outcome.text).toMatch(/stack refused: .*\n\s+while deploying it \(nothing was changed\)/);
       expect(line).toMatch(message);
     });
 
@@ -97,7 +97,7 @@ describe('stacks on a running swarm', () => {
       const lines = outcome.text.split('\n');
       // Pulumi's rows of progress have only the first line of an error; its diagnostics come last.
       const at = lines.findLastIndex((line) =>
-        new RegExp(`stack ${stack}: .* failed: |the release of ${stack} has failed`).test(line),
+        new RegExp(`stack ${stack}: |the release of ${stack} has failed`).test(line),
       );
       const [error = ''] = lines.slice(at).join('\n').split('\n\n');
       expect(error).toMatch(message);
@@ -105,7 +105,9 @@ describe('stacks on a running swarm', () => {
     });
 
     it.each(['image', 'silent', 'bind'])('%s: is refused before any change', (stack) => {
-      expect(outcome.text).toContain(`stack ${stack}: deploying it (no service was changed)`);
+      expect(outcome.text).toMatch(
+        new RegExp(`stack ${stack}: .*\\n\\s+while deploying it \\(no service was changed\\)`),
+      );
     });
 
     it('leaves what ran before running, each with all its replicas', async () => {
