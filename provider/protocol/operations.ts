@@ -127,14 +127,16 @@ export class Operations {
     const old = existing(resource, request.getId(), request.getOldInputs(), request.getOlds());
     const inputs = readProperties(resource, request.getNews());
     if (request.getPreview()) this.notePreview(request, resource, inputs);
-    await showChanges(this.log, request.getUrn(), resource, inputs, old);
+    const describe = (applied: object = old.inputs): Promise<void> =>
+      showChanges(this.log, request.getUrn(), resource, inputs, { ...old, inputs: applied as PropertyMap });
+    if (request.getPreview() || !resource.isPartlyUpdated?.(old)) await describe();
     if (request.getPreview()) {
       await this.warnInPreview(request, resource, inputs, old);
       const outputs = resource.preview(inputs.value, old) as PropertyMap;
       return new rpc.UpdateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     }
     return this.change(request, resource, inputs, async (context) => {
-      const outputs = await resource.update(old, known(inputs.value), context);
+      const outputs = await resource.update(old, known(inputs.value), { ...context, describe });
       return new rpc.UpdateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     });
   }

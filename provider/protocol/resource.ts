@@ -77,8 +77,11 @@ export interface OperationContext extends StepContext {
   reveal?(names: readonly string[]): void;
   /** Hides the secrets of the inputs in a text. Messages and errors don't need this. */
   mask?(text: string): string;
-  /** Only in `create` of a resource with `mayTakeOver`: shows the lines of `describe`. */
-  describe?(): Promise<void>;
+  /**
+   * Shows the lines of `describe`, in `create` with `mayTakeOver` and in `update` with `isPartlyUpdated`.
+   * @param applied the inputs that an update has found in force
+   */
+  describe?(applied?: object): Promise<void>;
 }
 
 export interface Existing<Inputs, Outputs> {
@@ -129,6 +132,8 @@ export interface Resource<Inputs, Outputs> {
   ): Promise<Found<Inputs, Outputs> | undefined>;
   /** True if `create` may find its object there, and so decides itself whether the lines of `describe` are shown. */
   readonly mayTakeOver?: boolean;
+  /** True if only `update` can find out what is left to change, and so shows the lines of `describe` itself. Default: false. */
+  isPartlyUpdated?(old: Existing<Inputs, Outputs>): boolean;
   /** True if `read` asks the machine in the inputs `name` and `connection`, and needs no manager. Default: false. */
   readonly readsOwnMachine?: boolean;
   /** Returns the outputs to store while no manager of the swarm can be reached. Default: the last known state. */

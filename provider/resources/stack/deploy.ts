@@ -134,6 +134,7 @@ async function planOf(
       deployment.onRecord(inventory.record);
     },
     place: async (guard) => {
+      await deployment.onTouched?.(guard.change.touched);
       const before = (await guard.secure()) ? await readStack(name, onManager, context) : found;
       const placed = await place(deployment, { guard, before }, run, access, context);
       placements = placed.placements;

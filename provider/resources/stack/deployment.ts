@@ -30,6 +30,8 @@ export interface Deployment {
   data: DataRecord;
   /** Gets the new record, also after a failure. */
   onRecord: (record: DataRecord) => void;
+  /** Gets the names of the services whose tasks will be started, replaced or removed. */
+  onTouched?: (services: ReadonlySet<string>) => Promise<void>;
   /** Names of other stacks' services that are no longer declared, and write to volumes that this one gets. Default: none. */
   predecessors?: readonly string[];
   contents: Contents;

@@ -48,6 +48,7 @@ import { idleServicesToAccept, recordChanges, storedEntries, storedRecord } from
 import { surveyData } from './data/survey';
 import { deploy } from './deploy';
 import { ownChanges } from './diff';
+import { appliedInputs } from './state/applied';
 import { warnOfCrashLoops } from './state/crash-loops';
 import { FormerSecrets } from './state/former-secrets';
 import { declaredReplicas, observedReplicas } from './state/replicas';
@@ -154,6 +155,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   ): string[] {
     const exposure = old ? [] : exposureLines(undefined, news, secretPaths);
     return [...describeStack(news, old, secretPaths), ...exposure];
+  }
+
+  isPartlyUpdated({ outputs }: Existing<StackInputs, StackOutputs>): boolean {
+    return Object.keys(outputs.deployed).length === 0;
   }
 
   preview(news: PreviewInputs<StackInputs>, old?: Existing<StackInputs, StackOutputs>): WithUnknowns<StackOutputs> {
@@ -332,6 +337,9 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           volumes: inputs.volumes,
           data,
           onRecord: (record) => (data = record),
+          onTouched: async (touched) => {
+            if (old && this.isPartlyUpdated(old)) await context.describe?.(appliedInputs(old.inputs, inputs, touched));
+          },
           predecessors: [...new Set([...writers, ...replaced])],
           contents,
           registries: inputs.registries ?? {},
