@@ -8,16 +8,18 @@ import { scriptCall } from '../../core/ssh/script';
 import { sizeText } from '../../core/text/sizes';
 import { backupList } from '../../operations/backup/list';
 import { BACKUP_PROGRAM, restoreStep } from '../../operations/backup/program';
-import { type BackupResult, parseResult, unmentionedVolumes } from '../../operations/backup/result';
+import { type BackupResult, parseResult, unmentionedVolumes, warningsIn } from '../../operations/backup/result';
 import { formatTime, restorationsOf } from '../../operations/backup/snapshots';
 import startScript from '../../operations/backup/start.sh';
 import { textOf, runOnNode } from '../nodes/run-on';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import type { Project } from '../project/project';
 import { exportState } from '../project/pulumi/state';
+import { createScreen } from '../screen';
+import type { Screen } from '../screen/screen';
 import { type StoredNode } from '../stored';
 import { environmentCommand, targetOf } from '../target';
-import { machineLog } from '../terminal/node-lines';
+import { print } from '../terminal/print';
 import { type BackupNode, nodesWithBackups, readSnapshots } from './backup-nodes';
 import { packProject } from './project-archive';
 
@@ -46,9 +48,26 @@ export function addBackup(program: Command): void {
 }
 
 async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
-  const failures = [await backUpNodes(fleet), await storeProject(fleet), verify ? await verifyBackups(fleet) : 0];
-  const failed = failures.reduce((sum, count) => sum + count, 0);
+  const screen = await createScreen(fleet.running, 'backing up');
+  let failed = await screen.during('saving the data', () => backUpNodes(fleet, screen));
+  failed += await screen.during('saving the project', () => storeProject(fleet, screen));
+  if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, screen));
+  screen.endSteps();
   if (failed > 0) throw new Error(withFix(`${failed} of the steps failed, see above`, page('backups.md')));
+  print(`${fleet.running.environment}: backed up (${screen.elapsed})`);
+}
+
+function warn(screen: Screen, text: string): void {
+  screen.tell({ urn: '', severity: 'warning', text });
+}
+
+/** Prints a line of a node's result. */
+function printLine(screen: Screen, node: string, line: string): void {
+  const [warning] = warningsIn(line);
+  if (warning) warn(screen, withFix(`${node}: ${warning.cause}`, warning.fix));
+  else if (line.includes(': failed: ')) screen.printResult('failed', `${node}: ${line.replace(': failed: ', ': ')}`);
+  else if (line.includes(': saved in ')) screen.printResult('done', `${node}: ${line}`);
+  else screen.say(`${node}: ${line}`);
 }
 
 async function listBackups(fleet: Fleet): Promise<void> {
@@ -70,36 +89,44 @@ function declaredOn({ backup: { volumes = {}, folders = {} } }: BackupNode): str
 }
 
 /** Backs up all nodes side by side. @returns the number of nodes where something failed, or else of missing volumes */
-async function backUpNodes(fleet: Fleet): Promise<number> {
-  const results = await Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node)));
+async function backUpNodes(fleet: Fleet, screen: Screen): Promise<number> {
+  const results = await Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node, screen)));
   const complete = results.flatMap((result) => (result?.succeeded ? [result] : []));
   if (complete.length < results.length) return results.length - complete.length;
   const volumes = new Set(fleet.nodes.flatMap(({ backup }) => Object.keys(backup.volumes ?? {})));
   const missing = unmentionedVolumes([...volumes], complete);
-  for (const name of missing) console.log(`volume ${name}: failed: no node has it, or has it mounted`);
+  for (const name of missing) screen.printResult('failed', `volume ${name}: no node has it, or has it mounted`);
   return missing.length;
 }
 
 async function backUpNode(
-  { nodes, running: { logIn, signal } }: Fleet,
+  { running: { logIn, signal } }: Fleet,
   node: StoredNode,
+  screen: Screen,
 ): Promise<BackupResult | undefined> {
-  const log = machineLog(nodes).bind(undefined, node.name);
+  const onStderr = (text: string): void => {
+    for (const line of text.split('\n').filter(Boolean)) {
+      if (line.startsWith('saving ')) screen.setStatus(`${node.name}: ${line}`);
+      else screen.say(`${node.name}: ${line}`);
+    }
+  };
   try {
     const ssh = await logIn(node);
     const { command, stdin } = scriptCall({ shell: 'bash', text: startScript });
-    const options = { stdin, onStderr: log, timeoutSeconds: Infinity, signal };
+    const options = { stdin, onStderr, timeoutSeconds: Infinity, signal };
     const result = parseResult(await ssh.run('backing up', command, options));
-    log(result ? result.lines.join('\n') || 'has none of the volumes and folders' : "its result can't be read");
+    if (!result) throw new Error(`${node.name}: its result can't be read`);
+    if (result.lines.length === 0) screen.say(`${node.name} has none of the volumes and folders`);
+    for (const line of result.lines) printLine(screen, node.name, line);
     return result;
   } catch (error) {
-    log(messageOf(error));
+    screen.printResult('failed', messageOf(error));
     return undefined;
   }
 }
 
 /** Stores the project with the state of its environments, through the first node that takes it. @returns 0 or 1 */
-async function storeProject({ nodes, running }: Fleet): Promise<number> {
+async function storeProject({ nodes, running }: Fleet, screen: Screen): Promise<number> {
   const { project, environment } = running;
   const state = exportState(running);
   const archive = archiveOf(project, environment, JSON.stringify(state, undefined, 4));
@@ -112,10 +139,10 @@ async function storeProject({ nodes, running }: Fleet): Promise<number> {
   for (const node of nodes) {
     const result = await runOnNode(running, node, `${BACKUP_PROGRAM} store`, archive);
     if (result.status === 0) {
-      console.log(`project: ${sizeText(archive.length)} saved, with the state ${key}`);
+      screen.printResult('done', `project: ${sizeText(archive.length)} saved, with the state ${key}`);
       return 0;
     }
-    machineLog(nodes)(node.name, `the project could not be stored: ${textOf(result)}`);
+    screen.printResult('failed', `${node.name}: the project could not be stored: ${textOf(result)}`);
     // The fault is then in the storage, so every other node would wait for it as well.
     if (result.failure === undefined && ++refusals === 2) break;
   }
@@ -142,11 +169,10 @@ function archiveOf(project: Project, environment: string, state: string): Buffer
 }
 
 /** Restores the newest backups of each node on the next one, if that has the same repository. @returns how many could not be restored */
-async function verifyBackups(fleet: Fleet): Promise<number> {
+async function verifyBackups(fleet: Fleet, screen: Screen): Promise<number> {
   const { nodes } = fleet;
   const { logIn, signal } = fleet.running;
   const snapshots = await readSnapshots(fleet.nodes, fleet.running);
-  const log = machineLog(nodes);
   let failed = 0;
   await Promise.all(
     nodes.map(async (node, index) => {
@@ -160,13 +186,12 @@ async function verifyBackups(fleet: Fleet): Promise<number> {
         try {
           const size = await restoreStep(await logIn(other), 'verify', 'verify', backup, signal);
           const isUseless = size === 'no files' && backup.usage === 'in use';
-          const result = isUseless
-            ? 'warning: it is in use, but its backup has no files'
-            : `${size} restored and compared`;
-          log(node.name, `${item}, on ${other.name}: ${result} (${formatTime(backup.time)})`);
+          const [subject, time] = [`${node.name}: ${item}, on ${other.name}`, formatTime(backup.time)];
+          if (isUseless) warn(screen, `${subject}: it is in use, but its backup has no files (${time})`);
+          else screen.printResult('done', `${subject}: ${size} restored and compared (${time})`);
         } catch (error) {
           failed++;
-          log(node.name, messageOf(error));
+          screen.printResult('failed', `${node.name}: ${item}: ${messageOf(error)}`);
         }
       }
     }),

@@ -27,7 +27,7 @@ export async function returnToRelease(
   const hasGot = (node: ApiNode, image: string): boolean =>
     running.nodes.some((one) => isAt(node, one) && images.get(one.name)?.includes(image));
   await refreshingAfter(running, stored, () =>
-    screen.asStep(stored.urn, 'roll back', running.signal, (context) =>
+    screen.asStep(stored.urn, `roll back ${stack}`, running.signal, (context) =>
       rollBackStack({ ...choice, stack, registries, limits: stored, hasGot }, running, context),
     ),
   );

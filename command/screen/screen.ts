@@ -1,4 +1,4 @@
-/** The screen of `up`, `preview`, `down`, `on`, `restore` and `rollback`. It follows all runs of Pulumi in a command. */
+/** The screen of `up`, `preview`, `down`, `on`, `restore`, `rollback`, `restart` and `backup`. It follows all their runs of Pulumi. */
 import { CANCELLED } from '../../core/failure-notes';
 import { type Subject, subjectOf } from '../../core/state/subject';
 import type { StepContext } from '../../operations/context';
@@ -89,7 +89,7 @@ export class Screen {
     }
   }
 
-  /** Shows the command's own work on a resource like a step of Pulumi. @param label such as `roll back` */
+  /** Shows the command's own work on a resource like a step of Pulumi. @param label such as `roll back shop` */
   async asStep(
     urn: string,
     label: string,
@@ -102,7 +102,7 @@ export class Screen {
         this.follow({ type: 'status', urn, text });
       },
       info: (text) => {
-        this.tell({ urn, severity: 'info', text });
+        this.printOnce(stepLine('note', withSubject({ urn, severity: 'info', text })));
       },
       warn: (text) => {
         this.tell({ urn, severity: 'warning', text });
@@ -112,7 +112,7 @@ export class Screen {
       },
     };
     this.printHeading();
-    this.board.open(urn, { label: `${label} ${subjectOf(urn).name}`, name: '', rank: 0, isRemoval: false }, Date.now());
+    this.board.open(urn, { label, name: '', rank: 0, isRemoval: false }, Date.now());
     await this.during(label, async () => {
       try {
         await work(context);
@@ -140,6 +140,11 @@ export class Screen {
     if (this.isVerbose) console.error(`environment ${this.options.environment}: ${text}`);
     else this.printSteps([stepLine('note', text)]);
   };
+
+  /** Prints the result of the command's own work among the steps. */
+  printResult(state: 'done' | 'failed', text: string): void {
+    this.printSteps([stepLine(state, text)]);
+  }
 
   sayInterrupted(): void {
     this.isInterrupted = true;
@@ -209,7 +214,8 @@ export class Screen {
     printError(failureText(this.held.error.splice(0), now));
   }
 
-  private setStatus(text: string): void {
+  /** Changes the live line, within {@link during}. */
+  setStatus(text: string): void {
     if (text !== this.status.text) this.status = { text, since: Date.now() };
   }
 

@@ -7,14 +7,15 @@ import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isStoppedForUpdate } from '../../core/swarm/services/stop-for-update';
 import { isJob } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/services/refusals';
-import { loggingContext } from '../../operations/context';
+import type { Scope } from '../../operations/health/settle';
 import { restartServices } from '../../operations/release/restart';
 import { withHeading } from '../../operations/release/rollout';
 import { type RunningEnvironment, withEnvironment } from '../open';
+import { createScreen } from '../screen';
 import { stacksAmong } from '../stored';
 import { targetOf } from '../target';
 import { interruption } from '../terminal/process';
-import { requireServices } from '../verdict';
+import { reportVerdict, settle } from '../verdict';
 import { serviceCommand, serviceNamed } from './services';
 
 export function addRestart(program: Command): void {
@@ -27,23 +28,23 @@ export function addRestart(program: Command): void {
     const signal = interruption();
     const restart = async (running: RunningEnvironment): Promise<void> => {
       const { onManager, resources } = running;
-      const context = loggingContext(name, running.signal, (_, message) => {
-        console.log(`${name}  ${message}`);
-      });
+      const screen = await createScreen(target, `restarting ${name}`);
       const service = await onManager((manager) => serviceNamed(manager, name));
       assertRestartable(environment, service);
       const stack = stackOf(service.Spec);
       const stored = stacksAmong(resources).find((one) => one.name === stack);
-      const [outcome] = await restartServices(
-        { stack, names: [service.Spec.Name], limits: stored, registries: stored?.registries },
-        running,
-        context,
-      ).catch((error: unknown) => {
-        throw withHeading('the restart has failed', error);
+      const wanted = { stack, names: [service.Spec.Name], limits: stored, registries: stored?.registries };
+      await screen.asStep(stored?.urn ?? '', `restart ${name}`, running.signal, async (context) => {
+        const [outcome] = await restartServices(wanted, running, context).catch((error: unknown) => {
+          throw withHeading('the restart has failed', error);
+        });
+        if (!outcome) throw new Error(`${name} was removed during its restart`);
       });
-      if (!outcome) throw new Error(`${name} was removed during its restart`);
-      console.log(`${name}  restarted: ${outcome.running}/${outcome.desired} running on ${outcome.nodes.join(', ')}`);
-      await requireServices(running, (other) => other === service.Spec.Name);
+      const scope: Scope = { hasService: (other) => other === service.Spec.Name };
+      const settled = await screen.during('checking the service', () =>
+        settle(running, scope, { status: screen.showWait }),
+      );
+      reportVerdict(target.environment, settled, { remark: ` (${screen.elapsed})` });
     };
     await withEnvironment(target, { signal }, restart).catch((error: unknown) => {
       if (!signal.aborted) throw error;

@@ -75,8 +75,9 @@ async function planOf(
       const waiting = stateful.flatMap((one) =>
         change && reasonToWait(one.service.Spec, one) ? one.service.Spec.Name : [],
       );
-      for (const { nodes, volumes } of stateful)
-        if (nodes.length > 0) context.info(`stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
+      for (const { service, nodes, volumes } of stateful)
+        if (nodes.length > 0)
+          context.info(`${service.Spec.Name} stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
       const found = await readStack(stack, onManager, context);
       // A service keeps the login that it has.
       return { specs: specsIn(found), waiting: new Set(waiting), found, logins: {} };

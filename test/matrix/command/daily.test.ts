@@ -207,7 +207,7 @@ it('tunnel refuses a port that the container does not listen on', async () => {
 it('restart replaces one task after the other, and returns when all run', async () => {
   const before = await tasksOf('shop_web');
   const output = await make(['restart', `ENV=${NAME}`, 'SERVICE=shop_web'], environment.variables);
-  expect(output).toMatch(/1 of the old version[^]*restarted: 2\/2 running/);
+  expect(output).toMatch(/done +shop_web: 2 of 2 tasks replaced/);
   expect((await tasksOf('shop_web')).filter((task) => !before.includes(task))).toHaveLength(2);
   expect(await machines.run(1, "docker service inspect shop_web --format '{{.UpdateStatus.State}}'")).toEqual([
     'completed',
@@ -236,7 +236,7 @@ it('restart fails at the first task that does not start, keeps the other, and su
   ]);
   expect((await tasksOf('shop_web')).filter((task) => before.includes(task))).toHaveLength(1);
   await Promise.all([1, 2].map((number) => machines.run(number, 'rm /srv/broken')));
-  expect(await run('restart', 'shop_web')).toEqual([0, expect.stringContaining('restarted: 2/2 running')]);
+  expect(await run('restart', 'shop_web')).toEqual([0, expect.stringContaining('shop_web: 2 of 2 tasks')]);
 });
 
 it('restarts leave neither drift nor a change in the preview', async () => {

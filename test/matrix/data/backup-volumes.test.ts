@@ -70,8 +70,8 @@ describe('backups of a running swarm', () => {
     environment.configure(configuration('mistyped'));
     await expect(environment.make('up')).rejects.toThrow(/wrong password[^]*fix: set the password/);
     const text = await environment.make('backup');
-    expect(text).toMatch(/^node2 +saving the volume files_bound$/m);
-    expect(text.match(/^node2 +volume \S+ saved in \d+ s \(\d+B\)$/gm)).toHaveLength(3);
+    expect(text).toMatch(/: backed up \(.*\)$/m);
+    expect(text.match(/done +node2: volume \S+ saved in \d+ s \(\d+B\)$/gm)).toHaveLength(3);
     expect(await environment.make('backup', 'LIST=1')).toMatch(
       /^volume files_shared +node2 .* min ago .* restore uses this$/m,
     );

@@ -81,13 +81,13 @@ describe('a swarm that is backed up and lost', () => {
     const begin = Date.now();
     const text = await environment.make('backup', 'VERIFY=1');
     process.stderr.write(`  backup after ${Math.round((Date.now() - begin) / 1000)} s\n${text}`);
-    expect(text).toMatch(/^node4 +volume shop_data: saved in \d+ s \(\S+B\)$/m);
-    expect(text).toMatch(/^node5 +volume shop_data: saved in \d+ s \(\S+B, not in use\)$/m);
-    expect(text).toMatch(/^node5 +folder \/srv\/photos: saved in \d+ s \(8B\)$/m);
+    expect(text).toMatch(/done +node4: volume shop_data: saved in \d+ s \(\S+B\)$/m);
+    expect(text).toMatch(/done +node5: volume shop_data: saved in \d+ s \(\S+B, not in use\)$/m);
+    expect(text).toMatch(/done +node5: folder \/srv\/photos: saved in \d+ s \(8B\)$/m);
     expect(text.match(/state of the swarm: saved/g)).toHaveLength(1);
     // The key of a test environment is with a key service.
-    expect(text).toMatch(/^project: \d+ MB saved, with the state but not the key of its secrets/m);
-    expect(text).toMatch(/^node4 +volume shop_data, on node5: \S+ restored and compared \(\S+Z\)$/m);
+    expect(text).toMatch(/done +project: \d+ MB saved, with the state but not the key of its secrets/m);
+    expect(text).toMatch(/done +node4: volume shop_data, on node5: \S+ restored and compared \(\S+Z\)$/m);
     await expect(environment.make('restore')).rejects.toThrow(/the swarm of e2e-backup still exists/);
   });
 
@@ -99,14 +99,14 @@ describe('a swarm that is backed up and lost', () => {
     expect(await failed).toContain('1 of the steps failed');
     shell.renew();
     await machineUp(settings('node5', 15));
-    expect(await environment.make('backup')).toMatch(/^node5 +continued the backup that was interrupted$/m);
+    expect(await environment.make('backup')).toMatch(/note +node5: continued the backup that was interrupted$/m);
   });
 
   it('refuses a storage without room', async () => {
     await shell.run(storage, 'fallocate -l $(($(df --output=avail -B1 /srv | tail -n 1) - 20000000)) /srv/large');
     const text = await environment.make('backup').catch(String);
     await shell.run(storage, 'rm /srv/large');
-    expect(text).toMatch(/^node4 +volume shop_data: failed: the storage has \d+ MB free, but 50 MB are needed/m);
+    expect(text).toMatch(/failed +node4: volume shop_data: the storage has \d+ MB free, but 50 MB are needed/m);
   });
 
   it('is restored on other machines, with its data', async () => {

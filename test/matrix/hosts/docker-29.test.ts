@@ -152,7 +152,7 @@ describe('a new swarm with Docker 29', () => {
       expect(await environment.make('volumes', 'MOVE=shop_data', `TO=${to}`)).toContain(`shop_db runs on ${to}`);
       await database.expectRows();
       const saved = await environment.make('backup');
-      expect(saved).toMatch(new RegExp(`^${to} +volume shop_data: saved`, 'm'));
+      expect(saved).toMatch(new RegExp(`done +${to}: volume shop_data: saved`, 'm'));
       expect(saved).toContain('state of the swarm: saved');
       await database.deleteRow();
       expect(await environment.make('restore', 'VOLUME=shop_data')).toContain(`shop_db runs on ${to}`);

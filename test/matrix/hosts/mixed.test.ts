@@ -187,8 +187,8 @@ describe('a swarm of different systems', () => {
     const file = '/var/lib/docker/volumes/web_notes/_data/file';
     await machines.run(1, `echo saved >${file}`);
     const text = await environment.make('backup');
-    expect(text).toMatch(/^node1 +volume web_notes: saved in \d+ s \(\d+B\)$/m);
-    expect(text).toMatch(/^node1 +state of the swarm: saved /m);
+    expect(text).toMatch(/done +node1: volume web_notes: saved in \d+ s \(\d+B\)$/m);
+    expect(text).toMatch(/done +node1: state of the swarm: saved /m);
     await machines.run(1, `echo damaged >${file}`);
     await environment.make('restore', 'VOLUME=web_notes');
     expect(await machines.run(1, `cat ${file}`)).toEqual(['saved']);

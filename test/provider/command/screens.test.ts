@@ -82,6 +82,10 @@ it('a release, with its progress and colours', async () => {
   expect(running.text).toContain('\x1b[32mdone');
 });
 
+it('a restart', async () => {
+  await expectScreen('restart', await project.onScreen(['restart', 'shop_web']));
+});
+
 it('a failed build', async () => {
   writeSource('unbuildable-2');
   await expectScreen('failed-build', await project.onScreen(['up']));
