@@ -10,10 +10,10 @@ import { type Target } from '../target';
 import { interruption } from '../terminal/process';
 import { backupNodesAmong, readSnapshots } from './backup-nodes';
 
-/** Runs a move, restore or removal with the swarm's lock. */
+/** Runs a move, restore, reset or removal with the swarm's lock. */
 export async function changeVolume(
   target: Target,
-  change: 'move' | 'restore' | 'removal',
+  change: 'move' | 'restore' | 'reset' | 'removal',
   volume: string,
   work: (swarm: VolumeSwarm, running: RunningEnvironment) => Promise<void>,
 ): Promise<void> {

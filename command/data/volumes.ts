@@ -1,4 +1,4 @@
-/** Lists, moves and removes the volumes of a running swarm. */
+/** Lists, moves, empties and removes the volumes of a running swarm. */
 import type { Command } from 'commander';
 import { align } from '../../core/text/columns';
 import { grouped } from '../../core/records';
@@ -6,6 +6,7 @@ import { sizeText } from '../../core/text/sizes';
 import { lastBackupText, type VolumeList } from '../../operations/volumes/list';
 import { type Move, moveVolume } from '../../operations/volumes/move';
 import { ENVIRONMENT_HELP, environmentCommand, targetOf } from '../target';
+import { addEmpty } from './empty-volume';
 import { addRemove } from './remove-volume';
 import { changeVolume, listWithBackups, withVolumes } from './volume-swarm';
 
@@ -34,6 +35,7 @@ export function addVolumes(program: Command): void {
       const target = targetOf(name);
       await changeVolume(target, 'move', volume, (swarm) => moveVolume(swarm, { volume, ...nodes }));
     });
+  addEmpty(volumes);
   addRemove(volumes);
 }
 

@@ -678,8 +678,10 @@ export interface StackArgs {
   pull?: pulumi.Input<string>;
   /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of its profiles is on. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
   profiles?: pulumi.Input<pulumi.Input<string>[]>;
-  /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: raw. */
+  /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables, and leaves a name under `environment` unset if it has no value. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: raw. */
   envFileFormat?: pulumi.Input<EnvFileFormat>;
+  /** Whether a service without `hostname` gets its name as its host name, with a number for each of several replicas. Its health check can then use the service’s name. `add` sets it. A change replaces the tasks. Default: false. */
+  stableHostnames?: pulumi.Input<boolean>;
   /** What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the image has the files. A `VOLUME` of an image is named like `web:/app/storage`. Default: a relative path must be a file, which is content; an absolute one is on the nodes. */
   mounts?: pulumi.Input<Record<string, pulumi.Input<MountKind>> | undefined>;
   /** A deployment fails if no further task is ready for this many seconds. Raise it for a slow pull, import or migration. Default: `convergeTimeoutSeconds`. */

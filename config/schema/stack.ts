@@ -6,7 +6,7 @@ import { serviceOverride, stack as definition } from '../../core/settings/stack'
 import { about, file, input, inputs, text } from './values';
 
 const { replicas, constraints, schedule, timeZone } = serviceOverride.properties;
-const { variables, profiles, envFileFormat, mounts, pull } = definition.inputs;
+const { variables, profiles, envFileFormat, stableHostnames, mounts, pull } = definition.inputs;
 const { startTimeoutSeconds, answerTimeoutSeconds, convergeTimeoutSeconds } = definition.inputs;
 
 const service = z.strictObject({
@@ -48,6 +48,7 @@ export const stack = z.strictObject({
     }),
   profiles: z.array(text).optional().meta(about(profiles)),
   envFileFormat: z.enum(['raw', 'compose']).optional().meta(about(envFileFormat)),
+  stableHostnames: z.boolean().optional().meta(about(stableHostnames)),
   mounts: z
     .record(z.string(), z.enum(['data', 'content', 'secret', 'source']))
     .optional()

@@ -104,6 +104,7 @@ export interface ApiListedContainer {
 
 /** An image on one machine. */
 export interface ApiImage {
+  RepoDigests?: string[] | null;
   Id: string;
   RootFS?: { Layers?: string[] };
   Config?: {

@@ -99,6 +99,9 @@ export interface ContainerSpec {
   Secrets?: { SecretID: string; SecretName: string; File?: { Name?: string } }[];
   Configs?: { ConfigID: string; ConfigName: string; File?: { Name?: string } }[];
   User?: string;
+  Hostname?: string;
+  /** Lines for /etc/hosts. */
+  Hosts?: string[];
   Healthcheck?: Healthcheck;
   Sysctls?: Record<string, string>;
   /** Nanoseconds between the signal to end and the end by force. */

@@ -118,9 +118,15 @@ const unchanged = {
   ),
   envFileFormat: setting(
     envFileFormat,
-    '`compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables. With `raw`, ' +
-      'everything after the first `=` is the value, as for docker stack deploy.',
+    '`compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables, and leaves a name ' +
+      'under `environment` unset if it has no value. With `raw`, everything after the first `=` is the value, as for docker stack deploy.',
     { default: 'raw', example: 'compose' },
+  ),
+  stableHostnames: setting(
+    boolean,
+    'Whether a service without `hostname` gets its name as its host name, with a number for each of several replicas. Its ' +
+      'health check can then use the service’s name. `add` sets it. A change replaces the tasks.',
+    { default: false, example: true },
   ),
   mounts: setting(
     map(mountKind),

@@ -12,6 +12,7 @@ export const COMPOSE_INPUTS = [
   'variablesFrom',
   'envFiles',
   'envFileFormat',
+  'stableHostnames',
   'mounts',
   'mountedFiles',
 ] as const;
@@ -45,6 +46,7 @@ export function composeOf({
     variablesFrom,
     profiles,
     envFileFormat,
+    stableHostnames: rest.stableHostnames,
     mounts,
     mounted: mapValues(mountedFiles, (listed) => ({ files: listed })),
     files: asRead(files),

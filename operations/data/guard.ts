@@ -5,11 +5,11 @@
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../core/errors';
 import { type Cause } from '../../core/swarm/causes/cause';
-import { allowingEmptyVolumes, allowsEmptyVolumes } from '../../core/swarm/data/agreement';
-import { describeLoss } from '../../core/swarm/data/describe';
+import { allowingEmptyVolumes, allowsEmptyVolumes, allowsStartWithout } from '../../core/swarm/data/agreement';
+import { describeLoss, optOutHint } from '../../core/swarm/data/describe';
 import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import { homesOf, type Inventory, mountedData, serviceNamed, workloadOf } from '../../core/swarm/data/inventory';
-import { hasPassedCheck } from '../../core/swarm/data/next-record';
+import { hasPassedCheck, isLossAgreed } from '../../core/swarm/data/next-record';
 import { type DataPlan, mayLeaveItsData, planData, type StackChange } from '../../core/swarm/data/plan';
 import { type DataRecord } from '../../core/swarm/data/record';
 import { isReady, nameOf } from '../../core/swarm/membership/nodes';
@@ -27,7 +27,7 @@ import { type StepContext } from '../context';
 import { endUpdateStop } from '../services/stop-for-update';
 import { stopped, stopServices } from '../services/stop';
 import { waitForServices } from '../services/wait';
-import { readNextImage } from './images';
+import { findPulledDigests, readNextImage } from './images';
 import { readNextPlaces, takeInventory } from './inventory';
 import { giveVolumesToUser } from './owners';
 import { type DataAccess, NodeReader } from './reader';
@@ -50,24 +50,31 @@ export interface AttemptedChange {
   withoutEdit?: string;
 }
 
+export interface DescribedLoss extends Cause {
+  /** The volumes and folders that an agreement has to name. */
+  sources: readonly string[];
+}
+
 /** @throws DataRefusal if there are any losses, unless the user has agreed */
 export function refuseLosses(
-  losses: readonly Cause[],
+  losses: readonly DescribedLoss[],
   { command, machine, step }: AttemptedChange,
   environment: string,
   context: Pick<StepContext, 'warn'>,
 ): void {
   if (losses.length === 0) return;
-  const cause = losses.map((loss) => loss.cause).join('; ');
-  if (allowsEmptyVolumes(environment)) {
-    context.warn(`continuing as requested: ${cause}`);
+  const causeOf = (some: readonly Cause[]): string => some.map(({ cause }) => cause).join('; ');
+  const refused = losses.filter(({ sources }) => !sources.every((source) => allowsStartWithout(source, environment)));
+  if (refused.length === 0) {
+    context.warn(`continuing as requested: ${causeOf(losses)}`);
     return;
   }
+  const sources = refused.flatMap((loss) => loss.sources);
   const fixes = [
-    ...new Set(losses.map(({ fix }) => fix)),
-    `to start empty: ${allowingEmptyVolumes(environment, command)}`,
+    ...new Set(refused.map(({ fix }) => fix)),
+    `to start empty: ${allowingEmptyVolumes(environment, command, sources)}`,
   ];
-  throw new DataRefusal({ machine, step, cause, fix: fixes.join('; ') });
+  throw new DataRefusal({ machine, step, cause: causeOf(refused), fix: fixes.join('; ') });
 }
 
 export interface GuardedChange extends StackChange {
@@ -117,7 +124,9 @@ export class DataGuard {
     const plan = planData(change, inventory);
     const losses = plan.losses.map((loss) => {
       const { cause, fix } = describeLoss(loss, inventory, environment, keys);
-      return { reason: loss.reason, cause, fix: (loss.reason === 'mount' ? attempted?.withoutEdit : undefined) ?? fix };
+      const { reason, entry } = loss;
+      const keeping = (reason === 'mount' ? attempted?.withoutEdit : undefined) ?? fix;
+      return { reason, cause, fix: keeping + optOutHint(entry, record.stack), sources: [entry.source] };
     });
     if (attempted)
       refuseLosses(
@@ -127,8 +136,26 @@ export class DataGuard {
         context,
       );
     for (const { reason, cause, fix } of losses) if (reason === 'target') context.warn(withFix(cause, fix));
+    for (const { entry, reason } of attempted ? plan.losses : []) {
+      if (entry.kind === 'volume' && (reason === 'missing' || reason === 'replaced'))
+        context.info(`the volume ${entry.source} is new: ${entry.service} starts without its earlier files`);
+    }
     const access = { environment, onManager, machineOf, reader };
     return new DataGuard(change, { ...inventory, disks: new Map(reader.disks) }, plan, access, context);
+  }
+
+  /** Gives a digest to the services with data that lack one. Only for tasks that start anyway, as it replaces them. */
+  async addDigests(): Promise<void> {
+    const { plan, inventory, context } = this;
+    const { touched, logins = {} } = this.change;
+    const starting = plan.specs.filter(({ Name }) => touched.has(Name));
+    const images = await findPulledDigests(starting, inventory, { reader: this.access.reader, logins }, context);
+    plan.specs = plan.specs.map((spec) => {
+      const Image = images.get(imageOf(spec));
+      if (Image === undefined || !starting.includes(spec)) return spec;
+      const ContainerSpec = { ...spec.TaskTemplate.ContainerSpec, Image };
+      return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
+    });
   }
 
   /** Also guards the services of other stacks that the change removes. */
@@ -213,7 +240,7 @@ export class DataGuard {
     const isAccepted = (service: string, now: Inventory): boolean =>
       attempted !== undefined &&
       touched.has(service) &&
-      (allowsEmptyVolumes(access.environment) || hasPassedCheck(service, inventory, now));
+      (isLossAgreed(service, now, access.environment) || hasPassedCheck(service, inventory, now));
     const isRemoved = (service: string): boolean => touched.has(service) && !specs.some(({ Name }) => Name === service);
     return recordData(record, { isAccepted, isRemoved }, access.onManager, access.reader).catch((error: unknown) => {
       if (!context.signal.aborted)

@@ -4,8 +4,16 @@ import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
 import { type Cause } from '../../core/swarm/causes/cause';
-import { dataOf, homesOf, type Inventory, mountedData, serviceNamed } from '../../core/swarm/data/inventory';
+import {
+  dataOf,
+  homesOf,
+  type Inventory,
+  mountedData,
+  serviceNamed,
+  workloadOf,
+} from '../../core/swarm/data/inventory';
 import { suggestsDatabase } from '../../core/swarm/data/paths';
+import { imageToHold } from '../../core/swarm/data/risks';
 import { isReady } from '../../core/swarm/membership/nodes';
 import { imageOf } from '../../core/swarm/releases/undo';
 import { matchesConstraints } from '../../core/swarm/services/constraints';
@@ -60,6 +68,36 @@ export async function readNextImage(
   }
   await reader.readImage(image, [node]);
   return undefined;
+}
+
+/**
+ * Finds digests for the services with data whose tags couldn't be looked up, on the nodes that have pulled these tags.
+ * @returns the image with its digest, by tag
+ */
+export async function findPulledDigests(
+  specs: readonly ServiceSpec[],
+  inventory: Inventory,
+  { reader, logins }: { reader: NodeReader; logins: Logins },
+  context: StepContext,
+): Promise<Map<string, string>> {
+  const found = new Map<string, string>();
+  for (const spec of specs) {
+    const tag = imageOf(spec);
+    const image = imageToHold(workloadOf(spec, inventory));
+    const node = reader.imageNodes.get(tag);
+    if (image === undefined || !node || found.has(tag)) continue;
+    try {
+      // With containerd's image store, an image that was built by hand has a digest too, which no other node can pull.
+      await pullImage(await reader.connect(node), image, logins, context);
+    } catch {
+      // The findings at the end of the run name the service.
+      context.signal.throwIfAborted();
+      continue;
+    }
+    await reader.readImage(image, [node]);
+    found.set(tag, image);
+  }
+  return found;
 }
 
 async function likelyNodes(spec: ServiceSpec, onManager: RunOnManager, context: StepContext): Promise<ApiNode[]> {

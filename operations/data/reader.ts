@@ -16,6 +16,8 @@ export type DataAccess = Pick<Investigation, 'environment' | 'onManager' | 'mach
 export class NodeReader {
   readonly disks = new Map<string, Disk & { paths: Map<string, PathState> }>();
   readonly images = new Map<string, ImageFacts>();
+  /** The node from which each image was read. */
+  readonly imageNodes = new Map<string, ApiNode>();
   private readonly listings = new Map<string, Promise<void>>();
   private readonly unreachable = new Set<string>();
 
@@ -38,8 +40,12 @@ export class NodeReader {
       if (this.images.has(image)) break;
       await this.ask(node, async ({ api }) => {
         const found = await api.image(image, { signal: this.signal }).catch(ignoreNotFound);
-        if (found) this.images.set(image, factsOf(found));
-        else lacking.push(node);
+        if (!found) {
+          lacking.push(node);
+          return;
+        }
+        this.images.set(image, factsOf(found));
+        this.imageNodes.set(image, node);
       });
     }
     return lacking;

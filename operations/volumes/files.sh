@@ -30,6 +30,9 @@ prepare() {
 # discard FOLDER
 discard() { rm -rf --one-file-system -- "$1"; }
 
+# empty FOLDER: deletes all that is in it. The folder keeps its owner and mode.
+empty() { find -H "$1" -xdev -mindepth 1 -delete; }
+
 # pack FOLDER
 pack() { tar --create --format=posix "${TAR_OPTIONS[@]}" --directory "$1" --file - .; }
 

@@ -25,6 +25,7 @@ const STEPS = {
   kept: 'listing the kept copies of volumes',
   prepare: 'preparing a folder for the copy',
   discard: 'removing a copy',
+  empty: 'emptying the volume',
   pack: 'reading the volume',
   unpack: 'writing the copy',
   digest: 'reading the files to compare them',

@@ -128,7 +128,7 @@ async function moveMarkers(swarm: VolumeSwarm, live: Handover['live'], target: A
 }
 
 /** Gives the services mounts for their data in unnamed volumes, which a stop would delete. @returns true if any has changed */
-export function secureUsers(swarm: VolumeSwarm, { stopping }: Handover): Promise<boolean> {
+export function secureUsers(swarm: VolumeSwarm, { stopping }: Pick<Handover, 'stopping'>): Promise<boolean> {
   return guardServices((service) => stopping.some(({ ID }) => ID === service.ID), swarm, swarm.context);
 }
 
@@ -139,7 +139,12 @@ async function recordUsers({ onManager, machineOf, context }: VolumeSwarm, { sto
 }
 
 /** Starts the stopped services, and waits until they work. @throws StepError if they don't */
-export async function startUsers(swarm: VolumeSwarm, handover: Handover, relocation: Relocation): Promise<void> {
+export async function startUsers(
+  swarm: VolumeSwarm,
+  handover: Handover,
+  relocation: Relocation,
+  step = 'starting again (the previous data is kept, see above)',
+): Promise<void> {
   const { onManager, context } = swarm;
   const names = stoppingServices(handover);
   if (names.length === 0) return;
@@ -147,7 +152,7 @@ export async function startUsers(swarm: VolumeSwarm, handover: Handover, relocat
   for (const { ID } of handover.stopping) await changeService(onManager, ID, context, started);
   // If several stacks share the volume, the most patient one counts.
   const [limits] = stacksOf(swarm, handover).toSorted((one, other) => startSecondsOf(other) - startSecondsOf(one));
-  const work = { machine: names.join(', '), step: 'starting again (the previous data is kept, see above)' };
+  const work = { machine: names.join(', '), step };
   const services = await relocation.judge({ names, before, limits, work }, swarm, context);
   await recordUsers(swarm, handover);
   await removeTemporaryPins(onManager, among(handover), context);

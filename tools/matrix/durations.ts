@@ -101,6 +101,7 @@ export const DURATIONS: Durations = {
   simulation: 250,
   sites: 1300,
   'slow-stop': 600,
+  rabbitmq: 600,
   'stack-faults': 530,
   stacks: 700,
   storage: 430,

@@ -40,8 +40,8 @@ computer.
 
 Defaults and messages can contain variables. A dollar sign that doesn't begin a variable, as in a password hash, is
 kept. A variable without value and default is an error, where Docker would print a warning and insert nothing. A key of
-\`environment\` without a value gets the value of the variable with its name, which must exist. An empty value is
-replaced by the variable, too, if it exists, unless the stack has \`envFileFormat: compose\`.
+\`environment\` without a value gets the value of the variable with its name. With \`envFileFormat: compose\`, it
+stays unset if there is no such variable. Otherwise the variable must exist, and also replaces an empty value.
 
 ## Variables from files
 

@@ -1,8 +1,9 @@
 /** Finds out from a task's container why it has ended, or doesn't become ready. */
+import { namesHost } from '../../compose/hostnames';
 import type { ApiContainer, ApiTask } from '../../docker/types';
 import { printable } from '../../text/printable';
 import { sizeText } from '../../text/sizes';
-import { hasHealthCheck } from '../services/tasks';
+import { aliasesOf, hasHealthCheck } from '../services/tasks';
 import type { Cause } from './cause';
 
 /** 128 + SIGKILL. */
@@ -77,10 +78,19 @@ export function failingHealthCheck(
     : 'the check is the HEALTHCHECK of the image: if it isn’t meant for this service, as for a worker, set `healthcheck: { disable: true }`; otherwise ';
   const fix = lacksProgram
     ? 'use a program that the image has in healthcheck.test, or add the missing program to the image'
-    : `correct the service or its healthcheck.test; if it only needs more time to start, raise ${limit}`;
+    : `${ownNameFix(task)}correct the service or its healthcheck.test; if it only needs more time to start, raise ${limit}`;
   return {
     cause: `its health check fails${output === '' ? ` with status ${check.ExitCode}, and prints nothing` : `: ${output}`}`,
     fix: inherited + fix,
     lacksProgram,
   };
+}
+
+/** Returns the start of a fix if the check has a name of its own service that the container can't resolve. */
+function ownNameFix({ Spec }: ApiTask): string {
+  const { Hostname, Hosts = [], Healthcheck } = Spec.ContainerSpec ?? {};
+  const unresolved = aliasesOf(Spec).filter((alias) => alias !== Hostname && !namesHost(Hosts, alias));
+  const name = unresolved.find((alias) => namesHost(Healthcheck?.Test ?? [], alias));
+  if (name === undefined) return '';
+  return `if the check connects to ${name}, write 127.0.0.1 instead, as swarm only resolves that name for a healthy task; otherwise `;
 }

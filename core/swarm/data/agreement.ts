@@ -1,14 +1,20 @@
 /** The one way to let a service that had data start without it. */
-import { hasAgreed, withAgreement } from '../../agreements';
+import { agreedNames, hasAgreed, withAgreement } from '../../agreements';
 import { commandLine, subcommandLine } from '../../command-line';
 
+/** True if the user gives up any data of the environment. */
 export function allowsEmptyVolumes(environment: string): boolean {
   return hasAgreed('SWARM_ALLOW_EMPTY_VOLUMES', environment);
 }
 
-/** Returns a command line with the agreement. */
-export function allowingEmptyVolumes(environment: string, command: string): string {
-  return withAgreement('SWARM_ALLOW_EMPTY_VOLUMES', environment, command);
+/** True if services may start without the data of this volume or folder. */
+export function allowsStartWithout(source: string, environment: string): boolean {
+  return allowsEmptyVolumes(environment) || agreedNames('SWARM_ALLOW_EMPTY_VOLUMES', environment).includes(source);
+}
+
+/** Returns a command line with the agreement. @param sources the volumes and folders to give up. Default: all */
+export function allowingEmptyVolumes(environment: string, command: string, sources?: readonly string[]): string {
+  return withAgreement('SWARM_ALLOW_EMPTY_VOLUMES', environment, command, sources);
 }
 
 /** Tells the provider the stacks of `up --only`. */

@@ -1,8 +1,9 @@
 /** The causes and fixes in messages about a service's data. */
 import { page } from '../../command-line';
+import { dataVolumeKey } from '../../compose/mounted';
 import type { Cause } from '../causes/cause';
 import { nameOf } from '../membership/nodes';
-import { moveCommand, namingLine, restoreCommand, useCopyCommand } from '../volumes/advice';
+import { moveCommand, namingLine, restoreCommand, sourceLine, useCopyCommand } from '../volumes/advice';
 import { nodesNeeded, replicasOf } from '../volumes/choose-nodes';
 import { nodesText } from '../volumes/location';
 import { isDatabaseAt, type Workload } from './image-volumes';
@@ -10,6 +11,7 @@ import { type Inventory, mountedData, nodesOf } from './inventory';
 import type { LeftData, Loss } from './judge';
 import { type MissingData } from './missing';
 import { isMarkedOn, isTemplate, nameOfPlace, type Place } from './places';
+import type { DataEntry } from './record';
 
 /** Returns a text such as `the volume shop_data` or `the folder /srv/data`. */
 export function placeText(place: Place): string {
@@ -17,6 +19,15 @@ export function placeText(place: Place): string {
   if (kind === 'unnamed') return source === '' ? 'an unnamed volume' : `the unnamed volume ${source.slice(0, 12)}`;
   if (kind === 'folder') return `the folder ${nameOfPlace(place)}`;
   return `${subpath === undefined ? '' : `the folder ${subpath} of `}the volume ${source}`;
+}
+
+/** Returns the end of a message about a volume that no compose file names; else an empty text. */
+export function optOutHint(
+  { service, path, source }: Pick<DataEntry, 'service' | 'path' | 'source'>,
+  stack: string,
+): string {
+  const key = `${service.slice(stack.length + 1)}:${path}`;
+  return source === `${stack}_${dataVolumeKey(key)}` ? `; if it needs no volume, set ${sourceLine(stack, key)}` : '';
 }
 
 /** @param keys the key of each volume in the compose file, by its name on the swarm */

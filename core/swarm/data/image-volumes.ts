@@ -17,7 +17,7 @@ import { commandOf } from '../services/tasks';
 import { replicasOf } from '../volumes/choose-nodes';
 import { keptMounts, withKeptMounts, withoutKeptMounts } from '../volumes/kept-mounts';
 import { mountsIn, policyOf, type VolumePolicies } from '../volumes/local';
-import { isDatabaseFolder, isOfSystem, isScratch, isWithin, runsClient } from './paths';
+import { isDatabaseFolder, isOfSystem, isScratch, isWithin, runsClient, savesNothing } from './paths';
 import { type Disks, isSamePlace, isTemplate, mountAbove, nameOfPlace, type Place, placeIn, rootsOf } from './places';
 
 export interface ImageFacts {
@@ -29,12 +29,20 @@ export interface ImageFacts {
   user?: string;
   /** Its `CMD`, or else its `ENTRYPOINT`. */
   command?: string[];
+  /** As `repository@digest`. */
+  digests?: string[];
 }
 
-export function factsOf({ Config }: Pick<ApiImage, 'Config'>): ImageFacts {
+export function factsOf({ Config, RepoDigests }: Pick<ApiImage, 'Config' | 'RepoDigests'>): ImageFacts {
   const volumes = Object.keys(Config?.Volumes ?? {}).map((path) => normalPath(`/${path}`));
   const command = Config?.Cmd ?? Config?.Entrypoint ?? undefined;
-  return { volumes: volumes.sort(), variables: Config?.Env ?? [], user: Config?.User, command };
+  return {
+    volumes: volumes.sort(),
+    variables: Config?.Env ?? [],
+    user: Config?.User,
+    command,
+    digests: RepoDigests ?? undefined,
+  };
 }
 
 /** A service with what is known of its image. */
@@ -73,7 +81,7 @@ export function dataPaths(workload: Workload): string[] {
 }
 
 /** PostgreSQL's images name the exact folder: from 18 on, one for each major version within the same `VOLUME`. */
-function postgresFolder({ spec, image }: Workload): string | undefined {
+export function postgresFolder({ spec, image }: Workload): string | undefined {
   const isSetting = (variable: string): boolean => variable.startsWith('PGDATA=/');
   // Other services may get the variable from a shared env_file.
   const inImage = image?.variables.find(isSetting);
@@ -121,12 +129,14 @@ export function useOf(workload: Workload, path: string, policies: VolumePolicies
 function seemsUnused(workload: Workload, path: string): boolean {
   const folder = postgresFolder(workload);
   if (folder !== undefined && unnamedAbove(workload, folder) !== path) return true;
-  return !placeAbove(workload.spec, path) && runsClient(commandOf(workload.spec.TaskTemplate));
+  const command = commandOf(workload.spec.TaskTemplate);
+  return !placeAbove(workload.spec, path) && (runsClient(command) || savesNothing(command));
 }
 
-/** True if a service has an unnamed volume whose files may have to last, unless a setting says otherwise. */
+/** True if a service has an unnamed volume, or an unmounted `PGDATA`, whose files may have to last, unless a setting says otherwise. */
 export function hasLastingVolumes(workload: Workload): boolean {
-  return unnamedPaths(workload).some((path) => useOf(workload, path) !== 'disposable');
+  const unmounted = dataPaths(workload).filter((path) => !mountAbove(workload.spec, path));
+  return [...unnamedPaths(workload), ...unmounted].some((path) => useOf(workload, path) !== 'disposable');
 }
 
 export function isDatabaseAt({ spec, image }: Workload, path: string): boolean {

@@ -3,6 +3,7 @@ import type { ApiService } from '../../docker/types';
 import { isAnyJob } from '../services/mode';
 import { isComplete } from '../services/tasks';
 import { pinOf } from '../volumes/marks';
+import { allowsStartWithout } from './agreement';
 import { dataOf, type Inventory, recordedFor } from './inventory';
 import { missingData, type MissingData } from './missing';
 import { contentOf, type Disks, isInspected, isMarkedOn, isSamePlace, rootsOf } from './places';
@@ -12,7 +13,7 @@ import type { DataEntry } from './record';
  * Returns the entries to record for a service. Missing data stays in the record until it is back, or the user has agreed
  * to the loss.
  */
-export function entriesToRecord(service: ApiService, inventory: Inventory, isLossAgreed: boolean): DataEntry[] {
+export function entriesToRecord(service: ApiService, inventory: Inventory, isAccepted: boolean): DataEntry[] {
   const { ID, Spec } = service;
   // A job without a pin gets any node's copy.
   if (isAnyJob(Spec) && !pinOf(Spec)) return [];
@@ -22,7 +23,7 @@ export function entriesToRecord(service: ApiService, inventory: Inventory, isLos
   );
   // What a failed first start has left behind may be removed without a question.
   if (!hasWorked && recorded.length === 0 && Spec.Mode.Replicated?.Replicas !== 0) return [];
-  const missing = isLossAgreed ? [] : missingData(Spec.Name, inventory).map(({ entry }) => entry);
+  const missing = isAccepted ? [] : missingData(Spec.Name, inventory).map(({ entry }) => entry);
   const present = dataOf(Spec.Name, inventory).filter(({ path }) => !missing.some((entry) => entry.path === path));
   const seen = present.flatMap((entry) => {
     const old = recorded.find((one) => one.path === entry.path && isSamePlace(one, entry));
@@ -31,6 +32,11 @@ export function entriesToRecord(service: ApiService, inventory: Inventory, isLos
     return old && !isKnown ? { ...old, image: entry.image } : (asFound(entry, inventory.disks) ?? []);
   });
   return [...new Set(missing), ...seen];
+}
+
+/** True if the user gives up all the data that a service misses. */
+export function isLossAgreed(service: string, inventory: Inventory, environment: string): boolean {
+  return missingData(service, inventory).every(({ entry }) => allowsStartWithout(entry.source, environment));
 }
 
 /**

@@ -51,10 +51,26 @@ export function isDatabaseFolder(path: string, image: string, variables: readonl
   return DATABASE_FOLDERS.some((folder) => folder.test(path));
 }
 
+/** An unknown command may be a script that starts the server, so a client has to be recognized. */
+const CLIENT_SIGNS = [
+  /\b(pg_|mysql|mariadb-|mongo|redis-|valkey-)(dump|dumpall|restore|import|export|cli|sh)\b/,
+  /\b(psql|createdb)\b|\b(mysql|mariadb|mongo) (.* )?(-h|--host)/,
+  // A container that only waits, or repeats a command.
+  /\bsleep infinity\b|^tail -f \/dev\/null$|\bsh -c\s+while\b.*\bdone\s*$/s,
+];
+
 /** True if a command uses the image of a database only for its tools, as a service for dumps does. */
 export function runsClient(command: readonly string[]): boolean {
-  const client = /\b(psql|pg_dump(all)?|(mysql|mariadb-|mongo)dump|mongosh|(redis|valkey)-cli|sleep infinity)\b/;
-  return client.test(command.join(' ')) && !runsServer(command);
+  return CLIENT_SIGNS.some((sign) => sign.test(command.join(' '))) && !runsServer(command);
+}
+
+/** True if a command turns off both ways in which Redis and its forks save their keys. A file of settings may turn one on. */
+export function savesNothing(command: readonly string[]): boolean {
+  const line = command.map((word) => word || "''").join(' ');
+  const valuesOf = (option: string): string[] =>
+    [...line.matchAll(new RegExp(`--${option} +(\\S+)`, 'g'))].map(([, value = '']) => value.replaceAll(/["']/g, ''));
+  const appends = valuesOf('appendonly').at(-1) ?? (line.includes('.conf') ? 'unknown' : 'no');
+  return valuesOf('save').at(-1) === '' && appends === 'no';
 }
 
 /** True if a command is known to start the server in the image of a database. */

@@ -18,7 +18,7 @@ import { matchesConstraints } from './constraints';
 import { isAnyJob } from './mode';
 import { stackOf } from './refusals';
 import type { SwarmSnapshot } from './replicas';
-import { isWanted } from './tasks';
+import { aliasesOf, isWanted } from './tasks';
 
 /** Label of such a service and of its container, with the stack of the original. */
 export const FRESH_LABEL = 'pulumi-swarm.fresh';
@@ -78,6 +78,8 @@ export interface FreshSettings {
 export function freshSpec(original: ServiceSpec, { name, node, shell, user }: FreshSettings): ServiceSpec {
   const { ContainerSpec: container = { Image: '' }, Networks, Resources } = original.TaskTemplate;
   const Labels = { [FRESH_LABEL]: stackOf(original) ?? '' };
+  // The name of the service has to lead to its tasks, not to this container.
+  const linesToItself = aliasesOf(original.TaskTemplate).map((alias) => `127.0.0.1 ${alias}`);
   return {
     Name: name,
     Labels,
@@ -93,6 +95,7 @@ export function freshSpec(original: ServiceSpec, { name, node, shell, user }: Fr
         User: user ?? container.User,
         Mounts: [...(container.Mounts ?? []), ...shell.mounts],
         Hostname: undefined,
+        Hosts: container.Hosts?.filter((line) => !linesToItself.includes(line)),
         Healthcheck: { Test: ['NONE'] },
         Init: false,
         TTY: false,

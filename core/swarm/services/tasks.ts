@@ -41,6 +41,11 @@ export function commandOf({ ContainerSpec }: TaskSpec): string[] {
   return [...(ContainerSpec?.Command ?? []), ...(ContainerSpec?.Args ?? [])];
 }
 
+/** Lists the short names by which other services reach a task's service. */
+export function aliasesOf({ Networks = [] }: TaskSpec): string[] {
+  return Networks.flatMap(({ Aliases = [] }) => Aliases);
+}
+
 /** True if a task has no addresses yet, or its node has none. Swarm only tells the leader's journal why. */
 export function lacksAddresses({ Status }: ApiTask): boolean {
   return Status.State === 'new' || (Status.Err?.includes('missing network attachments') ?? false);

@@ -31,6 +31,11 @@ export function policyLine(volume: string, policy: VolumePolicy): string {
   return `\`volumes: { ${/^[\w.-]+$/.test(volume) ? volume : JSON.stringify(volume)}: ${policy} }\``;
 }
 
+/** Returns the line that gives up the files at a path of an image. @param key such as `cache:/data` */
+export function sourceLine(stack: string, key: string): string {
+  return `\`'${key}': source\` under stacks.${stack}.mounts`;
+}
+
 /** Returns the ways out for a volume whose node is gone. */
 export function lostVolumeFix(environment: string, volume: string): string {
   if (isFolder(volume)) return `${folderMove(volume)}, or start empty with ${policyLine(volume, 'disposable')}`;

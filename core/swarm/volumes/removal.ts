@@ -39,8 +39,9 @@ export function assertUnused({ volume, copies, named, declared }: RemovalChoice,
   const isLocated = homes.every(({ length }) => length > 0);
   const old = isLocated ? copies.filter((node) => !inUse.includes(node)) : [];
   if (!named || !old.includes(named)) {
+    const afresh = 'to start its services afresh, use `volumes empty` instead';
     const other = `to remove the old copy on ${nodesText(old)}, name its node (${optionName('node')})`;
-    throw refusal(volume, `it is used by ${names.join(', ')}`, old.length > 0 ? other : fix);
+    throw refusal(volume, `it is used by ${names.join(', ')}`, old.length > 0 ? other : `${fix}; ${afresh}`);
   }
   if (!inUse.some((node) => copies.includes(node))) {
     const cause = `the copy on ${nameOf(named)} may be the last one, as the copy on ${nodesText(inUse)} wasn't found`;

@@ -19,7 +19,7 @@
  */
 import { ownValue } from '../../records';
 import { isUnnamed } from '../data/unnamed';
-import { namingLine } from './advice';
+import { namingLine, policyLine, sourceLine } from './advice';
 import { isFolder, policyOf, type VolumePolicies } from './local';
 import { type MountOutline, type StackOutlines, volumesIn } from './outline';
 
@@ -105,6 +105,15 @@ export function keepingLine({ from, to }: VolumeSwitch): string {
   if (isFolder(from.volume)) return `give ${serviceNameOf(to)} the folder ${from.volume} at ${to.target}`;
   if (to.key === '') return `give ${serviceNameOf(to)} a volume with \`name: ${from.volume}\` at ${to.target}`;
   return namingLine(from, to);
+}
+
+/** Returns a further fix if the new volume is one that no compose file names; else an empty text. */
+export function switchOptOut({ from, to }: VolumeSwitch): string {
+  if (to.key !== '' || isFolder(to.volume)) return '';
+  // The old stack is judged too, and doesn't know the `mounts` of another.
+  const line =
+    from.stack === to.stack ? sourceLine(to.stack, `${to.service}:${to.target}`) : policyLine(to.volume, 'disposable');
+  return `; if it needs no volume, set ${line}`;
 }
 
 function usesIn(stacks: StackOutlines): Use[] {

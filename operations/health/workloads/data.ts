@@ -3,7 +3,7 @@ import { commandLine, subcommandLine } from '../../../core/command-line';
 import { type ApiService } from '../../../core/docker/types';
 import { allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
 import { writtenAt } from '../../../core/swarm/data/carry';
-import { describeMissing, describeSharedFiles, placeText } from '../../../core/swarm/data/describe';
+import { describeMissing, describeSharedFiles, optOutHint, placeText } from '../../../core/swarm/data/describe';
 import { mountsKey, unnamedPaths, useOf } from '../../../core/swarm/data/image-volumes';
 import {
   homesOf,
@@ -16,6 +16,7 @@ import {
 import { oncePerSource } from '../../../core/swarm/data/judge';
 import { missingData } from '../../../core/swarm/data/missing';
 import { contentOf } from '../../../core/swarm/data/places';
+import { describeChangingHostname, describeUnmountedRows, imageToHold } from '../../../core/swarm/data/risks';
 import { isUp } from '../../../core/swarm/data/unnamed';
 import { compareNames, takesTasks } from '../../../core/swarm/membership/nodes';
 import { isAnyJob } from '../../../core/swarm/services/mode';
@@ -51,6 +52,8 @@ export function dataFindings(environment: string, inventory: Inventory): Finding
       ...(lost.length > 0 ? lost : dataAtRisk(service, inventory, restart)),
       ...unclearPaths(service, inventory),
       ...sharedFiles(service, inventory),
+      ...riskySettings(service, inventory),
+      ...movingTag(service, inventory),
     ];
     return parts.map((part): Finding => ({ ...part, kind: 'data', services: [service.Spec.Name] }));
   });
@@ -58,17 +61,19 @@ export function dataFindings(environment: string, inventory: Inventory): Finding
 
 function lostData(service: ApiService, inventory: Inventory, environment: string, restart: string): Part[] {
   const { Spec } = service;
-  return oncePerSource(missingData(Spec.Name, inventory)).map((missing) => {
+  const losses = oncePerSource(missingData(Spec.Name, inventory));
+  const sources = losses.map(({ entry }) => entry.source);
+  return losses.map((missing) => {
     const { cause, fix } = describeMissing(missing, inventory, environment);
     const hasTasks = Spec.Mode.Replicated?.Replicas !== 0 && !isAnyJob(Spec);
     // The refresh finds a service that was scaled to 0, or a node that was drained, by hand.
     const up = commandLine('up', environment, '--refresh');
     const start = homesOf(service, inventory).every(takesTasks) ? restart : `${up} (with its node active)`;
-    const agreement = allowingEmptyVolumes(environment, hasTasks ? start : up);
+    const agreement = allowingEmptyVolumes(environment, hasTasks ? start : up, sources);
     return {
       severity: hasTasks || missing.reason !== 'missing' ? 'problem' : 'warning',
       message: `${Spec.Name}: is without its data: ${cause}`,
-      fix: `${fix}; to start empty: ${agreement}`,
+      fix: `${fix}${optOutHint(missing.entry, inventory.record.stack)}; to start empty: ${agreement}`,
     };
   });
 }
@@ -119,4 +124,18 @@ function unclearPaths(service: ApiService, inventory: Inventory): Part[] {
 function sharedFiles({ Spec }: ApiService, inventory: Inventory): Part[] {
   const shared = describeSharedFiles(workloadOf(Spec, inventory));
   return shared ? [{ severity: 'warning', message: shared.cause, fix: shared.fix }] : [];
+}
+
+function riskySettings({ Spec }: ApiService, inventory: Inventory): Part[] {
+  const workload = workloadOf(Spec, inventory);
+  return [describeUnmountedRows(workload, inventory), describeChangingHostname(workload, inventory)]
+    .filter((risk) => risk !== undefined)
+    .map(({ cause, fix }) => ({ severity: 'warning', message: `${Spec.Name}: ${cause}`, fix }));
+}
+
+function movingTag({ Spec }: ApiService, inventory: Inventory): Part[] {
+  const image = imageToHold(workloadOf(Spec, inventory));
+  if (image === undefined) return [];
+  const message = `${Spec.Name}: has data, but its image has no digest, so a crash or reboot may upgrade it`;
+  return [{ severity: 'advice', message, fix: `release any change of the service, or write \`image: ${image}\`` }];
 }

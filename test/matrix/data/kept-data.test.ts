@@ -25,7 +25,7 @@ const SHOP = ['shop_above', 'shop_bare', 'shop_folder', 'shop_device'];
 const ON_WORKER = { placement: { constraints: ['node.role == worker'] } };
 const STATUS = 'npx pulumi-swarm status';
 const RESTORE = /npx pulumi-swarm restore production --volume store_data --node node1/;
-const START_EMPTY = /(?<=to start empty: )SWARM_ALLOW_EMPTY_VOLUMES=production npx pulumi-swarm up production/;
+const START_EMPTY = /(?<=to start empty: )SWARM_ALLOW_EMPTY_VOLUMES=production:\S+ npx pulumi-swarm up production/;
 
 const DOCKERFILE = `FROM ${labImage('httpd:1')}
 USER 0

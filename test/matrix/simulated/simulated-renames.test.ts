@@ -57,7 +57,7 @@ describe('a stack with a database behind HTTPS', () => {
       [await environment.up(), false],
     ] as const) {
       expect(outcome.text).toContain(`fix: to keep the data, set ${line}`);
-      expect(outcome.text).toContain(`to start empty: SWARM_ALLOW_EMPTY_VOLUMES=${NAME} make up`);
+      expect(outcome.text).toMatch(new RegExp(`to start empty: SWARM_ALLOW_EMPTY_VOLUMES=${NAME}:\\S+ make up`));
       expect(outcome.succeeded).toBe(succeeded);
     }
     expect([databases(), copies()]).toEqual([[running], ['shop_data']]);

@@ -251,7 +251,7 @@ const COMMAND = String.raw`npx pulumi-swarm (up \w+(?: --refresh)?|restart \w+ [
 
 /** Returns the command that a text gives for an empty start, as histories have no backups; or for a takeover; or else its first fix. */
 function fixIn(text: string): { words: string[]; startsEmpty: boolean } {
-  const [, empty] = new RegExp(`to start empty: ${START_EMPTY}=${ENVIRONMENT} ${COMMAND}`).exec(text) ?? [];
+  const [, empty] = new RegExp(`to start empty: ${START_EMPTY}=${ENVIRONMENT}\\S* ${COMMAND}`).exec(text) ?? [];
   const [, first] = new RegExp(`fix: .*?${COMMAND}`).exec(text) ?? [];
   const [, takeover] = new RegExp(`${TAKE_OVER}=${ENVIRONMENT} ${COMMAND}`).exec(text) ?? [];
   const command = empty ?? takeover ?? (text.includes('fix: run `up` with --refresh') ? 'up --refresh' : first);

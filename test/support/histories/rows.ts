@@ -30,7 +30,8 @@ export class Rows {
   /** To be called before a command that may start the database empty. @param code the version that the tags have now */
   giveUp(code: string): void {
     if (!this.loss) throw new Violation(6, 'the printed fix gives up rows that still exist');
-    [this.loss, this.node, this.volume, this.stored] = [undefined, undefined, undefined, []];
+    // volumes.md: the agreement moves no pin, so the node counts until the database is seen on another.
+    [this.loss, this.volume, this.stored] = [undefined, undefined, []];
     this.codes.add(code);
   }
 
@@ -45,7 +46,7 @@ export class Rows {
     if (this.loss) this.loss = 'recreated';
     else requireNone(4, 'rows are lost', this.missingIn(database));
     if (!this.codes.has(database.code)) throw new Violation(4, 'the database has another image', [database.code]);
-    this.node ??= database.node;
+    if (this.node === undefined || this.stored.length === 0) this.node = database.node;
     this.volume = database.data?.volume;
   }
 

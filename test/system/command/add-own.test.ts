@@ -60,6 +60,7 @@ it('writes the lines of a stack that a preview accepts without a warning, and ch
     compose: 'shop/compose.yaml',
     variablesFrom: 'shop/.env',
     envFileFormat: 'compose',
+    stableHostnames: true,
     mounts: { './app.ini': 'content', './site': 'content', './uploads': 'data' },
   });
   expect(said.join()).toContain('port 8000/tcp of shop_web: open to anybody');
@@ -84,6 +85,20 @@ it.each([
   web(`ports: [${port}]`);
   await add();
   expect(said.join().includes('hides the addresses')).toBe(isHidden);
+});
+
+it('says nothing about the clients of a closed port', async () => {
+  write('Pulumi.home.yaml', `${FILE}    hosts: { firewall: { publishedPorts: closed } }\n`);
+  web('ports: ["5672:5672"]');
+  expect(await add()).toBe(0);
+  expect(said.join()).not.toContain('hides the addresses');
+});
+
+it('lists the variables that stay unset, of which a preview says nothing', async () => {
+  web('environment: [HTTPS_PORT, MAILER, EMPTY=]');
+  expect(await add()).toBe(0);
+  expect(said.join()).toContain('stacks.shop.variables:\n  shop_web: HTTPS_PORT, MAILER\n');
+  expect(readYaml(JSON.stringify(settings()).replaceAll('"shop/', '"HOME/shop/'), folder()).warnings).toEqual([]);
 });
 
 it('names a service that may be meant to run once', async () => {
@@ -194,6 +209,7 @@ describe('a .env file with passwords', () => {
     expect(settings().stacks.shop).toEqual({
       compose: 'shop/compose.yaml',
       envFileFormat: 'compose',
+      stableHostnames: true,
       variablesFrom: [],
       variables: {
         LEVEL: 'debug',
@@ -289,7 +305,6 @@ it('prints the commands for variables and secrets that have no value', async () 
   expect(said.join().match(/(?<=secret set home ).*/g)).toEqual([
     'stacks.shop.variables.A',
     'stacks.shop.variables.C',
-    'stacks.shop.variables.B',
     'shop/key',
   ]);
 });

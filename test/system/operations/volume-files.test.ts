@@ -48,6 +48,12 @@ describe('the files of a volume', () => {
     expect([shell("find from -printf '%U:%G\\n' | sort -u").trim(), await give()]).toEqual([user, '']);
   });
 
+  it('are all deleted, but not their folder, nor the target of a link', async () => {
+    shell('mkdir other; touch other/file from/.hidden; ln -s ../other from/out');
+    await runOnFiles(ssh, 'empty', [join(folder, 'from')], signal);
+    expect(shell('stat -c %a from; find from other')).toBe('750\nfrom\nother\nother/file\n');
+  });
+
   it('keep their owners, modes, times, links and holes', async () => {
     await copy('from', 'to');
     const list = (name: string): string =>

@@ -29,7 +29,7 @@ import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
 import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
-import { dataNotes, downtimeNotes, oneShotNotes, portNotes, section } from './notes';
+import { dataNotes, downtimeNotes, oneShotNotes, portNotes, section, unsetNotes } from './notes';
 import { type DotenvValues, findPasswords, passwordNotes, type Passwords } from './passwords';
 import { takenPortNotes } from './taken-ports';
 import { variablesFor } from './variables';
@@ -105,7 +105,8 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     compose,
     ...(hasVariables && { variablesFrom: encrypted ? [] : inProject('.env') }),
     ...(Object.keys(allVariables).length > 0 && { variables: allVariables }),
-    ...((envFiles.length > 0 || hasVariables) && { envFileFormat: 'compose' }),
+    envFileFormat: 'compose',
+    stableHostnames: true,
     ...(Object.keys(mounts).length > 0 && { mounts }),
   };
   const needingBuildKey =
@@ -131,6 +132,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       decided.flatMap(({ path: one, kind }) => (kind ? `${one} is ${kind}: ${MEANINGS[kind]}` : [])),
     ),
     ...section(`Build arguments, copied from .env to stacks.${stack}.variables; change them there:`, copied),
+    ...unsetNotes(stack, parsed.root, parsed.model),
     ...section('Not deployed:', leftOut(files, parsed, stack)),
     ...section(
       `Pulled, not built, as these services have both build and image.\n\`build: {}\` in ${path.basename(file)} builds such services in all stacks:`,

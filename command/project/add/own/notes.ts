@@ -4,6 +4,7 @@ import { page } from '../../../../core/command-line';
 import type { StackModel } from '../../../../core/compose/model';
 import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst } from '../../../../core/compose/start-first';
 import { networkName } from '../../../../core/compose/swarm-spec';
+import type { Cursor } from '../../../../core/compose/yaml/cursor';
 import {
   describePort,
   describeSources,
@@ -43,7 +44,9 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
       ([name]) =>
         `every port of ${stack}_${name}, which is on its node's network: open to ${isDropped ? `the sources in ${keys.join('.')}` : 'anybody'}`,
     );
-  const hidesClients = ports.some((port) => port.mode !== 'host' && !port.loopback);
+  const hidesClients = ports.some(
+    (port) => port.mode !== 'host' && !port.loopback && sourcesOf(port, rules).length > 0,
+  );
   return [...section('Ports:', [...published, ...onHost]), ...(hidesClients ? HIDDEN_CLIENTS : [])];
 }
 
@@ -63,6 +66,17 @@ export function oneShotNotes(stack: string, { services }: StackModel): string[] 
     'These services have to keep running. If one is meant to run once and end,\ngive it `deploy: { mode: replicated-job }`:',
     names,
   );
+}
+
+/** Lists the names under `environment` that have no value. Docker compose may have taken them from the user's shell. */
+export function unsetNotes(stack: string, root: Cursor, { services }: StackModel): string[] {
+  const lines: string[] = [];
+  for (const [name, { environment }] of Object.entries(services)) {
+    const written = Object.keys(root.at('services').at(name).at('environment').textMap());
+    const unset = written.filter((key) => !Object.hasOwn(environment, key));
+    if (unset.length > 0) lines.push(`${stack}_${name}: ${unset.join(', ')}`);
+  }
+  return section(`These variables stay unset; if a service needs one, add it to stacks.${stack}.variables:`, lines);
 }
 
 /** Reads the rules without validating them. The preview reports invalid rules. */

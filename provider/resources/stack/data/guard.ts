@@ -2,9 +2,8 @@
 import type { ServiceSpec } from '../../../../core/docker/types';
 import { withFix } from '../../../../core/errors';
 import { environmentOf } from '../../../../core/state/urn';
-import type { Cause } from '../../../../core/swarm/causes/cause';
 import { upCommand } from '../../../../core/swarm/data/agreement';
-import { placeText } from '../../../../core/swarm/data/describe';
+import { optOutHint, placeText } from '../../../../core/swarm/data/describe';
 import { placeOfMount } from '../../../../core/swarm/data/image-volumes';
 import { type Inventory, serviceNamed } from '../../../../core/swarm/data/inventory';
 import { copiesOf } from '../../../../core/swarm/data/places';
@@ -19,7 +18,7 @@ import { outlineOf, volumesIn } from '../../../../core/swarm/volumes/outline';
 import { nearest } from '../../../../core/text/suggest';
 import type { Logins } from '../../../../operations/access/registry-logins';
 import { type StackView, viewStack } from '../../../../operations/access/services';
-import { DataGuard, type AttemptedChange, refuseLosses } from '../../../../operations/data/guard';
+import { DataGuard, type AttemptedChange, type DescribedLoss, refuseLosses } from '../../../../operations/data/guard';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { readRecords, storeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
@@ -109,6 +108,7 @@ export async function checkDeployment(
     environment,
     context,
   );
+  await guard.addDigests();
   await guard.addPredecessors(predecessors);
   announceMounts(guard, context);
   return guard;
@@ -120,7 +120,7 @@ async function missingVolumes(
   { services, nodes, record }: Inventory,
   access: DataAccess,
   { signal }: OperationContext,
-): Promise<Cause[]> {
+): Promise<DescribedLoss[]> {
   const added = [...new Set(external)].filter(
     (volume) =>
       policyOf(volume, record.policies) !== 'disposable' && !services.some(({ Spec }) => mounts(Spec, volume)),
@@ -141,6 +141,7 @@ async function missingVolumes(
       return {
         cause: `no node has the external volume ${volume}${doubt}${meant ? `; the nearest name is ${meant}` : ''}`,
         fix: 'correct its name, create it on a node, or remove `external`',
+        sources: [volume],
       };
     });
 }
@@ -149,7 +150,9 @@ function announceMounts({ plan, inventory }: DataGuard, context: OperationContex
   for (const spec of plan.specs.filter(({ Name }) => !serviceNamed(Name, inventory))) {
     for (const mount of keptMounts(spec)) {
       const place = placeOfMount(spec, mount);
-      if (place) context.info(`${spec.Name} keeps its data at ${mount.Target} in ${placeText(place)}`);
+      if (!place) continue;
+      const hint = optOutHint({ ...place, service: spec.Name, path: mount.Target }, inventory.record.stack);
+      context.info(`${spec.Name} keeps its data at ${mount.Target} in ${placeText(place)}${hint}`);
     }
   }
 }

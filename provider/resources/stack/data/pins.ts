@@ -2,6 +2,7 @@
 import { type ApiNode, type ApiVolume, type ServiceSpec } from '../../../../core/docker/types';
 import { StepError } from '../../../../core/errors';
 import { environmentOf } from '../../../../core/state/urn';
+import { isTemplate } from '../../../../core/swarm/data/places';
 import { isReady } from '../../../../core/swarm/membership/nodes';
 import { stackOf } from '../../../../core/swarm/services/refusals';
 import { lostVolumeFix, moveCommand, policyLine, useCopyCommand } from '../../../../core/swarm/volumes/advice';
@@ -49,7 +50,10 @@ export async function pinServices(
     if (refusals[0]) throw refusalError(stack.name, refusals[0], environmentOf(context.urn));
     const added = placements.filter(({ running }) => !running || !pinOf(running.Spec));
     for (const { spec, volumes, nodes } of added) {
-      context.info(`${spec.Name} stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
+      const created = volumes.filter((volume) => isNewOn(nodes, volume, copies));
+      const which = created.length === volumes.length ? 'new' : `new: ${created.join(', ')}`;
+      const remark = created.length > 0 ? ` (${which})` : '';
+      context.info(`${spec.Name} stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}${remark}`);
     }
     // If the update fails, it is rolled back to the version before it, which has to stay on its node, too.
     const names = new Set(added.map(({ spec }) => spec.Name));
@@ -61,6 +65,12 @@ export async function pinServices(
     await labelNodes(onManager, labelsOf(specs, placements), context);
     return { specs, placements };
   });
+}
+
+/** True if all these nodes were seen to lack a volume. */
+function isNewOn(nodes: readonly ApiNode[], volume: string, copies: Copies): boolean {
+  if (nodes.length === 0 || isFolder(volume) || isTemplate({ kind: 'volume', source: volume })) return false;
+  return nodes.every(({ ID }) => copies.get(ID)?.every(({ Name }) => Name !== volume));
 }
 
 /** Removes the temporary pins of a stack that has been deployed. */

@@ -13,7 +13,12 @@ import { type ApiNode, type ApiService, type ServiceSpec } from '../../../../cor
 import { messageOf, StepError, withFix } from '../../../../core/errors';
 import { ownValue } from '../../../../core/records';
 import { environmentOf, isOfSeparateStack } from '../../../../core/state/urn';
-import { allowingEmptyVolumes, allowsEmptyVolumes, upCommand } from '../../../../core/swarm/data/agreement';
+import {
+  allowingEmptyVolumes,
+  allowsEmptyVolumes,
+  allowsStartWithout,
+  upCommand,
+} from '../../../../core/swarm/data/agreement';
 import { mountedData, serviceNamed } from '../../../../core/swarm/data/inventory';
 import { isWithin } from '../../../../core/swarm/data/paths';
 import { mayHaveFiles, type Place, placeIn } from '../../../../core/swarm/data/places';
@@ -39,6 +44,7 @@ import {
   keepingLine,
   serviceNameOf,
   switchesToNewVolumes,
+  switchOptOut,
   type Use,
   type VolumeSwitch,
 } from '../../../../core/swarm/volumes/switches';
@@ -57,6 +63,7 @@ import { type RunParts } from '../../../run/run';
 import { type StackInputs } from '../state/properties';
 import { StoredStacks } from '../state/stored-stacks';
 import { attemptedChange } from './guard';
+import { policiesOf } from './stored-record';
 
 /** The deployment or removal of a stack. */
 interface Change {
@@ -89,13 +96,13 @@ export class RenameGuard {
     const switches = switchesToNewVolumes({ ...others, ...own }, this.declared, getResolved(news.volumes));
     for (const one of switches.filter(({ to }) => to.stack === name)) {
       revealNames([one], context);
-      const result = allowsEmptyVolumes(environmentOf(context.urn))
+      const result = allowsStartWithout(one.from.volume, environmentOf(context.urn))
         ? 'that is allowed in this run'
         : `\`up\` refuses that, unless ${one.to.volume} has data already`;
       context.warn(
         withFix(
           `${describeSwitch(one)}; ${result}`,
-          `${keepingFix([one], context)}; to start empty: ${overrideCommand(context)}`,
+          `${keepingFix([one], context)}; to start empty: ${overrideCommand(context, [one.from.volume])}`,
         ),
       );
     }
@@ -259,12 +266,12 @@ export class RenameGuard {
   }
 
   private switchesOf(
-    { name, volumes }: Pick<StackInputs, 'name' | 'volumes'>,
+    stack: Pick<StackInputs, 'name' | 'volumes' | 'mounts'>,
     before: StackOutlines,
     records: readonly DataRecord[],
   ): VolumeSwitch[] {
-    return findSwitches(...withRecordedPlaces(before, this.declared, records), volumes).filter(({ from, to }) =>
-      [from.stack, to.stack].includes(name),
+    return findSwitches(...withRecordedPlaces(before, this.declared, records), policiesOf(stack)).filter(
+      ({ from, to }) => [from.stack, to.stack].includes(stack.name),
     );
   }
 
@@ -300,7 +307,11 @@ export class RenameGuard {
     if (losses.length > 0) {
       revealNames(losses, context);
       const doubt = unknown.length > 0 ? [`the volumes on ${nodesText(unknown)} could not be checked`] : [];
-      const loss = { cause: [...losses.map(describeSwitch), ...doubt].join('; '), fix: keepingFix(losses, context) };
+      const loss = {
+        cause: [...losses.map(describeSwitch), ...doubt].join('; '),
+        fix: keepingFix(losses, context),
+        sources: losses.map(({ from }) => from.volume),
+      };
       refuseLosses([loss], attemptedChange(inputs.name, step, environment), environment, context);
     }
     return new Map(switches.map(({ to }) => [to.volume, filledOn(to)] as const).filter(([, { length }]) => length > 0));
@@ -352,15 +363,15 @@ function only(stacks: StackOutlines, isWanted: (stack: string) => boolean): Stac
   return Object.fromEntries(Object.entries(stacks).filter(([stack]) => isWanted(stack)));
 }
 
-function overrideCommand({ urn }: OperationContext): string {
+function overrideCommand({ urn }: OperationContext, sources?: readonly string[]): string {
   const environment = environmentOf(urn);
-  return allowingEmptyVolumes(environment, upCommand(environment));
+  return allowingEmptyVolumes(environment, upCommand(environment), sources);
 }
 
 function keepingFix(switches: readonly VolumeSwitch[], { urn }: OperationContext): string {
   const renamed = isOfSeparateStack(urn) ? switches.find(({ from, to }) => from.stack !== to.stack) : undefined;
   const byName = renamed ? `; or, if you have renamed the ComposeStack, give it \`name: '${renamed.from.stack}'\`` : '';
-  return `to keep the data, ${switches.map(keepingLine).join(', and ')}${byName}`;
+  return `to keep the data, ${switches.map(keepingLine).join(', and ')}${byName}${switches.map(switchOptOut).join('')}`;
 }
 
 /**

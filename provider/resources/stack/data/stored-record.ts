@@ -1,7 +1,7 @@
 /** The copy of a stack's record of data in the state, which outlives the swarm. */
 import { dataVolumeKey, normalPath } from '../../../../core/compose/mounted';
 import { environmentOf } from '../../../../core/state/urn';
-import { allowsEmptyVolumes } from '../../../../core/swarm/data/agreement';
+import { allowsStartWithout } from '../../../../core/swarm/data/agreement';
 import { isOfSystem } from '../../../../core/swarm/data/paths';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
 import { policyOf, type VolumePolicies } from '../../../../core/swarm/volumes/local';
@@ -64,18 +64,22 @@ export function recordChanges(old: ExistingStack, urn: string): Diff['changes'] 
  * the agreement when their tasks start, if only by `restart`.
  */
 export function idleServicesToAccept(old: ExistingStack, urn: string): string[] {
-  if (!allowsEmptyVolumes(environmentOf(urn))) return [];
+  const givenUp = storedEntries(old).filter(({ source }) => allowsStartWithout(source, environmentOf(urn)));
   const { name, model } = old.inputs;
   return Object.entries(model?.services ?? {})
     .filter(
       ([, { deploy, schedule }]) => schedule !== undefined || deploy.mode.endsWith('-job') || deploy.replicas === 0,
     )
     .map(([key]) => `${name}_${key}`)
-    .filter((service) => storedEntries(old).some((entry) => entry.service === service));
+    .filter((service) => givenUp.some((entry) => entry.service === service));
 }
 
 /** Returns the policies of volumes, in which an image's `VOLUME` that `mounts` calls `source` is disposable. */
-function policiesOf({ name, volumes, mounts = {} }: Pick<StackInputs, 'name' | 'volumes' | 'mounts'>): VolumePolicies {
+export function policiesOf({
+  name,
+  volumes,
+  mounts = {},
+}: Pick<StackInputs, 'name' | 'volumes' | 'mounts'>): VolumePolicies {
   const sources = Object.keys(mounts).filter((path) => mounts[path] === 'source' && path.includes(':'));
   return { ...volumes, ...Object.fromEntries(sources.map((path) => [`${name}_${dataVolumeKey(path)}`, 'disposable'])) };
 }

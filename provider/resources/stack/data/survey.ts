@@ -3,6 +3,7 @@ import { describeMissing } from '../../../../core/swarm/data/describe';
 import { homesOf, type Inventory } from '../../../../core/swarm/data/inventory';
 import { oncePerSource } from '../../../../core/swarm/data/judge';
 import { missingData } from '../../../../core/swarm/data/missing';
+import { isLossAgreed } from '../../../../core/swarm/data/next-record';
 import { findNodeStorage } from '../../../../core/swarm/data/node-storage';
 import { type DataRecord } from '../../../../core/swarm/data/record';
 import { isFolder, nodeStorageOf, policyOf, volumesText } from '../../../../core/swarm/volumes/local';
@@ -18,10 +19,10 @@ import { pin } from '../../../../operations/volumes/temporary-pins';
 import { type OperationContext } from '../../../protocol/resource';
 import { currentRecord, reportData } from './guard';
 
-/** @param accepted names of the services whose missing data is given up */
+/** @param idle names of the services whose missing data is given up, if the agreement covers it */
 export async function surveyData(
   stored: DataRecord,
-  accepted: readonly string[],
+  idle: readonly string[],
   access: DataAccess,
   logins: Logins,
   context: OperationContext,
@@ -37,6 +38,7 @@ export async function surveyData(
   const specs = inventory.services.map(({ Spec }) => Spec);
   await readNextPlaces(specs, inventory, reader);
   await pinToNodeStorage(inventory, access, context);
+  const accepted = idle.filter((name) => isLossAgreed(name, inventory, environment));
   for (const missing of oncePerSource(accepted.flatMap((name) => missingData(name, inventory))))
     context.warn(`continuing as requested: ${describeMissing(missing, inventory, environment).cause}`);
   // A volume that was created again may lack the subfolder for an image's `VOLUME`.

@@ -10,6 +10,8 @@ export interface ImageConfig {
   files?: string[];
   /** No part of the API: the owners of folders in the image, which Docker copies too. */
   owners?: Record<string, string>;
+  /** No part of `Config`: the `RepoDigests` of the pulled image. */
+  digests?: string[];
   [more: string]: unknown;
 }
 

@@ -61,7 +61,7 @@ export const DATA_ROUTES: Record<string, (call: Call) => unknown> = {
   'GET /images/*': ({ machine, id }) => {
     const name = presentImage(machine, decodeURIComponent(id).replace(/\/json$/, ''));
     const Config = { ...machine.pulledImages.configOf(name), files: undefined };
-    return { Id: `sha256:${name}`, RepoTags: [name], Config };
+    return { Id: `sha256:${name}`, RepoTags: [name], RepoDigests: Config.digests, Config };
   },
   'POST /images/create': ({ machine, query }) => {
     const tag = query.get('tag');

@@ -59,8 +59,8 @@ export class DataScene {
     return message;
   }
 
-  async agreeing(work: () => Promise<unknown>): Promise<void> {
-    process.env.SWARM_ALLOW_EMPTY_VOLUMES = 'test';
+  async agreeing(work: () => Promise<unknown>, value = 'test'): Promise<void> {
+    process.env.SWARM_ALLOW_EMPTY_VOLUMES = value;
     await work().finally(() => delete process.env.SWARM_ALLOW_EMPTY_VOLUMES);
   }
 

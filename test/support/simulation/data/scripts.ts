@@ -19,6 +19,10 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
     files.remove(path);
     return [];
   },
+  empty: (files, path) => {
+    existing(files, path).entries.clear();
+    return [];
+  },
   inspect: (files, ...pairs) =>
     pairs.flatMap((path, index) => (index % 2 === 0 ? inspect(files, path, pairs[index + 1] ?? '') : [])),
   mark: (files, ...paths) => {

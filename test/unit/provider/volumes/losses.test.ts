@@ -34,7 +34,7 @@ describe('a service with rows in a volume', () => {
     await data.up({ deploy: { replicas: 0 } });
     data.machine('n4').volumes.delete('app_data');
     expect(await data.refusal(() => data.up({ deploy: {} }))).toMatch(
-      /the volume app_data on n4 is gone\n.*restore .*VOLUME=app_data NODE=n4, then run this again; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=test /,
+      /the volume app_data on n4 is gone\n.*restore .*VOLUME=app_data NODE=n4, then run this again; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=test:app_data /,
     );
     await data.agreeing(() => data.up());
     await data.release();
@@ -101,7 +101,7 @@ describe('a service with rows in a volume', () => {
   it('keeps --only in the command that agrees', async () => {
     noteOnly(['app']);
     const refusal = await data.refusal(() => data.up({ volumes: [] })).finally(noteOnly);
-    expect(refusal).toMatch(/=test \S+ up test --only app$/);
+    expect(refusal).toMatch(/=test:app_data \S+ up test --only app$/);
   });
 
   it('keeps the other node active if its own can’t take over', async () => {
