@@ -1,7 +1,7 @@
 # Variables of make, as in `make up ENV=odroid`. Shell variables with these names are ignored, as they have other
 # purposes.
-# The environment; its file is Pulumi.<name>.yaml.
-ENV = dev
+# The environment; its file is Pulumi.<name>.yaml. The default is dev on the lab, or else containers.
+ENV = $(shell setup/default-environment)
 # Additional options of pulumi for up, preview and down, such as: ARGS='--target ...'
 ARGS =
 # YES=1 agrees beforehand where up, down, off, on and volumes would ask.
@@ -65,6 +65,7 @@ help: ## list these targets
 	@echo 'ENV=<name> chooses the environment (Pulumi.<name>.yaml); currently $(ENV)'
 
 up: ## create or update the environment and say what is live; installs missing tools first; ONLY= chooses stacks
+	@$(if $(filter file,$(origin ENV)),setup/default-environment --explain)
 	@exec setup/command up '$(ENV)' $(VERBOSE_OPTION) $(ONLY_OPTIONS) $(YES_OPTION) -- $(ARGS)
 
 preview: ## show what `make up` would change, without connecting to any machine

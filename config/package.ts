@@ -10,7 +10,7 @@ export function packageProblems({ nodes }: Pick<Environment, 'nodes'>): Problem[
   if (isPackaged() && kind === 'uml') {
     const message =
       "lab machines need scripts that the npm package doesn't contain; run this environment in a clone of the " +
-      'pulumi-swarm repository, or use the kind existing, virtualbox or aws';
+      'pulumi-swarm repository, or use the kind containers, existing, virtualbox or aws';
     return [{ path: 'machines.kind', message }];
   }
   if (kind !== 'aws' || hasPackage('@pulumi/aws')) return [];

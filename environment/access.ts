@@ -17,6 +17,8 @@ export type EnvironmentAccess = {
   https?: {
     /** Addresses or host names that DNS has to point at. */
     addresses: pulumi.Output<string[]>;
+    /** The port at which clients reach the sites, unless it is 443. */
+    port?: number;
     usesLetsEncrypt?: true;
     /** The certificate of the internal authority, PEM, if a site uses it. */
     rootCertificate?: pulumi.Output<string>;

@@ -15,11 +15,15 @@ export function serveHttps(
   options: ComponentOptions,
 ): { stacks: StackDeclaration[]; access?: EnvironmentAccess['https'] } {
   if (!https) return { stacks };
-  const { nodes, hasAuthority, usesLetsEncrypt } = https;
+  const { nodes, hasAuthority, usesLetsEncrypt, clientPort } = https;
   const endpoints = machines.filter((machine) => nodes.includes(machine.name)).map(({ endpoint }) => endpoint);
   // A stopped instance has no address, and those behind a load balancer have the same.
   const addresses = pulumi.all(https.addresses ?? endpoints).apply((all) => [...new Set(all.filter(Boolean))]);
-  const access = { addresses, ...(usesLetsEncrypt && { usesLetsEncrypt }) };
+  const access = {
+    addresses,
+    ...(clientPort !== undefined && { port: clientPort }),
+    ...(usesLetsEncrypt && { usesLetsEncrypt }),
+  };
   if (!hasAuthority) return { stacks, access };
 
   const comment = `Internal authority of ${name}`;

@@ -36,7 +36,7 @@ import { leave } from './leave';
 import { whatStays } from './removals';
 
 /** Kinds of machines that are created and deleted with their environment. */
-const CREATED_MACHINES = ['uml', 'aws', 'virtualbox'];
+const CREATED_MACHINES = ['containers', 'uml', 'aws', 'virtualbox'];
 
 const MACHINES_DELETED =
   'The machines are deleted with their disks and all volumes on them. Backups that are stored elsewhere stay.';

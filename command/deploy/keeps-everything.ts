@@ -12,7 +12,7 @@ const TYPES = {
 };
 
 /** Types that are no machine and no file system. */
-const HARMLESS = /^(swarm:(?!machines:(Aws|Uml|VirtualBox))|pulumi:|docker:|command:remote:)/;
+const HARMLESS = /^(swarm:(?!machines:(Aws|Container|Uml|VirtualBox))|pulumi:|docker:|command:remote:)/;
 
 /**
  * Returns true only if it is certain that the package's program, without a refresh, deletes or replaces no node, stack or

@@ -1,8 +1,10 @@
 import type { Command } from 'commander';
 import { BEGUN_RESOURCES_VARIABLE } from '../../core/begun-resources';
+import { home } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { noteOnly } from '../../core/swarm/data/agreement';
 import { causeIn } from '../../core/swarm/releases/unfinished';
+import { startContainers } from '../../operations/power/wake';
 import type { RunningEnvironment } from '../open';
 import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
@@ -11,9 +13,11 @@ import { bootLab, labSharer } from '../project/lab';
 import type { RunEvent } from '../project/pulumi/events';
 import { runOperation, type OperationExit } from '../project/pulumi/operation';
 import { previewRun } from '../project/pulumi/preview';
+import { allResourcesOf } from '../project/pulumi/state';
 import { actionOf } from '../project/pulumi/steps';
 import { installAwsPlugin, prepareComputer } from '../project/setup';
 import { hasJournal, upWithJournal } from '../project/state/journal';
+import { stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { createStack } from '../project/state/stack';
 import { withPendingRun, saveUnfinished } from '../project/state/unfinished';
@@ -76,7 +80,7 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
   const settings = readEnvironment(project, environment, settingsIn);
   warnOfTrackedPassphrase(project);
   await prepareComputer(target, settings);
-  const hasBooted = settings.lab !== '' && (await bootLab(settings.lab));
+  const hasBooted = await bootLocalMachines(target, settings);
   const isContinued = hasJournal(target);
   // A refresh finds what Pulumi's state doesn't show: locked managers, nodes that are still down, or the rest of an
   // interrupted run.
@@ -128,6 +132,12 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
     // An exception must not swallow the errors before it.
     screen.printFailure();
   });
+}
+
+/** Starts machines on this computer again, as after its restart. @returns true if any was off */
+async function bootLocalMachines(target: Target, { kind, lab }: CommandSettings): Promise<boolean> {
+  if (kind === 'containers' && stackExists(target)) return startContainers(allResourcesOf(target), home);
+  return lab !== '' && bootLab(lab);
 }
 
 /** Runs `pulumi up` once. */

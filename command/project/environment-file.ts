@@ -115,7 +115,7 @@ export function readEnvironment<T>(project: Project, environment: string, parse:
 
 /** Returns true if an environment's machines run on this computer. */
 export function hasLocalMachines(project: Project, environment: string): boolean {
-  return ['uml', 'virtualbox'].includes(readEnvironment(project, environment, settingsIn).kind);
+  return ['containers', 'uml', 'virtualbox'].includes(readEnvironment(project, environment, settingsIn).kind);
 }
 
 /** Returns the lab of an environment; empty if it has none, or its file is invalid. */

@@ -1,11 +1,13 @@
 import type { ComponentOptions } from '../options';
 import type * as Aws from './aws';
+import { ContainerGroup, ContainerMachine, type ContainerGroupArgs } from './containers';
 import { ExistingMachine, type ExistingMachineArgs } from './existing';
 import { JumpHosts, type JumpHostArgs } from './jump-hosts';
 import type { Machine, UnsettledMachine } from './machine';
 import { UmlMachine, UmlNetwork, type UmlMachineArgs, type UmlNetworkArgs } from './uml';
 import { VirtualBoxGroup, VirtualBoxMachine, type VirtualBoxGroupArgs, type VirtualBoxMachineArgs } from './virtualbox';
 
+export * from './containers';
 export * from './existing';
 export * from './jump-hosts';
 export { replacedWith, type Machine, type UnsettledMachine } from './machine';
@@ -14,9 +16,14 @@ export * from './virtualbox';
 
 /** The settings of one machine, by kind. */
 export type MachineDeclaration =
-  ExistingDeclaration | UmlDeclaration | VirtualBoxDeclaration | ({ kind: 'aws' } & Aws.AwsMachineDeclaration);
+  | ExistingDeclaration
+  | ContainerDeclaration
+  | UmlDeclaration
+  | VirtualBoxDeclaration
+  | ({ kind: 'aws' } & Aws.AwsMachineDeclaration);
 
 type ExistingDeclaration = { kind: 'existing'; name: string; jumpHost?: JumpHostArgs } & ExistingMachineArgs;
+type ContainerDeclaration = { kind: 'containers'; name: string } & ContainerGroupArgs;
 type UmlDeclaration = { kind: 'uml'; name: string } & Omit<UmlMachineArgs, 'network'> & UmlNetworkArgs;
 type VirtualBoxDeclaration = { kind: 'virtualbox'; name: string } & Omit<VirtualBoxMachineArgs, 'group'> &
   VirtualBoxGroupArgs;
@@ -26,6 +33,7 @@ export class MachineFactory {
   private readonly networks = new Map<string, UmlNetwork>();
   private readonly groups = new Map<string, VirtualBoxGroup>();
   private readonly jumpHosts: JumpHosts;
+  private containers?: ContainerGroup;
   private aws?: Aws.AwsMachineFactory;
 
   /** @param options of all machines, and of what they share */
@@ -37,6 +45,8 @@ export class MachineFactory {
     switch (declaration.kind) {
       case 'existing':
         return this.existing(declaration);
+      case 'containers':
+        return this.container(declaration);
       case 'uml':
         return this.uml(declaration);
       case 'virtualbox':
@@ -59,6 +69,11 @@ export class MachineFactory {
       { ...args, connection: proxy ? { ...connection, proxy } : connection },
       this.options,
     );
+  }
+
+  private container({ name, ports, portOffset }: ContainerDeclaration): ContainerMachine {
+    this.containers ??= new ContainerGroup('containers', { ports, portOffset }, this.options);
+    return new ContainerMachine(name, { group: this.containers }, this.options);
   }
 
   private uml(declaration: UmlDeclaration): UmlMachine {

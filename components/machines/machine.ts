@@ -14,6 +14,8 @@ export interface Machine {
   readonly endpoint: pulumi.Input<string>;
   /** Published TCP ports that are reachable at the endpoint. Default: all. */
   readonly openPorts?: readonly number[];
+  /** Added to the number of each published port at the endpoint. Default: 0. */
+  readonly portOffset?: number;
   readonly connection: ConnectionArgs;
   /**
    * Number of connection attempts on first contact, when the machine may still be booting. Default: as for others.
@@ -45,4 +47,9 @@ export interface UnsettledMachine extends Omit<Machine, 'address'> {
 /** Returns the resource option that replaces a resource whenever its machine is replaced. */
 export function replacedWith({ madeBy }: Machine): Pick<pulumi.CustomResourceOptions, 'replaceWith'> {
   return madeBy ? { replaceWith: [madeBy] } : {};
+}
+
+/** Returns a public key as a connection takes it for `hostKey`. */
+export function withoutComment(publicKey: string): string {
+  return publicKey.split(' ').slice(0, 2).join(' ');
 }

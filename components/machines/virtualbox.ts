@@ -2,9 +2,11 @@ import { local } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
 import { resourceName, type ComponentOptions } from '../options';
 import { KeyPair, type ConnectionArgs } from '../resources';
-import type { Machine } from './machine';
-import { vmCommand } from './virtualbox/script';
+import { withoutComment, type Machine } from './machine';
+import { commandsFor } from './script';
 import { hardwareAddresses, metaData, networkConfig, userData } from './virtualbox/seed';
+
+const SCRIPT = 'components/machines/virtualbox/vm';
 
 /** A cloud image with cloud-init, as a file or a URL: qcow2, vmdk, vdi, vhd, raw, or an ova with one vmdk. */
 export interface VirtualBoxImage {
@@ -44,7 +46,7 @@ export class VirtualBoxGroup extends pulumi.ComponentResource {
     this.command = new local.Command(
       this.resourceName,
       {
-        ...commandsFor('group'),
+        ...commandsFor(SCRIPT, 'group'),
         environment: {
           ...this.environment,
           VM_IMAGE_FILE: image.file ?? '',
@@ -114,7 +116,7 @@ export class VirtualBoxMachine extends pulumi.ComponentResource implements Machi
     const machine = new local.Command(
       resourceName(name, options),
       {
-        ...commandsFor('machine'),
+        ...commandsFor(SCRIPT, 'machine'),
         environment: { ...settings(name, args), MACHINE_HOST_KEY: hostKey },
         // Passed on standard input: VirtualBox's long-running processes would inherit the environment, and keep the
         // secret.
@@ -146,11 +148,6 @@ export class VirtualBoxMachine extends pulumi.ComponentResource implements Machi
   }
 }
 
-function commandsFor(subject: 'group' | 'machine'): Record<'create' | 'update' | 'delete', string> {
-  const command = `${vmCommand()} ${subject}`;
-  return { create: `${command} up`, update: `${command} up`, delete: `${command} down` };
-}
-
 function settings(name: string, { group, address, memory, cpus, disk }: VirtualBoxMachineArgs): Record<string, string> {
   const mac = hardwareAddresses(address);
   return {
@@ -165,8 +162,4 @@ function settings(name: string, { group, address, memory, cpus, disk }: VirtualB
     SEED_META_DATA: metaData({ name, group: group.environment.VM_GROUP }),
     SEED_NETWORK_CONFIG: networkConfig(address),
   };
-}
-
-function withoutComment(publicKey: string): string {
-  return publicKey.split(' ').slice(0, 2).join(' ');
 }

@@ -49,6 +49,8 @@ export interface EndpointArgs {
   address: pulumi.Input<string>;
   /** TCP ports that are open at the address. Default: all. */
   openPorts?: readonly number[];
+  /** Added to the number of each port at the address. Default: 0. */
+  portOffset?: number;
 }
 
 export interface ComposeStackArgs extends Pick<
@@ -293,17 +295,14 @@ export function urlsOf(
       // The compose file may leave the number to swarm.
       .flatMap(({ published }: Partial<PublishedPort>) => published ?? [])
       .sort((one, other) => one - other);
-    return [
-      service,
-      numbers.flatMap((port) => addressesOpenTo(port, endpoints).map((address) => urlOf(address, port))),
-    ];
+    return [service, numbers.flatMap((port) => urlsOfPort(port, endpoints))];
   });
   return Object.fromEntries(urls.filter(([, answering]) => answering.length > 0));
 }
 
-function addressesOpenTo(port: number, endpoints: readonly pulumi.Unwrap<EndpointArgs>[]): string[] {
+function urlsOfPort(port: number, endpoints: readonly pulumi.Unwrap<EndpointArgs>[]): string[] {
   const open = endpoints.filter(({ address, openPorts }) => address !== '' && (openPorts?.includes(port) ?? true));
-  return [...new Set(open.map(({ address }) => address))];
+  return [...new Set(open.map(({ address, portOffset = 0 }) => urlOf(address, port + portOffset)))];
 }
 
 function urlOf(endpoint: string, port: number): string {

@@ -98,6 +98,7 @@ export class Swarm extends pulumi.ComponentResource {
     const endpoints = members.map(({ host: { machine } }) => ({
       address: machine.endpoint,
       openPorts: machine.openPorts,
+      portOffset: machine.portOffset,
     }));
     this.target = {
       clusterId,

@@ -70,6 +70,11 @@ const OUTPUTS: Readonly<Record<string, Outputs>> = {
   }),
   // The only script whose output a component reads pushes an image.
   'swarm:index:Script': () => ({ stdout: DIGEST }),
+  'command:local:Command': ({ id, inputs }, earlier) => {
+    if (!isContainer({ inputs })) return {};
+    const number = earlier.filter(isContainer).length + 10;
+    return { stdout: `172.18.0.${number} ${22_000 + number} ${id}` };
+  },
   'docker:index/image:Image': ({ name }) => ({ repoDigest: `${name}@${DIGEST}` }),
   [INSTANCE]: ({ name, inputs }, earlier) => {
     const number = earlier.filter(({ type }) => type === INSTANCE).length + 1;
@@ -87,6 +92,10 @@ const OUTPUTS: Readonly<Record<string, Outputs>> = {
   'aws:lb/loadBalancer:LoadBalancer': ({ name }) => ({ arn: `${name}-arn`, dnsName: `${name}.elb.test` }),
   'aws:lb/targetGroup:TargetGroup': ({ name }) => ({ arn: `${name}-arn` }),
 };
+
+function isContainer({ inputs: { environment } }: Pick<MockedResource, 'inputs'>): boolean {
+  return isRecord(environment) && 'CONTAINER_GROUP' in environment && 'MACHINE' in environment;
+}
 
 const RESULTS: Readonly<Record<string, Values>> = {
   'aws:ec2/getInstances:getInstances': { ids: [] },

@@ -1,6 +1,14 @@
 /** Turns the key `https` into ordinary settings: a stack, labels of nodes, a volume to back up, and open ports. */
 import { proxyCompose } from '../../core/https/compose';
-import { FILES, HTTPS_STACK, PROXY_LABEL, PROXY_VOLUME, type Proxies, publishedPorts } from '../../core/https/sites';
+import {
+  FILES,
+  HTTPS_PORT,
+  HTTPS_STACK,
+  PROXY_LABEL,
+  PROXY_VOLUME,
+  type Proxies,
+  publishedPorts,
+} from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
 import { hintAt } from '../../core/text/suggest';
 import { compareNames } from '../../core/swarm/membership/nodes';
@@ -31,6 +39,8 @@ export interface HttpsSettings extends Pick<HttpsEntry, 'addresses'> {
   usesLetsEncrypt: boolean;
   /** TCP ports that the proxies have on their nodes. */
   ports: number[];
+  /** The port at which clients reach the sites, unless it is 443. */
+  clientPort?: number;
   /** By stack and service, the URLs that the service is behind. */
   served: ReadonlyMap<string, Record<string, string[]>>;
 }
@@ -93,6 +103,7 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
   if (problems.length > 0 || [...models.values()].includes('invalid')) {
     return { environment: file, load, problems, warnings };
   }
+  const clientPort = shiftedHttpsPort(file);
   const text = proxyCompose(proxies);
   const hasAuthority = sites.some(({ issuer }) => issuer === 'internal');
   return {
@@ -104,11 +115,17 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
       nodes,
       addresses: https.addresses,
       ports: publishedPorts(proxies),
-      served: servedUrls(sites, models),
+      clientPort,
+      served: servedUrls(sites, models, clientPort),
     },
     problems,
     warnings,
   };
+}
+
+function shiftedHttpsPort({ machines }: EnvironmentFile): number | undefined {
+  if (machines.kind !== 'containers' || machines.portOffset === 0) return undefined;
+  return HTTPS_PORT + machines.portOffset;
 }
 
 function modelsOf({ stacks, images, build }: EnvironmentFile, load: LoadCompose): Models {

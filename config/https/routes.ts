@@ -1,7 +1,7 @@
 /** Finds the services that sites name, and the networks on which the proxies reach them. */
 import type { StackModel } from '../../core/compose/model';
 import { isUserDefined, networkName } from '../../core/compose/swarm-spec';
-import { PROXY_SERVICE, type Route, type Site } from '../../core/https/sites';
+import { originOf, PROXY_SERVICE, type Route, type Site } from '../../core/https/sites';
 import { grouped } from '../../core/records';
 import { hintAt } from '../../core/text/suggest';
 
@@ -49,9 +49,13 @@ export function resolveRoute(path: string, target: string, models: Models): Reso
 }
 
 /** Returns, by stack and service, the URLs that the service is behind, each with the first name of its site. */
-export function servedUrls(sites: readonly Site[], models: Models): Map<string, Record<string, string[]>> {
+export function servedUrls(
+  sites: readonly Site[],
+  models: Models,
+  port?: number,
+): Map<string, Record<string, string[]>> {
   const routes = sites.flatMap(({ names: [name], routes: own }) =>
-    own.map(({ service, path }) => ({ service, url: `https://${name}${path}` })),
+    own.map(({ service, path }) => ({ service, url: `${originOf(name, port)}${path}` })),
   );
   const byService = grouped(routes, ({ service }) => service);
   return new Map(

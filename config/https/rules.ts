@@ -87,6 +87,7 @@ function privateAddresses({ https, machines, nodes, hosts }: EnvironmentFile, pr
     return given.every(isPrivate) ? given : [];
   }
   if (machines.kind === 'aws') return machines.publicAddresses ? [] : ['their private addresses'];
+  if (machines.kind === 'containers') return ['127.0.0.1'];
   // The lab has no route to Let's Encrypt at all.
   if (machines.kind === 'uml') return [];
   return nodes

@@ -4,6 +4,7 @@ import type { Problem } from '../../core/problem';
 import type { EnvironmentFile } from '../schema';
 import { AWS_NODE_KEYS } from '../schema/machines-aws';
 import { awsProblems, declareAws } from './aws';
+import { containerProblems, declareContainer } from './containers';
 import type { DeclarationContext } from './context';
 import { declareExisting, existingProblems } from './existing';
 import { declareUml, umlProblems } from './uml';
@@ -14,6 +15,8 @@ export function declareMachine(
   context: DeclarationContext,
 ): MachineDeclaration {
   switch (machines.kind) {
+    case 'containers':
+      return declareContainer(machines, context);
     case 'uml':
       return declareUml(machines, context);
     case 'virtualbox':
@@ -29,6 +32,8 @@ export function declareMachine(
 export function machineProblems(file: EnvironmentFile): Problem[] {
   const { machines } = file;
   switch (machines.kind) {
+    case 'containers':
+      return [...networkProblems(file), ...awsKeyProblems(file), ...containerProblems(file)];
     case 'uml':
       return [...madeWithAddress(file), ...umlProblems(file, machines)];
     case 'virtualbox':

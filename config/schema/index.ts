@@ -12,7 +12,7 @@ import { https } from './https';
 import { image, imageName } from './image';
 import { limits } from './limits';
 import { ssh } from './login';
-import { existingMachines, umlMachines } from './machines';
+import { containerMachines, existingMachines, umlMachines } from './machines';
 import { awsMachines } from './machines-aws';
 import { virtualBoxMachines } from './machines-virtualbox';
 import { node } from './node';
@@ -43,7 +43,7 @@ export const environmentSchema = z.strictObject({
       examples: [['stacks.mail', 'backup']],
     }),
   machines: z
-    .discriminatedUnion('kind', [umlMachines, existingMachines, virtualBoxMachines, awsMachines])
+    .discriminatedUnion('kind', [umlMachines, existingMachines, containerMachines, virtualBoxMachines, awsMachines])
     .meta({ description: 'Where the machines come from. All machines of an environment are of one kind.' }),
   ssh: ssh.default({}).meta({ description: 'How to log in to machines. Settings of a node override these.' }),
   engine: engine.default({}).meta({ description: 'Docker on all machines: source, version and daemon.json.' }),

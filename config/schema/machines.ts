@@ -36,3 +36,19 @@ export const existingMachines = z
     }),
   })
   .meta({ description: 'Machines that already exist. They are neither created nor destroyed.' });
+
+export const containerMachines = z
+  .strictObject({
+    kind: z.literal('containers'),
+    portOffset: z
+      .int()
+      .min(0)
+      .max(60_000)
+      .default(0)
+      .meta({
+        description:
+          'Added to each published port on 127.0.0.1: with 8000, port 80 opens at 8080. A change replaces no node.',
+        examples: [8000],
+      }),
+  })
+  .meta({ description: 'Privileged containers on the Docker engine of this computer.' });

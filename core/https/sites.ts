@@ -66,10 +66,17 @@ export interface Proxies {
 export interface HttpsAccess {
   /** Addresses or host names that DNS has to point at. */
   addresses: string[];
+  /** The port at which clients reach the sites, unless it is 443. */
+  port?: number;
   /** Set if names with the issuer `acme` need public addresses. */
   usesLetsEncrypt?: true;
   /** The certificate of the internal authority, PEM, if a site uses it. */
   rootCertificate?: string;
+}
+
+/** Returns the beginning of a site's URLs, such as `https://localhost:8443`. */
+export function originOf(name: string, port = HTTPS_PORT): string {
+  return port === HTTPS_PORT ? `https://${name}` : `https://${name}:${port}`;
 }
 
 export function publishedPorts({ http }: Pick<Proxies, 'http'>): number[] {

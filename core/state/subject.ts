@@ -6,8 +6,10 @@ import { nameOf, typeOf } from './urn';
 /** By the type of the resource, after the type of its parent where that matters. */
 const KINDS = {
   'swarm:machines:Aws$aws:ec2/instance:Instance': 'machine',
+  'swarm:machines:Container$command:local:Command': 'machine',
   'swarm:machines:Uml$command:local:Command': 'machine',
   'swarm:machines:VirtualBox$command:local:Command': 'machine',
+  'swarm:machines:ContainerGroup$command:local:Command': 'network',
   'swarm:machines:UmlNetwork$command:local:Command': 'network',
   'swarm:machines:VirtualBoxGroup$command:local:Command': 'network',
   'swarm:hosts:Host$command:remote:Command': 'host',
@@ -50,7 +52,7 @@ export function subjectOf(urn: string): Subject {
     return { kind, name: name.replace(/\/.*/, ''), item: name.replace(/^[^/]*\//, '') };
   if (kind === 'host' && name.endsWith(MEMBERS_SUFFIX))
     return { kind, name: name.slice(0, -MEMBERS_SUFFIX.length), item: '' };
-  if (parent === 'swarm:machines:Uml' && name.endsWith('-ports'))
+  if (['swarm:machines:Uml', 'swarm:machines:ContainerGroup'].includes(parent) && name.endsWith('-ports'))
     return { kind: 'forwarded ports', name: name.replace(/-ports$/, ''), item: '' };
   if (kind) return { kind, name, item: '' };
   if (/^(swarm:|pulumi:providers:|pulumi:pulumi:Stack$|$)/.test(type)) return { kind: 'record', name, item: '' };

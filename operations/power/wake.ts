@@ -18,10 +18,11 @@ interface Place {
 }
 
 const VIRTUALBOX_SCRIPT = 'components/machines/virtualbox/vm';
+const CONTAINERS_SCRIPT = 'components/machines/containers/containers';
 const LAB_SCRIPT = 'lab/lab';
 
 /**
- * Switches on machines of VirtualBox and of the lab, and others over their network cards.
+ * Switches on containers, machines of VirtualBox and of the lab, and others over their network cards.
  * @param hardwareAddresses addresses of the network cards
  */
 export async function wake(
@@ -34,7 +35,8 @@ export async function wake(
   const group = virtualBoxGroup(resources);
   // `lab up` only boots machines after a restart of this computer, so each is booted by its own settings.
   const lab = resources.flatMap(({ inputs }) => (inputs?.environment?.MACHINE_PORTS ? [inputs.environment] : []));
-  if (group) await run(VIRTUALBOX_SCRIPT, ['start'], group);
+  if (containerGroups(resources).length > 0) await startContainers(resources, home);
+  else if (group) await run(VIRTUALBOX_SCRIPT, ['start'], group);
   else if (lab.length > 0) await Promise.all(lab.map((settings) => run(LAB_SCRIPT, ['machine', 'up'], settings)));
   else if (hardwareAddresses.length > 0) {
     // The user can still press the power buttons.
@@ -42,6 +44,35 @@ export async function wake(
       console.error(`warning: Wake-on-LAN failed: ${messageOf(error)}`);
     });
   }
+}
+
+/**
+ * Starts the containers of an environment that are stopped, and waits until its machines answer.
+ * @returns true if a machine was stopped
+ */
+export async function startContainers(resources: readonly MadeResource[], home: string): Promise<boolean> {
+  let started = '';
+  for (const group of containerGroups(resources)) {
+    const env = { ...process.env, CONTAINER_GROUP: group };
+    try {
+      const { stdout, stderr } = await promisify(execFile)(path.join(home, CONTAINERS_SCRIPT), ['start'], { env });
+      process.stderr.write(stderr);
+      started += stdout;
+    } catch (error) {
+      // The script's own message follows the line with its path.
+      throw new Error(
+        messageOf(error)
+          .replace(/^Command failed: .*\n(?=.)/, '')
+          .trim(),
+        { cause: error },
+      );
+    }
+  }
+  return started !== '';
+}
+
+function containerGroups(resources: readonly MadeResource[]): string[] {
+  return [...new Set(resources.flatMap(({ inputs }) => inputs?.environment?.CONTAINER_GROUP ?? []))];
 }
 
 /** Returns the settings of the VirtualBox script for the environment; undefined if it has no machines on VirtualBox. */

@@ -69,6 +69,8 @@ due() {
     echo "it is unknown whether it has to reboot: the times of its boot and of its installations can't be read" >&2
     exit 1
   fi
+  # A container boots later than its kernel. systemd writes this file then.
+  [ ! -f /run/systemd/container ] || booted=$(stat -c %Y /run/systemd/container)
   printf '%s\n' "$times" | awk -v booted="${booted#btime }" -v pattern="$REBOOT" '
     $1 > booted && $2 ~ pattern { print "reboot", $2 }'
 }

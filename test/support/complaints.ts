@@ -45,6 +45,11 @@ export function virtualBox(changes: Keys = {}): string {
   return toYaml({ ...VIRTUALBOX, ...changes });
 }
 
+/** Returns a valid environment of containers with these changes. */
+export function containers(changes: Keys = {}): string {
+  return toYaml({ machines: '{ kind: containers }', nodes: '[{ name: node1, role: manager }]', ...changes });
+}
+
 /** Returns the key `nodes`. @param entries fields of each node */
 export function nodes(...entries: string[]): Keys {
   return { nodes: `[${entries.map((entry) => `{ ${entry} }`).join(', ')}]` };

@@ -39,6 +39,7 @@ it.each([
   ['aws-large', 'large', 'test/golden/aws-large.yaml'],
   ['aws-given-vpc', 'given', 'test/golden/aws-given-vpc.yaml'],
   ['built', 'built', 'test/golden/built.yaml'],
+  ['containers', 'containers', 'Pulumi.containers.yaml'],
   ['odroid', 'odroid', 'Pulumi.odroid.yaml'],
   ['production', 'production', 'Pulumi.production.yaml'],
   ['virtualbox', 'virtualbox', 'Pulumi.virtualbox.yaml'],

@@ -26,6 +26,7 @@ export const DURATIONS: Durations = {
   cluster: 470,
   commands: 180,
   compose: 60,
+  containers: 1500,
   crashes: 400,
   daily: 780,
   database: 200,

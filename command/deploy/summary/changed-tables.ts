@@ -1,5 +1,5 @@
 /** Prints the tables of nodes, ports and sites after a run that has changed them. `status` always has them. */
-import { HTTPS_STACK } from '../../../core/https/sites';
+import { HTTPS_STACK, originOf } from '../../../core/https/sites';
 import { portsText } from '../../../operations/health/network/ports';
 import { serviceOf } from '../../../operations/health/network/routes';
 import { type Health } from '../../../operations/health/verdict';
@@ -41,7 +41,7 @@ export function printChangedTables(
   // A site isn't live for its visitors until DNS leads to it.
   const urls = stacks.flatMap((stack) => (stack.hasFailed ? [] : siteUrls(stack, sites)));
   for (const { name, warning } of sites?.dns ?? [])
-    if (warning && (changesSites || urls.includes(urlOf(name)))) printError(`warning: ${warning}`);
+    if (warning && (changesSites || urls.includes(urlOf(name, sites?.port)))) printError(`warning: ${warning}`);
 }
 
 export function changedStacks({ resources }: RunningEnvironment, { changed }: Screen): StoredStack[] {
@@ -54,9 +54,9 @@ export function siteUrls({ name, model }: StoredStack, sites: CheckedSites | und
   const services = Object.keys(model?.services ?? {}).map((service) => `${name}_${service}`);
   const own =
     sites?.sites.filter(({ targets }) => targets.some((target) => services.includes(serviceOf(target)))) ?? [];
-  return own.map((site) => urlOf(site.name));
+  return own.map((site) => urlOf(site.name, sites?.port));
 }
 
-function urlOf(site: string): string {
-  return `https://${site}/`;
+function urlOf(site: string, port: number | undefined): string {
+  return `${originOf(site, port)}/`;
 }

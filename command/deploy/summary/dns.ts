@@ -12,6 +12,8 @@ const LOOKUP_MS = 5000;
 
 /** Resolves like the programs of this computer, with its file of hosts. */
 export async function resolveHere(name: string): Promise<string[]> {
+  // Browsers and curl resolve these names themselves (RFC 6761).
+  if (/(^|\.)localhost$/.test(name)) return ['127.0.0.1'];
   try {
     const found = await untilAborted(AbortSignal.timeout(LOOKUP_MS), lookup(name, { all: true }));
     return found.map(({ address }) => address);

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { align } from '../../../core/text/columns';
-import { type HttpsAccess, hostFor } from '../../../core/https/sites';
+import { type HttpsAccess, hostFor, originOf } from '../../../core/https/sites';
 import { type StoredResource } from '../../../core/state/exported';
 import { type CertificateHealth } from '../../../operations/health/network/certificates';
 import { type DeployedHttps } from '../../../operations/health/network/read-certificates';
@@ -20,7 +20,7 @@ export interface HttpsSummary {
 }
 
 /** The sites of an environment, and what DNS says about them. */
-export interface CheckedSites extends DeployedHttps {
+export interface CheckedSites extends DeployedHttps, Pick<HttpsAccess, 'port'> {
   dns: DnsFinding[];
   /** Returns true for a certificate that may still come by itself. */
   isBeingIssued: (certificate: CertificateHealth) => boolean;
@@ -48,18 +48,18 @@ export async function checkSites(
     const isReachable = issuer !== 'acme' || !dns.some((finding) => finding.name === name && finding.warning);
     return state === 'missing' && reason === undefined && isReachable;
   };
-  return { ...https, dns, isBeingIssued };
+  return { ...https, port: access?.port, dns, isBeingIssued };
 }
 
 /** Saves the certificate of the internal authority. @param health undefined if it is unknown */
 export function summarizeHttps(
   running: RunningEnvironment,
-  { sites, proxies, dns }: CheckedSites,
+  { sites, proxies, port, dns }: CheckedSites,
   health: Health | undefined,
 ): HttpsSummary {
   const { routes = [], certificates = [] } = health ?? {};
   const rootFile = saveRoot(running, accessAmong(running.resources)?.rootCertificate);
-  return renderHttps({ sites, nodes: proxies.map(({ name }) => name), routes }, certificates, dns, rootFile);
+  return renderHttps({ sites, port, nodes: proxies.map(({ name }) => name), routes }, certificates, dns, rootFile);
 }
 
 /** Returns undefined if the program doesn't export `access`. */
@@ -80,7 +80,12 @@ function saveRoot({ project, environment }: NamedEnvironment, rootCertificate: s
 
 /** @param rootFile path of the internal authority's certificate, if there is one */
 export function renderHttps(
-  { sites, nodes, routes }: Pick<DeployedHttps, 'sites'> & { nodes: readonly string[]; routes: readonly RouteHealth[] },
+  {
+    sites,
+    port,
+    nodes,
+    routes,
+  }: Pick<CheckedSites, 'sites' | 'port'> & { nodes: readonly string[]; routes: readonly RouteHealth[] },
   certificates: readonly CertificateHealth[],
   dns: readonly DnsFinding[],
   rootFile?: string,
@@ -89,7 +94,7 @@ export function renderHttps(
     const own = certificates.filter((certificate) => certificate.name === name);
     const ways = targets.flatMap((target) => routeState(routes.filter((route) => route.target === target)) ?? []);
     const problems = [...(stateOf(own) === 'ok' ? [] : [stateOf(own)]), ...new Set(ways)];
-    return [`https://${name}/`, service, problems.join('; ') || 'ok'];
+    return [`${originOf(name, port)}/`, service, problems.join('; ') || 'ok'];
   });
   const sections = [
     `HTTPS, through ${nodes.join(', ')}:\n${table(rows)}`,

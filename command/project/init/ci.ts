@@ -17,11 +17,14 @@ import { canDeploy, stateSecrets, workflowFiles, type CI_SYSTEMS, type WorkflowS
 /** @throws Error if a file exists with other contents, which then stays */
 export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): void {
   const top = repositoryOf(project.folder);
+  const ofKind = (kind: string): string[] =>
+    project.environments.filter((name) => readEnvironment(project, name, settingsIn).kind === kind);
   const settings: WorkflowSettings = {
     folder: path.relative(top, project.folder) || '.',
     backend: readProjectFile(project.folder).backend?.url,
     environments: project.environments.filter((name) => !hasLocalMachines(project, name)),
-    usesAws: project.environments.some((name) => readEnvironment(project, name, settingsIn).kind === 'aws'),
+    usesAws: ofKind('aws').length > 0,
+    onContainers: ofKind('containers'),
   };
   const files = Object.entries(workflowFiles(system, settings)).map(
     ([file, text]) => [path.relative(project.folder, path.join(top, file)), text] as const,

@@ -9,7 +9,7 @@ import { PROGRAMS } from '../pulumi/program';
 import { IGNORED } from './gitignore';
 import { mayBePublic } from './public-hosts';
 
-export const KINDS = ['existing', 'virtualbox', 'aws'] as const;
+export const KINDS = ['existing', 'containers', 'virtualbox', 'aws'] as const;
 
 export interface ProjectSettings {
   /** Name of the first environment. */
@@ -97,6 +97,7 @@ export const EXAMPLE = { stack: 'web', file: 'stacks/web/compose.yaml', text: CO
 
 const MACHINES: Readonly<Record<ProjectSettings['kind'], (settings: ProjectSettings) => string>> = {
   existing: existingMachines,
+  containers: containerMachines,
   virtualbox: virtualBoxMachines,
   aws: awsMachines,
 };
@@ -176,6 +177,19 @@ function nodeNamesFor(addresses: readonly string[]): string[] {
   const labels = addresses.map((at) => (isIP(at) ? '' : (at.split('.')[0] ?? '')));
   const areDistinct = labels.every((label) => label !== '') && new Set(labels).size === labels.length;
   return areDistinct ? labels : addresses.map((_, index) => `node${index + 1}`);
+}
+
+function containerMachines(): string {
+  return `    machines:
+      kind: containers # on this computer's Docker engine: ${page('containers.md')}
+      portOffset: 8000 # ports open on 127.0.0.1: 80 at 8080, 443 at 8443
+    nodes:
+      - name: manager1
+        role: manager
+      - name: worker1
+        role: worker
+      - name: worker2
+        role: worker`;
 }
 
 function virtualBoxMachines(): string {

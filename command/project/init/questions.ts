@@ -10,6 +10,7 @@ export const EXAMPLE_WORKERS = '192.0.2.12, 192.0.2.13';
 const QUESTIONS = {
   managers: `Which server should manage the swarm? It also runs services, so one is enough.
 Name three, with commas, if the swarm must survive the loss of one.
+Without a server, answer "containers" for a swarm in this computer's Docker.
 IP address or host name [fill in later]: `,
   workers: `
 Which further servers should only run services, as workers?
@@ -24,13 +25,14 @@ type MachineOptions = Partial<Pick<ProjectSettings, 'kind'> & Record<keyof typeo
 /** Asks for the missing options. Asks nothing without a terminal, or if the command line names the managers. */
 export async function askForMachines(options: MachineOptions): Promise<Omit<ProjectSettings, 'environment'>> {
   const { kind = 'existing' } = options;
-  if (kind !== 'existing') return { kind, managers: [], workers: [], sudo: false, hasOpenSsh: false };
+  if (kind !== 'existing') return createdMachines(kind);
   const lacksManagers = options.managers === undefined;
   const terminal = lacksManagers && process.stdin.isTTY ? createInterface(process.stdin, process.stdout) : undefined;
   const answer = async (option: keyof typeof QUESTIONS, otherwise: string): Promise<string> =>
     options[option] ?? (((await terminal?.question(QUESTIONS[option])) ?? '').trim() || otherwise);
   try {
     const managers = listed(await answer('managers', EXAMPLE_MANAGER));
+    if (terminal && managers.join() === 'containers') return createdMachines('containers');
     const named = await answer('workers', lacksManagers && !terminal ? EXAMPLE_WORKERS : '');
     const workers = terminal && /^(n|no|none)$/i.test(named) ? [] : listed(named);
     const settings = { kind, managers, workers, hasOpenSsh: hasOpenSsh() };
@@ -41,6 +43,10 @@ export async function askForMachines(options: MachineOptions): Promise<Omit<Proj
   } finally {
     terminal?.close();
   }
+}
+
+function createdMachines(kind: ProjectSettings['kind']): Omit<ProjectSettings, 'environment'> {
+  return { kind, managers: [], workers: [], sudo: false, hasOpenSsh: false };
 }
 
 /** Splits a list of addresses at commas and spaces. */

@@ -44,7 +44,12 @@ export function addInit(program: Command): void {
         'describe the nodes and stacks of a running swarm, read over SSH from [user@]host[:port]; the swarm is not changed',
       ).conflicts('kind'),
     )
-    .addOption(new Option('--kind <kind>', 'use existing machines, or create them on VirtualBox or AWS').choices(KINDS))
+    .addOption(
+      new Option(
+        '--kind <kind>',
+        'use existing machines, or create them as containers, on VirtualBox or on AWS',
+      ).choices(KINDS),
+    )
     .option('--managers <addresses>', 'addresses or names of the managers, an odd number, separated by commas')
     .option('--workers <addresses>', 'addresses or names of the workers, separated by commas')
     .option(
@@ -241,7 +246,7 @@ function checkKept(folder: string, kept: readonly string[], words: Record<string
 }
 
 function portsNotice(kind: ProjectSettings['kind']): string | undefined {
-  if (kind === 'virtualbox') return undefined;
+  if (kind === 'containers' || kind === 'virtualbox') return undefined;
   const list = kind === 'aws' ? 'machines.publish' : 'hosts.firewall.allow';
   return `\nServices only answer on port 80. To open another port, add a line like\n\`- port: 8080\` under ${list}.`;
 }

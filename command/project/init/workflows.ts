@@ -12,6 +12,8 @@ export interface WorkflowSettings {
   environments: readonly string[];
   /** True if an environment has machines on AWS. */
   usesAws: boolean;
+  /** Environments on containers, which a job brings up for each pull request. Default: none. */
+  onContainers?: readonly string[];
 }
 
 const AWS = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'];
@@ -28,9 +30,13 @@ const LOGINS: Readonly<Record<string, readonly string[]>> = {
 
 /** Returns the contents of the files, by their path in the repository. */
 export function workflowFiles(system: (typeof CI_SYSTEMS)[number], settings: WorkflowSettings): Record<string, string> {
-  if (system === 'gitlab') return { '.gitlab-ci.yml': gitLabJobs(settings) };
+  const { onContainers = [] } = settings;
+  const hasTrial = onContainers.length > 0;
+  if (system === 'gitlab')
+    return { '.gitlab-ci.yml': gitLabJobs(settings) + (hasTrial ? gitLabTrial(onContainers) : '') };
   return {
     '.github/workflows/swarm-review.yml': gitHubReview(settings),
+    ...(hasTrial && { '.github/workflows/swarm-trial.yml': gitHubTrial(settings, onContainers) }),
     ...(canDeploy(settings) && {
       '.github/workflows/swarm-deploy.yml': gitHubDeploy(settings),
       '.github/workflows/swarm-drift.yml': gitHubDrift(settings),
@@ -199,6 +205,59 @@ jobs:
     concurrency: swarm-\${{ matrix.environment }}
     timeout-minutes: 30
 ${gitHubConnected(settings, variables, NIGHTLY)}`;
+}
+
+/** The swarm is the job's own, and so is its state. Only encrypted values need the project's passphrase. */
+const TRIAL = [
+  'PULUMI_BACKEND_URL="file://$(pwd -P)/.state"',
+  'export PULUMI_BACKEND_URL',
+  '[ -n "${PULUMI_CONFIG_PASSPHRASE:-}" ] || unset PULUMI_CONFIG_PASSPHRASE',
+  `trap 'npx ${PACKAGE} down "$ENVIRONMENT" --yes' EXIT`,
+  `npx ${PACKAGE} up "$ENVIRONMENT"`,
+  `npx ${PACKAGE} status "$ENVIRONMENT"`,
+];
+
+function gitHubTrial(settings: WorkflowSettings, environments: readonly string[]): string {
+  return `# Tries each pull request on a swarm of containers, and removes it: ${page('containers.md#in-ci')}
+name: swarm trial
+on: pull_request
+
+permissions:
+  contents: read
+
+jobs:
+  trial:
+    strategy:
+      matrix:
+        environment: ${listOf(environments)}
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+${gitHubSetUp(settings)}
+      - env:
+${lines(10, ['ENVIRONMENT: ${{ matrix.environment }}', ...fromSecrets(['PULUMI_CONFIG_PASSPHRASE'])])}
+        run: |
+${lines(10, TRIAL)}
+`;
+}
+
+function gitLabTrial(environments: readonly string[]): string {
+  return `
+# Tries each merge request on a swarm of containers, and removes it: ${page('containers.md#in-ci')}
+# Set the variable SWARM_DOCKER_RUNNER to the tag of a shell runner with Docker and Node.js.
+swarm trial:
+  extends: .swarm
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $SWARM_DOCKER_RUNNER
+  tags: [$SWARM_DOCKER_RUNNER]
+  parallel:
+    matrix:
+      - ENVIRONMENT: ${listOf(environments)}
+  # Two jobs would need the same ports.
+  resource_group: swarm-trial
+  script:
+    - |
+${lines(6, TRIAL)}
+`;
 }
 
 /** An exit status that no command of the job has. */

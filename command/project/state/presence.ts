@@ -88,7 +88,7 @@ export function requireState(stack: NamedEnvironment): void {
   removeEmptyAttributes(stack);
   const isSalted = hasSalt(file);
   const isInCloud = isPulumiCloud(backendOf(project.folder));
-  // Everybody has their own machines of the lab or of VirtualBox, and so their own state.
+  // Everybody has their own machines on their own computer, and so their own state.
   if ((isSalted || isInCloud) && !isKnownAsLocal(stack)) {
     if (hasOwnBackend(project.folder)) requireOwnState(stack);
     else requireMovedState(stack);

@@ -73,3 +73,24 @@ swarm drift:
       npx pulumi-swarm drift "$ENVIRONMENT" || failure=$?
       npx pulumi-swarm status "$ENVIRONMENT" || failure=${failure:-$?}
       exit "${failure:-0}"
+
+# Tries each merge request on a swarm of containers, and removes it: docs/containers.md#in-ci
+# Set the variable SWARM_DOCKER_RUNNER to the tag of a shell runner with Docker and Node.js.
+swarm trial:
+  extends: .swarm
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $SWARM_DOCKER_RUNNER
+  tags: [$SWARM_DOCKER_RUNNER]
+  parallel:
+    matrix:
+      - ENVIRONMENT: ['local']
+  # Two jobs would need the same ports.
+  resource_group: swarm-trial
+  script:
+    - |
+      PULUMI_BACKEND_URL="file://$(pwd -P)/.state"
+      export PULUMI_BACKEND_URL
+      [ -n "${PULUMI_CONFIG_PASSPHRASE:-}" ] || unset PULUMI_CONFIG_PASSPHRASE
+      trap 'npx pulumi-swarm down "$ENVIRONMENT" --yes' EXIT
+      npx pulumi-swarm up "$ENVIRONMENT"
+      npx pulumi-swarm status "$ENVIRONMENT"

@@ -155,7 +155,7 @@ it('--ci fails if a file with other jobs is in the way, and keeps it', async () 
 
 it.each(CI_SYSTEMS)('the files for %s are those in test/golden/ci, which the linter checks', (system) => {
   const settings = { folder: 'my cluster', backend: 's3://states', environments: ['production'], usesAws: false };
-  for (const [file, text] of Object.entries(workflowFiles(system, settings))) {
+  for (const [file, text] of Object.entries(workflowFiles(system, { ...settings, onContainers: ['local'] }))) {
     const golden = path.join(projectRoot, 'test/golden/ci', path.basename(file));
     if (process.env.UPDATE_GOLDEN) {
       mkdirSync(path.dirname(golden), { recursive: true });
@@ -163,6 +163,18 @@ it.each(CI_SYSTEMS)('the files for %s are those in test/golden/ci, which the lin
     }
     expect(text).toBe(readFileSync(golden, 'utf8'));
   }
+});
+
+it.each([
+  ['', 0, 'up\nstatus\ndown\n'],
+  ['up', 1, 'up\ndown\n'],
+  ['status', 1, 'up\nstatus\ndown\n'],
+])('the trial on containers, with a failure of "%s", ends with %i and removes its swarm', (FAILING, status, stdout) => {
+  const files = workflowFiles('gitlab', { folder: '.', environments: [], usesAws: false, onContainers: ['local'] });
+  const jobs = parse(files['.gitlab-ci.yml'] ?? '') as { 'swarm trial': { script: string[] } };
+  const script = `npx() { echo "$2"; [ "$2" != "$FAILING" ]; }\n${jobs['swarm trial'].script.join('\n')}`;
+  const env = { PATH: '/usr/bin:/bin', FAILING };
+  expect(spawnSync('bash', ['-ec', script], { env, encoding: 'utf8' })).toMatchObject({ status, stdout });
 });
 
 describe.each(CI_SYSTEMS)('the nightly job for %s', (system) => {

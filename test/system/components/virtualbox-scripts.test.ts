@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
-import { installedScript } from '../../../components/machines/virtualbox/script';
+import { installedScript } from '../../../components/machines/script';
 
 const SCRIPTS = path.join(__dirname, '../../../components/machines/virtualbox');
 
@@ -200,7 +200,7 @@ describe('the script of an installed package', () => {
       fs.mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
       fs.writeFileSync(path.join(folder, file), '');
     }
-    return installedScript(path.join(folder, program), '/store/1.0');
+    return installedScript('components/machines/virtualbox/vm', path.join(folder, program), '/store/1.0');
   };
 
   it('has a path relative to the project', () => {

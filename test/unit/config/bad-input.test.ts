@@ -48,12 +48,12 @@ describe('invalid keys and values of the environment file', () => {
     [
       'an unknown kind of machine',
       { machines: '{ kind: umll }' },
-      'machines.kind: must be uml or existing or virtualbox or aws (did you mean "uml"?)',
+      'machines.kind: must be uml or existing or containers or virtualbox or aws (did you mean "uml"?)',
     ],
     [
       'no kind of machine',
       { machines: '{ memory: 512 }' },
-      'machines.kind: missing; it must be uml or existing or virtualbox or aws',
+      'machines.kind: missing; it must be uml or existing or containers or virtualbox or aws',
     ],
     [
       'a host with a user',

@@ -8,9 +8,12 @@ const PINNED_FILE = { config: { 'swarm:environment': PINNED } };
 
 const read = (file: string): string => readFileSync(path.join(__dirname, '../../..', file), 'utf8');
 
-it.each(['aws', 'dev', 'odroid', 'production', 'virtualbox'])('the environment %s pins its volumes', (name) => {
-  expect(parse(read(`Pulumi.${name}.yaml`))).toMatchObject(PINNED_FILE);
-});
+it.each(['aws', 'containers', 'dev', 'odroid', 'production', 'virtualbox'])(
+  'the environment %s pins its volumes',
+  (name) => {
+    expect(parse(read(`Pulumi.${name}.yaml`))).toMatchObject(PINNED_FILE);
+  },
+);
 
 it.each([
   ['README.md', PINNED_FILE],

@@ -40,6 +40,7 @@ const EXISTING = {
 const CREATED: Record<string, Section> = {
   uml: { machines: { kind: 'uml', lab: 'keys' }, nodes: [{ ...NODE, address: '10.77.0.11' }] },
   aws: { machines: { kind: 'aws', region: 'eu-west-1', sshFrom: ['192.0.2.1/32'] }, nodes: [NODE] },
+  containers: { machines: { kind: 'containers' }, nodes: [NODE] },
   virtualbox: {
     machines: { kind: 'virtualbox', image: { file: 'README.md' } },
     nodes: [{ ...NODE, address: '192.168.56.11' }],

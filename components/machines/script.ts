@@ -1,19 +1,26 @@
-/** Where the script is that manages VirtualBox machines. */
+/** Where the scripts are that manage machines on this computer. */
 import { existsSync } from 'node:fs';
 import * as path from 'node:path';
-import { isPackaged, PACKAGE } from '../../../core/command-line';
-import { quote } from '../../../core/ssh/shell';
+import { isPackaged, PACKAGE } from '../../core/command-line';
+import { quote } from '../../core/ssh/shell';
 
-/** Path in the clone, and in the npm package. */
-const SCRIPT = 'components/machines/virtualbox/vm';
+/** Returns the commands of a resource that a script brings `up` and `down`. */
+export function commandsFor(
+  script: string,
+  subject: 'group' | 'machine',
+): Record<'create' | 'update' | 'delete', string> {
+  const command = `${scriptCommand(script)} ${subject}`;
+  return { create: `${command} up`, update: `${command} up`, delete: `${command} down` };
+}
 
 /**
  * Returns the script as a word for the shell. The state keeps it for deleting the machines, so it is relative to the
  * program's folder, where Pulumi starts its plugins: it then still works after the project has moved.
+ * @param script its path in the clone, and in the npm package
  */
-export function vmCommand(): string {
+export function scriptCommand(script: string): string {
   // In a bundle, this file is in dist/.
-  return isPackaged() ? quote(installedScript(process.cwd(), path.dirname(__dirname))) : `./${SCRIPT}`;
+  return isPackaged() ? quote(installedScript(script, process.cwd(), path.dirname(__dirname))) : `./${script}`;
 }
 
 /**
@@ -22,14 +29,14 @@ export function vmCommand(): string {
  * @param folder the program's folder
  * @param packageFolder the package's real folder
  */
-export function installedScript(folder: string, packageFolder: string): string {
+export function installedScript(script: string, folder: string, packageFolder: string): string {
   const nearest = (file: string): string | undefined =>
     foldersUpFrom(folder)
       .map((above) => path.join(above, file))
       .find((candidate) => existsSync(candidate));
-  const installed = nearest(path.join('node_modules', PACKAGE, SCRIPT));
+  const installed = nearest(path.join('node_modules', PACKAGE, script));
   const isInProject = (nearest('Pulumi.yaml') ?? nearest('Pulumi.yml')) !== undefined;
-  return installed && isInProject ? path.relative(folder, installed) : path.join(packageFolder, SCRIPT);
+  return installed && isInProject ? path.relative(folder, installed) : path.join(packageFolder, script);
 }
 
 function foldersUpFrom(folder: string): string[] {

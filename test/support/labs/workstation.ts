@@ -1,0 +1,90 @@
+/** A lab machine as a user's computer: with Docker, Node.js, Pulumi, and the packed package in the empty project ~/shop. */
+import { execFile } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import * as path from 'node:path';
+import { promisify } from 'node:util';
+import { quote } from '../../../core/ssh/shell';
+import { lab, labCache, labKeyFile, machineSettings, machineUp } from '../lab';
+import { providedBy } from '../tools';
+
+/** Images of the lab, with the tags that they have on Docker Hub. */
+const PUBLIC_IMAGES = [
+  { name: 'nginx', tag: '1', publicTag: 'stable-alpine' },
+  { name: 'caddy', tag: '1', publicTag: '2.11' },
+  { name: 'httpd', tag: '1', publicTag: 'latest' },
+  { name: 'postgres', tag: '17', publicTag: '17' },
+];
+
+async function bash(script: string): Promise<string> {
+  try {
+    return (await promisify(execFile)('bash', ['-e', '-o', 'pipefail', '-c', script])).stdout.trim();
+  } catch (error) {
+    throw new Error(`${(error as Error).message}${(error as { stdout: string }).stdout}`, { cause: error });
+  }
+}
+
+export class Workstation {
+  private readonly settings: Record<string, string>;
+  private readonly folder: string;
+
+  constructor(
+    name: string,
+    private readonly subnet: string,
+  ) {
+    this.settings = { LAB: name, LAB_SUBNET: subnet, ...machineSettings('pc', `${subnet}.11`) };
+    this.folder = path.join(labCache, 'labs', name);
+  }
+
+  /** Boots a new machine. Its base image of Debian makes the nodes pull from the lab's registry instead of Docker Hub. */
+  async boot(): Promise<void> {
+    await lab(['prepare', 'postgres'], {});
+    await this.remove();
+    await machineUp({ ...this.settings, MACHINE_BASE: 'docker', MACHINE_MEMORY: '3584', MACHINE_DISK: '12288' });
+    const registry = `${this.subnet}.1:5000`;
+    const daemon = JSON.stringify({ 'registry-mirrors': [`http://${registry}`], 'insecure-registries': [registry] });
+    await bash(`cd ${quote(this.folder)}
+      echo '${daemon}' | install -D -m 644 /dev/stdin etc/docker/daemon.json
+      cp ${quote(providedBy('debian-image'))} debian.tar
+      tar -rf debian.tar ./etc/docker
+      ${this.ssh('docker import - debian:13-slim')} <debian.tar`);
+  }
+
+  /** Adds the user `ada`, who is only in the group docker. @param project a folder in which the package is installed */
+  async addUser(project: string): Promise<void> {
+    const repositories = path.join(this.folder, 'registry/storage/docker/registry/v2/repositories');
+    for (const { name, tag, publicTag } of PUBLIC_IMAGES) {
+      const [own, copy] = [path.join(repositories, 'swarm', name), path.join(repositories, 'library', name)];
+      cpSync(own, copy, { recursive: true });
+      cpSync(path.join(own, '_manifests/tags', tag), path.join(copy, '_manifests/tags', publicTag), {
+        recursive: true,
+      });
+    }
+    await this.asRoot('useradd --create-home --shell /bin/bash --groups docker ada');
+    const unpack = (folder: string): string => this.ssh(`su - ada -c 'mkdir -p ${folder} && tar -xC ${folder}'`);
+    await bash(`tar -cC ${quote(path.dirname(process.execPath))} node | ${unpack('bin')}
+      tar -cC ${quote(path.dirname(labCache))} toolchain | ${unpack('.cache/pulumi-swarm')}
+      tar -cC ${quote(project)} --exclude='*.map' --exclude='*.d.ts' . | ${unpack('shop')}`);
+  }
+
+  asRoot(script: string): Promise<string> {
+    return bash(this.ssh(script));
+  }
+
+  /** Runs a script in the project. @returns all its output @throws Error with that output, if it fails */
+  async asUser(script: string): Promise<string> {
+    const inProject = `set -e; exec 2>&1; cd shop; PATH=$PWD/node_modules/.bin:$PATH; ${script}`;
+    const text = await this.asRoot(`su - ada -c ${quote(inProject)}`);
+    if (process.env.E2E_VERBOSE) process.stderr.write(`${text}\n`);
+    return text;
+  }
+
+  async remove(): Promise<void> {
+    await lab(['down'], this.settings);
+  }
+
+  private ssh(script: string): string {
+    const knownHosts = `UserKnownHostsFile=${path.join(this.folder, 'machines/pc/known_hosts')}`;
+    const words = ['ssh', '-i', labKeyFile, '-o', knownHosts, `root@${this.settings.MACHINE_FORWARD}`, script];
+    return words.map(quote).join(' ');
+  }
+}
