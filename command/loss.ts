@@ -1,12 +1,12 @@
-/** Explains a swarm that can't be asked, if it may be lost (core/swarm/restore/loss.ts). */
+/** Explains a swarm that can't be asked, if it may be lost (core/swarm/data/restore/loss.ts). */
 import { type EnvironmentFile } from '../config/schema';
 import { HostKeys } from '../config/ssh/host-keys';
 import { withFix } from '../core/errors';
 import { type StoredResource } from '../core/state/exported';
-import { holdingsIn, ifLostForGood, unfinishedRestore } from '../core/swarm/restore/loss';
+import { holdingsIn, ifLostForGood, unfinishedRestore } from '../core/swarm/data/restore/loss';
 import { type Access, type AccessContext } from '../operations/access/access';
-import { findLoss } from '../operations/access/loss';
-import { NoManager } from '../operations/access/no-manager';
+import { findLoss } from '../operations/data/loss';
+import { NoManager } from '../operations/no-manager';
 import { readRestoreRecord } from './data/restore-record';
 import { mergedSettingsIn, readEnvironment } from './project/environment-file';
 import { machinesAmong, type StoredNode } from './stored';

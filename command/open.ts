@@ -5,7 +5,7 @@ import { withFix } from '../core/errors';
 import { type SshConnection } from '../core/ssh/session';
 import { type StoredResource } from '../core/state/exported';
 import { type ManagerEndpoint, type MachineEndpoint } from '../core/swarm/endpoints';
-import { isAt } from '../core/swarm/membership/nodes';
+import { isAt } from '../core/swarm/nodes';
 import { type Owner } from '../core/swarm/owner';
 import { whenAborted } from '../core/time-limit';
 import {
@@ -16,9 +16,9 @@ import {
   type RunOnManager,
   type ConnectedMachine,
 } from '../operations/access/access';
+import type { Investigation } from '../operations/access/on-node';
 import { type Logins } from '../operations/access/registry-logins';
 import { type WithLock } from '../operations/lock';
-import { type Investigation } from '../operations/services/diagnose';
 import { explainLoss, NoNodes } from './loss';
 import { type Project } from './project/project';
 import { readProjectFile } from './project/pulumi/settings';

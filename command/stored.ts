@@ -12,12 +12,12 @@ import { type StoredResource } from '../core/state/exported';
 import { stackEncoding } from '../core/state/stack-encoding';
 import { nameOf } from '../core/state/urn';
 import { type PropertyMap } from '../core/state/values';
-import { compareNames } from '../core/swarm/membership/nodes';
+import { compareNames } from '../core/swarm/nodes';
 import type { Limits } from '../operations/access/limits';
 import { limitsOf, type StackLimits } from '../operations/access/limits';
 import type { Logins } from '../operations/access/registry-logins';
-import { describeImage, type PendingChange } from '../operations/health/workloads/pending';
 import { type DeployedHttps } from '../operations/health/network/read-certificates';
+import { describeImage, type PendingChange } from '../operations/health/workloads/pending';
 import type { StackOrder } from '../operations/power/stop-order';
 
 /** A node as recorded in the state. */

@@ -13,7 +13,7 @@ import type {
 } from '../components/resources';
 import type { ImageDeclaration, StackDeclaration } from '../components/stacks';
 import type { StackModel } from '../core/compose/model';
-import { type VolumePolicies } from '../core/swarm/volumes/local';
+import { type VolumePolicies } from '../core/swarm/data/volumes/local';
 import type { HttpsSettings } from './https';
 import type { EnvironmentFile } from './schema';
 

@@ -5,7 +5,7 @@ import { type Problem } from '../core/problem';
 import { checkRegistries } from '../core/registries';
 import { cluster as swarm } from '../core/settings/cluster';
 import { checkClusterSettings } from '../core/swarm/cluster-settings';
-import { checkNodes } from '../core/swarm/rules';
+import { checkNodes } from '../core/swarm/membership/rules';
 import { checkpointProblems } from './checkpoints';
 import { hostProblems } from './hosts';
 import { machineProblems } from './machines';

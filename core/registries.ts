@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { messageOf } from './errors';
 import type { Problem } from './problem';
-import type { Cause } from './swarm/causes/cause';
+import type { Cause } from './swarm/cause';
 
 /** Credentials for a registry. Password and token are secret. */
 export interface RegistryLogin {

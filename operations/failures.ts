@@ -1,7 +1,7 @@
 /** Records the failures of a run, so that no resource waits for another resource that has failed. */
 import { StepError } from '../core/errors';
 import { appendNote, readNotes, type FailureNote } from '../core/failure-notes';
-import { NoManager } from './access/no-manager';
+import { NoManager } from './no-manager';
 
 type Kind = FailureNote['kind'];
 

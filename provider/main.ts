@@ -4,7 +4,6 @@ import { serve } from './protocol/serve';
 import { provider } from './provider';
 
 // Only this entry point knows the reader of environment files, which `pulumi import` needs.
-// oxlint-disable-next-line no-restricted-imports
 const loadReader = async () => (await import('../environment/import-source')).importSource;
 
 serve(provider(version, loadReader), process.argv.slice(2));

@@ -13,6 +13,7 @@ lint() {
   } >"$results/lint.log" 2>&1 &
   row=$!
   check oxlint "$BIN"/oxlint --deny-warnings .
+  check imports node --import tsx tools/check-imports.ts
   check tsc "$BIN"/tsc --noEmit
   check knip "$BIN"/knip --config tools/knip.jsonc --no-progress
   lint_go

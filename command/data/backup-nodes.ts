@@ -4,7 +4,7 @@ import { isConnectionFailure, withFix } from '../../core/errors';
 import { backup as definition } from '../../core/settings/backup';
 import { type BackupInputs } from '../../core/settings/values';
 import { type StoredResource } from '../../core/state/exported';
-import { unfinishedRestore } from '../../core/swarm/restore/loss';
+import { unfinishedRestore } from '../../core/swarm/data/restore/loss';
 import { type SwarmAccess } from '../../operations/access/access';
 import { listSnapshots } from '../../operations/backup/program';
 import { type Snapshot } from '../../operations/backup/snapshots';

@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { dockerCommand } from '../../core/command-line';
+import { refusal } from '../../core/swarm/data/volumes/handover';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isJob } from '../../core/swarm/services/mode';
-import { stackOf } from '../../core/swarm/services/refusals';
-import { refusal } from '../../core/swarm/volumes/handover';
+import { stackOf } from '../../core/swarm/specs';
 import { type Emptying, emptyVolume, planEmptying } from '../../operations/volumes/empty';
 import type { VolumeSwarm } from '../../operations/volumes/swarm';
 import { ENVIRONMENT_HELP, type Target, targetOf } from '../target';

@@ -1,10 +1,10 @@
 /** Removes an unused volume, or the old files that a restore or move has set aside. Asks first. */
 import { isDeepStrictEqual } from 'node:util';
 import { type Command } from 'commander';
-import { align } from '../../core/text/columns';
 import { type StoredResource } from '../../core/state/exported';
-import { refusal } from '../../core/swarm/volumes/handover';
-import { declaredMounts } from '../../core/swarm/volumes/local';
+import { refusal } from '../../core/swarm/data/volumes/handover';
+import { declaredMounts } from '../../core/swarm/data/volumes/local';
+import { align } from '../../core/text/columns';
 import { sizeText } from '../../core/text/sizes';
 import { lastBackupText, type VolumeList } from '../../operations/volumes/list';
 import { planRemoval, type Removal, removeCopies, type RemovalRequest } from '../../operations/volumes/remove';

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine, optionName, page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
-import { servicesAround } from '../../core/swarm/restore/dependents';
+import { servicesAround } from '../../core/swarm/data/restore/dependents';
 import { requireHealthChecks, requireLogins, requireSites } from '../../operations/backup/application';
 import { restoreVolume, type VolumeRestore } from '../../operations/volumes/restore';
 import { Project, UsageError } from '../project/project';

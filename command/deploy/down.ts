@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { REMOVAL_WORK } from '../../core/swarm/lock';
 import { withFix } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
-import { stackOf } from '../../core/swarm/services/refusals';
+import { REMOVAL_WORK } from '../../core/swarm/lock';
+import { stackOf } from '../../core/swarm/specs';
 import { foreignContents } from '../../core/swarm/takeover/stacks';
 import { type Access } from '../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';

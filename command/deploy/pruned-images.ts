@@ -1,7 +1,7 @@
 /** Brings back the built images that nodes have lost. Pulumi asks no machine about a resource that hasn't changed. */
 import { isBuiltOnNodes } from '../../core/registries';
 import { type NodeImageInputs } from '../../core/settings/values';
-import { serviceNamed } from '../../core/swarm/data/inventory';
+import { serviceNamed } from '../../core/swarm/snapshot';
 import { readSwarm } from '../../operations/access/services';
 import { type MissingImage, readMissingImages } from '../../operations/health/workloads/images';
 import { provideImages } from '../../operations/images/provide';

@@ -1,11 +1,11 @@
 /** Finds the stacks, nodes and machines that a run of Pulumi removes, and describes what happens to their data. */
-import { nameOf } from '../../core/state/urn';
-import { align } from '../../core/text/columns';
 import { type StoredResource, HIDDEN } from '../../core/state/exported';
 import { subjectOf } from '../../core/state/subject';
+import { nameOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
-import { compareNames } from '../../core/swarm/membership/nodes';
-import { describeSwitch, keepingLine } from '../../core/swarm/volumes/switches';
+import { describeSwitch, keepingLine } from '../../core/swarm/data/volumes/switches';
+import { compareNames } from '../../core/swarm/nodes';
+import { align } from '../../core/text/columns';
 import { type Planned, isChanged, type StepState } from '../project/pulumi/steps';
 import { stacksAmong, nodesAmong } from '../stored';
 import { switchesBetween } from './volume-switches';

@@ -6,7 +6,7 @@ import { commandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { readText } from '../../core/read-text';
-import { isAt } from '../../core/swarm/membership/nodes';
+import { isAt } from '../../core/swarm/nodes';
 import { type Rollback, rollBackStack } from '../../operations/release/rollback';
 import type { RunningEnvironment } from '../open';
 import { environmentFile } from '../project/environment-file';

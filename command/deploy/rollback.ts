@@ -1,18 +1,18 @@
 /** Lists the last releases of a stack, and returns to one of them. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { align } from '../../core/text/columns';
-import { rollbackWork } from '../../core/swarm/lock';
 import { commandLine, optionName } from '../../core/command-line';
 import { withFix } from '../../core/errors';
-import { isReady, isStaleJoin, nameOf } from '../../core/swarm/membership/nodes';
+import { rollbackWork } from '../../core/swarm/lock';
+import { isReady, isStaleJoin, nameOf } from '../../core/swarm/nodes';
 import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, releaseBefore, type RollbackPlan } from '../../core/swarm/releases/rollback';
+import { align } from '../../core/text/columns';
 import { type Scope } from '../../operations/health/settle';
-import { withHeading } from '../../operations/release/rollout';
-import { readHistory } from '../../operations/stacks/history';
+import { readHistory } from '../../operations/release/history';
 import { limitDowngrades, readRunningStack } from '../../operations/release/rollback';
-import { forgetFailure } from '../../operations/stacks/unfinished';
-import { readStack } from '../../operations/stacks/view';
+import { withHeading } from '../../operations/release/rollout';
+import { forgetFailure } from '../../operations/release/unfinished';
+import { readStack } from '../../operations/services/view';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { UsageError } from '../project/project';
 import { recover } from '../project/state/recover';

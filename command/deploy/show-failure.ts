@@ -8,7 +8,7 @@ import { planRollback } from '../../core/swarm/releases/rollback';
 import { within } from '../../core/time-limit';
 import { readHealth } from '../../operations/health';
 import type { Health } from '../../operations/health/verdict';
-import { readHistory } from '../../operations/stacks/history';
+import { readHistory } from '../../operations/release/history';
 import { readRunningStack } from '../../operations/release/rollback';
 import { declaredIn } from '../declared';
 import { type RunningEnvironment, withEnvironment } from '../open';
@@ -18,11 +18,11 @@ import { ofOneSwarm, stacksAmong } from '../stored';
 import type { Target } from '../target';
 import { endInterruption, interruption } from '../terminal/process';
 import { exportForVerdict } from '../verdict-state';
+import type { Outcome } from './passes';
 import { printChangedTables, siteUrls } from './summary/changed-tables';
 import { type CheckedSites, checkSites } from './summary/https-summary';
-import type { Outcome } from './passes';
-import { hasLeftWork, recordFailure } from './unfinished-steps';
 import { brokenServices, describeStackNow, type StackNow } from './summary/what-runs';
+import { hasLeftWork, recordFailure } from './unfinished-steps';
 
 /** The run may have failed because no manager answers, and its error shouldn't wait long. */
 const ASKING_SECONDS = 15;

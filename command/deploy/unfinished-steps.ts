@@ -1,7 +1,7 @@
 /** Keeps the swarm's record of what deployments have left unfinished, by which `status` knows of a failed `up`. */
 import { type UnfinishedStep, type UnfinishedDeployment, withSteps } from '../../core/swarm/releases/unfinished';
 import { type SwarmAccess } from '../../operations/access/access';
-import { changeUnfinishedDeployment } from '../../operations/stacks/unfinished';
+import { changeUnfinishedDeployment } from '../../operations/release/unfinished';
 import { isSelectionOption, isTargetOption } from '../project/pulumi/selection';
 import { type Outcome } from './passes';
 

@@ -2,9 +2,9 @@
 import { isRecord } from '../../core/records';
 import { secretPlaces, stackEncoding } from '../../core/state/stack-encoding';
 import type { PropertyMap, PropertyPath } from '../../core/state/values';
-import type { VolumePolicies } from '../../core/swarm/volumes/local';
-import { outlineOf, type StackOutlines } from '../../core/swarm/volumes/outline';
-import { switchesToNewVolumes, type VolumeSwitch } from '../../core/swarm/volumes/switches';
+import type { VolumePolicies } from '../../core/swarm/data/volumes/local';
+import { outlineOf, type StackOutlines } from '../../core/swarm/data/volumes/outline';
+import { switchesToNewVolumes, type VolumeSwitch } from '../../core/swarm/data/volumes/switches';
 
 interface PlannedStack {
   inputs: PropertyMap;

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import { align } from '../../core/text/columns';
 import { commandLine } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
-import { hostnameOf, isAt } from '../../core/swarm/membership/nodes';
+import { hostnameOf, isAt } from '../../core/swarm/nodes';
+import { align } from '../../core/text/columns';
 import { readSwarm } from '../../operations/access/services';
+import { downtimeNotice, servicesNeedingPins } from '../../operations/data/temporary-pins';
 import { isDrainedByProvider } from '../../operations/update/drain';
 import { findUpdates, updateNodes, type UpdateResult } from '../../operations/update/update';
-import { downtimeNotice, servicesNeedingPins } from '../../operations/volumes/temporary-pins';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { environmentCommand, targetOf } from '../target';
 import { machineLog } from '../terminal/node-lines';

@@ -1,9 +1,9 @@
 /** Describes what the changes of an environment mean for the swarm, most important first, as lines of Markdown. */
 import { describePorts, type Exposure, newlyOpen } from '../../core/hosts/published-ports';
 import { stackEncoding } from '../../core/state/stack-encoding';
+import { serviceNameOf } from '../../core/swarm/data/volumes/switches';
 import { PAUSE } from '../../core/swarm/encryption';
 import { tolerates } from '../../core/swarm/membership/quorum';
-import { serviceNameOf } from '../../core/swarm/volumes/switches';
 import { CONSEQUENCE } from '../../provider/resources/cluster/fixed-settings';
 import { expectedRank } from '../../provider/resources/engine/diff';
 import { type EngineInputs, type EngineOutputs } from '../../provider/resources/engine/properties';

@@ -3,7 +3,7 @@ import { SEE_OTHER_NODE } from '../../core/failure-notes';
 import { grouped } from '../../core/records';
 import { NO_REGISTRY } from '../../core/registries';
 import { describeResource, subjectOf } from '../../core/state/subject';
-import { compareNames } from '../../core/swarm/membership/nodes';
+import { compareNames } from '../../core/swarm/nodes';
 import { type Message } from '../project/pulumi/messages';
 import { listNames } from './wording';
 

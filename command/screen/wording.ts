@@ -1,6 +1,6 @@
 /** The words for changes, and the layout of a line. */
 import { type Subject, describeResource } from '../../core/state/subject';
-import { compareNames } from '../../core/swarm/membership/nodes';
+import { compareNames } from '../../core/swarm/nodes';
 import { type Planned } from '../project/pulumi/steps';
 
 /** Each label is followed by names. `%` stands for the subject's item. An empty label: nothing changes outside the state. */

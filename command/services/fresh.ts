@@ -2,10 +2,10 @@
 import { constants } from 'node:os';
 import type { ApiNode } from '../../core/docker/types';
 import { isConnectionFailure, withFix } from '../../core/errors';
-import { isAt, nameOf } from '../../core/swarm/membership/nodes';
-import { entrypointOf, freshPlaces } from '../../core/swarm/services/fresh';
-import { stackOf } from '../../core/swarm/services/refusals';
-import { volumesText } from '../../core/swarm/volumes/local';
+import { volumesText } from '../../core/swarm/data/volumes/local';
+import { entrypointOf, freshPlaces } from '../../core/swarm/exec/fresh';
+import { isAt, nameOf } from '../../core/swarm/nodes';
+import { stackOf } from '../../core/swarm/specs';
 import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
 import { readSwarm } from '../../operations/access/services';
 import { withFreshContainer } from '../../operations/services/fresh';

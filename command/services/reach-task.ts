@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { inspectCommand, isPackaged } from '../../core/command-line';
 import { isConnectionFailure, withFix } from '../../core/errors';
-import { isAt, nameOf } from '../../core/swarm/membership/nodes';
+import { isAt, nameOf } from '../../core/swarm/nodes';
 import { type RunningTask, runningTasks } from '../../core/swarm/services/running-tasks';
 import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
 import { UsageError } from '../project/project';

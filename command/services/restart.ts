@@ -4,9 +4,9 @@ import { dockerCommand, inspectCommand, jobCommand } from '../../core/command-li
 import type { ApiService } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
-import { isStoppedForUpdate } from '../../core/swarm/services/stop-for-update';
 import { isJob } from '../../core/swarm/services/mode';
-import { stackOf } from '../../core/swarm/services/refusals';
+import { isStoppedForUpdate } from '../../core/swarm/services/stop-for-update';
+import { stackOf } from '../../core/swarm/specs';
 import type { Scope } from '../../operations/health/settle';
 import { restartServices } from '../../operations/release/restart';
 import { withHeading } from '../../operations/release/rollout';

@@ -1,11 +1,11 @@
 /** Shows current and earlier tasks of a service. */
 import type { Command } from 'commander';
-import { align } from '../../core/text/columns';
 import { inspectCommand } from '../../core/command-line';
 import type { ApiNode, ApiTask } from '../../core/docker/types';
-import { compareNames, isReady } from '../../core/swarm/membership/nodes';
+import { compareNames, isReady } from '../../core/swarm/nodes';
 import { isPlaceholder } from '../../core/swarm/schedules/marks';
 import { isEnded, isWanted, nodeNameOf, reasonOf } from '../../core/swarm/services/tasks';
+import { align } from '../../core/text/columns';
 import { judgeSnapshot } from '../../operations/health';
 import { findingText } from '../../operations/health/findings';
 import { withDiagnoses } from '../../operations/health/read';

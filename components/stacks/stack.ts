@@ -9,8 +9,8 @@ import { isRecord, mapValues, ownValue } from '../../core/records';
 import { registriesOf } from '../../core/registries';
 import { pickUnchanged, type UnchangedKey } from '../../core/settings/stack';
 import type { EnvFileFormat, MountKind } from '../../core/settings/values';
+import { outlineOf, type StackOutline, type StackOutlines } from '../../core/swarm/data/volumes/outline';
 import { guestStackRefusal } from '../../core/swarm/owner';
-import { outlineOf, type StackOutline, type StackOutlines } from '../../core/swarm/volumes/outline';
 import { knownOverrides, knownTexts, namesFiles, ownText } from '../deferred';
 import { ALWAYS_DELETABLE, resourceName, type ComponentOptions } from '../options';
 import {

@@ -1,5 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
-import type { StackOutline, StackOutlines } from '../../core/swarm/volumes/outline';
+import type { StackOutline, StackOutlines } from '../../core/swarm/data/volumes/outline';
 
 const LIST = Symbol('the stacks of the swarm');
 

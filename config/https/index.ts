@@ -10,8 +10,8 @@ import {
   publishedPorts,
 } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
+import { compareNames } from '../../core/swarm/nodes';
 import { hintAt } from '../../core/text/suggest';
-import { compareNames } from '../../core/swarm/membership/nodes';
 import type { EnvironmentFile } from '../schema';
 import { type HttpsEntry, LETS_ENCRYPT } from '../schema/https';
 import { stack } from '../schema/stack';

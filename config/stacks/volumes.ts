@@ -5,8 +5,7 @@ import { mountsOf } from '../../core/compose/swarm-spec/mounts';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
 import { describeSharedFiles } from '../../core/swarm/data/describe';
-import { nearest } from '../../core/text/suggest';
-import { policyLine } from '../../core/swarm/volumes/advice';
+import { policyLine } from '../../core/swarm/data/volumes/advice';
 import {
   declaredMounts,
   DEFAULT_KEY,
@@ -14,7 +13,8 @@ import {
   localNames,
   policyOf,
   type VolumePolicies,
-} from '../../core/swarm/volumes/local';
+} from '../../core/swarm/data/volumes/local';
+import { nearest } from '../../core/text/suggest';
 import type { EnvironmentFile } from '../schema';
 import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
 

@@ -1,7 +1,7 @@
 /** Decides which services start their new task before the old one stops, and which are unavailable during an update. */
 import { mapValues } from '../records';
-import { storageOf } from '../swarm/services/change';
-import { declaredMounts, localNames } from '../swarm/volumes/local';
+import { declaredMounts, localNames } from '../swarm/data/volumes/local';
+import { storageOf } from '../swarm/specs';
 import type { ServiceModel, StackModel, UpdateModel } from './model';
 import { isUserDefined, networkName } from './swarm-spec';
 import { mountsOf } from './swarm-spec/mounts';

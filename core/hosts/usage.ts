@@ -1,7 +1,7 @@
 /** How full and how busy a machine is. */
 import { JSON_FILE } from '../engine/daemon-file';
-import { sizeText } from '../text/sizes';
 import { type LogDefault } from '../swarm/services/log-limit';
+import { sizeText } from '../text/sizes';
 import { wholeNumber } from './numbers';
 
 /** Sizes are bytes. */
@@ -42,7 +42,7 @@ const NEARLY_FULL = { share: 0.9, freeBytes: 5e9 };
 const FEW_INODES = 0.95;
 
 /**
- * @param text output of operations/health/usage.sh
+ * @param text output of operations/services/usage.sh
  * @param asked when the script was started, and when it had answered: milliseconds since 1970
  */
 export function parseUsage(text: string, asked: { begin: number; end: number }): Usage {

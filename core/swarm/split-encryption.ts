@@ -3,7 +3,7 @@ import { type ApiNetwork, type ApiNode, type ApiService } from '../docker/types'
 import { adviceFor, lacksRelease } from '../engine/advice';
 import { canEncryptTogether, GOOD_RELEASE } from '../engine/known-faults';
 import { isUnencrypted, usesNetwork } from './encryption';
-import { isReady } from './membership/nodes';
+import { isReady } from './nodes';
 
 /** @param systems of the nodes, as their engines report them */
 export function sameVersionFix(systems: readonly string[]): string {

@@ -11,10 +11,10 @@ import { type Owner } from '../../core/swarm/owner';
 import { within } from '../../core/time-limit';
 import { type StepContext } from '../context';
 import { SwarmLock } from '../lock';
+import { isServerError, mayComeBack, NoManager, withEngineError } from '../no-manager';
 import { KnownManagers } from './known-managers';
 import { withDefaultLimits, type Limits } from './limits';
 import { Mutexes } from './mutex';
-import { isServerError, mayComeBack, NoManager, withEngineError } from './no-manager';
 import { assertOwnedBy, ForeignSwarm } from './ownership';
 
 /** A swarm, identified by its managers and, if known, by its id. Managers of another swarm are refused. */

@@ -3,7 +3,7 @@ import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
-import { addressOf, hostnameOf, isReady } from '../../core/swarm/membership/nodes';
+import { addressOf, hostnameOf, isReady } from '../../core/swarm/nodes';
 import { pause, whenAborted } from '../../core/time-limit';
 import { type Access, type AccessContext } from './access';
 

@@ -2,7 +2,7 @@
 import { isNotFound, type EngineApi } from '../../core/docker/engine-api';
 import { type ApiNode, type NodeSpec } from '../../core/docker/types';
 import { clusterSpecFromApi } from '../../core/swarm/cluster-settings';
-import { nameOf } from '../../core/swarm/membership/nodes';
+import { nameOf } from '../../core/swarm/nodes';
 import { type StepContext } from '../context';
 import { type RunOnManager, type Access } from './access';
 import { withDefaultLimits, type Limits } from './limits';

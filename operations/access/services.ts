@@ -2,10 +2,10 @@
 import { STACK_LABEL } from '../../core/compose/objects';
 import { isNotFound, ApiError, type EngineApi } from '../../core/docker/engine-api';
 import type { ApiNetwork, ApiService, ServiceSpec } from '../../core/docker/types';
-import { isFresh } from '../../core/swarm/services/fresh';
-import type { SwarmContents } from '../../core/swarm/services/refusals';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { isFresh } from '../../core/swarm/exec/fresh';
+import type { SwarmContents } from '../../core/swarm/releases/refusals';
 import { canonical } from '../../core/swarm/services/tasks';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { RunningSwarm } from '../../core/swarm/takeover/stacks';
 import type { StepContext } from '../context';
 import type { ConnectedMachine, RunOnManager } from './access';

@@ -2,8 +2,8 @@
 import { ApiError } from '../../core/docker/engine-api';
 import { messageOf, StepError, withFix } from '../../core/errors';
 import { type StepContext } from '../context';
-import { applyDaemonFile } from '../update/daemon';
 import { type Access, type LiveManager, type ConnectedMachine, type SwarmTarget } from './access';
+import { applyDaemonFile } from './daemon';
 import { withDefaultLimits } from './limits';
 import { allUnlocked, lockedAmong, survey } from './survey';
 import { waitUntil, type Observation } from './wait';

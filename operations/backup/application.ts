@@ -1,24 +1,25 @@
 /** Judges the application on restored data. Its tasks may keep running although they can no longer log in to their database. */
 import { page, subcommandLine } from '../../core/command-line';
+import type { StackModel } from '../../core/compose/model';
 import type { ApiTask } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { routesAmong } from '../../core/https/route-labels';
 import { failingHealthCheck } from '../../core/swarm/causes/container';
-import { dependentsOf } from '../../core/swarm/restore/dependents';
+import { dependentsOf } from '../../core/swarm/data/restore/dependents';
 import { timesOf } from '../../core/swarm/services/health-checks';
 import { isAnyJob } from '../../core/swarm/services/mode';
-import { stackOf } from '../../core/swarm/services/refusals';
+import { stackOf } from '../../core/swarm/specs';
 import { DEFAULT_ANSWER_SECONDS, type StackLimits } from '../access/limits';
+import type { Investigation } from '../access/on-node';
 import { readSwarm } from '../access/services';
 import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
 import { DataRefusal } from '../data/guard';
-import type { DeclaredStack } from '../health/declared';
-import { serversBehind, tryServers } from '../health/network/servers';
 import type { ReleaseAccess } from '../release';
 import { ReleaseRefusal } from '../release/refusals';
 import { type Restart, restartServices } from '../release/restart';
-import { containerOf, diagnosisLines, type Investigation, lastLogLines } from '../services/diagnose';
+import { containerOf, diagnosisLines, lastLogLines } from '../services/diagnose';
+import { serversBehind, tryServers } from '../services/servers';
 
 /** Time for a site to connect to its database again. Its tasks are running by then. */
 const RECONNECT_SECONDS = 60;
@@ -113,7 +114,7 @@ export async function requireSites(
  */
 export async function requireLogins(
   databases: readonly string[],
-  stacks: readonly (Pick<DeclaredStack, 'name' | 'model'> & StackLimits & Pick<Restart, 'registries'>)[],
+  stacks: readonly ({ name: string; model?: StackModel } & StackLimits & Pick<Restart, 'registries'>)[],
   access: ReleaseAccess,
   context: StepContext,
 ): Promise<void> {

@@ -2,14 +2,13 @@
 import { subcommandLine } from '../../core/command-line';
 import { type ServiceSpec } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
-import { type RestoredData } from '../../core/swarm/restore/restored';
-import { isFolder } from '../../core/swarm/volumes/local';
-import { dataVolumes } from '../../core/swarm/volumes/location';
+import { type RestoredData } from '../../core/swarm/data/restore/restored';
+import { isFolder } from '../../core/swarm/data/volumes/local';
+import { dataVolumes } from '../../core/swarm/data/volumes/location';
 import { align } from '../../core/text/columns';
 import { sizeText } from '../../core/text/sizes';
-import { formatAge } from '../health/backups';
 import { liveBackupsOf } from './live-copies';
-import { formatTime, oldestFirst, restorationOf, type Snapshot, tagValues } from './snapshots';
+import { formatAge, formatTime, oldestFirst, restorationOf, type Snapshot, tagValues } from './snapshots';
 
 /**
  * Returns a table by name and time. It marks the backups of volumes that a restore would use.

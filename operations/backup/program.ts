@@ -2,7 +2,7 @@
 import { StepError } from '../../core/errors';
 import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
-import { type Cause } from '../../core/swarm/causes/cause';
+import { type Cause } from '../../core/swarm/cause';
 import common from './program/common.sh';
 import definition from './program/definition.sh';
 import hooks from './program/hooks.sh';

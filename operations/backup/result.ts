@@ -1,5 +1,5 @@
 /** Result of a machine's last backup, as operations/backup/program/run.sh stores it. */
-import { type Cause } from '../../core/swarm/causes/cause';
+import { type Cause } from '../../core/swarm/cause';
 
 export interface BackupResult {
   finished: Date;

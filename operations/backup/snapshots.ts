@@ -115,3 +115,10 @@ export function writersOf(
   );
   return Object.fromEntries((last ? tagValues(last, 'image') : []).map((tag) => tag.split('=', 2) as [string, string]));
 }
+
+export function formatAge(seconds: number): string {
+  const minutes = Math.max(0, Math.floor(seconds / 60));
+  if (minutes < 120) return `${minutes} min ago`;
+  const hours = Math.floor(minutes / 60);
+  return hours < 48 ? `${hours} h ago` : `${Math.floor(hours / 24)} days ago`;
+}

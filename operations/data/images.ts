@@ -3,24 +3,18 @@ import { repositoryOf } from '../../core/compose/image';
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
-import { type Cause } from '../../core/swarm/causes/cause';
-import {
-  dataOf,
-  homesOf,
-  type Inventory,
-  mountedData,
-  serviceNamed,
-  workloadOf,
-} from '../../core/swarm/data/inventory';
+import { type Cause } from '../../core/swarm/cause';
+import { dataOf, homesOf, type Inventory, mountedData, workloadOf } from '../../core/swarm/data/inventory';
 import { suggestsDatabase } from '../../core/swarm/data/paths';
 import { imageToHold } from '../../core/swarm/data/risks';
-import { isReady } from '../../core/swarm/membership/nodes';
-import { imageOf } from '../../core/swarm/releases/undo';
+import { loadIn, rankNodes } from '../../core/swarm/data/volumes/choose-nodes';
+import { mayBeRescheduled } from '../../core/swarm/data/volumes/location';
+import { ownConstraints } from '../../core/swarm/data/volumes/marks';
+import { folderMounts } from '../../core/swarm/data/volumes/owners';
+import { isReady } from '../../core/swarm/nodes';
 import { matchesConstraints } from '../../core/swarm/services/constraints';
-import { loadIn, rankNodes } from '../../core/swarm/volumes/choose-nodes';
-import { mayBeRescheduled } from '../../core/swarm/volumes/location';
-import { ownConstraints } from '../../core/swarm/volumes/marks';
-import { folderMounts } from '../../core/swarm/volumes/owners';
+import { serviceNamed } from '../../core/swarm/snapshot';
+import { imageOf } from '../../core/swarm/specs';
 import { type ConnectedMachine, type RunOnManager } from '../access/access';
 import { withDefaultLimits } from '../access/limits';
 import { authenticationFor, type Logins } from '../access/registry-logins';

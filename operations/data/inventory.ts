@@ -14,17 +14,15 @@ import {
   nodesOf,
   recordedFor,
   rescuePlace,
-  serviceNamed,
   workloadOf,
 } from '../../core/swarm/data/inventory';
 import { isSamePlace, mountAbove, type Place, placeIn } from '../../core/swarm/data/places';
 import { type DataRecord } from '../../core/swarm/data/record';
-import { imageOf } from '../../core/swarm/releases/undo';
+import { nodeStorageOf, policyOf } from '../../core/swarm/data/volumes/local';
+import { ownConstraints } from '../../core/swarm/data/volumes/marks';
 import { isAnyJob } from '../../core/swarm/services/mode';
-import { stackOf } from '../../core/swarm/services/refusals';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { nodeStorageOf, policyOf } from '../../core/swarm/volumes/local';
-import { ownConstraints } from '../../core/swarm/volumes/marks';
+import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
+import { imageOf, stackOf } from '../../core/swarm/specs';
 import { type NodeReader } from './reader';
 
 /** Reads the images and the data of a stack's running services. Later reads of `reader` add to the result. */

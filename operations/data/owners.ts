@@ -1,15 +1,15 @@
-/** Gives the new volumes that stand for mounted folders to the user of their service (core/swarm/volumes/owners.ts). */
+/** Gives the new volumes that stand for mounted folders to the user of their service (core/swarm/data/volumes/owners.ts). */
 import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { contentOf, placeIn } from '../../core/swarm/data/places';
-import { takesTasks } from '../../core/swarm/membership/nodes';
-import { imageOf } from '../../core/swarm/releases/undo';
+import { withoutKeptMounts } from '../../core/swarm/data/volumes/kept-mounts';
+import { ownConstraints } from '../../core/swarm/data/volumes/marks';
+import { folderMounts, ownerOf, userOf } from '../../core/swarm/data/volumes/owners';
+import { takesTasks } from '../../core/swarm/nodes';
 import { matchesConstraints } from '../../core/swarm/services/constraints';
-import { withoutKeptMounts } from '../../core/swarm/volumes/kept-mounts';
-import { ownConstraints } from '../../core/swarm/volumes/marks';
-import { folderMounts, ownerOf, userOf } from '../../core/swarm/volumes/owners';
+import { imageOf } from '../../core/swarm/specs';
 import type { Logins } from '../access/registry-logins';
 import type { StepContext } from '../context';
-import { runOnFiles } from '../volumes/files';
+import { runOnFiles } from './files';
 import type { NodeReader } from './reader';
 import { withIdleContainer } from './secure';
 

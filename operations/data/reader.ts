@@ -4,11 +4,11 @@ import { isConnectionFailure } from '../../core/errors';
 import { factsOf, type ImageFacts } from '../../core/swarm/data/image-volumes';
 import { type Disk, type PathState, pathsToInspect, type Place } from '../../core/swarm/data/places';
 import { unnamedOn } from '../../core/swarm/data/unnamed';
-import { isReady, nameOf } from '../../core/swarm/membership/nodes';
+import { isReady, nameOf } from '../../core/swarm/nodes';
 import { type ConnectedMachine } from '../access/access';
+import type { Investigation } from '../access/on-node';
 import { ignoreNotFound } from '../access/services';
-import { type Investigation } from '../services/diagnose';
-import { inspectPaths } from '../volumes/files';
+import { inspectPaths } from './files';
 
 export type DataAccess = Pick<Investigation, 'environment' | 'onManager' | 'machineOf'>;
 

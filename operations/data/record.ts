@@ -1,7 +1,7 @@
 /** Reads and writes the record of a stack's data (core/swarm/data/record.ts). */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
-import { type Inventory, nodesOf, serviceNamed, workloadOf } from '../../core/swarm/data/inventory';
+import { type Inventory, nodesOf, workloadOf } from '../../core/swarm/data/inventory';
 import { missingData } from '../../core/swarm/data/missing';
 import { entriesToRecord } from '../../core/swarm/data/next-record';
 import { isMarkedOn, markersOf } from '../../core/swarm/data/places';
@@ -13,14 +13,14 @@ import {
   recordIn,
   recordsAmong,
 } from '../../core/swarm/data/record';
+import { disposableOf } from '../../core/swarm/data/volumes/marks';
 import { historiesAmong } from '../../core/swarm/releases/history';
-import { stackOf } from '../../core/swarm/services/refusals';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { canonical } from '../../core/swarm/services/tasks';
-import { disposableOf } from '../../core/swarm/volumes/marks';
+import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
+import { stackOf } from '../../core/swarm/specs';
 import { type RunOnManager } from '../access/access';
 import { ignoreNotFound, viewStack } from '../access/services';
-import { runOnFiles } from '../volumes/files';
+import { runOnFiles } from './files';
 import { takeInventory } from './inventory';
 import { type NodeReader } from './reader';
 import { anchorUnnamed } from './unnamed';

@@ -11,12 +11,12 @@ import { ownMount, useOf } from '../../core/swarm/data/image-volumes';
 import { type Inventory, rescuePlace, unnamedOf, workloadOf } from '../../core/swarm/data/inventory';
 import { contentOf, copiesOf, mayHaveFiles } from '../../core/swarm/data/places';
 import { isUnnamed, isUp, unnamedOn, type UnnamedVolume } from '../../core/swarm/data/unnamed';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { mounts } from '../../core/swarm/volumes/local';
+import { mounts } from '../../core/swarm/data/volumes/local';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type ConnectedMachine } from '../access/access';
 import { ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
-import { inspectPaths, keptFolders, runOnFiles } from '../volumes/files';
+import { inspectPaths, keptFolders, runOnFiles } from './files';
 import { type NodeReader } from './reader';
 
 /** Label of a container that never runs, and only keeps a volume in use; its value is the stack. */

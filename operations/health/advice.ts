@@ -5,10 +5,10 @@ import { type ServiceSpec } from '../../core/docker/types';
 import { grouped } from '../../core/records';
 import { mountedData } from '../../core/swarm/data/inventory';
 import { isWithin } from '../../core/swarm/data/paths';
+import { isFolder } from '../../core/swarm/data/volumes/local';
+import { dataVolumes } from '../../core/swarm/data/volumes/location';
 import { hasUnlimitedLog, type LogDefault } from '../../core/swarm/services/log-limit';
 import { isAnyJob } from '../../core/swarm/services/mode';
-import { isFolder } from '../../core/swarm/volumes/local';
-import { dataVolumes } from '../../core/swarm/volumes/location';
 import { type DeclaredEnvironment } from './declared';
 import { type Finding } from './findings';
 

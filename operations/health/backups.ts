@@ -1,10 +1,10 @@
 /** Judges the last backup of each machine, for `status`. */
-import type { Cause } from '../../core/swarm/causes/cause';
-import { unfinishedRestore } from '../../core/swarm/restore/loss';
-import { align } from '../../core/text/columns';
 import { commandLine, subcommandLine } from '../../core/command-line';
+import type { Cause } from '../../core/swarm/cause';
+import { unfinishedRestore } from '../../core/swarm/data/restore/loss';
+import { align } from '../../core/text/columns';
 import { type BackupResult, parseResult, warningsIn, withoutWarnings } from '../backup/result';
-import { formatTime } from '../backup/snapshots';
+import { formatAge, formatTime } from '../backup/snapshots';
 import type { Finding } from './findings';
 
 export interface BackupHealth {
@@ -115,11 +115,4 @@ export function backupFindings(environment: string, backups: readonly BackupHeal
 export function restoreFinding(environment: string): Finding {
   const { cause, fix } = unfinishedRestore(environment);
   return { severity: 'problem', kind: 'backup', message: cause, fix };
-}
-
-export function formatAge(seconds: number): string {
-  const minutes = Math.max(0, Math.floor(seconds / 60));
-  if (minutes < 120) return `${minutes} min ago`;
-  const hours = Math.floor(minutes / 60);
-  return hours < 48 ? `${hours} h ago` : `${Math.floor(hours / 24)} days ago`;
 }

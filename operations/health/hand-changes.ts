@@ -1,9 +1,9 @@
 /** Finds the changes by hand that keep a service from working as declared. `drift` finds all changes. */
 import { type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { portName } from '../../core/hosts/published-ports';
-import { fingerprintService } from '../../core/swarm/services/fingerprint';
+import { replicasBeforeStop } from '../../core/swarm/data/volumes/marks';
+import { fingerprintService } from '../../core/swarm/releases/fingerprint';
 import { canonical } from '../../core/swarm/services/tasks';
-import { replicasBeforeStop } from '../../core/swarm/volumes/marks';
 import { NOWHERE } from '../services/stop';
 import { type DeclaredService } from './declared';
 

@@ -1,16 +1,16 @@
 /** Reads facts from the machines that swarm doesn't report: disk usage, clocks, and why a node is down. */
+import { EngineApi } from '../../core/docker/engine-api';
 import { firstLineOf } from '../../core/errors';
 import { isNearlyFull, type Usage } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
-import { EngineApi } from '../../core/docker/engine-api';
-import { type Cause } from '../../core/swarm/causes/cause';
+import { type Cause } from '../../core/swarm/cause';
 import { fullDisk, invalidCertificate, LOCKED, STOPPED_DOCKER } from '../../core/swarm/causes/node';
 import { type NodeEndpoint } from '../../core/swarm/endpoints';
 import { clockFindings } from '../../core/swarm/preflight/together';
 import { within } from '../../core/time-limit';
 import { type SwarmAccess } from '../access/access';
+import { readUsage } from '../services/usage';
 import { type NodeHealth } from './nodes';
-import { readUsage } from './usage';
 
 /** A node that is down is usually off, and a login would only wait for its timeout. */
 const DOWN_SECONDS = 3;

@@ -1,11 +1,11 @@
 /** Judges the nodes of a swarm, and compares them with the declared ones. */
-import { align } from '../../core/text/columns';
 import { commandLine, dockerCommand, subcommandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { type Usage, usageCells } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
-import { addressOf, compareNames, isAt, isManager, isNamed, isReady, nameOf } from '../../core/swarm/membership/nodes';
 import { quorumOf } from '../../core/swarm/membership/quorum';
+import { addressOf, compareNames, isAt, isManager, isNamed, isReady, nameOf } from '../../core/swarm/nodes';
+import { align } from '../../core/text/columns';
 import { isDrainedByProvider } from '../update/drain';
 import type { DeclaredNode } from './declared';
 import type { Finding } from './findings';

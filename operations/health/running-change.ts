@@ -1,6 +1,6 @@
 /** Finds the change that is running now, whose unfinished work is no problem of the environment. */
 import { describeHolder, describeTime, LEASE_SECONDS, mayRemoveServices } from '../../core/swarm/lock';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type SwarmAccess } from '../access/access';
 import { stateOf } from '../lock/holder';
 import { readLock } from '../lock/lease';

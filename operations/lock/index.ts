@@ -9,7 +9,7 @@ import { randomUUID } from 'node:crypto';
 import { type EngineApi } from '../../core/docker/engine-api';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type Holder } from '../../core/swarm/lock';
-import { mayComeBack, NoManager } from '../access/no-manager';
+import { mayComeBack, NoManager } from '../no-manager';
 import { type FindManager, AcquiredLocks } from './acquired';
 import { holderFor } from './holder';
 import { type LockContext } from './lease';

@@ -2,7 +2,7 @@
 import { type ApiNode } from '../../core/docker/types';
 import { messageOf, StepError, withFix } from '../../core/errors';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
-import { hostnameOf, isManager, isReady } from '../../core/swarm/membership/nodes';
+import { hostnameOf, isManager, isReady } from '../../core/swarm/nodes';
 import { type Access } from '../access/access';
 import { waitUntil, type Observation } from '../access/wait';
 import { type StepContext, loggingContext, type MachineLog } from '../context';

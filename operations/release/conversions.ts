@@ -1,7 +1,7 @@
 /** Finds the services whose new tasks may be converting their data, so that no timer stops them. */
 import { earlierSpecsOf } from '../../core/swarm/releases/downgrades';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
-import type { Investigation } from '../services/diagnose';
+import type { Investigation } from '../access/on-node';
 import { findDowngrades } from './downgrades';
 import type { ReleasePlan } from './plan';
 import type { Checked } from './refusals';

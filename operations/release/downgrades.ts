@@ -1,14 +1,12 @@
 /** Reads the images that the rule for going back compares (core/swarm/releases/downgrades.ts). */
 import type { ApiImage } from '../../core/docker/machine-types';
 import type { ServiceSpec } from '../../core/docker/types';
-import { serviceNamed } from '../../core/swarm/data/inventory';
-import { isReady } from '../../core/swarm/membership/nodes';
+import { nodesWithDataOf } from '../../core/swarm/data/volumes/location';
+import { isReady } from '../../core/swarm/nodes';
 import { changesImageOnData, hasSameBase } from '../../core/swarm/releases/downgrades';
-import { imageOf } from '../../core/swarm/releases/undo';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { nodesWithDataOf } from '../../core/swarm/volumes/location';
-import { onNode } from '../health/network/routes';
-import type { Investigation } from '../services/diagnose';
+import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
+import { imageOf } from '../../core/swarm/specs';
+import { type NodeAccess, onNode } from '../access/on-node';
 
 /**
  * Returns the names of the services with data to which an earlier spec of the same name would give another base image.
@@ -18,7 +16,7 @@ export async function findDowngrades(
   specs: readonly ServiceSpec[],
   earlier: readonly ServiceSpec[],
   swarm: SwarmSnapshot,
-  access: Pick<Investigation, 'machineOf' | 'signal'>,
+  access: NodeAccess,
 ): Promise<string[]> {
   const found = earlier.map(async (old) => {
     const now = specs.find(({ Name }) => Name === old.Name);

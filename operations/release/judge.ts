@@ -1,7 +1,7 @@
 /** The one judge of whatever starts tasks: they run, keep running, listen on their ports, and answer for their sites. */
 import { routesAmong } from '../../core/https/route-labels';
 import { grouped } from '../../core/records';
-import type { Cause } from '../../core/swarm/causes/cause';
+import type { Cause } from '../../core/swarm/cause';
 import {
   isServer,
   serverFault,
@@ -10,14 +10,14 @@ import {
   workingUrls,
 } from '../../core/swarm/releases/servers';
 import { answeringPorts } from '../../core/swarm/releases/unused-ports';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import type { Convergence } from '../../core/swarm/services/rollout/convergence';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { answerSecondsOf, type StackLimits } from '../access/limits';
+import type { NodeAccess } from '../access/on-node';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
-import { serversOf, type TriedServer, tryServers } from '../health/network/servers';
-import type { Investigation } from '../services/diagnose';
 import { type ServerDemands, ServerWatch } from '../services/server-watch';
+import { serversOf, type TriedServer, tryServers } from '../services/servers';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
 
 /** A site that is slower than this before a change has no status to compare with. It must not delay its own repair. */
@@ -45,7 +45,7 @@ export interface Baseline {
 export async function readBaseline(
   services: readonly string[],
   swarm: SwarmSnapshot,
-  access: Pick<Investigation, 'machineOf' | 'signal'>,
+  access: NodeAccess,
   mayBeUnused: readonly string[] = [],
 ): Promise<Baseline> {
   const routes = routesAmong(swarm.services);

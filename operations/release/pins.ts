@@ -1,10 +1,10 @@
 /** Keeps running services with their local volumes while their tasks are replaced: swarm chooses a node for each new task. */
-import { type StatefulService, statefulServices } from '../../core/swarm/volumes/location';
+import { type StatefulService, statefulServices } from '../../core/swarm/data/volumes/location';
 import type { RunOnManager } from '../access/access';
 import { readSwarm } from '../access/services';
 import type { StepContext } from '../context';
 import type { DataGuard } from '../data/guard';
-import { pinTemporarily, removeTemporaryPins, servicesNeedingPins } from '../volumes/temporary-pins';
+import { pinTemporarily, removeTemporaryPins, servicesNeedingPins } from '../data/temporary-pins';
 
 /** @returns those of the named services that have data */
 export async function pinServicesWithData(

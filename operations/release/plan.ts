@@ -10,7 +10,7 @@ import type { Logins } from '../access/registry-logins';
 import type { StackView } from '../access/services';
 import type { DataGuard, AttemptedChange } from '../data/guard';
 import type { ImageNeeds } from '../images/provide';
-import type { WantedServices } from '../stacks/services';
+import type { WantedServices } from './services';
 
 export interface ReleasePlan<Result = unknown, Guard = DataGuard | undefined> {
   /** Undefined for a service that belongs to no stack. */

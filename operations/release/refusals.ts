@@ -4,7 +4,8 @@ import { StepError } from '../../core/errors';
 import { routesAmong, targetOf } from '../../core/https/route-labels';
 import { scriptCall } from '../../core/ssh/script';
 import { describeHalfSetUp, findHalfSetUp, HALF_SET_UP_FIX } from '../../core/swarm/data/half-set-up';
-import { mountedData, serviceNamed } from '../../core/swarm/data/inventory';
+import { mountedData } from '../../core/swarm/data/inventory';
+import { pinOf } from '../../core/swarm/data/volumes/marks';
 import { routeFault, routesTo } from '../../core/swarm/releases/servers';
 import {
   missingPaths,
@@ -14,20 +15,18 @@ import {
   startOf,
   unmetReservations,
 } from '../../core/swarm/releases/starts';
-import { stackOf } from '../../core/swarm/services/refusals';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { pinOf } from '../../core/swarm/volumes/marks';
+import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
+import { stackOf } from '../../core/swarm/specs';
 import { answerSecondsOf } from '../access/limits';
+import { type NodeAccess, onNode } from '../access/on-node';
 import { readSwarm } from '../access/services';
 import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
 import { type DataGuard, DataRefusal } from '../data/guard';
 import type { DataAccess } from '../data/reader';
-import { onNode } from '../health/network/routes';
-import { serversBehind, tryServers } from '../health/network/servers';
 import type { ImageNeeds } from '../images/provide';
-import type { Investigation } from '../services/diagnose';
-import { located } from '../stacks/failures';
+import { serversBehind, tryServers } from '../services/servers';
+import { located } from './failures';
 import { type Baseline, readBaseline } from './judge';
 import missingPathsScript from './missing-paths.sh';
 import type { ReleasePlan } from './plan';
@@ -90,7 +89,7 @@ export async function findObstacles(
   starts: readonly Start[],
   swarm: SwarmSnapshot,
   leaving: readonly string[],
-  access: Pick<Investigation, 'machineOf' | 'signal'>,
+  access: NodeAccess,
 ): Promise<Obstacle[]> {
   const specs = starts.map(({ spec }) => spec);
   const missing = new Map<ApiNode, string[]>();

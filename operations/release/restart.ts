@@ -1,23 +1,23 @@
 /** Replaces the tasks of services in a rolling update. */
-import type { ReleaseAccess } from '.';
 import { subcommandLine } from '../../core/command-line';
 import type { ApiService, ServiceSpec } from '../../core/docker/types';
+import { volumesText } from '../../core/swarm/data/volumes/local';
+import { reasonToWait } from '../../core/swarm/data/volumes/location';
+import { nodesText } from '../../core/swarm/data/volumes/location';
 import { currentRelease } from '../../core/swarm/releases/history';
-import { withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
-import { forceUpdateOf } from '../../core/swarm/services/rebalance';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
-import { reasonToWait } from '../../core/swarm/volumes/location';
-import { volumesText } from '../../core/swarm/volumes/local';
-import { nodesText } from '../../core/swarm/volumes/location';
+import { withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
+import { forceUpdateOf } from '../../core/swarm/specs';
 import { type Logins, loginsFor } from '../access/registry-logins';
 import type { StackView } from '../access/services';
 import type { StepContext } from '../context';
 import { checkServices } from '../data/guard';
 import type { DataAccess } from '../data/reader';
-import { readHistory } from '../stacks/history';
-import { readStack } from '../stacks/view';
-import { unpinServices, pinServicesWithData } from './pins';
+import { readStack } from '../services/view';
+import type { ReleaseAccess } from '.';
+import { readHistory } from './history';
 import { release } from './index';
+import { unpinServices, pinServicesWithData } from './pins';
 import type { ReleasePlan } from './plan';
 
 export interface Restart extends Pick<ReleasePlan, 'stack' | 'limits'> {

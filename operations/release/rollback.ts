@@ -1,10 +1,11 @@
 /** Returns a stack to one of its releases. */
-import type { ReleaseAccess } from '.';
 import { subcommandLine } from '../../core/command-line';
-import { rollbackWork } from '../../core/swarm/lock';
 import type { ApiNode } from '../../core/docker/types';
 import { routesAmong } from '../../core/https/route-labels';
 import { HTTPS_STACK } from '../../core/https/sites';
+import { keptMounts, withKeptMounts } from '../../core/swarm/data/volumes/kept-mounts';
+import { reasonToWait } from '../../core/swarm/data/volumes/location';
+import { rollbackWork } from '../../core/swarm/lock';
 import { withoutMissingImageConstraint } from '../../core/swarm/missing-images';
 import { currentRelease, historiesAmong, type History, type Release } from '../../core/swarm/releases/history';
 import {
@@ -13,24 +14,23 @@ import {
   type RollbackPlan,
   type RunningStack,
 } from '../../core/swarm/releases/rollback';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { crashingServices } from '../../core/swarm/services/rollout/crash-loops';
-import { keptMounts, withKeptMounts } from '../../core/swarm/volumes/kept-mounts';
-import { reasonToWait } from '../../core/swarm/volumes/location';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { ConnectedMachine } from '../access/access';
+import type { NodeAccess } from '../access/on-node';
 import { type Logins, loginsFor } from '../access/registry-logins';
 import { stackFilter } from '../access/services';
 import type { StepContext } from '../context';
 import { DataGuard, type GuardedChange } from '../data/guard';
 import type { DataAccess } from '../data/reader';
 import { blankRecord, readRecords } from '../data/record';
-import type { Investigation } from '../services/diagnose';
+import { readStack, viewServices } from '../services/view';
+import type { ReleaseAccess } from '.';
 import { findDowngrades } from './downgrades';
-import { unpinServices, pinServicesWithData } from './pins';
+import { markRolledBack } from './history';
 import { release } from './index';
-import { markRolledBack } from '../stacks/history';
-import { placeDuringOutage } from '../stacks/outage';
-import { readStack, viewServices } from '../stacks/view';
+import { placeDuringOutage } from './outage';
+import { unpinServices, pinServicesWithData } from './pins';
 import type { ReleasePlan } from './plan';
 
 export async function readRunningStack(
@@ -68,7 +68,7 @@ export interface Rollback extends RollbackLimits, Pick<ReleasePlan, 'limits'> {
 export async function limitDowngrades(
   { specs, removed }: RollbackPlan,
   swarm: SwarmSnapshot,
-  access: Pick<Investigation, 'machineOf' | 'signal'>,
+  access: NodeAccess,
   unready: readonly string[] = [],
 ): Promise<Record<'staying' | 'downgraded', string[]>> {
   const failed = crashingServices(swarm, Date.now()).map(({ name }) => name);

@@ -3,31 +3,37 @@ import type { ApiService } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { HTTPS_STACK } from '../../core/https/sites';
 import { upCommand } from '../../core/swarm/data/agreement';
-import { type Inventory, serviceNamed } from '../../core/swarm/data/inventory';
+import type { Inventory } from '../../core/swarm/data/inventory';
+import { excludes } from '../../core/swarm/releases/change';
 import { databasesFirst } from '../../core/swarm/releases/databases-first';
+import { crashesBeside } from '../../core/swarm/releases/first-start';
+import { findNewDatabases } from '../../core/swarm/releases/set-up';
 import { isSameVersion } from '../../core/swarm/releases/undo';
-import { excludes, hasData } from '../../core/swarm/services/change';
 import { withTimeToStart } from '../../core/swarm/services/health-checks';
 import { type Convergence, judgeService, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { crashingServices } from '../../core/swarm/services/rollout/crash-loops';
-import { crashesBeside } from '../../core/swarm/services/rollout/first-start';
-import { findNewDatabases } from '../../core/swarm/services/rollout/set-up';
 import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
+import { serviceNamed } from '../../core/swarm/snapshot';
+import { hasData } from '../../core/swarm/specs';
 import { startSecondsOf } from '../access/limits';
-import { NoManager } from '../access/no-manager';
+import type { Investigation } from '../access/on-node';
 import { readSwarm, writeSpec } from '../access/services';
 import type { StepContext } from '../context';
 import { DataRefusal } from '../data/guard';
 import type { DataAccess } from '../data/reader';
+import { NoManager } from '../no-manager';
 import { CrashExcuses } from '../services/crash-excuses';
-import type { Investigation } from '../services/diagnose';
 import { HealthWatch } from '../services/health-watch';
-import type { SetUpWatch } from '../services/set-up';
 import { overwriteStoppedPreviousSpec } from '../services/stop-for-update';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
-import { explainFailures } from '../stacks/failures';
-import { watchingJobs } from '../stacks/jobs';
-import { progressOfWave } from '../stacks/progress';
+import { Conversions } from './conversions';
+import { demandsOf, urlsToRecord } from './demands';
+import { explainFailures } from './failures';
+import { watchingJobs } from './jobs';
+import { asBefore, judgeTasks, type Verdict } from './judge';
+import type { Placed, ReleasePlan } from './plan';
+import { progressOfWave } from './progress';
+import { type Checked, ReleaseRefusal } from './refusals';
 import {
   applyServices,
   assertUnchanged,
@@ -36,12 +42,8 @@ import {
   pruneServices,
   removePredecessors,
   type Wave,
-} from '../stacks/services';
-import { Conversions } from './conversions';
-import { demandsOf, urlsToRecord } from './demands';
-import { asBefore, judgeTasks, type Verdict } from './judge';
-import type { Placed, ReleasePlan } from './plan';
-import { type Checked, ReleaseRefusal } from './refusals';
+} from './services';
+import type { SetUpWatch } from './set-up-watch';
 import { discardHalfSetUp, resumeSetUps } from './set-ups';
 import { SuccessorWatch } from './successor-watch';
 import { describeBusy, undoDeployment } from './undo';

@@ -2,19 +2,20 @@
 import { firstLineOf } from '../../core/errors';
 import { placeText } from '../../core/swarm/data/describe';
 import { describeHalfSetUp, writtenPlaces } from '../../core/swarm/data/half-set-up';
-import { type Inventory, serviceNamed } from '../../core/swarm/data/inventory';
+import type { Inventory } from '../../core/swarm/data/inventory';
 import { halfSetUpMarkers, isWithinPlace } from '../../core/swarm/data/places';
-import { nameOf } from '../../core/swarm/membership/nodes';
+import { nameOf } from '../../core/swarm/nodes';
+import { serviceNamed } from '../../core/swarm/snapshot';
 import { startSecondsOf } from '../access/limits';
 import { type Observation, waitUntil } from '../access/wait';
 import type { StepContext } from '../context';
+import { runOnFiles } from '../data/files';
 import { type DataAccess, NodeReader } from '../data/reader';
-import { type CutShort, SetUpWatch } from '../services/set-up';
-import { removeService } from '../stacks/services';
-import { readStack } from '../stacks/view';
-import { runOnFiles } from '../volumes/files';
+import { readStack } from '../services/view';
 import type { ReleasePlan } from './plan';
 import type { Checked } from './refusals';
+import { removeService } from './services';
+import { type CutShort, SetUpWatch } from './set-up-watch';
 
 /** Takes up the set-ups of an earlier run, and waits for those whose tasks the release would replace. */
 export async function resumeSetUps(

@@ -8,21 +8,21 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import type { ApiNode, ApiService, ApiTask } from '../../core/docker/types';
 import { causeInContainer } from '../../core/swarm/causes/container';
-import { isReady, nameOf } from '../../core/swarm/membership/nodes';
+import { isReady, nameOf } from '../../core/swarm/nodes';
+import { startingSuccessors } from '../../core/swarm/releases/successors';
 import { canRollBackAtOnce } from '../../core/swarm/releases/undo';
 import {
   type Convergence,
   convergenceOf,
   type ServiceConvergence,
 } from '../../core/swarm/services/rollout/convergence';
-import { startingSuccessors } from '../../core/swarm/services/rollout/successors';
 import type { ConnectedMachine } from '../access/access';
-import { NoManager } from '../access/no-manager';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
+import { NoManager } from '../no-manager';
 import { stoppedAsUnhealthy } from '../services/unhealthy';
-import { rollBack, type Wave } from '../stacks/services';
-import { readStack } from '../stacks/view';
+import { readStack } from '../services/view';
+import { rollBack, type Wave } from './services';
 
 /** Pause between two searches for new tasks. */
 const SEARCH_MS = 1000;

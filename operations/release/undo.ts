@@ -12,17 +12,19 @@ import {
 } from '../../core/swarm/releases/undo';
 import { LEFT_RUNNING } from '../../core/swarm/releases/unfinished';
 import { isScheduled } from '../../core/swarm/schedules/marks';
+import { isJob } from '../../core/swarm/services/mode';
 import { judgeConvergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
-import { isJob } from '../../core/swarm/services/mode';
-import { stackOf } from '../../core/swarm/services/refusals';
 import { hasContainer, isComplete, isCurrent } from '../../core/swarm/services/tasks';
+import { stackOf } from '../../core/swarm/specs';
 import type { RunOnManager } from '../access/access';
 import { ignoreConflict, type StackView } from '../access/services';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
-import { overwriteStoppedPreviousSpec, stopIfTasksWouldOverlap } from '../services/stop-for-update';
 import type { ServerDemands } from '../services/server-watch';
+import { overwriteStoppedPreviousSpec, stopIfTasksWouldOverlap } from '../services/stop-for-update';
+import { readStack } from '../services/view';
+import { judgeTasks } from './judge';
 import {
   applyServices,
   createService,
@@ -32,9 +34,7 @@ import {
   retryUntilPortsAreFree,
   rollBack,
   type Wave,
-} from '../stacks/services';
-import { readStack } from '../stacks/view';
-import { judgeTasks } from './judge';
+} from './services';
 
 interface FailedRelease extends Pick<FailedDeployment, 'downgrades' | 'unproven' | 'busy'> {
   wave: Wave;

@@ -4,8 +4,8 @@ import { describePorts } from '../../core/hosts/published-ports';
 import { isAmong, neverAnswered, portId, tcpPortsOf } from '../../core/swarm/releases/unused-ports';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
-import { serversOf, tryServers } from '../health/network/servers';
-import { readStack } from '../stacks/view';
+import { serversOf, tryServers } from '../services/servers';
+import { readStack } from '../services/view';
 import { answeredPortsOf } from './judge';
 import type { Passed, ReleasePlan } from './plan';
 

@@ -2,11 +2,11 @@
 import { type ApiService } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { explainPullFailure, isBuiltOnNodes, NO_REGISTRY } from '../../core/registries';
-import { imageOf } from '../../core/swarm/releases/undo';
-import { jobStateOf } from '../../core/swarm/schedules/marks';
+import { jobStateOf, tasksOfLastRun } from '../../core/swarm/schedules/marks';
 import { failedPullOf } from '../../core/swarm/services/rollout/failure-signs';
-import { tasksOfLastRun } from '../health/workloads/jobs';
-import { diagnose, type Investigation } from '../services/diagnose';
+import { imageOf } from '../../core/swarm/specs';
+import type { Investigation } from '../access/on-node';
+import { diagnose } from '../services/diagnose';
 
 /**
  * Returns the message, with a cause and a fix if a node couldn't get the image. For other failures, the job's log has

@@ -2,7 +2,7 @@
 import { type ApiService } from '../../core/docker/types';
 import { isConnectionFailure } from '../../core/errors';
 import { jobStateOf } from '../../core/swarm/schedules/marks';
-import { forceUpdateOf } from '../../core/swarm/services/rebalance';
+import { forceUpdateOf } from '../../core/swarm/specs';
 import { type RunOnManager } from '../access/access';
 import { type Observation, pollUntilDone, waitUntil } from '../access/wait';
 import { type StepContext } from '../context';

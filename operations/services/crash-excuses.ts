@@ -1,12 +1,12 @@
 /** Excuses the crashes of services that wait for another service to start, over all waves of a deployment. */
 import type { ApiTask } from '../../core/docker/types';
 import { wasKilled } from '../../core/swarm/causes/container';
+import { readinessOf } from '../../core/swarm/releases/first-start';
 import { listensForOthers, type SiteRoute } from '../../core/swarm/releases/servers';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { readinessOf } from '../../core/swarm/services/rollout/first-start';
 import { groupTasks, hasContainer, isEnded, isFailed, isWanted, lastOf } from '../../core/swarm/services/tasks';
-import { serversOf, tryServers } from '../health/network/servers';
-import type { Investigation } from './diagnose';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
+import type { Investigation } from '../access/on-node';
+import { serversOf, tryServers } from './servers';
 
 export interface ExcuseTerms {
   /** Names of the services whose crashes may be excused: those at their first start, and those that stay as they are. */

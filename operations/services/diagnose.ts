@@ -1,37 +1,27 @@
 /** Looks for the reason why a service fails: in its task's container, on its node, in the registry and in the swarm. */
 import { inspectCommand } from '../../core/command-line';
 import { ApiError } from '../../core/docker/engine-api';
-import { type ApiContainer, type ApiNode, type ApiTask } from '../../core/docker/types';
+import type { ApiContainer, ApiTask } from '../../core/docker/types';
 import { freeSpaceText, isNearlyFull } from '../../core/hosts/usage';
-import { logExcerpt } from '../../core/text/log-excerpt';
-import { printable } from '../../core/text/printable';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
 import { quote } from '../../core/ssh/shell';
+import { type Cause } from '../../core/swarm/cause';
 import { fullNetwork } from '../../core/swarm/causes/addresses';
-import { type Cause } from '../../core/swarm/causes/cause';
 import { causeInContainer } from '../../core/swarm/causes/container';
 import { fullDisk } from '../../core/swarm/causes/node';
 import { fixForErrors } from '../../core/swarm/causes/task';
-import { isReady, nameOf } from '../../core/swarm/membership/nodes';
+import { isReady, nameOf } from '../../core/swarm/nodes';
 import { type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { type FailedPull } from '../../core/swarm/services/rollout/failure-signs';
 import { hasContainer, isEnded } from '../../core/swarm/services/tasks';
+import { logExcerpt } from '../../core/text/log-excerpt';
+import { printable } from '../../core/text/printable';
 import { within } from '../../core/time-limit';
 import { type ConnectedMachine, type RunOnManager } from '../access/access';
-import { askRegistry, type Logins } from '../access/registry-logins';
+import type { Investigation } from '../access/on-node';
+import { askRegistry } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
-import { readUsage } from '../health/usage';
-
-/** The ways to the evidence. */
-export interface Investigation {
-  /** For commands in fixes. */
-  environment: string;
-  onManager: RunOnManager;
-  /** Connects to a node. @returns undefined if the environment has no login for it */
-  machineOf: (node: ApiNode) => Promise<ConnectedMachine | undefined>;
-  logins: Logins;
-  signal: AbortSignal;
-}
+import { readUsage } from './usage';
 
 export type FailingService = Pick<
   ServiceConvergence,

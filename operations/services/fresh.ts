@@ -1,4 +1,4 @@
-/** Starts and removes fresh containers (core/swarm/services/fresh.ts). */
+/** Starts and removes fresh containers (core/swarm/exec/fresh.ts). */
 import { randomBytes } from 'node:crypto';
 import { ApiError, type EngineApi, isNotFound } from '../../core/docker/engine-api';
 import { type ApiNode, type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
@@ -13,8 +13,8 @@ import {
   isStale,
   nodeShell,
   type WaitingShell,
-} from '../../core/swarm/services/fresh';
-import { graceSecondsOf } from '../../core/swarm/services/slow-stop';
+} from '../../core/swarm/exec/fresh';
+import { graceSecondsOf } from '../../core/swarm/releases/slow-stop';
 import { isWanted, reasonOf } from '../../core/swarm/services/tasks';
 import { type ConnectedMachine, type RunOnManager } from '../access/access';
 import { authenticationFor, type Logins, loginsFor } from '../access/registry-logins';

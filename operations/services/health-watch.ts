@@ -2,11 +2,10 @@
 import type { Healthcheck } from '../../core/docker/machine-types';
 import type { ApiContainer, ApiNode, ApiTask } from '../../core/docker/types';
 import { failingHealthCheck } from '../../core/swarm/causes/container';
+import { describeWait } from '../../core/swarm/releases/first-start';
 import { hasTimeToStart, startTimesOf } from '../../core/swarm/services/health-checks';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
-import { describeWait } from '../../core/swarm/services/rollout/first-start';
-import { onNode } from '../health/network/routes';
-import type { Investigation } from './diagnose';
+import { type Investigation, onNode } from '../access/on-node';
 
 /** Pause between two reads of a container. */
 const READ_MS = 2000;

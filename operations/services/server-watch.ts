@@ -1,15 +1,15 @@
 /** Tries the ports and sites of services while their new tasks are watched for crashes, so that it takes no extra time. */
-import type { Cause } from '../../core/swarm/causes/cause';
+import type { Cause } from '../../core/swarm/cause';
 import { isServer, serverFault, type SiteRoute } from '../../core/swarm/releases/servers';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
 import {
   type Convergence,
   convergenceOf,
   type ServiceConvergence,
 } from '../../core/swarm/services/rollout/convergence';
 import type { Outcome } from '../../core/swarm/services/rollout/progress';
-import { type Server, serversOf, type TriedServer, tryServers } from '../health/network/servers';
-import type { Investigation } from './diagnose';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
+import type { NodeAccess } from '../access/on-node';
+import { type Server, serversOf, type TriedServer, tryServers } from './servers';
 
 /** What the servers have to do. */
 export interface ServerDemands {
@@ -37,7 +37,7 @@ export class ServerWatch {
 
   constructor(
     private readonly demands: ServerDemands,
-    private readonly access: Pick<Investigation, 'machineOf' | 'signal'>,
+    private readonly access: NodeAccess,
   ) {}
 
   /** The last try of each task that runs. */

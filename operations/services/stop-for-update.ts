@@ -1,13 +1,13 @@
-/** Keeps the new tasks of a service from starting until its old ones have ended; see core/swarm/services/slow-stop.ts. */
+/** Keeps the new tasks of a service from starting until its old ones have ended; see core/swarm/releases/slow-stop.ts. */
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
-import { stoppedForUpdate, isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import {
   graceSecondsOf,
   isSlowToStop,
   mustStopBeforeUpdate,
   replacesTasks,
   servicesToStopForDrain,
-} from '../../core/swarm/services/slow-stop';
+} from '../../core/swarm/releases/slow-stop';
+import { stoppedForUpdate, isStoppedForUpdate, withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import type { RunOnManager } from '../access/access';
 import { changeService, readSwarm, writeSpec } from '../access/services';
 import type { StepContext } from '../context';

@@ -1,7 +1,7 @@
 import { type ApiFilter, type ApiTask, type ServiceSpec } from '../../core/docker/types';
+import { DEFAULT_GRACE_SECONDS, graceSecondsOf, LONGEST_SAFE_GRACE_SECONDS } from '../../core/swarm/releases/slow-stop';
 import { isScheduled, suspended, withRunStopped } from '../../core/swarm/schedules/marks';
 import { isGlobal, isJob } from '../../core/swarm/services/mode';
-import { DEFAULT_GRACE_SECONDS, graceSecondsOf, LONGEST_SAFE_GRACE_SECONDS } from '../../core/swarm/services/slow-stop';
 import { unfinished } from '../../core/swarm/services/tasks';
 import { type RunOnManager } from '../access/access';
 import { changeService } from '../access/services';

@@ -5,7 +5,8 @@
 import { type ApiTask } from '../../core/docker/types';
 import { failingHealthCheck } from '../../core/swarm/causes/container';
 import { hasContainer, hasHealthCheck, isComplete } from '../../core/swarm/services/tasks';
-import { containerOf, type Investigation } from './diagnose';
+import type { Investigation } from '../access/on-node';
+import { containerOf } from './diagnose';
 
 /**
  * Returns the tasks, with the state `failed` for each that was stopped as unhealthy.

@@ -2,6 +2,7 @@
 import type { ApiTask } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
+import type { ReplicaVerdict } from '../../core/swarm/services/replicas';
 import {
   convergenceOf,
   judgeConvergence,
@@ -10,20 +11,28 @@ import {
 } from '../../core/swarm/services/rollout/convergence';
 import { isCrash } from '../../core/swarm/services/rollout/crashes';
 import { Progress, type ProgressOptions } from '../../core/swarm/services/rollout/progress';
-import type { ReplicaVerdict, SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
 import { lastOf, reasonOf } from '../../core/swarm/services/tasks';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { RunOnManager } from '../access/access';
+import type { Investigation } from '../access/on-node';
 import { readSwarm } from '../access/services';
 import { pollUntilDone, waitUntil, type Observation } from '../access/wait';
 import type { StepContext } from '../context';
-import { readStack } from '../stacks/view';
-import { diagnose, type Investigation } from './diagnose';
 import type { CrashExcuses } from './crash-excuses';
+import { diagnose } from './diagnose';
 import type { HealthWatch } from './health-watch';
 import type { ServerWatch } from './server-watch';
-import type { SetUpWatch } from './set-up';
 import { markUnhealthy } from './unhealthy';
+import { readStack } from './view';
+
+/** Follows new databases, whose tasks run before they can be used. */
+export interface SetUps {
+  /** Names of the services that don't listen yet. */
+  readonly underWay: readonly string[];
+  check(swarm: SwarmSnapshot): Promise<void>;
+  judge(service: ServiceConvergence, mustListen: boolean): ServiceConvergence;
+}
 
 export interface ServicesToWaitFor extends ProgressOptions {
   /** Default: the services may belong to any stack. */
@@ -41,7 +50,7 @@ export interface ServicesToWaitFor extends ProgressOptions {
   /** Default: every crash counts. */
   excuses?: CrashExcuses;
   /** Default: no database is new. */
-  setUps?: SetUpWatch;
+  setUps?: SetUps;
   /** Default: health checks are left to swarm. */
   health?: HealthWatch;
   /** Gets the state of the services after each read. */

@@ -9,16 +9,16 @@ import {
   judgeRestored,
   fullyReplicatedServices as fullyReplicatedIn,
   servicesOnlyOn,
-  type SwarmSnapshot,
 } from '../../core/swarm/services/replicas';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type RunOnManager } from '../access/access';
 import { type Limits } from '../access/limits';
 import { changeNode, waitReady } from '../access/nodes';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
+import { pinForDrain, removeTemporaryPins, withDataOn, servicesNeedingPins } from '../data/temporary-pins';
 import { drainWithoutOverlap } from '../services/stop-for-update';
 import { waitForReplicas } from '../services/wait';
-import { pinForDrain, removeTemporaryPins, withDataOn, servicesNeedingPins } from '../volumes/temporary-pins';
 import { servicesToAwait } from './split-encryption';
 
 /** Returns true if a rolling update has drained the node and has not restored its availability yet. */

@@ -1,20 +1,20 @@
 /** Changes the engine of a machine; if it is a member of a swarm, without interrupting services. */
-import type { ApiInfo, ApiNode } from '../../core/docker/types';
 import { commandLine } from '../../core/command-line';
+import type { ApiInfo, ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import type { MachineEndpoint, ManagerEndpoint } from '../../core/swarm/endpoints';
-import { hostnameOf, isManager, nameOf } from '../../core/swarm/membership/nodes';
 import { nodesToPromote } from '../../core/swarm/membership/plan';
 import type { UpdateRank } from '../../core/swarm/membership/rolling-update';
+import { hostnameOf, isManager, nameOf } from '../../core/swarm/nodes';
 import type { Access, LiveManager, RunOnManager } from '../access/access';
 import type { Limits } from '../access/limits';
-import { isServerError, NoManager } from '../access/no-manager';
 import { waitReady, changeManagersAlone } from '../access/nodes';
 import { setRole } from '../access/roles';
 import { readUnlockKey, unlockIfLocked } from '../access/unlock';
 import type { StepContext } from '../context';
 import { guardNode, type AttemptedChange } from '../data/guard';
 import type { DataAccess } from '../data/reader';
+import { isServerError, NoManager } from '../no-manager';
 import type { ReleaseAccess } from '../release';
 import { restartServices } from '../release/restart';
 import { drain, restoreAvailability, isDrainedByProvider, fullyReplicatedServices } from './drain';

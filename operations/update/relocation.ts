@@ -4,9 +4,9 @@ import { StepError } from '../../core/errors';
 import { lastTasksAmong, servicesToJudge, startsOfDrain, waitsForRoom } from '../../core/swarm/membership/drain';
 import { type Obstacle, type Start } from '../../core/swarm/releases/starts';
 import { isJob } from '../../core/swarm/services/mode';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
 import { type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isEnded } from '../../core/swarm/services/tasks';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type Limits, type StackLimits, startSecondsOf } from '../access/limits';
 import { waitEmpty } from '../access/nodes';
 import { type Logins, loginsFor } from '../access/registry-logins';
@@ -15,9 +15,9 @@ import { type StepContext } from '../context';
 import { type AttemptedChange } from '../data/guard';
 import { type DataAccess } from '../data/reader';
 import { type ImageNeeds, provideImages } from '../images/provide';
+import { explainFailures } from '../release/failures';
 import { asBefore, type Baseline, judgeTasks, readBaseline } from '../release/judge';
 import { findObstacles, refuseObstacles } from '../release/refusals';
-import { explainFailures } from '../stacks/failures';
 
 /** Swarm keeps each service's login to itself, so its tasks may pull an image that we are denied. */
 const NEEDS_LOGIN = /denied|unauthorized|authentication required|no basic auth|forbidden/i;

@@ -3,9 +3,9 @@ import { type ApiNode } from '../../core/docker/types';
 import { managersOf } from '../../core/swarm/membership/plan';
 import { afterStep } from '../../core/swarm/membership/quorum';
 import { type ConnectedMachine, type RunOnManager } from '../access/access';
+import { applyDaemonFile } from '../access/daemon';
 import { waitReady } from '../access/nodes';
 import { type StepContext } from '../context';
-import { applyDaemonFile } from './daemon';
 
 /** The share of `readySeconds` after which such a node counts as stuck. */
 export const STUCK_AFTER = 1 / 3;

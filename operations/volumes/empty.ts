@@ -1,13 +1,13 @@
 /** Empties a volume that is in use, and starts its services afresh. */
 import type { ApiNode } from '../../core/docker/types';
 import { isUp, SERVICE_LABEL } from '../../core/swarm/data/unnamed';
-import { nodesToEmpty } from '../../core/swarm/volumes/emptying';
-import { type Handover, refusal, usersOf } from '../../core/swarm/volumes/handover';
-import { isLocal } from '../../core/swarm/volumes/local';
+import { nodesToEmpty } from '../../core/swarm/data/volumes/emptying';
+import { type Handover, refusal, usersOf } from '../../core/swarm/data/volumes/handover';
+import { isLocal } from '../../core/swarm/data/volumes/local';
+import { runOnFiles } from '../data/files';
 import { NodeReader } from '../data/reader';
 import { readRecords, storeRecord } from '../data/record';
 import { createSubfolders } from '../data/secure';
-import { runOnFiles } from './files';
 import { prepareUsers, secureUsers, startUsers, stopUsers } from './handover';
 import type { VolumeSwarm } from './swarm';
 

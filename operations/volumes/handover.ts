@@ -4,40 +4,40 @@
  */
 import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { markerOf } from '../../core/swarm/data/places';
-import { takesTasks } from '../../core/swarm/membership/nodes';
-import { nodesRunning, type Start } from '../../core/swarm/releases/starts';
-import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
-import { isScheduled, resumed } from '../../core/swarm/schedules/marks';
-import { startsNoTasks } from '../../core/swarm/services/stop-for-update';
-import { isGlobal } from '../../core/swarm/services/mode';
-import { stackOf } from '../../core/swarm/services/refusals';
-import type { SwarmSnapshot } from '../../core/swarm/services/replicas';
-import type { Handover } from '../../core/swarm/volumes/handover';
-import { nodesWithDataOf } from '../../core/swarm/volumes/location';
+import type { Handover } from '../../core/swarm/data/volumes/handover';
+import { nodesWithDataOf } from '../../core/swarm/data/volumes/location';
 import {
   liveLabel,
   pinOf,
   replicasBeforeStop,
   withPlacement,
   withReplicasBeforeStop,
-} from '../../core/swarm/volumes/marks';
+} from '../../core/swarm/data/volumes/marks';
+import { takesTasks } from '../../core/swarm/nodes';
+import { nodesRunning, type Start } from '../../core/swarm/releases/starts';
+import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import { isScheduled, resumed } from '../../core/swarm/schedules/marks';
+import { isGlobal } from '../../core/swarm/services/mode';
+import { startsNoTasks } from '../../core/swarm/services/stop-for-update';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
+import { stackOf } from '../../core/swarm/specs';
 import { startSecondsOf } from '../access/limits';
 import { changeService } from '../access/services';
+import { runOnFiles } from '../data/files';
 import { guardServices } from '../data/guard';
+import { labelNodes } from '../data/labels';
 import { NodeReader } from '../data/reader';
 import { readRecords, recordData } from '../data/record';
-import { NOWHERE, stopped, stopServices } from '../services/stop';
-import { changeUnfinishedDeployment } from '../stacks/unfinished';
-import { Relocation } from '../update/relocation';
-import { runOnFiles } from './files';
 import {
   pinTemporarily,
   pinLabelsOf,
   removeTemporaryPins,
   type Selection,
   servicesNeedingPins,
-} from './temporary-pins';
-import { labelNodes } from './labels';
+} from '../data/temporary-pins';
+import { changeUnfinishedDeployment } from '../release/unfinished';
+import { NOWHERE, stopped, stopServices } from '../services/stop';
+import { Relocation } from '../update/relocation';
 import type { VolumeSwarm } from './swarm';
 
 /** Brings the images to the nodes on which the services will start. @throws ReleaseRefusal if a running one couldn't */

@@ -4,15 +4,15 @@ import { messageOf } from '../../core/errors';
 import { isWithin } from '../../core/swarm/data/paths';
 import { boundFolder } from '../../core/swarm/data/places';
 import { isUnnamed } from '../../core/swarm/data/unnamed';
-import { compareNames } from '../../core/swarm/membership/nodes';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { isFolder, isLocal, mounts } from '../../core/swarm/volumes/local';
-import { liveNodes, nodesWithDataOf, statefulServices } from '../../core/swarm/volumes/location';
-import { disposableOf, pinOf } from '../../core/swarm/volumes/marks';
+import { isFolder, isLocal, mounts } from '../../core/swarm/data/volumes/local';
+import { liveNodes, nodesWithDataOf, statefulServices } from '../../core/swarm/data/volumes/location';
+import { disposableOf, pinOf } from '../../core/swarm/data/volumes/marks';
+import { compareNames } from '../../core/swarm/nodes';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { backupFor, liveBackupsOf } from '../backup/live-copies';
 import { restorationsOf } from '../backup/snapshots';
 import { formatTime, type Snapshot } from '../backup/volume';
-import { keptFolders, sizesOf } from './files';
+import { keptFolders, sizesOf } from '../data/files';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 /** A volume on one node, or a folder that pins a service. */

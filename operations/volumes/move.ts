@@ -2,18 +2,18 @@
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { contentOf } from '../../core/swarm/data/places';
-import { nameOf } from '../../core/swarm/membership/nodes';
+import { removeCommand } from '../../core/swarm/data/volumes/advice';
+import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../core/swarm/data/volumes/handover';
+import { isLocal } from '../../core/swarm/data/volumes/local';
+import { liveNodes } from '../../core/swarm/data/volumes/location';
+import { nameOf } from '../../core/swarm/nodes';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
+import { sizeText } from '../../core/text/sizes';
 import { nearest } from '../../core/text/suggest';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { removeCommand } from '../../core/swarm/volumes/advice';
-import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../core/swarm/volumes/handover';
-import { isLocal } from '../../core/swarm/volumes/local';
-import { liveNodes } from '../../core/swarm/volumes/location';
 import { type ConnectedMachine } from '../access/access';
+import { copyFolder, runOnFiles, sizesOf } from '../data/files';
 import { NodeReader } from '../data/reader';
 import { type Relocation } from '../update/relocation';
-import { copyFolder, runOnFiles, sizesOf } from './files';
-import { sizeText } from '../../core/text/sizes';
 import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 

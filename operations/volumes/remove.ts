@@ -1,14 +1,14 @@
 /** Removes an unused volume, or the previous contents that restores and moves have kept. */
 import { type ApiNode } from '../../core/docker/types';
 import { halfSetUpMarkers } from '../../core/swarm/data/places';
+import { refusal } from '../../core/swarm/data/volumes/handover';
+import { isLocal } from '../../core/swarm/data/volumes/local';
+import { isLabelOfVolume } from '../../core/swarm/data/volumes/marks';
+import { assertSettled, assertUnused, isEndedTask } from '../../core/swarm/data/volumes/removal';
 import { nearest } from '../../core/text/suggest';
-import { refusal } from '../../core/swarm/volumes/handover';
-import { isLocal } from '../../core/swarm/volumes/local';
-import { isLabelOfVolume } from '../../core/swarm/volumes/marks';
-import { assertSettled, assertUnused, isEndedTask } from '../../core/swarm/volumes/removal';
 import { changeNode } from '../access/nodes';
-import { endHandovers } from '../stacks/data-images';
-import { inspectPaths, keptFolders, runOnFiles } from './files';
+import { inspectPaths, keptFolders, runOnFiles } from '../data/files';
+import { endHandovers } from '../release/data-images';
 import { type NodeVolumes, type VolumeSwarm } from './swarm';
 
 export interface RemovalRequest {

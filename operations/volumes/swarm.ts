@@ -2,8 +2,8 @@
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf, withFix } from '../../core/errors';
 import { type ManagerEndpoint, type NodeEndpoint } from '../../core/swarm/endpoints';
-import { isAt, isReady, nameOf } from '../../core/swarm/membership/nodes';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
+import { isAt, isReady, nameOf } from '../../core/swarm/nodes';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type Access, type ConnectedMachine, type RunOnManager } from '../access/access';
 import type { StackLimits } from '../access/limits';
 import { type Logins } from '../access/registry-logins';

@@ -1,7 +1,7 @@
 import { type Unknown } from '../../core/state/values';
+import { type VolumePolicies } from '../../core/swarm/data/volumes/local';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { allowsKeepalive } from '../../core/swarm/services/keepalive';
-import { type VolumePolicies } from '../../core/swarm/volumes/local';
 import { type MemberHost } from '../resources/host/member';
 
 /** The inputs of Preflight that other resources need. */

@@ -1,8 +1,8 @@
+import { type ServicePort } from '../../core/hosts/published-ports';
+import { type StackOutline } from '../../core/swarm/data/volumes/outline';
 import { type SwarmTarget } from '../../operations/access/access';
 import { type StackLimits } from '../../operations/access/limits';
 import { type Logins } from '../../operations/access/registry-logins';
-import { type ServicePort } from '../../core/hosts/published-ports';
-import { type StackOutline } from '../../core/swarm/volumes/outline';
 
 /** Outlines by stack name; null if only the name of a stack is known. */
 type Outlines = Readonly<Record<string, StackOutline | null>>;

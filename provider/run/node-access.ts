@@ -2,7 +2,7 @@
 import { type ApiNode } from '../../core/docker/types';
 import { environmentOf } from '../../core/state/urn';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
-import { addressOf, isAt } from '../../core/swarm/membership/nodes';
+import { addressOf, isAt } from '../../core/swarm/nodes';
 import { type Access, type ConnectedMachine, type SwarmTarget } from '../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
 import { type DataAccess } from '../../operations/data/reader';

@@ -2,7 +2,7 @@
  * What the resources of one run share, as Pulumi gives each resource only its own properties. Only `provider.ts` has the
  * whole run. Resources and functions name the parts that they need with {@link RunParts}.
  */
-import { type RestoredBackup } from '../../core/swarm/restore/restored';
+import { type RestoredBackup } from '../../core/swarm/data/restore/restored';
 import { Access } from '../../operations/access/access';
 import { DownNodes } from '../../operations/access/down-nodes';
 import { Failures } from '../../operations/failures';

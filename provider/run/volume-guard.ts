@@ -4,11 +4,11 @@ import { commandLine } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { environmentOf } from '../../core/state/urn';
-import { isReady } from '../../core/swarm/membership/nodes';
-import { type SwarmSnapshot } from '../../core/swarm/services/replicas';
-import { folderMove, moveCommand, policyLine, restoreCommand } from '../../core/swarm/volumes/advice';
-import { isFolder, policyOf, type VolumePolicies, volumesText } from '../../core/swarm/volumes/local';
-import { nodesText, servicesWithDataOnlyOn, type StatefulService } from '../../core/swarm/volumes/location';
+import { folderMove, moveCommand, policyLine, restoreCommand } from '../../core/swarm/data/volumes/advice';
+import { isFolder, policyOf, type VolumePolicies, volumesText } from '../../core/swarm/data/volumes/local';
+import { nodesText, servicesWithDataOnlyOn, type StatefulService } from '../../core/swarm/data/volumes/location';
+import { isReady } from '../../core/swarm/nodes';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type OperationContext } from '../protocol/resource';
 import { allowsVolumeLoss } from './outages/override';
 

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import * as path from 'node:path';
 import { page } from '../../../core/command-line';
-import { checkAddress } from '../../../core/swarm/rules';
+import { checkAddress } from '../../../core/swarm/membership/rules';
 import { yamlText } from '../../../core/swarm/takeover/harm';
 import type { NewFile } from '../new-files';
 import { PROGRAMS } from '../pulumi/program';

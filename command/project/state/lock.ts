@@ -2,7 +2,7 @@
 import { subcommandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { describeTime } from '../../../core/swarm/lock';
-import { formatAge } from '../../../operations/health/backups';
+import { formatAge } from '../../../operations/backup/snapshots';
 import type { NamedEnvironment } from '../../target';
 
 /** As in Pulumi's lock files. */

@@ -2,7 +2,7 @@
 import { chosenOptions } from '../../docker/network-options';
 import type { ApiMount, ApiNetwork, ApiSwarmFile } from '../../docker/types';
 import { withoutEncryption } from '../../swarm/encryption';
-import { stackOf } from '../../swarm/services/refusals';
+import { stackOf } from '../../swarm/specs';
 import { ownLabels, withoutHash } from '../objects';
 import { keyFor, Names, withoutStack } from './names';
 import { pruned } from './text';

@@ -1,7 +1,7 @@
 /** Converts the spec of a service to its entry in a compose file: the opposite of swarm-spec/service.ts. */
 import type { ApiMount, ApiPort, ApiResources, ContainerSpec, ServiceSpec, TaskSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
-import { fingerprintService } from '../../swarm/services/fingerprint';
+import { fingerprintService } from '../../swarm/releases/fingerprint';
 import { isJob } from '../../swarm/services/mode';
 import { hasName, isImageReference, normalImage } from '../image';
 import { ownLabels } from '../objects';

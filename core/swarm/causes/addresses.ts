@@ -1,9 +1,9 @@
 /** Finds the network that has no address left for a task. */
 import type { ApiNetwork, ApiService } from '../../docker/types';
 import { parseNetwork } from '../../ip-addresses';
-import type { SwarmSnapshot } from '../services/replicas';
+import type { Cause } from '../cause';
 import { isEnded } from '../services/tasks';
-import type { Cause } from './cause';
+import type { SwarmSnapshot } from '../snapshot';
 
 /** The network's own address, its gateway and its broadcast address. */
 const RESERVED_ADDRESSES = 3;

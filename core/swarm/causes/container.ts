@@ -3,8 +3,8 @@ import { namesHost } from '../../compose/hostnames';
 import type { ApiContainer, ApiTask } from '../../docker/types';
 import { printable } from '../../text/printable';
 import { sizeText } from '../../text/sizes';
+import type { Cause } from '../cause';
 import { aliasesOf, hasHealthCheck } from '../services/tasks';
-import type { Cause } from './cause';
 
 /** 128 + SIGKILL. */
 const KILLED = 137;

@@ -1,7 +1,7 @@
 /** Explains what is wrong with a node: its disk, a stopped engine, or the error that keeps its engine out of the swarm. */
 import { page } from '../../command-line';
 import { type Disk, freeSpaceText } from '../../hosts/usage';
-import type { Cause } from './cause';
+import type { Cause } from '../cause';
 
 export const STOPPED_DOCKER: Cause = {
   cause: 'the machine runs, but Docker is stopped',

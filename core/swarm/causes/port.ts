@@ -1,6 +1,6 @@
 /** Explains why a published port doesn't take connections on a node. */
 import { subcommandLine } from '../../command-line';
-import type { Cause } from './cause';
+import type { Cause } from '../cause';
 import { type Listener, OVERLAY_FIX } from './route';
 
 /**

@@ -1,6 +1,6 @@
 /** Explains why a proxy doesn't reach a service. */
 import { page } from '../../command-line';
-import type { Cause } from './cause';
+import type { Cause } from '../cause';
 
 /**
  * What became of a request. `silent`: it got no connection. `hangs`: it got a connection, but no answer. `tls`: the server

@@ -1,8 +1,6 @@
 /** Plans how a service that has files in unnamed volumes gets mounts for them, before its tasks are replaced. */
 import type { ApiMount, ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { isStoppedForUpdate } from '../services/stop-for-update';
-import { keptMounts } from '../volumes/kept-mounts';
-import { mountsIn } from '../volumes/local';
 import { ownVolume, placeOfMount, unnamedPaths } from './image-volumes';
 import {
   homesOf,
@@ -15,6 +13,8 @@ import {
   workloadOf,
 } from './inventory';
 import { canTakeFiles, contentOf, isTemplate, mayHaveFiles, type Place } from './places';
+import { keptMounts } from './volumes/kept-mounts';
+import { mountsIn } from './volumes/local';
 
 /** Files that move from an unnamed volume to a mount, on one node. */
 export interface Carry {

@@ -1,17 +1,17 @@
 /** The causes and fixes in messages about a service's data. */
 import { page } from '../../command-line';
 import { dataVolumeKey } from '../../compose/mounted';
-import type { Cause } from '../causes/cause';
-import { nameOf } from '../membership/nodes';
-import { moveCommand, namingLine, restoreCommand, sourceLine, useCopyCommand } from '../volumes/advice';
-import { nodesNeeded, replicasOf } from '../volumes/choose-nodes';
-import { nodesText } from '../volumes/location';
+import type { Cause } from '../cause';
+import { nameOf } from '../nodes';
 import { isDatabaseAt, type Workload } from './image-volumes';
 import { type Inventory, mountedData, nodesOf } from './inventory';
 import type { LeftData, Loss } from './judge';
 import { type MissingData } from './missing';
 import { isMarkedOn, isTemplate, nameOfPlace, type Place } from './places';
 import type { DataEntry } from './record';
+import { moveCommand, namingLine, restoreCommand, sourceLine, useCopyCommand } from './volumes/advice';
+import { nodesNeeded, replicasOf } from './volumes/choose-nodes';
+import { nodesText } from './volumes/location';
 
 /** Returns a text such as `the volume shop_data` or `the folder /srv/data`. */
 export function placeText(place: Place): string {

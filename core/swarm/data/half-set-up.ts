@@ -1,13 +1,13 @@
 /** Finds the volumes and folders whose set-up was cut short, and says how to go on. */
 import { posix } from 'node:path';
-import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { subcommandLine } from '../../command-line';
+import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { quote } from '../../ssh/shell';
-import { nameOf } from '../membership/nodes';
-import { removeCommand } from '../volumes/advice';
+import { nameOf } from '../nodes';
 import { placeText } from './describe';
 import { type Inventory, mountedData, workloadOf } from './inventory';
 import { halfSetUpMarkers, isOutOfReach, type Marker, nameOfPlace, type Place } from './places';
+import { removeCommand } from './volumes/advice';
 
 export interface HalfSetUp {
   place: Place;

@@ -8,17 +8,16 @@ import { supportsSubpath } from '../../compose/newer-keys';
 import { STACK_LABEL } from '../../compose/objects';
 import type { ApiImage, ApiMount, ApiNode, ServiceSpec } from '../../docker/types';
 import { ownValue } from '../../records';
-import { isStaleJoin } from '../membership/nodes';
-import { imageOf } from '../releases/undo';
-import { withoutUpdateStop } from '../services/stop-for-update';
+import { isStaleJoin } from '../nodes';
 import { isAnyJob, isGlobal } from '../services/mode';
-import { stackOf } from '../services/refusals';
+import { withoutUpdateStop } from '../services/stop-for-update';
 import { commandOf } from '../services/tasks';
-import { replicasOf } from '../volumes/choose-nodes';
-import { keptMounts, withKeptMounts, withoutKeptMounts } from '../volumes/kept-mounts';
-import { mountsIn, policyOf, type VolumePolicies } from '../volumes/local';
+import { imageOf, stackOf } from '../specs';
 import { isDatabaseFolder, isOfSystem, isScratch, isWithin, runsClient, savesNothing } from './paths';
 import { type Disks, isSamePlace, isTemplate, mountAbove, nameOfPlace, type Place, placeIn, rootsOf } from './places';
+import { replicasOf } from './volumes/choose-nodes';
+import { keptMounts, withKeptMounts, withoutKeptMounts } from './volumes/kept-mounts';
+import { mountsIn, policyOf, type VolumePolicies } from './volumes/local';
 
 export interface ImageFacts {
   /** The paths of its `VOLUME`s. */

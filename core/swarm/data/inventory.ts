@@ -1,19 +1,19 @@
 /** Works out where the services of a stack have their data, from their containers, their images and the record. */
 import { normalPath } from '../../compose/mounted';
 import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
-import { nameOf } from '../membership/nodes';
-import { imageOf } from '../releases/undo';
-import { isStoppedForUpdate } from '../services/stop-for-update';
+import { nameOf } from '../nodes';
 import { isGlobal } from '../services/mode';
-import type { SwarmSnapshot } from '../services/replicas';
-import { mountsIn, policyOf, type VolumePolicies } from '../volumes/local';
-import { nodesWithDataOf } from '../volumes/location';
-import { pinOf } from '../volumes/marks';
+import { isStoppedForUpdate } from '../services/stop-for-update';
+import { serviceNamed, type SwarmSnapshot } from '../snapshot';
+import { imageOf } from '../specs';
 import { dataPaths, type ImageFacts, ownVolume, placeAt, unnamedPaths, useOf, type Workload } from './image-volumes';
 import { isOfSystem } from './paths';
 import { contentOf, type Disk, type Disks, isSamePlace, mayHaveFiles, mountAbove, type Place } from './places';
 import type { DataEntry, DataRecord } from './record';
 import { unnamedOn, type UnnamedVolume } from './unnamed';
+import { mountsIn, policyOf, type VolumePolicies } from './volumes/local';
+import { nodesWithDataOf } from './volumes/location';
+import { pinOf } from './volumes/marks';
 
 /** A stack as it runs, with what was read from its nodes. */
 export interface Inventory extends SwarmSnapshot {
@@ -32,10 +32,6 @@ export function workloadOf(spec: ServiceSpec, { images, disks, record }: Invento
     return record.entries.some(isThere) || [...disks.values()].some(hasFiles);
   };
   return { spec, image: images.get(imageOf(spec)), hasWritten };
-}
-
-export function serviceNamed(name: string, { services }: SwarmSnapshot): ApiService | undefined {
-  return services.find(({ Spec }) => Spec.Name === name);
 }
 
 export function nodesOf({ nodes }: Pick<DataEntry, 'nodes'>, snapshot: SwarmSnapshot): ApiNode[] {

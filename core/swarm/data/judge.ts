@@ -1,13 +1,11 @@
 /** Compares the data that a service has with what its next task would get. Every way to start a task asks this function. */
 import { repositoryOf } from '../../compose/image';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
-import { imageOf } from '../releases/undo';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob } from '../services/mode';
 import { canonical, commandOf } from '../services/tasks';
-import { isFolder, mountsIn } from '../volumes/local';
-import { dataVolumes, liveNodes } from '../volumes/location';
-import { ownConstraints } from '../volumes/marks';
+import { serviceNamed } from '../snapshot';
+import { imageOf } from '../specs';
 import { dataPaths, isDatabaseAt, placeAt, unnamedAbove, useOf, type Workload } from './image-volumes';
 import {
   dataOf,
@@ -16,13 +14,15 @@ import {
   isStillMounted,
   mountedData,
   nodesThatMayHave,
-  serviceNamed,
   workloadOf,
 } from './inventory';
 import { missingData, type MissingData } from './missing';
 import { areNested, isScratch, isWithin } from './paths';
 import { isSamePlace, mayHaveFiles, nameOfPlace, type Place } from './places';
 import type { DataEntry } from './record';
+import { isFolder, mountsIn } from './volumes/local';
+import { dataVolumes, liveNodes } from './volumes/location';
+import { ownConstraints } from './volumes/marks';
 
 /** Data that stays where it is, while the next task looks elsewhere. */
 export interface LeftData {

@@ -1,10 +1,9 @@
 /** Finds recorded data that is no longer on the disks. */
 import type { ApiNode } from '../../docker/types';
-import { nameOf } from '../membership/nodes';
-import { isStoppedForUpdate } from '../services/stop-for-update';
+import { nameOf } from '../nodes';
 import { isGlobal } from '../services/mode';
-import { replicasOf } from '../volumes/choose-nodes';
-import { pinOf } from '../volumes/marks';
+import { isStoppedForUpdate } from '../services/stop-for-update';
+import { serviceNamed } from '../snapshot';
 import { isDatabaseAt } from './image-volumes';
 import {
   homesOf,
@@ -13,11 +12,12 @@ import {
   nodesOf,
   recordedFor,
   recordedUnnamed,
-  serviceNamed,
   workloadOf,
 } from './inventory';
 import { contentOf, isMarkedOn, isTemplate, mayHaveFiles } from './places';
 import type { DataEntry } from './record';
+import { replicasOf } from './volumes/choose-nodes';
+import { pinOf } from './volumes/marks';
 
 /** Recorded data that isn't where the service would look for it. */
 export interface MissingData {

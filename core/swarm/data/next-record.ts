@@ -2,12 +2,12 @@
 import type { ApiService } from '../../docker/types';
 import { isAnyJob } from '../services/mode';
 import { isComplete } from '../services/tasks';
-import { pinOf } from '../volumes/marks';
 import { allowsStartWithout } from './agreement';
 import { dataOf, type Inventory, recordedFor } from './inventory';
 import { missingData, type MissingData } from './missing';
 import { contentOf, type Disks, isInspected, isMarkedOn, isSamePlace, rootsOf } from './places';
 import type { DataEntry } from './record';
+import { pinOf } from './volumes/marks';
 
 /**
  * Returns the entries to record for a service. Missing data stays in the record until it is back, or the user has agreed

@@ -1,12 +1,13 @@
 /** Finds the storage that is on a node's own disk, although a service's spec doesn't show that. */
 import type { ServiceSpec } from '../../docker/types';
-import { replicasOf } from '../volumes/choose-nodes';
-import { keptMounts, withoutKeptMounts } from '../volumes/kept-mounts';
-import { isLocal, nodeStorageOf, policyOf } from '../volumes/local';
-import { mayBeRescheduled } from '../volumes/location';
-import { homesOf, type Inventory, mountedData, recordedFor, serviceNamed } from './inventory';
+import { serviceNamed } from '../snapshot';
+import { homesOf, type Inventory, mountedData, recordedFor } from './inventory';
 import { isOfSystem, isWithin } from './paths';
 import { boundFolder, copiesOf, type Disks, isTemplate } from './places';
+import { replicasOf } from './volumes/choose-nodes';
+import { keptMounts, withoutKeptMounts } from './volumes/kept-mounts';
+import { isLocal, nodeStorageOf, policyOf } from './volumes/local';
+import { mayBeRescheduled } from './volumes/location';
 
 /** File systems that several machines mount, as `stat --file-system` names them. GlusterFS and sshfs are `fuse`. */
 const SHARED = /^(nfs|cifs|smb|fuse|ceph|gfs|ocfs|lustre|gpfs|fhgfs|v9fs|vboxsf|prl_fs|vmhgfs|afs|k-afs|autofs)/;

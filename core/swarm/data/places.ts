@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import { normalPath } from '../../compose/mounted';
 import type { ApiListedContainer, ApiMount, ApiVolume, ServiceSpec } from '../../docker/types';
-import { isLocal, mountsIn } from '../volumes/local';
 import { areNested, isWithin } from './paths';
+import { isLocal, mountsIn } from './volumes/local';
 
 export interface Place {
   /** `unnamed`: a volume that Docker has made for one container, and deletes with it. */

@@ -1,28 +1,17 @@
 /** Plans what a change of a stack means for its data: the mounts to add, the files to move, and the losses to refuse. */
 import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
-import { changeOf, updateFor } from '../services/change';
 import { matchesConstraints } from '../services/constraints';
-import { isAnyJob } from '../services/mode';
-import { type SwarmSnapshot } from '../services/replicas';
-import { replacesTasks } from '../services/slow-stop';
-import { replicasOf } from '../volumes/choose-nodes';
-import { keptMounts, withKeptMounts } from '../volumes/kept-mounts';
-import { mounts } from '../volumes/local';
-import { ownConstraints, withNodeStorage, withoutMarks } from '../volumes/marks';
+import { serviceNamed } from '../snapshot';
 import { type Carry, planCarries } from './carry';
 import { keepImageVolumes } from './image-volumes';
-import {
-  homesOf,
-  type Inventory,
-  mountedData,
-  nodesThatMayHave,
-  serviceNamed,
-  unnamedData,
-  workloadOf,
-} from './inventory';
+import { homesOf, type Inventory, mountedData, nodesThatMayHave, unnamedData, workloadOf } from './inventory';
 import { findLosses, type Loss, oncePerSource } from './judge';
 import { findNodeStorage } from './node-storage';
 import { contentOf } from './places';
+import { replicasOf } from './volumes/choose-nodes';
+import { keptMounts, withKeptMounts } from './volumes/kept-mounts';
+import { mounts } from './volumes/local';
+import { ownConstraints, withNodeStorage } from './volumes/marks';
 
 export interface StackChange {
   /** All services of the stack afterwards. */
@@ -84,20 +73,4 @@ export function mayLeaveItsData(spec: ServiceSpec, inventory: Inventory): boolea
   const [home, ...others] = (isUsed ? homesOf(running, inventory) : nodes).filter(hasFiles);
   if (!home || others.length > 0 || replicasOf(spec) > 1) return false;
   return nodes.some((node) => node !== home && matchesConstraints(node, ownConstraints(spec)));
-}
-
-/** True if a change to `spec` starts, replaces or removes a task of a service. */
-export function touchesTasks(
-  running: ApiService,
-  spec: ServiceSpec,
-  networkNames: Readonly<Record<string, string>>,
-  snapshot: SwarmSnapshot,
-): boolean {
-  const next = updateFor(running, withKeptMounts(spec, keptMounts(running.Spec)), networkNames);
-  const isUp = snapshot.tasks.some(({ ServiceID, Status }) => ServiceID === running.ID && Status.State === 'running');
-  if (!isUp)
-    return !isAnyJob(spec) || changeOf({ ...running, Spec: withoutMarks(running.Spec) }, spec, networkNames) !== 'keep';
-  return (
-    running.Spec.Mode.Replicated?.Replicas !== spec.Mode.Replicated?.Replicas || replacesTasks(running, next, snapshot)
-  );
 }

@@ -5,9 +5,9 @@
 import { randomUUID } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import type { ApiSwarmFile } from '../../docker/types';
-import { type HistoryConfig, unpack } from '../releases/history';
-import type { VolumePolicies } from '../volumes/local';
+import { type RecordConfig, unpack } from '../record-configs';
 import type { Place } from './places';
+import type { VolumePolicies } from './volumes/local';
 
 /** Label of a config with a record; its value is the version of the format. */
 export const DATA_LABEL = 'pulumi-swarm.data';
@@ -37,7 +37,7 @@ export interface DataRecord {
 }
 
 /** The config lacks the stack's label, so that it stays after a `docker stack rm`, like the volumes. */
-export function recordConfig(record: DataRecord): HistoryConfig {
+export function recordConfig(record: DataRecord): RecordConfig {
   return {
     name: `${DATA_LABEL}.${randomUUID().slice(0, 8)}`,
     data: gzipSync(JSON.stringify(record)),

@@ -1,15 +1,15 @@
 /** Finds the settings with which a service keeps its data through a reboot under docker compose, but not in a swarm. */
 import { repositoryOf, withDigest } from '../../compose/image';
 import { isBuiltOnNodes } from '../../registries';
-import type { Cause } from '../causes/cause';
-import { imageOf } from '../releases/undo';
-import { hasData } from '../services/change';
+import type { Cause } from '../cause';
 import { commandOf } from '../services/tasks';
-import { sourceLine } from '../volumes/advice';
+import { serviceNamed } from '../snapshot';
+import { hasData, imageOf } from '../specs';
 import { mountsKey, postgresFolder, unnamedAbove, useOf, type Workload } from './image-volumes';
-import { type Inventory, mountedData, serviceNamed } from './inventory';
+import { type Inventory, mountedData } from './inventory';
 import { isWithin, runsClient } from './paths';
 import { mountAbove } from './places';
+import { sourceLine } from './volumes/advice';
 
 /** Returns undefined unless PostgreSQL has its rows in the container itself. */
 export function describeUnmountedRows(workload: Workload, { record }: Inventory): Cause | undefined {

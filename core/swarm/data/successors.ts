@@ -4,13 +4,12 @@ import { dataVolumeKey } from '../../compose/mounted';
 import { STACK_LABEL } from '../../compose/objects';
 import { type ServiceSpec } from '../../docker/types';
 import { mapValues, ownValue } from '../../records';
-import { type SwarmSnapshot } from '../services/replicas';
-import { isFolder } from '../volumes/local';
-import { type MountOutline, type ServiceOutline, type StackOutline, type StackOutlines } from '../volumes/outline';
-import { serviceNamed } from './inventory';
+import { serviceNamed, type SwarmSnapshot } from '../snapshot';
 import { areNested, isScratch, isWithin } from './paths';
 import { type DataEntry } from './record';
 import type { DataRecord } from './record';
+import { isFolder } from './volumes/local';
+import { type MountOutline, type ServiceOutline, type StackOutline, type StackOutlines } from './volumes/outline';
 
 /**
  * Lets ../volumes/switches.ts compare data that is in no volume of a compose file. A removed service gets its recorded

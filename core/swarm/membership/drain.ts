@@ -1,15 +1,15 @@
 /** Foresees what becomes of the tasks of a node that is drained. */
 import type { ApiNode, ApiService } from '../../docker/types';
-import { fittingNodes } from '../outage';
+import { mayBeRescheduled, statefulServices } from '../data/volumes/location';
+import { ownConstraints } from '../data/volumes/marks';
+import { takesTasks } from '../nodes';
+import { fittingNodes } from '../releases/outage';
 import { nodesRunning, type Start } from '../releases/starts';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob } from '../services/mode';
-import type { SwarmSnapshot } from '../services/replicas';
 import { judgeConvergence } from '../services/rollout/convergence';
 import { isWanted } from '../services/tasks';
-import { mayBeRescheduled, statefulServices } from '../volumes/location';
-import { ownConstraints } from '../volumes/marks';
-import { takesTasks } from './nodes';
+import type { SwarmSnapshot } from '../snapshot';
 
 /** Lists the long-running services that have a task on one of these nodes. */
 function servicesOn(snapshot: SwarmSnapshot, nodeIds: readonly string[]): ApiService[] {

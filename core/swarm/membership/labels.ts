@@ -1,6 +1,6 @@
 import type { Problem } from '../../problem';
+import { isVolumeLabel } from '../data/volumes/marks';
 import { isMissingImageLabel } from '../missing-images';
-import { isVolumeLabel } from '../volumes/marks';
 
 /**
  * Label namespaces that are reserved for Docker.

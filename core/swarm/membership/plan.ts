@@ -1,6 +1,6 @@
 import type { ApiInfo, ApiNode } from '../../docker/types';
+import { isAt, isManager, isNamed, isReady, nameOf, isStaleJoin } from '../nodes';
 import { userLabels } from './labels';
-import { isAt, isManager, isNamed, isReady, nameOf, isStaleJoin } from './nodes';
 import { afterStep, hasQuorum, type ManagerMember, type ManagerStep } from './quorum';
 import {
   nameTaken,

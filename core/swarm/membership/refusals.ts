@@ -1,6 +1,6 @@
 /** Refusals of membership plans (plan.ts), with the fix for each. */
 import type { ApiNode } from '../../docker/types';
-import { addressOf, nameOf } from './nodes';
+import { addressOf, nameOf } from '../nodes';
 import type { MembershipStep, Refusal, WantedNode } from './steps';
 
 export function notInSwarm(nodeId: string): Refusal {

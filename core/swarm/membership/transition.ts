@@ -1,5 +1,5 @@
 import type { ApiNode } from '../../docker/types';
-import { isAt, isManager, nameOf } from './nodes';
+import { isAt, isManager, nameOf } from '../nodes';
 import { managersOf } from './plan';
 import { afterStep, apply, type ManagerMember, type ManagerStep } from './quorum';
 

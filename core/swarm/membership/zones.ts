@@ -1,5 +1,5 @@
 /** Assigns nodes to availability zones, and checks whether the swarm survives the loss of a zone. */
-import { compareNames } from './nodes';
+import { compareNames } from '../nodes';
 import { tolerates } from './quorum';
 
 /** A manager, and the zone of its machine. */

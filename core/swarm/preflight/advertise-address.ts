@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
-import { checkAddress } from '../rules';
 import { canonicalAddress } from '../../ip-addresses';
+import { checkAddress } from '../membership/rules';
 
 /** A machine's address with global scope, and its interface. */
 export interface InterfaceAddress {

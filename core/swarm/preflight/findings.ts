@@ -1,4 +1,5 @@
 /** Finds problems that keep a machine from being a swarm node, based on its inspected state. */
+import { ARCHITECTURES, dockerArchitecture } from '../../docker/architectures';
 import { controlGroupFindings, kernelFindings } from './kernel';
 import {
   hasDocker,
@@ -9,19 +10,6 @@ import {
   type Plans,
   type PreflightSettings,
 } from './machine';
-
-/** Docker's names of architectures, by the output of `uname -m`. Docker has packages for all of them. */
-const ARCHITECTURES: Record<string, string> = {
-  x86_64: 'amd64',
-  aarch64: 'arm64',
-  armv6l: 'arm',
-  armv7l: 'arm',
-  armv8l: 'arm',
-  i686: '386',
-  s390x: 's390x',
-  ppc64le: 'ppc64le',
-  riscv64: 'riscv64',
-};
 
 /** Disk space for the packages and a first image. Measured with docker.io 26.1 on Debian 13: 330 MB. */
 const NEEDED_DISK_MEGABYTES = 600;
@@ -48,11 +36,6 @@ export function machineFindings(
     ...unknownFindings(state, settings),
   ].map((finding) => ({ machine: name, ...finding }));
   return [...facts, ...kernelFindings(name, state, settings), ...controlGroupFindings(name, state)];
-}
-
-/** Returns the architecture in Docker's spelling, if Docker supports it; `unknown` if it is. */
-export function dockerArchitecture({ architecture = 'unknown' }: Pick<MachineState, 'architecture'>): string {
-  return ARCHITECTURES[architecture] ?? architecture;
 }
 
 /** Returns one warning for all facts that are needed, but whose probes have failed. */

@@ -1,6 +1,6 @@
 /** Finds problems that only show when machines are compared: clocks, addresses and architectures. */
+import { dockerArchitecture } from '../../docker/architectures';
 import { grouped } from '../../records';
-import { dockerArchitecture } from './findings';
 import { type Finding, type MachineRole, type MachineState } from './machine';
 
 /**

@@ -5,9 +5,9 @@
 import { randomUUID } from 'node:crypto';
 import { hasName } from '../../compose/image';
 import type { ApiSwarmFile, ServiceSpec } from '../../docker/types';
-import { storageOf } from '../services/change';
-import { currentRelease, historiesAmong, type HistoryConfig } from './history';
-import { imageOf } from './undo';
+import type { RecordConfig } from '../record-configs';
+import { imageOf, storageOf } from '../specs';
+import { currentRelease, historiesAmong } from './history';
 
 /** Label of the config in which a removed stack leaves its images to its successor; its value is the version of the format. */
 export const HANDOVER_LABEL = 'pulumi-swarm.data-images';
@@ -43,7 +43,7 @@ export function lastImageOn(storage: readonly string[], tag: string, known: read
   return known.find((one) => hasName(one.image, tag) && one.storage.some((place) => storage.includes(place)))?.image;
 }
 
-export function handoverConfig(images: readonly DataImage[]): HistoryConfig {
+export function handoverConfig(images: readonly DataImage[]): RecordConfig {
   return {
     name: `${HANDOVER_LABEL}.${randomUUID().slice(0, 8)}`,
     data: Buffer.from(JSON.stringify(images)),

@@ -1,9 +1,10 @@
 /** Orders a release that replaces a database and its client, if the compose file has no `depends_on` for them. */
 import type { ServiceSpec } from '../../docker/types';
 import { isDatabaseAt } from '../data/image-volumes';
-import { dataOf, type Inventory, serviceNamed, workloadOf } from '../data/inventory';
-import { namesHost } from '../restore/dependents';
+import { dataOf, type Inventory, workloadOf } from '../data/inventory';
+import { namesHost } from '../data/restore/dependents';
 import { isAnyJob } from '../services/mode';
+import { serviceNamed } from '../snapshot';
 
 /**
  * Splits a wave, so that its running databases are back before their clients start. Many clients exit without their

@@ -6,9 +6,9 @@ import type { ApiImage } from '../../docker/machine-types';
 import type { ServiceSpec } from '../../docker/types';
 import { isBuiltOnNodes } from '../../registries';
 import { factsOf, isDatabaseAt } from '../data/image-volumes';
-import { hasData } from '../services/change';
-import { mountsIn } from '../volumes/local';
-import { imageOf, sharesStorage } from './undo';
+import { mountsIn } from '../data/volumes/local';
+import { hasData, imageOf } from '../specs';
+import { sharesStorage } from './undo';
 
 /** Label of a built image, with the images that its Dockerfile takes from registries. Images up to 0.3.0 lack it. */
 export const BASES_LABEL = 'pulumi-swarm.bases';

@@ -4,14 +4,15 @@
  * can read configs can also inspect the services.
  */
 import { createHash, randomUUID } from 'node:crypto';
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
 import { STACK_LABEL, type SwarmObject } from '../../compose/objects';
 import type { ApiSwarmFile, ServiceSpec } from '../../docker/types';
 import { grouped } from '../../records';
 import type { Place } from '../data/places';
-import { type Fingerprint, fingerprintService, isSame } from '../services/fingerprint';
+import { withoutMarks } from '../data/volumes/marks';
+import { type RecordConfig, unpack } from '../record-configs';
 import { runningOnce } from '../services/jobs';
-import { withoutMarks } from '../volumes/marks';
+import { type Fingerprint, fingerprintService, isSame } from './fingerprint';
 
 /** The running release, and five to return to. */
 export const KEPT_RELEASES = 6;
@@ -84,14 +85,7 @@ export interface History {
   setUps?: SetUp[];
 }
 
-/** A config to create. */
-export interface HistoryConfig {
-  name: string;
-  data: Buffer;
-  labels: Record<string, string>;
-}
-
-export function releaseConfig(stack: string, release: Release): HistoryConfig {
+export function releaseConfig(stack: string, release: Release): RecordConfig {
   return {
     name: configName(stack, `release.${release.number}`),
     data: gzipSync(JSON.stringify(release)),
@@ -99,7 +93,7 @@ export function releaseConfig(stack: string, release: Release): HistoryConfig {
   };
 }
 
-export function rollbackConfig(stack: string, number: number): HistoryConfig {
+export function rollbackConfig(stack: string, number: number): RecordConfig {
   return {
     name: configName(stack, `rolled-back.${number}`),
     // Swarm refuses an empty config.
@@ -108,7 +102,7 @@ export function rollbackConfig(stack: string, number: number): HistoryConfig {
   };
 }
 
-export function begunConfig(stack: string): HistoryConfig {
+export function begunConfig(stack: string): RecordConfig {
   return {
     name: configName(stack, 'begun'),
     data: Buffer.from(stack),
@@ -116,7 +110,7 @@ export function begunConfig(stack: string): HistoryConfig {
   };
 }
 
-export function setUpsConfig(stack: string, setUps: readonly SetUp[]): HistoryConfig {
+export function setUpsConfig(stack: string, setUps: readonly SetUp[]): RecordConfig {
   return {
     name: configName(stack, `set-ups.${randomUUID().slice(0, 8)}`),
     data: gzipSync(JSON.stringify(setUps)),
@@ -174,11 +168,6 @@ export function historyOf(configs: readonly ApiSwarmFile[]): History {
 /** Returns undefined for another config, and for a release in a later format. */
 export function releaseIn(config: Pick<ApiSwarmFile, 'Spec'>): Release | undefined {
   return config.Spec.Labels?.[RELEASE_LABEL] === FORMAT ? (unpack(config) as Release) : undefined;
-}
-
-/** Reads a config that holds compressed JSON. */
-export function unpack({ Spec: { Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): unknown {
-  return JSON.parse(gunzipSync(Buffer.from(Data, 'base64')).toString());
 }
 
 /** Returns the release that should run now. */

@@ -6,14 +6,9 @@ import type { ApiMount, ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '.
 import { type Exposure, isOpenToAll, portName, runningPorts, type ServicePort } from '../../hosts/published-ports';
 import type { LabelledRoute } from '../../https/route-labels';
 import { ownVolume } from '../data/image-volumes';
-import { changeOf, hasData } from '../services/change';
-import { fingerprintService } from '../services/fingerprint';
-import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
-import { isJob } from '../services/mode';
-import { isDetached } from '../services/detach';
-import { keptMounts, withKeptMounts } from '../volumes/kept-mounts';
-import { localNames, mounts, mountsIn, nodeStorageOf, volumeMounts, volumesText } from '../volumes/local';
-import { dataVolumes } from '../volumes/location';
+import { keptMounts, withKeptMounts } from '../data/volumes/kept-mounts';
+import { localNames, mounts, mountsIn, nodeStorageOf, volumeMounts, volumesText } from '../data/volumes/local';
+import { dataVolumes } from '../data/volumes/location';
 import {
   disposableOf,
   placedLike,
@@ -21,11 +16,16 @@ import {
   withDisposable,
   withNodeStorage,
   withoutMarks,
-} from '../volumes/marks';
+} from '../data/volumes/marks';
+import { hasOwnLogging, withLogLimitOf } from '../services/log-limit';
+import { isJob } from '../services/mode';
+import { hasData, imageOf } from '../specs';
+import { changeOf } from './change';
+import { isDetached } from './detach';
 import { changesImageOnData, keepsImageNotice } from './downgrades';
+import { fingerprintService } from './fingerprint';
 import { currentRelease, filesOf, type History, type Release } from './history';
 import { urlOf } from './servers';
-import { imageOf } from './undo';
 
 /**
  * Returns the default target of a rollback: normally the release that the current release replaced. If a deployment has

@@ -4,10 +4,10 @@ import { portName, runningPorts } from '../../hosts/published-ports';
 import { withDeclaredPorts } from '../../https/interim';
 import { type LabelledRoute, targetOf } from '../../https/route-labels';
 import { grouped } from '../../records';
-import type { Cause } from '../causes/cause';
+import type { Cause } from '../cause';
 import { onOneAddress, unusedPort } from '../causes/port';
 import { brokenRoute, type ConnectionResult, type TaskSockets } from '../causes/route';
-import { compareNames } from '../membership/nodes';
+import { compareNames } from '../nodes';
 import { isAnyJob } from '../services/mode';
 import { isAmong } from './unused-ports';
 

@@ -1,21 +1,20 @@
 /** Finds the services of a release whose tasks can't start: no node has room for them, or a path that they mount. */
 import type { ApiMount, ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { listFirst } from '../../text/list-first';
-import type { Cause } from '../causes/cause';
+import type { Cause } from '../cause';
 import { MISSING_PATH_FIX, RESERVATION_FIX } from '../causes/task';
-import { serviceNamed } from '../data/inventory';
 import { isWithin } from '../data/paths';
 import { placeIn } from '../data/places';
-import { compareNames, isReady, nameOf, takesTasks } from '../membership/nodes';
-import { fittingNodes } from '../outage';
+import { loadIn, nodesNeeded, replicasOf } from '../data/volumes/choose-nodes';
+import { withoutKeptMounts } from '../data/volumes/kept-mounts';
+import { mountsIn, nodeStorageOf } from '../data/volumes/local';
+import { nodesText, nodesWithDataOf } from '../data/volumes/location';
+import { compareNames, isReady, nameOf, takesTasks } from '../nodes';
 import { isAnyJob, isGlobal } from '../services/mode';
-import type { SwarmSnapshot } from '../services/replicas';
-import { mustStopBeforeUpdate, stopsFirst } from '../services/slow-stop';
 import { isEnded } from '../services/tasks';
-import { loadIn, nodesNeeded, replicasOf } from '../volumes/choose-nodes';
-import { withoutKeptMounts } from '../volumes/kept-mounts';
-import { mountsIn, nodeStorageOf } from '../volumes/local';
-import { nodesText, nodesWithDataOf } from '../volumes/location';
+import { serviceNamed, type SwarmSnapshot } from '../snapshot';
+import { fittingNodes } from './outage';
+import { mustStopBeforeUpdate, stopsFirst } from './slow-stop';
 
 /** A service that is about to start tasks. */
 export interface Start {

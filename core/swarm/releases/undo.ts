@@ -1,13 +1,14 @@
 /** Decides which services go back after a failed deployment, so that the stack is left with one version. */
 import type { ApiService, ServiceSpec } from '../../docker/types';
-import { excludes, hasData, storageOf } from '../services/change';
-import { fingerprintService, isSame } from '../services/fingerprint';
+import { withoutMarks } from '../data/volumes/marks';
 import { isAnyJob, isJob } from '../services/mode';
-import type { SwarmSnapshot } from '../services/replicas';
-import { wouldReplaceWorkingTask } from '../services/rollout/successors';
-import { mustStopBeforeUpdate } from '../services/slow-stop';
 import { isStoppedForUpdate } from '../services/stop-for-update';
-import { withoutMarks } from '../volumes/marks';
+import type { SwarmSnapshot } from '../snapshot';
+import { hasData, storageOf } from '../specs';
+import { excludes } from './change';
+import { fingerprintService, isSame } from './fingerprint';
+import { mustStopBeforeUpdate } from './slow-stop';
+import { wouldReplaceWorkingTask } from './successors';
 
 /** What a deployment has done until it failed. */
 export interface FailedDeployment {
@@ -139,10 +140,6 @@ export function mustStopToReturn({ Spec, PreviousSpec = Spec }: ApiService): boo
 
 export function sharesStorage(one: ServiceSpec, other: ServiceSpec): boolean {
   return storageOf(one.TaskTemplate).some((place) => storageOf(other.TaskTemplate).includes(place));
-}
-
-export function imageOf({ TaskTemplate }: Pick<ServiceSpec, 'TaskTemplate'>): string {
-  return TaskTemplate.ContainerSpec?.Image ?? '';
 }
 
 /** True if the specs differ at most by a restart or a pin. */

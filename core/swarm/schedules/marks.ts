@@ -7,7 +7,8 @@
  * Between runs, it has a constraint that no node meets, so no other change can start it. Unlike scaling to 0, that
  * keeps the logs of the last runs.
  */
-import type { ApiTask, ServiceSpec } from '../../docker/types';
+import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
+import { forceUpdateOf } from '../specs';
 import { formatTimes, parseCron } from './cron';
 
 const SCHEDULE = 'pulumi-swarm.schedule';
@@ -163,4 +164,11 @@ function betweenRuns(spec: ServiceSpec): ServiceSpec {
   const { Placement } = spec.TaskTemplate;
   const Constraints = Placement?.Constraints?.map((one) => (one === DURING_RUN ? BETWEEN_RUNS : one));
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Placement: { ...Placement, Constraints } } };
+}
+
+export function tasksOfLastRun(service: ApiService, tasks: readonly ApiTask[]): ApiTask[] {
+  return tasks.filter(
+    (task) =>
+      task.ServiceID === service.ID && !isPlaceholder(task) && (task.Spec.ForceUpdate ?? 0) === forceUpdateOf(service),
+  );
 }

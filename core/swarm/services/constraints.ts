@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { ApiNode } from '../../docker/types';
 import { isInNetwork, parseCidr } from '../../ip-addresses';
-import { addressOf, hostnameOf } from '../membership/nodes';
+import { addressOf, hostnameOf } from '../nodes';
 
 /** A placement constraint: `node.labels.zone == a`. */
 export interface Constraint {

@@ -1,16 +1,9 @@
 /** Checks the replicas of services while one of their nodes is drained and activated again. */
-import type { ApiNode, ApiService, ApiTask } from '../../docker/types';
-import { isReady } from '../membership/nodes';
-import { judgeConvergence, type ServiceConvergence } from './rollout/convergence';
+import { isReady } from '../nodes';
+import type { SwarmSnapshot } from '../snapshot';
 import { isAnyJob } from './mode';
+import { judgeConvergence, type ServiceConvergence } from './rollout/convergence';
 import { isEnded } from './tasks';
-
-/** The state of a swarm at one time. */
-export interface SwarmSnapshot {
-  services: readonly ApiService[];
-  tasks: readonly ApiTask[];
-  nodes: readonly ApiNode[];
-}
 
 /** The result of a check; `missing` describes what to wait for. */
 export type ReplicaVerdict = { done: true } | { done: false; missing: string };

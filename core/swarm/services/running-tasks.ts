@@ -1,6 +1,6 @@
 /** Chooses the tasks that a user can enter. */
 import type { ApiNode, ApiTask } from '../../docker/types';
-import { compareNames, isReady, nameOf } from '../membership/nodes';
+import { compareNames, isReady, nameOf } from '../nodes';
 
 export interface RunningTask {
   container: string;

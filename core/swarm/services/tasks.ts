@@ -1,5 +1,5 @@
 import type { ApiNode, ApiService, ApiTask, TaskSpec } from '../../docker/types';
-import { isReady, nameOf } from '../membership/nodes';
+import { isReady, nameOf } from '../nodes';
 
 /**
  * States of a task: new, pending, assigned, accepted, preparing, ready, starting, running, then one of the final states
@@ -159,4 +159,9 @@ function normal(value: unknown): unknown {
     .filter(([, inner]) => inner !== undefined && inner !== '' && inner !== 0 && inner !== false)
     .sort(([one], [other]) => (one < other ? -1 : 1));
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+/** Returns a task's address in the ingress network. */
+export function meshAddressOf({ NetworksAttachments }: ApiTask): string | undefined {
+  return NetworksAttachments?.find(({ Network }) => Network.Spec?.Ingress)?.Addresses?.[0]?.replace(/\/.*/, '');
 }

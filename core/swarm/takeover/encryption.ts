@@ -1,7 +1,7 @@
 /** Keeps `encryptNetworks` from pausing the services of a swarm that is being taken over. */
 import type { ApiNetwork, ApiService } from '../../docker/types';
 import { StepError } from '../../errors';
-import { networksToReplace, servicesOn } from '../network-change';
+import { networksToReplace, servicesOn } from '../services/network-change';
 
 /**
  * @param stacks names of the stacks that the environment declares

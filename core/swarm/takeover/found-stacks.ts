@@ -12,13 +12,14 @@ import { overlap, parseNetwork } from '../../ip-addresses';
 import { grouped } from '../../records';
 import { cluster } from '../../settings/cluster';
 import { type ClusterSettings, firstOverlayNetworks } from '../cluster-settings';
+import { withoutMarks } from '../data/volumes/marks';
+import { refusalsOf } from '../releases/refusals';
 import { isScheduled, jobStateOf, withoutSchedule } from '../schedules/marks';
-import { judgeConvergence } from '../services/rollout/convergence';
 import { withoutKeepalive } from '../services/keepalive';
-import { hasContainer } from '../services/tasks';
 import { isJob } from '../services/mode';
-import { refusalsOf, stackOf } from '../services/refusals';
-import { withoutMarks } from '../volumes/marks';
+import { judgeConvergence } from '../services/rollout/convergence';
+import { hasContainer } from '../services/tasks';
+import { stackOf } from '../specs';
 import { differencesOf, type RunningSwarm } from './stacks';
 
 export interface FoundStack extends WrittenStack {

@@ -2,10 +2,10 @@
 import type { ApiNode, NodeSpec } from '../../docker/types';
 import { canonicalAddress } from '../../ip-addresses';
 import { targetLabels, userLabels, contentLabels, type OtherLabels } from '../membership/labels';
-import { addressOf, hostnameOf, isAt, nameOf } from '../membership/nodes';
+import { addressOf, hostnameOf, isAt, nameOf } from '../nodes';
 import { matchesConstraints } from '../services/constraints';
-import type { SwarmSnapshot } from '../services/replicas';
 import { isWanted } from '../services/tasks';
+import type { SwarmSnapshot } from '../snapshot';
 import { yamlText, type Harm } from './harm';
 
 /** The settings of a node. Without `availability`, it is unknown what becomes of its labels and availability. */

@@ -8,16 +8,17 @@ import { serviceSpecs } from '../../compose/swarm-spec';
 import { IMAGE_LABEL, type FileIds } from '../../compose/swarm-spec/service';
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
-import { isOwnConfig } from '../own-configs';
-import { changeOf } from '../services/change';
+import { withoutMarks } from '../data/volumes/marks';
+import { changeOf } from '../releases/change';
+import { fingerprintService } from '../releases/fingerprint';
+import type { SwarmContents } from '../releases/refusals';
 import { matchesConstraints } from '../services/constraints';
-import { fingerprintService } from '../services/fingerprint';
 import { isJob } from '../services/mode';
-import { stackOf, type SwarmContents } from '../services/refusals';
-import type { SwarmSnapshot } from '../services/replicas';
 import { isWanted } from '../services/tasks';
-import { withoutMarks } from '../volumes/marks';
+import type { SwarmSnapshot } from '../snapshot';
+import { stackOf } from '../specs';
 import type { Harm } from './harm';
+import { isOwnConfig } from './own-configs';
 
 export type RunningSwarm = SwarmContents & Pick<SwarmSnapshot, 'tasks'>;
 

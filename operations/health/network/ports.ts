@@ -1,5 +1,4 @@
 /** Reports who may reach the published ports of a running swarm, and the problems of these ports. */
-import { align } from '../../../core/text/columns';
 import { commandLine } from '../../../core/command-line';
 import { isBefore, type Release, releaseOf } from '../../../core/engine/release';
 import {
@@ -14,7 +13,8 @@ import {
 import { interimPorts } from '../../../core/https/interim';
 import { grouped } from '../../../core/records';
 import { NODE_IN_FIX } from '../../../core/swarm/causes/port';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { align } from '../../../core/text/columns';
 import { type Finding } from '../findings';
 import { type PortReach } from './reachability';
 

@@ -1,6 +1,6 @@
 /** Chooses the connections that show whether the published ports can be reached. */
 import { isIPv4 } from 'node:net';
-import type { ApiNode, ApiService, ApiTask } from '../../../core/docker/types';
+import type { ApiNode, ApiService } from '../../../core/docker/types';
 import {
   type Exposure,
   inRanges,
@@ -10,11 +10,12 @@ import {
   sourcesOf,
 } from '../../../core/hosts/published-ports';
 import type { PortTarget } from '../../../core/swarm/causes/port';
-import { compareNames, isReady, nameOf } from '../../../core/swarm/membership/nodes';
+import { compareNames, isReady, nameOf } from '../../../core/swarm/nodes';
 import { isAmong } from '../../../core/swarm/releases/unused-ports';
 import { isJob } from '../../../core/swarm/services/mode';
-import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { type RunningTask, runningTasks } from '../../../core/swarm/services/running-tasks';
+import { meshAddressOf } from '../../../core/swarm/services/tasks';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 
 /** Limits for one node, as each test connection starts a process there. */
 const MOST_PORTS = 50;
@@ -109,11 +110,6 @@ function portsOf(
       canBeTried: port.protocol === 'tcp' && sampled.includes(port.published ?? 0),
     };
   });
-}
-
-/** Returns a task's address in the ingress network. */
-export function meshAddressOf({ NetworksAttachments }: ApiTask): string | undefined {
-  return NetworksAttachments?.find(({ Network }) => Network.Spec?.Ingress)?.Addresses?.[0]?.replace(/\/.*/, '');
 }
 
 /** Gives each node another part of a long list. */

@@ -15,9 +15,9 @@ import {
   unusedPort,
 } from '../../../core/swarm/causes/port';
 import { type Listener } from '../../../core/swarm/causes/route';
-import { nameOf } from '../../../core/swarm/membership/nodes';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { type Investigation } from '../../services/diagnose';
+import { nameOf } from '../../../core/swarm/nodes';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { type Investigation, onNode } from '../../access/on-node';
 import countersScript from './port-counters.sh';
 import {
   outsideTarget,
@@ -30,7 +30,7 @@ import {
   taskTarget,
 } from './reachability-plan';
 import connectScript from './reachability.sh';
-import { onNode, ProbeFailure, socketsOf } from './routes';
+import { ProbeFailure, socketsOf } from './routes';
 
 /** A published port on one node. */
 export interface PortReach extends PortVerdict {

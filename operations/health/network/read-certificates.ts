@@ -9,7 +9,7 @@ import { hostFor, HTTPS_PORT, HTTPS_STACK, PROXY_SERVICE } from '../../../core/h
 import { forward, isConnectFailure, isProhibited } from '../../../core/ssh/link';
 import type { SshConnection } from '../../../core/ssh/session';
 import { type NodeEndpoint } from '../../../core/swarm/endpoints';
-import { nameOf } from '../../../core/swarm/membership/nodes';
+import { nameOf } from '../../../core/swarm/nodes';
 import { TimeLimitError, within } from '../../../core/time-limit';
 import { type SwarmAccess } from '../../access/access';
 import { type CertificateHealth, judgeCertificate, lastOrderError, type Served } from './certificates';

@@ -1,22 +1,21 @@
 /** Finds out whether each proxy gets an answer from each service behind a site. */
 import { commandLine } from '../../../core/command-line';
-import { type ApiNode, type ApiTask } from '../../../core/docker/types';
+import type { ApiTask } from '../../../core/docker/types';
 import { firstLineOf } from '../../../core/errors';
 import { type LabelledRoute, routesAmong, targetOf } from '../../../core/https/route-labels';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { grouped } from '../../../core/records';
 import { scriptCall } from '../../../core/ssh/script';
 import { ANSWER_SECONDS, brokenRoute, type ConnectionResult, type TaskSockets } from '../../../core/swarm/causes/route';
-import { compareNames, nameOf } from '../../../core/swarm/membership/nodes';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { compareNames, nameOf } from '../../../core/swarm/nodes';
 import { type RunningTask, runningTasks } from '../../../core/swarm/services/running-tasks';
-import { within } from '../../../core/time-limit';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { type ConnectedMachine } from '../../access/access';
-import { type Investigation } from '../../services/diagnose';
+import { NODE_SECONDS, type NodeAccess, onNode } from '../../access/on-node';
+import speaksTls from '../../services/speaks-tls.sh';
 import { listenersOf, networkOf } from '../../tunnel/container-port';
 import { type Finding } from '../findings';
 import routesScript from './routes.sh';
-import speaksTls from './speaks-tls.sh';
 
 /** The way from one proxy to one port of a service. */
 export interface RouteHealth {
@@ -30,11 +29,6 @@ export interface RouteHealth {
   fix?: string;
   mayBeStarting?: true;
 }
-
-type NodeAccess = Pick<Investigation, 'machineOf' | 'signal'>;
-
-/** Three tries of five seconds at most, and a login. */
-const NODE_SECONDS = 30;
 
 /** Maximum number of nodes to test for each service. Every connection takes three processes on the proxy's node. */
 const MOST_NODES = 10;
@@ -157,23 +151,6 @@ export async function socketsOf(
     const network = await networkOf(machine, container, signal);
     return network && { node: machine.name, listeners: await listenersOf(network, signal) };
   }).catch(() => undefined);
-}
-
-/** The program doesn't declare the node. */
-export class NoLogin extends Error {}
-
-/** Works on a node, within a time limit. */
-export function onNode<T>(
-  node: ApiNode,
-  access: NodeAccess,
-  work: (machine: ConnectedMachine, signal: AbortSignal) => Promise<T>,
-  seconds: number = NODE_SECONDS,
-): Promise<T> {
-  return within({ signal: access.signal, seconds }, async (signal) => {
-    const machine = await access.machineOf(node);
-    if (!machine) throw new NoLogin(`there is no login for ${nameOf(node)}`);
-    return work(machine, signal);
-  });
 }
 
 /** Returns each cause once, with all proxies that have it. */

@@ -1,13 +1,14 @@
 /** Finds the sites that have worked at a release, and now answer with a server error. */
 import { inspectCommand } from '../../../core/command-line';
 import { routesAmong } from '../../../core/https/route-labels';
-import type { Cause } from '../../../core/swarm/causes/cause';
+import type { Cause } from '../../../core/swarm/cause';
 import { currentRelease, type History } from '../../../core/swarm/releases/history';
 import { siteError, urlOf } from '../../../core/swarm/releases/servers';
-import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { diagnosisLines, type Investigation, lastLogLines } from '../../services/diagnose';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import type { Investigation } from '../../access/on-node';
+import { diagnosisLines, lastLogLines } from '../../services/diagnose';
+import { serversBehind, tryServers } from '../../services/servers';
 import type { Finding } from '../findings';
-import { serversBehind, tryServers } from './servers';
 
 export interface SiteError extends Cause {
   service: string;

@@ -2,13 +2,12 @@
 import { commandLine } from '../../../core/command-line';
 import type { ApiNode } from '../../../core/docker/types';
 import { OVERLAY_FIX } from '../../../core/swarm/causes/route';
-import { nameOf } from '../../../core/swarm/membership/nodes';
-import type { SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { nameOf } from '../../../core/swarm/nodes';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { encryptedServices, engineVersionOf, sameVersionFix, splitAmong } from '../../../core/swarm/split-encryption';
 import type { SwarmAccess } from '../../access/access';
-import type { Investigation } from '../../services/diagnose';
+import { type Investigation, onNode } from '../../access/on-node';
 import type { Finding } from '../findings';
-import { onNode } from './routes';
 
 export async function readSplitFindings(
   snapshot: SwarmSnapshot,

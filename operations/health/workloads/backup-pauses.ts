@@ -1,10 +1,11 @@
 /** Finds the services that swarm may restart during a backup. Docker suspends only the health check of a paused container. */
 import { page } from '../../../core/command-line';
-import { dependentsOf, failureInPause } from '../../../core/swarm/restore/dependents';
+import { dependentsOf, failureInPause } from '../../../core/swarm/data/restore/dependents';
+import { mounts } from '../../../core/swarm/data/volumes/local';
 import { isAnyJob } from '../../../core/swarm/services/mode';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { mounts } from '../../../core/swarm/volumes/local';
-import { containerOf, type Investigation } from '../../services/diagnose';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import type { Investigation } from '../../access/on-node';
+import { containerOf } from '../../services/diagnose';
 import { type DeclaredEnvironment } from '../declared';
 import { type Finding } from '../findings';
 

@@ -1,11 +1,11 @@
 /** Follows the crashes that a command sees while it waits for its verdict. */
 import { type ApiTask } from '../../../core/docker/types';
+import { isAnyJob } from '../../../core/swarm/services/mode';
 import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
 import { type CrashVerdict, isCrash, judgeCrashes } from '../../../core/swarm/services/rollout/crashes';
-import { isAnyJob } from '../../../core/swarm/services/mode';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
 import { TaskHistory } from '../../../core/swarm/services/rollout/task-history';
 import { lastOf } from '../../../core/swarm/services/tasks';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 
 export class CrashWatch {
   private readonly history = new TaskHistory();

@@ -18,14 +18,14 @@ import { missingData } from '../../../core/swarm/data/missing';
 import { contentOf } from '../../../core/swarm/data/places';
 import { describeChangingHostname, describeUnmountedRows, imageToHold } from '../../../core/swarm/data/risks';
 import { isUp } from '../../../core/swarm/data/unnamed';
-import { compareNames, takesTasks } from '../../../core/swarm/membership/nodes';
+import { nodesText } from '../../../core/swarm/data/volumes/location';
+import { compareNames, takesTasks } from '../../../core/swarm/nodes';
 import { isAnyJob } from '../../../core/swarm/services/mode';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { nodesText } from '../../../core/swarm/volumes/location';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import type { Investigation } from '../../access/on-node';
 import { takeInventory } from '../../data/inventory';
 import { NodeReader } from '../../data/reader';
 import { blankRecord, readRecords } from '../../data/record';
-import { type Investigation } from '../../services/diagnose';
 import { type Finding } from '../findings';
 
 export async function readDataFindings(

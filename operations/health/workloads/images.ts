@@ -4,13 +4,13 @@ import { isNotFound } from '../../../core/docker/engine-api';
 import { type ApiNode, type ServiceSpec } from '../../../core/docker/types';
 import { grouped } from '../../../core/records';
 import { isBuiltOnNodes } from '../../../core/registries';
-import { compareNames, nameOf, takesTasks } from '../../../core/swarm/membership/nodes';
 import { lacksImageOf, shortImage } from '../../../core/swarm/missing-images';
-import { fittingNodes } from '../../../core/swarm/outage';
-import { imageOf } from '../../../core/swarm/releases/undo';
+import { compareNames, nameOf, takesTasks } from '../../../core/swarm/nodes';
+import { fittingNodes } from '../../../core/swarm/releases/outage';
 import { isJob } from '../../../core/swarm/services/mode';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { type Investigation } from '../../services/diagnose';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { imageOf } from '../../../core/swarm/specs';
+import type { NodeAccess } from '../../access/on-node';
 import { type Finding } from '../findings';
 
 export interface MissingImage {
@@ -25,7 +25,7 @@ export interface MissingImage {
 /** A node that doesn't answer isn't listed: it has a finding of its own. @param isWanted by the name of a service */
 export async function readMissingImages(
   snapshot: SwarmSnapshot,
-  { machineOf, signal }: Pick<Investigation, 'machineOf' | 'signal'>,
+  { machineOf, signal }: NodeAccess,
   isWanted: (service: string) => boolean,
 ): Promise<MissingImage[]> {
   const answers = new Map<string, Promise<boolean>>();

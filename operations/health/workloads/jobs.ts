@@ -1,10 +1,9 @@
 /** Judges the reports of scheduled jobs, for `status`. */
-import { align } from '../../../core/text/columns';
 import { commandLine, jobCommand } from '../../../core/command-line';
 import type { ApiService, ApiTask } from '../../../core/docker/types';
-import { isPlaceholder, jobStateOf } from '../../../core/swarm/schedules/marks';
-import { forceUpdateOf } from '../../../core/swarm/services/rebalance';
+import { jobStateOf, tasksOfLastRun } from '../../../core/swarm/schedules/marks';
 import { isFailed, lastOf } from '../../../core/swarm/services/tasks';
+import { align } from '../../../core/text/columns';
 import { diagnosisLines } from '../../services/diagnose';
 import { type Finding } from '../findings';
 
@@ -80,13 +79,6 @@ export function jobHealthOf(
   }
   const state = result === 'complete' ? result : 'scheduled';
   return due === undefined ? health(state, 'the time of its next run is unknown') : health(state);
-}
-
-export function tasksOfLastRun(service: ApiService, tasks: readonly ApiTask[]): ApiTask[] {
-  return tasks.filter(
-    (task) =>
-      task.ServiceID === service.ID && !isPlaceholder(task) && (task.Spec.ForceUpdate ?? 0) === forceUpdateOf(service),
-  );
 }
 
 function rfc3339(seconds: number | undefined): string | undefined {

@@ -1,8 +1,8 @@
 /** Finds tasks whose container is paused. Swarm counts them as running, and the kernel still takes their connections. */
 import { subcommandLine } from '../../../core/command-line';
-import { isReady, nameOf } from '../../../core/swarm/membership/nodes';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { type Investigation } from '../../services/diagnose';
+import { isReady, nameOf } from '../../../core/swarm/nodes';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import type { NodeAccess } from '../../access/on-node';
 import { type BackupHealth } from '../backups';
 import { type Finding } from '../findings';
 
@@ -16,7 +16,7 @@ export interface PausedTask {
 /** Skips nodes that don't answer, as another finding reports them. */
 export async function readPausedTasks(
   { nodes, tasks, services }: SwarmSnapshot,
-  { machineOf, signal }: Pick<Investigation, 'machineOf' | 'signal'>,
+  { machineOf, signal }: NodeAccess,
 ): Promise<PausedTask[]> {
   const byNode = nodes.filter(isReady).map(async (node) => {
     const own = tasks.filter(({ NodeID, Status }) => NodeID === node.ID && Status.State === 'running');

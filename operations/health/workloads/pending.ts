@@ -3,10 +3,10 @@ import { commandLine } from '../../../core/command-line';
 import { canonicalAddress } from '../../../core/ip-addresses';
 import { grouped } from '../../../core/records';
 import { type NodeEndpoint } from '../../../core/swarm/endpoints';
-import { addressOf, compareNames, nameOf } from '../../../core/swarm/membership/nodes';
 import { lacksImageOf, shortImage } from '../../../core/swarm/missing-images';
-import { imageOf } from '../../../core/swarm/releases/undo';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { addressOf, compareNames, nameOf } from '../../../core/swarm/nodes';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { imageOf } from '../../../core/swarm/specs';
 import { type Finding } from '../findings';
 
 /** A change that waits for a node. */

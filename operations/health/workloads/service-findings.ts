@@ -1,10 +1,10 @@
 /** Formats the health of services as a table, and as findings with a fix each. */
-import { align } from '../../../core/text/columns';
 import { commandLine, subcommandLine } from '../../../core/command-line';
 import { grouped } from '../../../core/records';
-import { lostVolumeFix } from '../../../core/swarm/volumes/advice';
+import { lostVolumeFix } from '../../../core/swarm/data/volumes/advice';
+import { align } from '../../../core/text/columns';
+import { formatAge } from '../../backup/snapshots';
 import { diagnosisLines } from '../../services/diagnose';
-import { formatAge } from '../backups';
 import { type DeclaredEnvironment } from '../declared';
 import { type Finding } from '../findings';
 import { activateCommand } from '../nodes';

@@ -1,18 +1,18 @@
 /** Judges the services of a swarm, and compares them with the declared ones. */
 import type { ApiService, ApiTask } from '../../../core/docker/types';
-import { compareNames, isReady } from '../../../core/swarm/membership/nodes';
-import { needsDownNode } from '../../../core/swarm/outage';
+import { reasonToWait, type StatefulService, statefulServices } from '../../../core/swarm/data/volumes/location';
+import { replicasBeforeStop } from '../../../core/swarm/data/volumes/marks';
+import { compareNames, isReady } from '../../../core/swarm/nodes';
+import { needsDownNode } from '../../../core/swarm/releases/outage';
 import { isSameVersion } from '../../../core/swarm/releases/undo';
 import { isScheduled } from '../../../core/swarm/schedules/marks';
 import { matchesConstraints } from '../../../core/swarm/services/constraints';
-import { judgeService, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
-import { recentCrashLoops } from '../../../core/swarm/services/rollout/failure-signs';
 import { isStoppedJob } from '../../../core/swarm/services/jobs';
 import { isJob } from '../../../core/swarm/services/mode';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { judgeService, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
+import { recentCrashLoops } from '../../../core/swarm/services/rollout/failure-signs';
 import { groupTasks, hasContainer, isComplete, isFailed, lastOf, reasonOf } from '../../../core/swarm/services/tasks';
-import { reasonToWait, type StatefulService, statefulServices } from '../../../core/swarm/volumes/location';
-import { replicasBeforeStop } from '../../../core/swarm/volumes/marks';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { type Diagnosis, type FailingService } from '../../services/diagnose';
 import { type DeclaredService } from '../declared';
 import { handChanges } from '../hand-changes';

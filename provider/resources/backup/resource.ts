@@ -6,7 +6,7 @@ import { restoreRequest } from '../../../core/restore-request';
 import { type BackupInputs } from '../../../core/settings/values';
 import { environmentOf } from '../../../core/state/urn';
 import { type PropertyPath } from '../../../core/state/values';
-import { parseRestored } from '../../../core/swarm/restore/restored';
+import { parseRestored } from '../../../core/swarm/data/restore/restored';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { Mutex } from '../../../operations/access/mutex';
 import { checkDisk } from '../../../operations/backup/program';
@@ -32,9 +32,9 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
-import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
 import { connectIfReachable, isUnreachable } from '../../run/outages/unreachable';
+import { type RunParts } from '../../run/run';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
 import { restoreMachine } from './restore';

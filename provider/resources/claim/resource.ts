@@ -1,8 +1,8 @@
 /** `swarm:index:Claim`: an exclusive resource, such as a published port, which only one stack at a time can use. */
 import { StepError } from '../../../core/errors';
 import { isOfEnvironment } from '../../../core/state/urn';
-import { stackOf } from '../../../core/swarm/services/refusals';
-import { type StackOutlines } from '../../../core/swarm/volumes/outline';
+import { type StackOutlines } from '../../../core/swarm/data/volumes/outline';
+import { stackOf } from '../../../core/swarm/specs';
 import { pollUntilDone, type Observation } from '../../../operations/access/wait';
 import {
   type CheckResult,

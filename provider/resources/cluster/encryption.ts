@@ -10,9 +10,15 @@ import {
   replacementOf,
   withEncryptionSetting,
 } from '../../../core/swarm/encryption';
-import { isOfStacks, networksToReplace, obstaclesTo, recordOf, servicesOn } from '../../../core/swarm/network-change';
-import { stackOf } from '../../../core/swarm/services/refusals';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import {
+  isOfStacks,
+  networksToReplace,
+  obstaclesTo,
+  recordOf,
+  servicesOn,
+} from '../../../core/swarm/services/network-change';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { stackOf } from '../../../core/swarm/specs';
 import { assertNoDowntime } from '../../../core/swarm/takeover/encryption';
 import { type RunOnManager } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';

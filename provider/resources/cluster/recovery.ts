@@ -11,9 +11,9 @@ import { planRecovery, type Survivor } from '../../../core/swarm/membership/reco
 import { within } from '../../../core/time-limit';
 import { type Access, type SwarmTarget } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
-import { NoManager } from '../../../operations/access/no-manager';
 import { survey } from '../../../operations/access/survey';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { NoManager } from '../../../operations/no-manager';
 import { type OperationContext } from '../../protocol/resource';
 import { allowsQuorumLoss, overrideHint } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';

@@ -1,6 +1,6 @@
 /** Removes a swarm. */
 import { StepError } from '../../../core/errors';
-import { nameOf } from '../../../core/swarm/membership/nodes';
+import { nameOf } from '../../../core/swarm/nodes';
 import { type Access } from '../../../operations/access/access';
 import { survey } from '../../../operations/access/survey';
 import { type OperationContext } from '../../protocol/resource';

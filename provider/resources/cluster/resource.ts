@@ -3,14 +3,14 @@ import { ownerOf } from '../../../core/state/urn';
 import { UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
 import { checkClusterSettings, clusterSpecFromApi } from '../../../core/swarm/cluster-settings';
 import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
+import { checkManagerCount, checkNodes } from '../../../core/swarm/membership/rules';
 import { swarmMtu } from '../../../core/swarm/mtu';
 import { markOf, ownerName, withMark } from '../../../core/swarm/owner';
-import { checkManagerCount, checkNodes } from '../../../core/swarm/rules';
 import { type SwarmTarget } from '../../../operations/access/access';
-import { isSwarmLocked } from '../../../operations/access/no-manager';
 import { changeVersioned } from '../../../operations/access/services';
 import { allOutside, hasManager, lockedAmong, survey } from '../../../operations/access/survey';
 import { readUnlockKey, unlockManagers } from '../../../operations/access/unlock';
+import { isSwarmLocked } from '../../../operations/no-manager';
 import {
   type CheckContext,
   type CheckResult,

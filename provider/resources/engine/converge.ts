@@ -2,15 +2,15 @@
 import { type Software } from '../../../core/engine/software';
 import { type SshConnection } from '../../../core/ssh/session';
 import { type Harm } from '../../../core/swarm/takeover/harm';
+import { applyDaemonFile, validateDaemonFile, type DaemonConfiguration } from '../../../operations/access/daemon';
 import { withDefaultLimits, type Limits } from '../../../operations/access/limits';
-import { applyDaemonFile, validateDaemonFile, type DaemonConfiguration } from '../../../operations/update/daemon';
 import { type EngineUpdater } from '../../../operations/update/engine-updater';
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { type OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
 import { allowsTakeover, assertHarmless } from '../../run/outages/override';
-import { type RunParts } from '../../run/run';
 import { requireMachine } from '../../run/outages/unreachable';
+import { type RunParts } from '../../run/run';
 import { assertDataStays } from './data-root';
 import { assertInstallable, collectFacts, type MachineFacts } from './facts';
 import { carryImages, mayChangeStore } from './image-store';

@@ -3,7 +3,7 @@ import { StepError } from '../../../core/errors';
 import { DATA_ROOT } from '../../../core/settings/machines';
 import { type SshConnection } from '../../../core/ssh/session';
 import { quote } from '../../../core/ssh/shell';
-import { type DaemonConfiguration } from '../../../operations/update/daemon';
+import { type DaemonConfiguration } from '../../../operations/access/daemon';
 import { type OperationContext } from '../../protocol/resource';
 import { type MachineFacts } from './facts';
 

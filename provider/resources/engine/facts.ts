@@ -7,7 +7,7 @@ import { megabytesOf } from '../../../core/hosts/numbers';
 import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
 import { installFindings } from '../../../core/swarm/preflight/findings';
-import { type DaemonConfiguration } from '../../../operations/update/daemon';
+import { type DaemonConfiguration } from '../../../operations/access/daemon';
 import script from './facts.sh';
 
 export interface MachineFacts extends SoftwareFacts {

@@ -6,8 +6,8 @@ import { releaseOf } from '../../../core/engine/release';
 import { StepError } from '../../../core/errors';
 import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
+import { type DaemonConfiguration } from '../../../operations/access/daemon';
 import { BUILT_LABEL } from '../../../operations/images/transfer/store';
-import { type DaemonConfiguration } from '../../../operations/update/daemon';
 import { type OperationContext } from '../../protocol/resource';
 
 /** Exists until the images are loaded. facts.sh reports it, so that the next run completes an interrupted change. */

@@ -7,7 +7,7 @@ import { chooseSoftware, isRefusal, type Software } from '../../../core/engine/s
 import { type EngineSource, keepsInstalled } from '../../../core/engine/source';
 import { StepError } from '../../../core/errors';
 import { type DeclaredEngine } from '../../../core/swarm/takeover/intent';
-import { type DaemonConfiguration } from '../../../operations/update/daemon';
+import { type DaemonConfiguration } from '../../../operations/access/daemon';
 import { type MachineFacts } from './facts';
 
 /**

@@ -3,7 +3,7 @@ import { type ApiInfo } from '../../../core/docker/types';
 import { chooseSoftware, isRefusal } from '../../../core/engine/software';
 import { type EngineSource } from '../../../core/engine/source';
 import { type EngineInputs } from '../../../core/settings/values';
-import { type DaemonConfiguration } from '../../../operations/update/daemon';
+import { type DaemonConfiguration } from '../../../operations/access/daemon';
 import { type MachineFacts } from './facts';
 import { isHeld, sourceFor } from './plan';
 

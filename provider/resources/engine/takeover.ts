@@ -1,6 +1,6 @@
 /** What the settings of `engine` would do to a Docker that is in use already. */
 import { type Harm } from '../../../core/swarm/takeover/harm';
-import { type DaemonConfiguration } from '../../../operations/update/daemon';
+import { type DaemonConfiguration } from '../../../operations/access/daemon';
 import { type MachineFacts } from './facts';
 import { changedDaemonKeys, type PlannedEngine } from './plan';
 

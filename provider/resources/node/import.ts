@@ -1,6 +1,6 @@
 /** Imports an existing node by its id. */
 import { refused } from '../../../core/state/import-source';
-import { addressOf, hostnameOf } from '../../../core/swarm/membership/nodes';
+import { addressOf, hostnameOf } from '../../../core/swarm/nodes';
 import { type Access } from '../../../operations/access/access';
 import { type Imported, type OperationContext } from '../../protocol/resource';
 import { secretPathsOf, type Importer } from '../../run/importer';

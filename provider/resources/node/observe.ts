@@ -2,9 +2,9 @@
 import { ApiError } from '../../../core/docker/engine-api';
 import { type ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
-import { isAt, isNamed, isNameless } from '../../../core/swarm/membership/nodes';
 import { managersOf } from '../../../core/swarm/membership/plan';
 import { hasQuorum } from '../../../core/swarm/membership/quorum';
+import { isAt, isNamed, isNameless } from '../../../core/swarm/nodes';
 import { type Access, type ConnectedMachine, type SwarmTarget } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import { findNode } from '../../../operations/access/nodes';

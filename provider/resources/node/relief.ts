@@ -2,7 +2,7 @@
 import { type ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { strandedByDrain } from '../../../core/swarm/membership/drain';
-import { addressOf, hostnameOf } from '../../../core/swarm/membership/nodes';
+import { addressOf, hostnameOf } from '../../../core/swarm/nodes';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { changeNode } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';

@@ -4,7 +4,7 @@ import { isConnectionFailure, messageOf, StepError } from '../../../core/errors'
 import { environmentOf } from '../../../core/state/urn';
 import { planRemoval } from '../../../core/swarm/membership/plan';
 import { type MembershipStep } from '../../../core/swarm/membership/steps';
-import { stackOf } from '../../../core/swarm/services/refusals';
+import { stackOf } from '../../../core/swarm/specs';
 import { foreignContents } from '../../../core/swarm/takeover/stacks';
 import { type RunOnManager, type ConnectedMachine, type SwarmTarget } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS, withDefaultLimits } from '../../../operations/access/limits';

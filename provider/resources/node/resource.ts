@@ -4,8 +4,8 @@ import { canonicalAddress } from '../../../core/ip-addresses';
 import { environmentOf } from '../../../core/state/urn';
 import { UNKNOWN } from '../../../core/state/values';
 import { checkLabels } from '../../../core/swarm/membership/labels';
-import { isAt } from '../../../core/swarm/membership/nodes';
-import { checkAddress, checkNodeName } from '../../../core/swarm/rules';
+import { checkAddress, checkNodeName } from '../../../core/swarm/membership/rules';
+import { isAt } from '../../../core/swarm/nodes';
 import type {
   CheckContext,
   CheckFailure,

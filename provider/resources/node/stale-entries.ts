@@ -1,7 +1,7 @@
 /** Removes stale node entries that a join leaves behind if its manager fails. */
 import { type ApiNode } from '../../../core/docker/types';
 import { messageOf } from '../../../core/errors';
-import { isNameless, isStaleJoin } from '../../../core/swarm/membership/nodes';
+import { isNameless, isStaleJoin } from '../../../core/swarm/nodes';
 import { type Access } from '../../../operations/access/access';
 import { removeEntry } from '../../../operations/access/nodes';
 import { type OperationContext } from '../../protocol/resource';

@@ -1,21 +1,16 @@
 /** Keeps services with their volumes when a node leaves the swarm, or joins it again. */
 import { type ApiNode } from '../../../core/docker/types';
-import { isNamed } from '../../../core/swarm/membership/nodes';
-import { isFolder, NODE_STORAGE_LABEL, nodeStorageOf, writesTo } from '../../../core/swarm/volumes/local';
-import { statefulServices } from '../../../core/swarm/volumes/location';
-import { liveLabel, pinOf } from '../../../core/swarm/volumes/marks';
+import { isFolder, NODE_STORAGE_LABEL, nodeStorageOf, writesTo } from '../../../core/swarm/data/volumes/local';
+import { statefulServices } from '../../../core/swarm/data/volumes/location';
+import { liveLabel, pinOf } from '../../../core/swarm/data/volumes/marks';
+import { isNamed } from '../../../core/swarm/nodes';
 import { type Access, type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { readSwarm } from '../../../operations/access/services';
+import { inspectPaths } from '../../../operations/data/files';
+import { labelNodes, VOLUME_LABELS } from '../../../operations/data/labels';
 import { type DataAccess } from '../../../operations/data/reader';
-import { inspectPaths } from '../../../operations/volumes/files';
-import {
-  pinTemporarily,
-  pinLabelsOf,
-  removeTemporaryPins,
-  withDataOn,
-} from '../../../operations/volumes/temporary-pins';
-import { labelNodes, VOLUME_LABELS } from '../../../operations/volumes/labels';
+import { pinTemporarily, pinLabelsOf, removeTemporaryPins, withDataOn } from '../../../operations/data/temporary-pins';
 import { type OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';

@@ -1,5 +1,5 @@
 /** Checks the machines that have left the environment before anything changes, as firewalls would soon shut them out. */
-import { isAt } from '../../../core/swarm/membership/nodes';
+import { isAt } from '../../../core/swarm/nodes';
 import { type Access, type RunOnManager } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import { readSwarm } from '../../../operations/access/services';

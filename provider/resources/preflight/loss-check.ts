@@ -5,12 +5,12 @@ import { withFix } from '../../../core/errors';
 import { restoreRequest } from '../../../core/restore-request';
 import { environmentOf } from '../../../core/state/urn';
 import { allowsEmptyVolumes, allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
-import { holdingsIn, ifLostForGood, unfinishedRestore } from '../../../core/swarm/restore/loss';
-import { findLoss } from '../../../operations/access/loss';
-import { NoManager } from '../../../operations/access/no-manager';
+import { holdingsIn, ifLostForGood, unfinishedRestore } from '../../../core/swarm/data/restore/loss';
+import { findLoss } from '../../../operations/data/loss';
+import { NoManager } from '../../../operations/no-manager';
 import { type OperationContext } from '../../protocol/resource';
-import { type ExportedResource } from '../../run/stored-state';
 import { type RunParts } from '../../run/run';
+import { type ExportedResource } from '../../run/stored-state';
 import { type PreflightMachine } from './properties';
 
 export class LossCheck {

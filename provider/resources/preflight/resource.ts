@@ -2,15 +2,15 @@
  * `swarm:index:Preflight`: checks that the machines of an environment can form a swarm, before anything else happens on
  * them. Changes nothing on them.
  */
+import { dockerArchitecture } from '../../../core/docker/architectures';
 import { isConnectionFailure, withFix } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import { UNKNOWN } from '../../../core/state/values';
+import { checkAddress } from '../../../core/swarm/membership/rules';
 import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
 import { engineVersionFindings } from '../../../core/swarm/preflight/engine-versions';
-import { dockerArchitecture } from '../../../core/swarm/preflight/findings';
 import { type Finding, hasDocker, type MachineState } from '../../../core/swarm/preflight/machine';
 import { countOf, findingsTable } from '../../../core/swarm/preflight/table';
-import { checkAddress } from '../../../core/swarm/rules';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import {
   type CheckFailure,

@@ -5,7 +5,7 @@ import { StepError } from '../../../core/errors';
 import { Slots } from '../../../core/ssh/slots';
 import { ownerOf } from '../../../core/state/urn';
 import { type Candidate as FormationCandidate, decideFormation } from '../../../core/swarm/membership/formation';
-import { isAt } from '../../../core/swarm/membership/nodes';
+import { isAt } from '../../../core/swarm/nodes';
 import { assertNoDowntime } from '../../../core/swarm/takeover/encryption';
 import type { Harm } from '../../../core/swarm/takeover/harm';
 import { addressHarms, firewallHarms, memberHarms, renameHarms } from '../../../core/swarm/takeover/nodes';

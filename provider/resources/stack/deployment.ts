@@ -4,8 +4,8 @@ import type { Cursor } from '../../../core/compose/yaml/cursor';
 import type { PortRules } from '../../../core/hosts/published-ports';
 import type { RegistryLogin } from '../../../core/registries';
 import type { DataRecord } from '../../../core/swarm/data/record';
-import type { Fingerprint } from '../../../core/swarm/services/fingerprint';
-import type { VolumePolicies } from '../../../core/swarm/volumes/local';
+import type { VolumePolicies } from '../../../core/swarm/data/volumes/local';
+import type { Fingerprint } from '../../../core/swarm/releases/fingerprint';
 import type { StackLimits } from '../../../operations/access/limits';
 
 /** A stack and everything that its deployment needs. */

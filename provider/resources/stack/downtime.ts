@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { StackChange } from '../../../core/compose/diff';
 import { uses } from '../../../core/compose/diff/describe';
-import { parseDuration } from '../../../core/compose/units';
 import type { ServiceModel, StackModel } from '../../../core/compose/model';
 import {
   hasMeshPort,
@@ -11,14 +10,15 @@ import {
   wishToGoBack,
   writtenOnNode,
 } from '../../../core/compose/start-first';
+import { parseDuration } from '../../../core/compose/units';
 import { NANOSECONDS_PER_SECOND } from '../../../core/docker/types';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { mapValues, ownValue } from '../../../core/records';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { UNKNOWN } from '../../../core/state/values';
 import type { DataEntry } from '../../../core/swarm/data/record';
+import { LONGEST_SAFE_GRACE_SECONDS } from '../../../core/swarm/releases/slow-stop';
 import { replacesMeshPorts } from '../../../core/swarm/services/mesh-ports';
-import { LONGEST_SAFE_GRACE_SECONDS } from '../../../core/swarm/services/slow-stop';
 import type { Existing, PreviewInputs } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
 import type { StackInputs, StackOutputs } from './state/properties';

@@ -1,12 +1,12 @@
 /** Asks the engines of a swarm whether services need a limit for their logs. */
 import { type StackModel } from '../../../core/compose/model';
 import { type ApiNode, type ServiceSpec } from '../../../core/docker/types';
-import { isReady, isStaleJoin } from '../../../core/swarm/membership/nodes';
+import { isReady, isStaleJoin } from '../../../core/swarm/nodes';
 import { isUnlimited, withLogLimit, withLogLimitOf } from '../../../core/swarm/services/log-limit';
 import { within } from '../../../core/time-limit';
 import { type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
 import { type StackView } from '../../../operations/access/services';
-import { readUsage } from '../../../operations/health/usage';
+import { readUsage } from '../../../operations/services/usage';
 import { type OperationContext } from '../../protocol/resource';
 import { machineOf } from '../../run/node-access';
 import { type RunParts } from '../../run/run';

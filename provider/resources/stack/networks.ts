@@ -13,11 +13,11 @@ import {
   withEncryption,
 } from '../../../core/swarm/encryption';
 import { swarmMtu, withMtu } from '../../../core/swarm/mtu';
-import { fingerprintNetwork, isSame, type Fingerprint } from '../../../core/swarm/services/fingerprint';
+import { fingerprintNetwork, isSame, type Fingerprint } from '../../../core/swarm/releases/fingerprint';
 import { type RunOnManager, type ConnectedMachine } from '../../../operations/access/access';
 import { ignoreConflict, stackFilter } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
-import { pruneServices } from '../../../operations/stacks/services';
+import { pruneServices } from '../../../operations/release/services';
 import { type OperationContext } from '../../protocol/resource';
 import { networkKey } from './state/observe';
 

@@ -19,10 +19,10 @@ import {
 import { grouped, isRecord } from '../../../core/records';
 import { secretPlaces } from '../../../core/state/stack-encoding';
 import { type PropertyPath } from '../../../core/state/values';
-import { addressOf, hostnameOf } from '../../../core/swarm/membership/nodes';
+import { addressOf, hostnameOf } from '../../../core/swarm/nodes';
 import { type PreviewInputs } from '../../protocol/resource';
-import { getResolved } from '../../run/inputs';
 import { type FilterState } from '../../run/checked-resources';
+import { getResolved } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
 import { type StackInputs } from './state/properties';
 

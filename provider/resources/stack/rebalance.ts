@@ -7,7 +7,7 @@ import {
   servicesWithData,
   commonTriggers,
   type Triggers,
-} from '../../../core/swarm/services/rebalance';
+} from '../../../core/swarm/releases/rebalance';
 import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
 import { getResolved, isResolved } from '../../run/inputs';
 import { type StackInputs, type StackOutputs } from './state/properties';

@@ -7,14 +7,14 @@ import { formatProblem } from '../../../core/compose/yaml/source';
 import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
 import type { DataRecord } from '../../../core/swarm/data/record';
-import { changedTriggers } from '../../../core/swarm/services/rebalance';
-import { outlineOf } from '../../../core/swarm/volumes/outline';
+import { outlineOf } from '../../../core/swarm/data/volumes/outline';
+import { changedTriggers } from '../../../core/swarm/releases/rebalance';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { DataRefusal } from '../../../operations/data/guard';
+import { readHistory } from '../../../operations/release/history';
 import { ReleaseRefusal } from '../../../operations/release/refusals';
-import { readHistory } from '../../../operations/stacks/history';
-import { nameInStack } from '../../../operations/stacks/view';
 import { ServicesFailed } from '../../../operations/release/rollout';
+import { nameInStack } from '../../../operations/services/view';
 import {
   IncompleteError,
   type CheckContext,
@@ -48,18 +48,18 @@ import { idleServicesToAccept, recordChanges, storedEntries, storedRecord } from
 import { surveyData } from './data/survey';
 import { deploy } from './deploy';
 import { ownChanges } from './diff';
-import { appliedInputs } from './state/applied';
-import { warnOfCrashLoops } from './state/crash-loops';
-import { FormerSecrets } from './state/former-secrets';
-import { declaredReplicas, observedReplicas } from './state/replicas';
-import { asFound, importStack } from './state/import';
-import { observeStack, withoutNewPins } from './state/observe';
-import { parseDeclared, parseResolved } from './state/parse';
 import { assertFilterDeclared, exposureLines, exposureOf, newLoopbackPorts, portClashes } from './ports';
-import type { StackInputs, StackOutputs } from './state/properties';
 import { appliedTriggers } from './rebalance';
 import { removeStack } from './remove';
 import { secretOutputs } from './secrets';
+import { appliedInputs } from './state/applied';
+import { warnOfCrashLoops } from './state/crash-loops';
+import { FormerSecrets } from './state/former-secrets';
+import { asFound, importStack } from './state/import';
+import { observeStack, withoutNewPins } from './state/observe';
+import { parseDeclared, parseResolved } from './state/parse';
+import type { StackInputs, StackOutputs } from './state/properties';
+import { declaredReplicas, observedReplicas } from './state/replicas';
 import { summarize } from './summary';
 import { assertDeployable } from './survey';
 import { isPullAsked, tagsToLookUp } from './tags';

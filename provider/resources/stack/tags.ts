@@ -4,7 +4,7 @@ import { type ServiceModel, type StackModel } from '../../../core/compose/model'
 import { mountsOf } from '../../../core/compose/swarm-spec/mounts';
 import { grouped } from '../../../core/records';
 import { isBuiltOnNodes } from '../../../core/registries';
-import { storageOf } from '../../../core/swarm/services/change';
+import { storageOf } from '../../../core/swarm/specs';
 import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
 import { isResolved } from '../../run/inputs';
 import { type StackInputs, type StackOutputs } from './state/properties';

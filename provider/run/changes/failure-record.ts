@@ -14,11 +14,11 @@ import {
   forgetFailure,
   readUnfinishedDeployment,
   type RecordAccess,
-} from '../../../operations/stacks/unfinished';
+} from '../../../operations/release/unfinished';
 import { type AnyResource, IncompleteError } from '../../protocol/resource';
-import { aroundChanges, type Change } from './wrap';
 import { withLogins } from '../inputs';
 import { type RunParts } from '../run';
+import { aroundChanges, type Change } from './wrap';
 
 /** The resource may have failed because no manager answers, and its error shouldn't wait long. */
 const ASKING_SECONDS = 15;

@@ -1,6 +1,6 @@
 import { commandLine } from '../../../core/command-line';
 import { type ApiNode } from '../../../core/docker/types';
-import { addressOf } from '../../../core/swarm/membership/nodes';
+import { addressOf } from '../../../core/swarm/nodes';
 import { type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../run';
 

@@ -1,7 +1,7 @@
 /** Breaks the way to published ports on a real swarm, and follows the printed fixes. Each test leaves the swarm healthy. */
 import { readFileSync } from 'node:fs';
 import { type Exposure, type PortRules, runningPorts } from '../../../core/hosts/published-ports';
-import { nameOf } from '../../../core/swarm/membership/nodes';
+import { nameOf } from '../../../core/swarm/nodes';
 import { Access, type ConnectedMachine } from '../../../operations/access/access';
 import { type PortReach, readReachability } from '../../../operations/health/network/reachability';
 import { portProblems, portWarnings } from '../../support/provider/health';

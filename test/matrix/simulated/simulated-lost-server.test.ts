@@ -5,12 +5,12 @@
  */
 import { rmSync } from 'node:fs';
 import * as path from 'node:path';
-import { imageOf } from '../../../core/swarm/releases/undo';
 import { type Environment, succeed } from '../../support/environment';
 import { projectRoot } from '../../support/plugin';
 import { DATABASE_STACKS } from '../../support/probes/database';
 import { simulatedEnvironment } from '../../support/simulation/environment';
 import { machinesForPulumi } from '../../support/simulation/for-pulumi';
+import { imageOf } from '../../../core/swarm/specs';
 
 const NAME = 'e2e-lost-server';
 const TAG = 'registry.lab:5000/swarm/redis:7';

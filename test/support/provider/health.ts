@@ -1,11 +1,11 @@
 /** Parts of the verdict on an environment, for tests that have no machines to ask. */
-import { nameOf, addressOf } from '../../../core/swarm/membership/nodes';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
+import { nameOf, addressOf } from '../../../core/swarm/nodes';
 import { judgeSnapshot } from '../../../operations/health';
 import { findingText } from '../../../operations/health/findings';
 import { reachabilityFindings } from '../../../operations/health/network/ports';
 import { type PortReach } from '../../../operations/health/network/reachability';
 import { type Health, verdictOn } from '../../../operations/health/verdict';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 
 type Declared = Partial<Parameters<typeof judgeSnapshot>[1] & Parameters<typeof verdictOn>[0]>;
 

@@ -9,13 +9,12 @@ import { StepError } from '../../../core/errors';
 import type { RegistryLogin } from '../../../core/registries';
 import { type History, isOfHistory } from '../../../core/swarm/releases/history';
 import { releaseBefore, type RollbackLimits } from '../../../core/swarm/releases/rollback';
-import { stackOf } from '../../../core/swarm/services/refusals';
 import type { ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
-import type { VolumePolicies } from '../../../core/swarm/volumes/local';
+import type { VolumePolicies } from '../../../core/swarm/data/volumes/local';
 import type { ReleaseAccess } from '../../../operations/release';
 import { restartServices } from '../../../operations/release/restart';
 import { rollBackStack } from '../../../operations/release/rollback';
-import { readHistory } from '../../../operations/stacks/history';
+import { readHistory } from '../../../operations/release/history';
 import type { OperationContext } from '../../../provider/protocol/resource';
 import { deploy } from '../../../provider/resources/stack/deploy';
 import { removeStack } from '../../../provider/resources/stack/remove';
@@ -26,6 +25,7 @@ import { modelOf } from '../../unit/core/compose/fixtures/read';
 import { Deployment, MemoryAccess } from './in-process';
 import { QUICK } from './pace';
 import { Simulation } from './simulation';
+import { stackOf } from '../../../core/swarm/specs';
 
 const MANAGERS = ['n1', 'n2', 'n3'];
 

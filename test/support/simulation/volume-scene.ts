@@ -1,8 +1,7 @@
 /** A stack with volumes on a simulated swarm. Each task creates its volumes, so a second copy shows a start without data. */
 import { type ApiTask } from '../../../core/docker/types';
 import { type PropertyMap } from '../../../core/state/values';
-import { type SwarmSnapshot } from '../../../core/swarm/services/replicas';
-import { type VolumePolicies } from '../../../core/swarm/volumes/local';
+import { type VolumePolicies } from '../../../core/swarm/data/volumes/local';
 import { type RunOnManager } from '../../../operations/access/access';
 import { readSwarm } from '../../../operations/access/services';
 import { healthText } from '../../../operations/health/text';
@@ -11,6 +10,7 @@ import { healthOf } from '../provider/health';
 import { type SimulatedNode } from './environment';
 import { Scene } from './scene';
 import { StackRun } from './stack-run';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 
 export const APP_URN = 'urn:pulumi:test::swarm::swarm:index:Stack::app';
 export const PINNED: VolumePolicies = { default: 'pinned' };

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { parseUsage, usageCells } from '../../../core/hosts/usage';
 import { nodeFindings, type NodeHealth } from '../../../operations/health/nodes';
-import usageScript from '../../../operations/health/usage.sh';
+import usageScript from '../../../operations/services/usage.sh';
 
 it('the usage of a machine is read from this computer', () => {
   const begin = Date.now();

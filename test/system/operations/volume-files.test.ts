@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { type SshConnection } from '../../../core/ssh/session';
-import { copyFolder, runOnFiles, sizesOf } from '../../../operations/volumes/files';
+import { copyFolder, runOnFiles, sizesOf } from '../../../operations/data/files';
 import { SshServer, until } from '../../unit/ssh/server';
 
 const FILES = `mkdir -m 750 from; cd from
@@ -103,7 +103,7 @@ describe('the files of a volume', () => {
 });
 
 describe('the files of an unnamed volume', () => {
-  const script = join(__dirname, '../../../operations/volumes/files.sh');
+  const script = join(__dirname, '../../../operations/data/files.sh');
   let folder: string;
   let base: string;
 

@@ -1,6 +1,6 @@
 /** The script that validates, writes and applies a machine's daemon.json. */
 import { quote } from '../../../core/ssh/shell';
-import { DAEMON_SCRIPT } from '../../../operations/update/daemon';
+import { DAEMON_SCRIPT } from '../../../operations/access/daemon';
 import { MachineRoot, SILENT_SUCCESS, type RunResult } from '../../support/hosts/machine-root';
 import { withVariables } from '../../support/hosts/scripts';
 

@@ -2,7 +2,7 @@ import { reachTask, type TaskChoice } from '../../../command/services/reach-task
 import { type StoredNode } from '../../../command/stored';
 import { type ApiTask } from '../../../core/docker/types';
 import { type FailureKind, StepError } from '../../../core/errors';
-import { addressOf } from '../../../core/swarm/membership/nodes';
+import { addressOf } from '../../../core/swarm/nodes';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { aNode, aService, aTask } from '../core/swarm/builders';
 

@@ -1,7 +1,7 @@
 /** Which published ports are tried, and what the answers of the nodes mean. */
 import type { ApiPort, ApiService, ApiTask } from '../../../core/docker/types';
 import { type PortRules, runningPorts } from '../../../core/hosts/published-ports';
-import { nameOf } from '../../../core/swarm/membership/nodes';
+import { nameOf } from '../../../core/swarm/nodes';
 import type { ConnectedMachine } from '../../../operations/access/access';
 import { type PortReach, readReachability } from '../../../operations/health/network/reachability';
 import { portProblems, portWarnings } from '../../support/provider/health';

@@ -3,7 +3,7 @@ import { type ApiService, type ApiTask } from '../../../core/docker/types';
 import { ApiError } from '../../../core/docker/engine-api';
 import { type Release } from '../../../core/swarm/releases/history';
 import { withSchedule } from '../../../core/swarm/schedules/marks';
-import { withNodeStorage } from '../../../core/swarm/volumes/marks';
+import { withNodeStorage } from '../../../core/swarm/data/volumes/marks';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { adviceOn } from '../../../operations/health/advice';
 import { declaredServices } from '../../../operations/health/declared';

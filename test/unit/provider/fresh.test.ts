@@ -1,4 +1,4 @@
-import { freshSpec, IMAGE_SHELL } from '../../../core/swarm/services/fresh';
+import { freshSpec, IMAGE_SHELL } from '../../../core/swarm/exec/fresh';
 import type * as simulatedTime from '../../support/simulated-time';
 import { VolumeScene } from '../../support/simulation/volume-scene';
 

@@ -15,7 +15,7 @@ import {
   servicePorts,
   sourcesOf,
 } from '../../../../core/hosts/published-ports';
-import { declaredMounts, localNames } from '../../../../core/swarm/volumes/local';
+import { declaredMounts, localNames } from '../../../../core/swarm/data/volumes/local';
 
 /** @param settings the value of `swarm:environment` */
 export function portNotes(settings: unknown, stack: string, model: StackModel): string[] {

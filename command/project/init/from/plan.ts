@@ -9,15 +9,15 @@ import {
   type ClusterSettings,
   clusterSpecFromApi,
 } from '../../../../core/swarm/cluster-settings';
+import { localNames, volumeMounts, type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
+import { disposableOf, pinOf } from '../../../../core/swarm/data/volumes/marks';
 import { encryptsNetworks } from '../../../../core/swarm/encryption';
 import { checkLabels, userLabels } from '../../../../core/swarm/membership/labels';
-import { addressOf, compareNames, isNameless, nameOf } from '../../../../core/swarm/membership/nodes';
 import { swarmMtu } from '../../../../core/swarm/mtu';
-import { stackOf } from '../../../../core/swarm/services/refusals';
+import { addressOf, compareNames, isNameless, nameOf } from '../../../../core/swarm/nodes';
+import { stackOf } from '../../../../core/swarm/specs';
 import { findStacks, type FoundStack } from '../../../../core/swarm/takeover/found-stacks';
 import type { RunningSwarm } from '../../../../core/swarm/takeover/stacks';
-import { localNames, volumeMounts, type VolumePolicies } from '../../../../core/swarm/volumes/local';
-import { disposableOf, pinOf } from '../../../../core/swarm/volumes/marks';
 import type { Route } from './logins';
 
 export type FoundSwarm = RunningSwarm & { swarm: ApiSwarm };

@@ -4,12 +4,12 @@ import { page, subcommandLine } from '../../../../core/command-line';
 import { looksSecret } from '../../../../core/compose/from-swarm/variables';
 import { isUserDefined } from '../../../../core/compose/swarm-spec';
 import type { ApiSwarmFile } from '../../../../core/docker/types';
-import { isOwnConfig } from '../../../../core/swarm/own-configs';
-import { printable } from '../../../../core/text/printable';
 import { blobOf, fingerprint } from '../../../../core/ssh/keys/host-key';
+import { checkNodes } from '../../../../core/swarm/membership/rules';
 import { markOf, type Owner, ownerName } from '../../../../core/swarm/owner';
-import { checkNodes } from '../../../../core/swarm/rules';
-import { stackOf } from '../../../../core/swarm/services/refusals';
+import { stackOf } from '../../../../core/swarm/specs';
+import { isOwnConfig } from '../../../../core/swarm/takeover/own-configs';
+import { printable } from '../../../../core/text/printable';
 import type { FoundSwarm, Plan, PlannedNode } from './plan';
 import { isTakenOver } from './settings-text';
 

@@ -1,22 +1,10 @@
 import type { ApiNode, ApiService, ApiTask } from '../../../docker/types';
-import type { Cause } from '../../causes/cause';
-import { isReady, takesTasks } from '../../membership/nodes';
+import type { Cause } from '../../cause';
+import { isReady, takesTasks } from '../../nodes';
 import { isScheduled } from '../../schedules/marks';
 import { matchesConstraints } from '../constraints';
-import {
-  startedTooEarly,
-  crashLoops,
-  endedForGood,
-  type FailedPull,
-  failedPullOf,
-  meantToRunOnce,
-  placesOf,
-  suspectAmong,
-  type TasksBySlot,
-  unsatisfiable,
-} from './failure-signs';
-import { isStoppedForUpdate, withoutUpdateStop } from '../stop-for-update';
 import { isGlobal, isJob } from '../mode';
+import { isStoppedForUpdate, withoutUpdateStop } from '../stop-for-update';
 import {
   isScheduledRestart,
   groupTasks,
@@ -30,6 +18,18 @@ import {
   reasonOf,
   type NodesById,
 } from '../tasks';
+import {
+  startedTooEarly,
+  crashLoops,
+  endedForGood,
+  type FailedPull,
+  failedPullOf,
+  meantToRunOnce,
+  placesOf,
+  suspectAmong,
+  type TasksBySlot,
+  unsatisfiable,
+} from './failure-signs';
 import { updateTimingOf, portsApplied, updateOf, lostNodeOf } from './updates';
 
 /**

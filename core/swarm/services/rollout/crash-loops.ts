@@ -1,6 +1,6 @@
 /** Finds the services that keep crashing, from one look at their tasks. */
+import type { SwarmSnapshot } from '../../snapshot';
 import { isAnyJob } from '../mode';
-import type { SwarmSnapshot } from '../replicas';
 import { judgeConvergence, type ServiceConvergence } from './convergence';
 import { isCrash } from './crashes';
 import { recentCrashLoops } from './failure-signs';

@@ -1,7 +1,7 @@
 /** The progress of a service's rolling update, as swarm reports it. */
 import { type ApiService, type ApiTask, NANOSECONDS_PER_SECOND } from '../../../docker/types';
-import type { Cause } from '../../causes/cause';
-import { isReady } from '../../membership/nodes';
+import type { Cause } from '../../cause';
+import { isReady } from '../../nodes';
 import { isEnded, nodeNameOf, type NodesById } from '../tasks';
 
 /** Returns the pauses during an update, in seconds. Source of the default: swarmkit api/defaults/service.go. */

@@ -4,8 +4,8 @@
  * no images either, and so the same label.
  */
 import { type ServiceSpec } from '../../../../core/docker/types';
-import { addressOf, hostnameOf, isStaleJoin } from '../../../../core/swarm/membership/nodes';
-import { imageOf } from '../../../../core/swarm/releases/undo';
+import { addressOf, hostnameOf, isStaleJoin } from '../../../../core/swarm/nodes';
+import { imageOf } from '../../../../core/swarm/specs';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { type StackView } from '../../../../operations/access/services';
 import { markImageMissing } from '../../../../operations/images/labels';

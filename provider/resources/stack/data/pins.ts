@@ -3,12 +3,10 @@ import { type ApiNode, type ApiVolume, type ServiceSpec } from '../../../../core
 import { StepError } from '../../../../core/errors';
 import { environmentOf } from '../../../../core/state/urn';
 import { isTemplate } from '../../../../core/swarm/data/places';
-import { isReady } from '../../../../core/swarm/membership/nodes';
-import { stackOf } from '../../../../core/swarm/services/refusals';
-import { lostVolumeFix, moveCommand, policyLine, useCopyCommand } from '../../../../core/swarm/volumes/advice';
-import { isFolder, localNames, volumeMounts, volumesText, writesTo } from '../../../../core/swarm/volumes/local';
-import { nodesText, reasonToWait } from '../../../../core/swarm/volumes/location';
-import { liveLabel, pinLabel, pinOf } from '../../../../core/swarm/volumes/marks';
+import { lostVolumeFix, moveCommand, policyLine, useCopyCommand } from '../../../../core/swarm/data/volumes/advice';
+import { isFolder, localNames, volumeMounts, volumesText, writesTo } from '../../../../core/swarm/data/volumes/local';
+import { nodesText, reasonToWait } from '../../../../core/swarm/data/volumes/location';
+import { liveLabel, pinLabel, pinOf } from '../../../../core/swarm/data/volumes/marks';
 import {
   type Copies,
   needsCopies,
@@ -17,17 +15,15 @@ import {
   type Placement,
   planPins,
   type StackToPin,
-} from '../../../../core/swarm/volumes/plan';
+} from '../../../../core/swarm/data/volumes/plan';
+import { isReady } from '../../../../core/swarm/nodes';
+import { stackOf } from '../../../../core/swarm/specs';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { readSwarm } from '../../../../operations/access/services';
 import { DataRefusal } from '../../../../operations/data/guard';
-import {
-  pinTemporarily,
-  removeTemporaryPins,
-  servicesNeedingPins,
-} from '../../../../operations/volumes/temporary-pins';
-import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/volumes/labels';
-import { nameInStack } from '../../../../operations/stacks/view';
+import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/data/labels';
+import { pinTemporarily, removeTemporaryPins, servicesNeedingPins } from '../../../../operations/data/temporary-pins';
+import { nameInStack } from '../../../../operations/services/view';
 import { type OperationContext } from '../../../protocol/resource';
 import { machineOf } from '../../../run/node-access';
 import { type RunParts } from '../../../run/run';

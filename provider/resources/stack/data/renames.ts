@@ -19,24 +19,22 @@ import {
   allowsStartWithout,
   upCommand,
 } from '../../../../core/swarm/data/agreement';
-import { mountedData, serviceNamed } from '../../../../core/swarm/data/inventory';
+import { mountedData } from '../../../../core/swarm/data/inventory';
 import { isWithin } from '../../../../core/swarm/data/paths';
 import { mayHaveFiles, type Place, placeIn } from '../../../../core/swarm/data/places';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
 import { heirsIn, withRecordedPlaces } from '../../../../core/swarm/data/successors';
-import { stackOf } from '../../../../core/swarm/services/refusals';
-import { type SwarmSnapshot } from '../../../../core/swarm/services/replicas';
-import { withoutKeptMounts } from '../../../../core/swarm/volumes/kept-mounts';
-import { isFolder, localNames, mounts, mountsIn, volumeMounts } from '../../../../core/swarm/volumes/local';
-import { liveNodes, nodesText } from '../../../../core/swarm/volumes/location';
-import { liveLabel } from '../../../../core/swarm/volumes/marks';
+import { withoutKeptMounts } from '../../../../core/swarm/data/volumes/kept-mounts';
+import { isFolder, localNames, mounts, mountsIn, volumeMounts } from '../../../../core/swarm/data/volumes/local';
+import { liveNodes, nodesText } from '../../../../core/swarm/data/volumes/location';
+import { liveLabel } from '../../../../core/swarm/data/volumes/marks';
 import {
   outlineOf,
   runningOutlines,
   sourcesIn,
   type StackOutlines,
   volumesIn,
-} from '../../../../core/swarm/volumes/outline';
+} from '../../../../core/swarm/data/volumes/outline';
 import {
   describeSwitch,
   findSwitches,
@@ -47,15 +45,17 @@ import {
   switchOptOut,
   type Use,
   type VolumeSwitch,
-} from '../../../../core/swarm/volumes/switches';
+} from '../../../../core/swarm/data/volumes/switches';
+import { serviceNamed, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
+import { stackOf } from '../../../../core/swarm/specs';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { loginsFor } from '../../../../operations/access/registry-logins';
 import { readSwarm } from '../../../../operations/access/services';
 import { DataGuard, refuseLosses } from '../../../../operations/data/guard';
+import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/data/labels';
 import { NodeReader } from '../../../../operations/data/reader';
 import { readRecords } from '../../../../operations/data/record';
-import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/volumes/labels';
-import { nameInStack } from '../../../../operations/stacks/view';
+import { nameInStack } from '../../../../operations/services/view';
 import { type OperationContext, type PreviewInputs } from '../../../protocol/resource';
 import { getResolved, isResolved } from '../../../run/inputs';
 import { dataAccess } from '../../../run/node-access';

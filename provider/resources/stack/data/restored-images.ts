@@ -1,13 +1,13 @@
-/** Gives the services of a restore the images that wrote their backups (core/swarm/restore/images.ts). */
+/** Gives the services of a restore the images that wrote their backups (core/swarm/data/restore/images.ts). */
 import { normalImage } from '../../../../core/compose/image';
 import { StepError } from '../../../../core/errors';
 import { HTTPS_STACK } from '../../../../core/https/sites';
 import { restoreRequest } from '../../../../core/restore-request';
 import { environmentOf } from '../../../../core/state/urn';
-import { type Cause } from '../../../../core/swarm/causes/cause';
+import { type Cause } from '../../../../core/swarm/cause';
 import { isDatabaseFolder, suggestsDatabase } from '../../../../core/swarm/data/paths';
-import { backupsOf, chooseImage, formerImage } from '../../../../core/swarm/restore/images';
-import { type RestoredBackup } from '../../../../core/swarm/restore/restored';
+import { backupsOf, chooseImage, formerImage } from '../../../../core/swarm/data/restore/images';
+import { type RestoredBackup } from '../../../../core/swarm/data/restore/restored';
 import { type OperationContext } from '../../../protocol/resource';
 import { type Deployment } from '../deployment';
 import { storageIn } from '../tags';

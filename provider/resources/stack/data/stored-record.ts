@@ -4,8 +4,8 @@ import { environmentOf } from '../../../../core/state/urn';
 import { allowsStartWithout } from '../../../../core/swarm/data/agreement';
 import { isOfSystem } from '../../../../core/swarm/data/paths';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
-import { policyOf, type VolumePolicies } from '../../../../core/swarm/volumes/local';
-import { outlineOf, sourcesIn } from '../../../../core/swarm/volumes/outline';
+import { policyOf, type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
+import { outlineOf, sourcesIn } from '../../../../core/swarm/data/volumes/outline';
 import { type Diff, type Existing } from '../../../protocol/resource';
 import { type StackInputs, type StackOutputs } from '../state/properties';
 

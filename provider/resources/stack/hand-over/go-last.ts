@@ -6,7 +6,7 @@ import type { ApiService } from '../../../../core/docker/types';
 import { StepError } from '../../../../core/errors';
 import { isInterimService } from '../../../../core/https/interim';
 import { routesAmong } from '../../../../core/https/route-labels';
-import { stackOf } from '../../../../core/swarm/services/refusals';
+import { stackOf } from '../../../../core/swarm/specs';
 import { type Observation, pollUntilDone } from '../../../../operations/access/wait';
 import type { OperationContext } from '../../../protocol/resource';
 import type { RunParts } from '../../../run/run';

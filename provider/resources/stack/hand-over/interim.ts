@@ -14,15 +14,15 @@ import {
 import { routesAmong } from '../../../../core/https/route-labels';
 import { HTTPS_STACK } from '../../../../core/https/sites';
 import { type Release } from '../../../../core/swarm/releases/history';
-import { stackOf } from '../../../../core/swarm/services/refusals';
+import { stackOf } from '../../../../core/swarm/specs';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { changeService, type StackView } from '../../../../operations/access/services';
 import { checkServices, DataRefusal } from '../../../../operations/data/guard';
 import { type ReleaseAccess } from '../../../../operations/release';
 import { ReleaseRefusal } from '../../../../operations/release/refusals';
 import { restartServices } from '../../../../operations/release/restart';
-import { pruneServices, removeService } from '../../../../operations/stacks/services';
-import { readStack } from '../../../../operations/stacks/view';
+import { pruneServices, removeService } from '../../../../operations/release/services';
+import { readStack } from '../../../../operations/services/view';
 import { type OperationContext } from '../../../protocol/resource';
 import { type RunParts } from '../../../run/run';
 

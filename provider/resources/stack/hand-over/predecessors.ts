@@ -5,8 +5,7 @@
 import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
 import { messageOf, StepError } from '../../../../core/errors';
 import { isInterimService } from '../../../../core/https/interim';
-import { storageOf } from '../../../../core/swarm/services/change';
-import { stackOf } from '../../../../core/swarm/services/refusals';
+import { stackOf, storageOf } from '../../../../core/swarm/specs';
 import { type OperationContext } from '../../../protocol/resource';
 import { type RunParts } from '../../../run/run';
 import { type StackInputs } from '../state/properties';

@@ -1,12 +1,12 @@
 /** Imports a running stack by its name. */
 import { refused } from '../../../../core/state/import-source';
-import { type Fingerprint } from '../../../../core/swarm/services/fingerprint';
+import { type Fingerprint } from '../../../../core/swarm/releases/fingerprint';
 import { type Access } from '../../../../operations/access/access';
 import { type Imported, type OperationContext } from '../../../protocol/resource';
 import { secretPathsOf, type Importer } from '../../../run/importer';
+import { summarize } from '../summary';
 import { parseResolved } from './parse';
 import { type StackInputs, type StackOutputs } from './properties';
-import { summarize } from '../summary';
 
 /** @throws StepError if the environment has no such stack */
 export async function importStack(

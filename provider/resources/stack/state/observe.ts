@@ -5,9 +5,9 @@ import { type EngineApi } from '../../../../core/docker/engine-api';
 import { type ApiNetwork, type ServiceSpec } from '../../../../core/docker/types';
 import { isInterimService, withDeclaredPorts } from '../../../../core/https/interim';
 import { mapValues } from '../../../../core/records';
-import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../../../core/swarm/services/fingerprint';
-import { pinOf, withoutMarks } from '../../../../core/swarm/volumes/marks';
-import { listServices, nameInStack, type ServicesView } from '../../../../operations/stacks/view';
+import { pinOf, withoutMarks } from '../../../../core/swarm/data/volumes/marks';
+import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../../../core/swarm/releases/fingerprint';
+import { listServices, nameInStack, type ServicesView } from '../../../../operations/services/view';
 
 const NETWORK = 'network ';
 

@@ -2,9 +2,9 @@
 import { type StackModel } from '../../../../core/compose/model';
 import { type StackInputs as StackSettings } from '../../../../core/settings/values';
 import { type PropertyMap } from '../../../../core/state/values';
-import { type Fingerprint } from '../../../../core/swarm/services/fingerprint';
-import { type Triggers } from '../../../../core/swarm/services/rebalance';
-import { type StackOutlines } from '../../../../core/swarm/volumes/outline';
+import { type StackOutlines } from '../../../../core/swarm/data/volumes/outline';
+import { type Fingerprint } from '../../../../core/swarm/releases/fingerprint';
+import { type Triggers } from '../../../../core/swarm/releases/rebalance';
 import { type Checked } from '../../../run/outages/unchecked';
 import { type ServiceSummary } from '../summary';
 import { type Replicas } from './replicas';

@@ -6,7 +6,7 @@ import { overlap } from '../../../../core/compose/yaml/paths';
 import { isRecord, mapValues, ownValue } from '../../../../core/records';
 import { secretPlaces } from '../../../../core/state/stack-encoding';
 import { childPath, type PropertyPath } from '../../../../core/state/values';
-import { type Fingerprint } from '../../../../core/swarm/services/fingerprint';
+import { type Fingerprint } from '../../../../core/swarm/releases/fingerprint';
 import { type Diff, type PropertyChange } from '../../../protocol/resource';
 
 /** By service. */

@@ -5,7 +5,7 @@
  */
 import { stackEncoding } from '../../../../core/state/stack-encoding';
 import { isOfEnvironment, typeOf } from '../../../../core/state/urn';
-import { outlineOf, type StackOutlines } from '../../../../core/swarm/volumes/outline';
+import { outlineOf, type StackOutlines } from '../../../../core/swarm/data/volumes/outline';
 import { type ExportedResource, type StoredState } from '../../../run/stored-state';
 
 /** Reads the state at most once in a run. */

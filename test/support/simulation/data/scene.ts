@@ -1,16 +1,16 @@
 /** A database with rows on a simulated swarm, whose volumes have only the files that a test writes. */
 import { setTimeout } from 'node:timers/promises';
 import { type PropertyMap } from '../../../../core/state/values';
-import { type VolumePolicies } from '../../../../core/swarm/volumes/local';
+import { type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
 import { findingText } from '../../../../operations/health/findings';
 import { readDataFindings } from '../../../../operations/health/workloads/data';
-import { type Investigation } from '../../../../operations/services/diagnose';
 import { dataAccess } from '../../../../provider/run/node-access';
 import { POPULAR_IMAGES } from '../../stacks/popular-images';
 import { type SimulatedMachine } from '../machines/machine';
 import { refusalOf } from '../scene';
 import { changeByHand } from '../stack-run';
 import { APP_URN, on, PINNED, VolumeScene } from '../volume-scene';
+import type { Investigation } from '../../../../operations/access/on-node';
 
 export const PGDATA = '/var/lib/postgresql/data';
 

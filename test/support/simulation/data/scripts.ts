@@ -1,4 +1,4 @@
-/** Simulates the functions of operations/volumes/files.sh that work within one machine. */
+/** Simulates the functions of operations/data/files.sh that work within one machine. */
 import { posix } from 'node:path';
 import { type SimulatedMachine } from '../machines/machine';
 import { Folder } from './file-tree';

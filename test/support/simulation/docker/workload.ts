@@ -2,7 +2,7 @@
 import type { ApiPort, ApiService, ApiTask, ServiceSpec } from '../../../../core/docker/types';
 import { matchesConstraints } from '../../../../core/swarm/services/constraints';
 import { isJob } from '../../../../core/swarm/services/mode';
-import { graceSecondsOf } from '../../../../core/swarm/services/slow-stop';
+import { graceSecondsOf } from '../../../../core/swarm/releases/slow-stop';
 import { type Member, randomId } from './member';
 import type { Pace } from '../pace';
 import { precondition, Refusal } from './refusal';

@@ -1,7 +1,7 @@
 /** The compose file that is written from a running stack, as docker reads it. */
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { ServiceSpec } from '../../../../core/docker/types';
-import { changeOf } from '../../../../core/swarm/services/change';
+import { changeOf } from '../../../../core/swarm/releases/change';
 import { dockerReads } from '../../../support/compose/docker-cli';
 import { modelOf } from '../../../unit/core/compose/fixtures/read';
 import { swarmOf, WITH_EVERYTHING, written } from '../../../unit/core/compose/fixtures/running';

@@ -1,7 +1,7 @@
 /** Services that the real docker command has made of a compose file, taken over with the same file. */
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';
 import type { ServiceSpec } from '../../../../core/docker/types';
-import { changeOf, updateFor } from '../../../../core/swarm/services/change';
+import { changeOf, updateFor } from '../../../../core/swarm/releases/change';
 import { FakeSwarmEngine } from '../../../support/compose/fake-swarm-engine';
 import { NETWORKS, shown } from '../../../unit/core/swarm/shown';
 import { modelOf } from '../../../unit/core/compose/fixtures/read';

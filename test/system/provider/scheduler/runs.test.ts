@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { type ServiceSpec } from '../../../../core/docker/types';
 import { quote } from '../../../../core/ssh/shell';
 import { jobStateOf, suspended, withoutRuns, withSchedule } from '../../../../core/swarm/schedules/marks';
-import { withPlacement } from '../../../../core/swarm/volumes/marks';
+import { withPlacement } from '../../../../core/swarm/data/volumes/marks';
 import { findingText } from '../../../../operations/health/findings';
 import { jobFindings, jobHealthOf, jobsTable } from '../../../../operations/health/workloads/jobs';
 import calendar from '../../../../operations/schedules/program/calendar.sh';

@@ -7,7 +7,7 @@ import {
   checkNodeName,
   checkNodes,
   type DeclaredNode,
-} from '../../../../core/swarm/rules';
+} from '../../../../core/swarm/membership/rules';
 
 const node = (name: string, address: string, role: DeclaredNode['role'] = 'worker'): DeclaredNode => ({
   name,

@@ -1,5 +1,5 @@
 /** When a swarm counts as lost. matrix/simulated/simulated-lost-server.test.ts has the commands. */
-import { judgeLoss, type Sighting } from '../../../../core/swarm/restore/loss';
+import { judgeLoss, type Sighting } from '../../../../core/swarm/data/restore/loss';
 import { backupHealthOf, backupsTable } from '../../../../operations/health/backups';
 
 const HOLDINGS = { environment: 'home', data: ['a', 'b'], hasBackups: true, hasDockerDisk: false };

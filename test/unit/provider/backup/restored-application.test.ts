@@ -1,18 +1,18 @@
 /** The services on restored data, and around a backup's pause, on a simulated swarm. */
 import { EngineApi } from '../../../../core/docker/engine-api';
-import { imageOf } from '../../../../core/swarm/releases/undo';
-import { servicesAround } from '../../../../core/swarm/restore/dependents';
-import { passwordsChangedSince } from '../../../../core/swarm/restore/passwords';
-import type { RestoredBackup } from '../../../../core/swarm/restore/restored';
+import { servicesAround } from '../../../../core/swarm/data/restore/dependents';
+import { passwordsChangedSince } from '../../../../core/swarm/releases/passwords';
+import type { RestoredBackup } from '../../../../core/swarm/data/restore/restored';
 import { readSwarm } from '../../../../operations/access/services';
 import { requireHealthChecks, requireLogins } from '../../../../operations/backup/application';
 import { restoreResult } from '../../../../operations/backup/list';
 import { findingText } from '../../../../operations/health/findings';
 import { readPauseFindings } from '../../../../operations/health/workloads/backup-pauses';
-import type { Investigation } from '../../../../operations/services/diagnose';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { refusalOf, type Scene } from '../../../support/simulation/scene';
 import { VolumeScene } from '../../../support/simulation/volume-scene';
+import { imageOf } from '../../../../core/swarm/specs';
+import type { Investigation } from '../../../../operations/access/on-node';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),

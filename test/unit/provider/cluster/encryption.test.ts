@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiNetwork } from '../../../../core/docker/types';
 import { isUnencrypted, plainTextWarning } from '../../../../core/swarm/encryption';
 import { mtuOf } from '../../../../core/swarm/mtu';
-import { fingerprintService } from '../../../../core/swarm/services/fingerprint';
+import { fingerprintService } from '../../../../core/swarm/releases/fingerprint';
 import { importSource } from '../../../../environment/import-source';
 import { type Existing, IncompleteError } from '../../../../provider/protocol/resource';
 import { Encryption } from '../../../../provider/resources/cluster/encryption';

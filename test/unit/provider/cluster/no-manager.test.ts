@@ -1,7 +1,7 @@
 import { ApiError } from '../../../../core/docker/engine-api';
 import { type FailureKind, StepError } from '../../../../core/errors';
 import { TimeLimitError } from '../../../../core/time-limit';
-import { mayComeBack, NoManager } from '../../../../operations/access/no-manager';
+import { mayComeBack, NoManager } from '../../../../operations/no-manager';
 
 const managers = ['a', 'b'].map((name) => ({ name, address: name, connection: { host: name } }));
 const failure = (kind: FailureKind): StepError =>

@@ -1,7 +1,7 @@
 /** What is decided about an engine before it is touched. */
 import { REPOSITORY_MARK } from '../../../../core/engine/repository';
 import type { Software } from '../../../../core/engine/software';
-import { dockerdComplaint } from '../../../../operations/update/daemon';
+import { dockerdComplaint } from '../../../../operations/access/daemon';
 import { assertInstallable, parseFacts, type MachineFacts } from '../../../../provider/resources/engine/facts';
 import {
   daemonFileFor,

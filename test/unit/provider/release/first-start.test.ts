@@ -5,7 +5,7 @@ import type { ApiContainer } from '../../../../core/docker/types';
 import { withoutTimeToStart } from '../../../../core/swarm/services/health-checks';
 import { declaredServices } from '../../../../operations/health/declared';
 import { judgeServices } from '../../../../operations/health/workloads/services';
-import { readHistory } from '../../../../operations/stacks/history';
+import { readHistory } from '../../../../operations/release/history';
 import { required } from '../../../support/histories/files';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LogDriver } from '../../../../core/docker/types';
 import { planRollback } from '../../../../core/swarm/releases/rollback';
-import { readHistory } from '../../../../operations/stacks/history';
+import { readHistory } from '../../../../operations/release/history';
 import { readRunningStack } from '../../../../operations/release/rollback';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { Scene } from '../../../support/simulation/scene';

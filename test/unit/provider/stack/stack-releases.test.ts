@@ -2,7 +2,7 @@
 import { type History } from '../../../../core/swarm/releases/history';
 import { planRollback, type RollbackPlan } from '../../../../core/swarm/releases/rollback';
 import { type RunOnManager } from '../../../../operations/access/access';
-import { readHistory } from '../../../../operations/stacks/history';
+import { readHistory } from '../../../../operations/release/history';
 import { readRunningStack } from '../../../../operations/release/rollback';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { refusalOf, Scene, type Traits } from '../../../support/simulation/scene';

@@ -3,7 +3,7 @@ import { diffStacks } from '../../../../core/compose/diff';
 import { changeLines } from '../../../../core/compose/diff/describe';
 import { type ServiceSpec } from '../../../../core/docker/types';
 import { jobStateOf, resumed } from '../../../../core/swarm/schedules/marks';
-import { pinOf, withPlacement } from '../../../../core/swarm/volumes/marks';
+import { pinOf, withPlacement } from '../../../../core/swarm/data/volumes/marks';
 import { stopped } from '../../../../operations/services/stop';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { refusalOf, Scene, type Traits } from '../../../support/simulation/scene';

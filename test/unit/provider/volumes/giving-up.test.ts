@@ -1,5 +1,5 @@
 /** Files that a user doesn’t need, or gives up, on a simulated swarm. */
-import { pinOf } from '../../../../core/swarm/volumes/marks';
+import { pinOf } from '../../../../core/swarm/data/volumes/marks';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene } from '../../../support/simulation/data/scene';
 

@@ -1,7 +1,7 @@
 /** The `VOLUME`s of images on a simulated swarm. Rows are read as the service sees them. */
 import { setTimeout } from 'node:timers/promises';
 import { startsNoTasks } from '../../../../core/swarm/services/stop-for-update';
-import { pinOf } from '../../../../core/swarm/volumes/marks';
+import { pinOf } from '../../../../core/swarm/data/volumes/marks';
 import { secureAndStop } from '../../../../operations/data/guard';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';

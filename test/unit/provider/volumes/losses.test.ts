@@ -1,6 +1,6 @@
 /** Changes after which a service would start without its data, on a simulated swarm. */
 import { noteOnly } from '../../../../core/swarm/data/agreement';
-import { pinOf, withReplicasBeforeStop } from '../../../../core/swarm/volumes/marks';
+import { pinOf, withReplicasBeforeStop } from '../../../../core/swarm/data/volumes/marks';
 import { stopped } from '../../../../operations/services/stop';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';

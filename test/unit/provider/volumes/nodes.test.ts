@@ -2,7 +2,7 @@
 import { withDefaultLimits } from '../../../../operations/access/limits';
 import { stopServices } from '../../../../operations/services/stop';
 import { drain, fullyReplicatedServices, restoreAvailability } from '../../../../operations/update/drain';
-import { pinTemporarily, servicesNeedingPins } from '../../../../operations/volumes/temporary-pins';
+import { pinTemporarily, servicesNeedingPins } from '../../../../operations/data/temporary-pins';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';

@@ -1,5 +1,5 @@
 /** A database that goes to another stack with its data, on a simulated swarm. */
-import { outlineOf } from '../../../../core/swarm/volumes/outline';
+import { outlineOf } from '../../../../core/swarm/data/volumes/outline';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { StackRun } from '../../../support/simulation/stack-run';

@@ -1,5 +1,5 @@
 /** Services that are pinned to their volumes, on a simulated swarm. */
-import { withoutPin } from '../../../../core/swarm/volumes/marks';
+import { withoutPin } from '../../../../core/swarm/data/volumes/marks';
 import { waitDown } from '../../../../operations/access/nodes';
 import { moveVolume } from '../../../../operations/volumes/move';
 import type * as simulatedTime from '../../../support/simulated-time';

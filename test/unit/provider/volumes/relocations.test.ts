@@ -1,10 +1,10 @@
 /** The images and the judge of drains, removals, updates and moves, on a simulated swarm. */
 import { EngineApi } from '../../../../core/docker/engine-api';
-import { takesTasks } from '../../../../core/swarm/membership/nodes';
+import { takesTasks } from '../../../../core/swarm/nodes';
 import { withDefaultLimits } from '../../../../operations/access/limits';
 import { type WantedImage } from '../../../../operations/images/supply';
 import { Original } from '../../../../operations/images/transfer/copy';
-import { changeUnfinishedDeployment, readUnfinishedDeployment } from '../../../../operations/stacks/unfinished';
+import { changeUnfinishedDeployment, readUnfinishedDeployment } from '../../../../operations/release/unfinished';
 import { EngineUpdater } from '../../../../operations/update/engine-updater';
 import { RollingUpdate } from '../../../../operations/update/rolling-update';
 import { moveVolume } from '../../../../operations/volumes/move';

@@ -1,6 +1,6 @@
 /** A service with data that gets another name, stack or volume, on a simulated swarm. */
-import { type VolumePolicies } from '../../../../core/swarm/volumes/local';
-import { outlineOf } from '../../../../core/swarm/volumes/outline';
+import { type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
+import { outlineOf } from '../../../../core/swarm/data/volumes/outline';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { refusalOf } from '../../../support/simulation/scene';

@@ -1,7 +1,7 @@
 /** Settings with which a reboot would cost data, on a simulated swarm whose registry answers no look-up. */
-import { imageOf } from '../../../../core/swarm/releases/undo';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
+import { imageOf } from '../../../../core/swarm/specs';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),

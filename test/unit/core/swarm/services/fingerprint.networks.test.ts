@@ -1,6 +1,6 @@
 import { driftLines } from '../../../../../core/compose/diff/describe';
 import type { ApiNetwork } from '../../../../../core/docker/types';
-import { fingerprintNetwork } from '../../../../../core/swarm/services/fingerprint';
+import { fingerprintNetwork } from '../../../../../core/swarm/releases/fingerprint';
 
 describe('the fingerprint of a network', () => {
   const network: ApiNetwork = {

@@ -4,7 +4,7 @@ import { diffTrees } from '../../../../../core/compose/diff';
 import { driftLines } from '../../../../../core/compose/diff/describe';
 import { serviceSpecs } from '../../../../../core/compose/swarm-spec';
 import type { ServiceSpec } from '../../../../../core/docker/types';
-import { fingerprintService, isSame, type Fingerprint } from '../../../../../core/swarm/services/fingerprint';
+import { fingerprintService, isSame, type Fingerprint } from '../../../../../core/swarm/releases/fingerprint';
 import { EVERYTHING } from '../../compose/fixtures/everything';
 import { modelOf } from '../../compose/fixtures/read';
 import { NETWORKS, shown } from '../shown';

@@ -1,6 +1,6 @@
 import { STACK_LABEL } from '../../../../../core/compose/objects';
 import type { ApiNode, ApiService, ApiTask } from '../../../../../core/docker/types';
-import { nameOf } from '../../../../../core/swarm/membership/nodes';
+import { nameOf } from '../../../../../core/swarm/nodes';
 import { withSchedule } from '../../../../../core/swarm/schedules/marks';
 import {
   entrypointOf,
@@ -10,9 +10,9 @@ import {
   IMAGE_SHELL,
   isStale,
   nodeShell,
-} from '../../../../../core/swarm/services/fresh';
+} from '../../../../../core/swarm/exec/fresh';
 import { stoppedJob } from '../../../../../core/swarm/services/jobs';
-import { pinLabel, withPin } from '../../../../../core/swarm/volumes/marks';
+import { pinLabel, withPin } from '../../../../../core/swarm/data/volumes/marks';
 import { aNode, aService, aTask, using } from '../builders';
 
 const JOB = { mode: { ReplicatedJob: { TotalCompletions: 1 } } };

@@ -1,5 +1,5 @@
 import type { ServiceSpec } from '../../../../../core/docker/types';
-import { fingerprintService } from '../../../../../core/swarm/services/fingerprint';
+import { fingerprintService } from '../../../../../core/swarm/releases/fingerprint';
 import { allowsKeepalive, withKeepalive } from '../../../../../core/swarm/services/keepalive';
 import { aService } from '../builders';
 

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { changedTriggers, servicesToRebalance, commonTriggers } from '../../../../../core/swarm/services/rebalance';
+import { changedTriggers, servicesToRebalance, commonTriggers } from '../../../../../core/swarm/releases/rebalance';
 import { modelOf } from '../../compose/fixtures/read';
 
 const reasons = fc.dictionary(fc.constantFrom('n1', 'n2', 'n3', 'n4'), fc.constantFrom('a', 'b'));

@@ -5,9 +5,9 @@ import {
   judgeRestored,
   fullyReplicatedServices,
   servicesOnlyOn,
-  type SwarmSnapshot,
 } from '../../../../../core/swarm/services/replicas';
 import { aNode, aService, aTask } from '../builders';
+import type { SwarmSnapshot } from '../../../../../core/swarm/snapshot';
 
 const NO_NODE = 'no suitable node (2 nodes not available for new tasks)';
 const web = aService({ name: 'web', mode: { Replicated: { Replicas: 2 } } });

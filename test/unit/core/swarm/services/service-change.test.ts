@@ -1,6 +1,6 @@
 /** What is to be done to a service, judged by what the Engine API says of it after it was made from a compose file. */
 import type { ApiService } from '../../../../../core/docker/types';
-import { changeOf, updateFor } from '../../../../../core/swarm/services/change';
+import { changeOf, updateFor } from '../../../../../core/swarm/releases/change';
 import { NETWORKS, shown, specOf } from '../shown';
 
 const change = (before: string[], after: string[], more?: Partial<ApiService>): string =>

@@ -1,6 +1,6 @@
 /** What is in the way of a stack, and what only looks so. */
 import type { ApiNetwork, ApiNode, ApiPort, ApiService } from '../../../../../core/docker/types';
-import { refusalsOf, waitingServices, type SwarmContents } from '../../../../../core/swarm/services/refusals';
+import { refusalsOf, waitingServices, type SwarmContents } from '../../../../../core/swarm/releases/refusals';
 import { modelOf, serviceWith } from '../../compose/fixtures/read';
 import { aNode, aService } from '../builders';
 

@@ -12,9 +12,9 @@ import { type Inventory, mountedData } from '../../../../../core/swarm/data/inve
 import { suggestsDatabase } from '../../../../../core/swarm/data/paths';
 import { isSamePlace, nameOfPlace, pathsToInspect, type PathState } from '../../../../../core/swarm/data/places';
 import { planData } from '../../../../../core/swarm/data/plan';
-import { fingerprintService } from '../../../../../core/swarm/services/fingerprint';
-import { keptMounts } from '../../../../../core/swarm/volumes/kept-mounts';
-import { withoutMarks } from '../../../../../core/swarm/volumes/marks';
+import { fingerprintService } from '../../../../../core/swarm/releases/fingerprint';
+import { keptMounts } from '../../../../../core/swarm/data/volumes/kept-mounts';
+import { withoutMarks } from '../../../../../core/swarm/data/volumes/marks';
 import { volumeNamed } from '../../../../support/simulation/data/volumes';
 import { POPULAR_IMAGES } from '../../../../support/stacks/popular-images';
 import { aNode, aTask, using } from '../builders';

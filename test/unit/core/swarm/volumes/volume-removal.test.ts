@@ -1,14 +1,19 @@
 import fc from 'fast-check';
 import type { ApiNode, ApiService } from '../../../../../core/docker/types';
-import type { SwarmSnapshot } from '../../../../../core/swarm/services/replicas';
-import { isLabelOfVolume, liveLabel, pinLabel, withReplicasBeforeStop } from '../../../../../core/swarm/volumes/marks';
+import {
+  isLabelOfVolume,
+  liveLabel,
+  pinLabel,
+  withReplicasBeforeStop,
+} from '../../../../../core/swarm/data/volumes/marks';
 import {
   assertSettled,
   assertUnused,
   isEndedTask,
   type RemovalChoice,
-} from '../../../../../core/swarm/volumes/removal';
+} from '../../../../../core/swarm/data/volumes/removal';
 import { aNode, aTask, using } from '../builders';
+import type { SwarmSnapshot } from '../../../../../core/swarm/snapshot';
 
 const [a, b, c] = [aNode({ name: 'a' }), aNode({ name: 'b' }), aNode({ name: 'c' })];
 const db = using('db', ['data']);

@@ -2,9 +2,9 @@
 import * as fc from 'fast-check';
 import { serviceSpecs } from '../../../../../core/compose/swarm-spec';
 import { mapValues } from '../../../../../core/records';
-import { type VolumePolicies } from '../../../../../core/swarm/volumes/local';
-import { outlineOf, runningOutlines, type StackOutlines } from '../../../../../core/swarm/volumes/outline';
-import { findSwitches } from '../../../../../core/swarm/volumes/switches';
+import { type VolumePolicies } from '../../../../../core/swarm/data/volumes/local';
+import { outlineOf, runningOutlines, type StackOutlines } from '../../../../../core/swarm/data/volumes/outline';
+import { findSwitches } from '../../../../../core/swarm/data/volumes/switches';
 import { modelOf } from '../../compose/fixtures/read';
 
 interface Traits {

@@ -1,19 +1,19 @@
 import fc from 'fast-check';
 import type { ApiNode, ApiService } from '../../../../../core/docker/types';
-import type { SwarmSnapshot } from '../../../../../core/swarm/services/replicas';
 import { canonical } from '../../../../../core/swarm/services/tasks';
-import { rankNodes } from '../../../../../core/swarm/volumes/choose-nodes';
-import { planHandover, sourceOf } from '../../../../../core/swarm/volumes/handover';
-import { nodesText } from '../../../../../core/swarm/volumes/location';
+import { rankNodes } from '../../../../../core/swarm/data/volumes/choose-nodes';
+import { planHandover, sourceOf } from '../../../../../core/swarm/data/volumes/handover';
+import { nodesText } from '../../../../../core/swarm/data/volumes/location';
 import {
   withDisposable,
   withoutMarks,
   withPin,
   withPlacement,
   withReplicasBeforeStop,
-} from '../../../../../core/swarm/volumes/marks';
-import { planPins } from '../../../../../core/swarm/volumes/plan';
+} from '../../../../../core/swarm/data/volumes/marks';
+import { planPins } from '../../../../../core/swarm/data/volumes/plan';
 import { aNode, aTask, using } from '../builders';
+import type { SwarmSnapshot } from '../../../../../core/swarm/snapshot';
 
 const [a, b, c] = [aNode({ name: 'a' }), aNode({ name: 'b' }), aNode({ name: 'c' })];
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineApi } from '../../../../../core/docker/engine-api';
 import { type ApiContainer } from '../../../../../core/docker/types';
-import { readHistory } from '../../../../../operations/stacks/history';
+import { readHistory } from '../../../../../operations/release/history';
 import type * as simulatedTime from '../../../../support/simulated-time';
 import { type Ending } from '../../../../support/simulation/docker/task';
 import { VolumeScene } from '../../../../support/simulation/volume-scene';

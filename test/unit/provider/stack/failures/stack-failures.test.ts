@@ -5,7 +5,7 @@ import type { Cursor } from '../../../../../core/compose/yaml/cursor';
 import { ApiError, type EngineApi } from '../../../../../core/docker/engine-api';
 import type { ServiceConvergence } from '../../../../../core/swarm/services/rollout/convergence';
 import type { ConnectedMachine } from '../../../../../operations/access/access';
-import { explainFailures } from '../../../../../operations/stacks/failures';
+import { explainFailures } from '../../../../../operations/release/failures';
 import { aNode, aService, aTask } from '../../../core/swarm/builders';
 
 const { root } = parseCompose({ text: 'services:\n  web: {image: web}', file: 'home/compose.yaml' });

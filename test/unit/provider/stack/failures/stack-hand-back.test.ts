@@ -1,7 +1,7 @@
 /** What has answered before a failed run still answers, when sites and ports change hands. On a simulated swarm. */
 import { mapValues } from '../../../../../core/records';
 import { type Intent } from '../../../../../core/swarm/takeover/intent';
-import { outlineOf } from '../../../../../core/swarm/volumes/outline';
+import { outlineOf } from '../../../../../core/swarm/data/volumes/outline';
 import { portStatuses } from '../../../../../operations/health/network/ports';
 import { type Diff } from '../../../../../provider/protocol/resource';
 import { ClaimResource } from '../../../../../provider/resources/claim/resource';

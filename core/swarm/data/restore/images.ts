@@ -1,0 +1,92 @@
+/** Decides which image a service gets on restored data. Its tag may stand for the next major version by now. */
+import { createHash } from 'node:crypto';
+import { hasName, withDigest } from '../../../compose/image';
+import { isBuiltOnNodes } from '../../../registries';
+import { type Cause } from '../../cause';
+import { isWithin } from '../paths';
+import { type RestoredBackup } from './restored';
+
+/** A service as its compose file declares it. */
+export interface DeclaredWriter {
+  /** Its name in the swarm. */
+  name: string;
+  /** With its tag. */
+  image: string;
+  /** What it writes to, such as `volume shop_data` or `bind /srv/data`. */
+  storage: readonly string[];
+  isDatabase: boolean;
+}
+
+/** With neither field, the tag is looked up as for any new service. */
+export interface ImageChoice {
+  image?: string;
+  warning?: string;
+  refusal?: Cause;
+}
+
+/** Identifies a service with a tag. It is a hash, as the name of an image may be secret. */
+export function digestKey(service: string, image: string): string {
+  return createHash('sha256')
+    .update(`${service} ${image.replace(/@.*/, '')}`)
+    .digest('hex')
+    .slice(0, 16);
+}
+
+/** Lists the restored backups that a service writes to, the newest first. */
+export function backupsOf({ name, storage }: DeclaredWriter, restored: readonly RestoredBackup[]): RestoredBackup[] {
+  const folders = storage.flatMap((place) => /^bind (.*)/.exec(place)?.[1] ?? []);
+  const isMounted = (backup: RestoredBackup): boolean =>
+    storage.includes(`volume ${backup.name}`) || folders.some((folder) => isWithin(folder, backup.name));
+  return restored
+    .filter((backup) => Object.hasOwn(backup.writers, name) || isMounted(backup))
+    .sort((one, other) => other.time.localeCompare(one.time));
+}
+
+/**
+ * Returns the image with which a service, under this or another name, wrote its backups; undefined if that is unknown.
+ * @param digests of the lost swarm, by {@link digestKey}
+ */
+export function formerImage(
+  { name, image }: DeclaredWriter,
+  backups: readonly RestoredBackup[],
+  digests: Readonly<Record<string, string>> = {},
+): string | undefined {
+  const writers = backups.flatMap((backup) => Object.entries(backup.writers));
+  const [, written] =
+    writers.find(([service]) => service === name) ?? writers.find(([, other]) => hasName(other, image)) ?? [];
+  const digest = digests[digestKey(name, image)];
+  return written ?? (digest && withDigest(image, digest));
+}
+
+/** @param failure why the former image can't be had; undefined if it can */
+export function chooseImage(
+  { name, image, isDatabase }: DeclaredWriter,
+  former: string | undefined,
+  failure?: string,
+): ImageChoice {
+  if (isBuiltOnNodes(image)) {
+    const rebuilt = `${name}: the image that wrote its backup is not in any backup, and was built again`;
+    if (former !== undefined && former !== image) return { warning: `${rebuilt}, from files that have changed since` };
+    return isDatabase ? { warning: `${rebuilt}; the tag of its base image may have a newer version now` } : {};
+  }
+  if (former === undefined) {
+    const warning = `${name}: its backup doesn't say which image wrote it, so it gets what ${image} stands for today`;
+    return isDatabase && !image.includes('@') ? { warning } : {};
+  }
+  if (hasName(former, image)) {
+    if (failure === undefined) return { image: former };
+    const cause = `the backup of ${name} was written by ${former}, which can't be pulled: ${failure}`;
+    const fix =
+      'make that image available again, or name an image that can read the data by another tag or by its digest in the compose file';
+    return { refusal: { cause, fix } };
+  }
+  const cause = `the backup of ${name} was written by ${former}, but its compose file names ${image}`;
+  // The new swarm has no record by which the guard for data could judge an upgrade.
+  if (!isDatabase || failure !== undefined || !former.includes('@')) return { warning: cause };
+  return {
+    refusal: {
+      cause,
+      fix: `set \`image: ${former.replace(/(?<=:[^/:]+)@.*/, '')}\` for the restore, and upgrade afterwards`,
+    },
+  };
+}

@@ -1,0 +1,145 @@
+/** Decides whether a swarm is lost with its data, and says how to get both back. */
+import { commandLine } from '../../../command-line';
+import { withFix } from '../../../errors';
+import { HTTPS_STACK } from '../../../https/sites';
+import { isRecord } from '../../../records';
+import { type StoredResource } from '../../../state/exported';
+import { stackEncoding } from '../../../state/stack-encoding';
+import { type PropertyMap, SIGNATURE_KEY } from '../../../state/values';
+import { type Cause } from '../../cause';
+import { allowingEmptyVolumes } from '../agreement';
+import { isFolder, policyOf, type VolumePolicies, volumesText } from '../volumes/local';
+import { outlineOf } from '../volumes/outline';
+
+/** What an environment had, according to its state. */
+export interface Holdings {
+  environment: string;
+  /** Names of the volumes with data on the nodes. Without any, the paths of the folders with data. */
+  data: string[];
+  hasBackups: boolean;
+  /** True if Docker has a disk of its own, which may outlast a reinstallation. */
+  hasDockerDisk: boolean;
+}
+
+/** What a machine shows today. `unknown` includes a manager of any swarm. */
+export type Sighting = { name: string } & (
+  | { kind: 'unreachable' | 'unknown' }
+  | { kind: 'other key'; cause: string; hostKey: string }
+  | { kind: 'no manager'; data: string[] }
+);
+
+export interface Loss {
+  /** `everything`: the swarm with all its data. `swarm`: there was no data, or some may be left. */
+  kind: 'everything' | 'swarm' | 'other key' | 'unreachable';
+  message: string;
+}
+
+/** @param resources whose secrets may be encrypted */
+export function holdingsIn(environment: string, resources: readonly StoredResource[]): Holdings {
+  const inputsOf = (type: string): PropertyMap[] =>
+    resources.filter((one) => one.type === `swarm:index:${type}`).map(({ inputs }) => ({ ...inputs }));
+  const [stacks, backups] = [inputsOf('Stack'), inputsOf('Backup')];
+  const remote = new Set<string>();
+  const mounted = stacks.flatMap((inputs) => {
+    const services = Object.values(outlineOf(inputs.name as string, stackEncoding.decode(inputs).model) ?? {});
+    for (const { volume, hasDevice } of services.flatMap(({ mounts = [] }) => mounts))
+      if (hasDevice) remote.add(volume);
+    return (
+      services
+        .flatMap(({ data }) => data?.mounts ?? [])
+        .filter(
+          ({ Source, ReadOnly }) =>
+            !ReadOnly && policyOf(Source, inputs.volumes as VolumePolicies | undefined) !== 'disposable',
+        )
+        // Without a backup of them, the proxies get new certificates.
+        .flatMap(({ Source }) => (inputs.name === HTTPS_STACK ? [] : Source))
+    );
+  });
+  // A listed volume exists only once a stack has been deployed.
+  const listed = (stacks.length > 0 ? backups : [])
+    .flatMap(({ volumes, folders }) => [volumes, folders])
+    .flatMap((items) => (isRecord(items) && !(SIGNATURE_KEY in items) ? Object.keys(items) : []));
+  const all = [...new Set([...mounted, ...listed])].filter((name) => !remote.has(name) && !name.includes('{{')).sort();
+  // A folder proves less, as a new system may have files there too.
+  const volumes = all.filter((name) => !isFolder(name));
+  return {
+    environment,
+    data: volumes.length > 0 ? volumes : all,
+    hasBackups: backups.length > 0,
+    hasDockerDisk: inputsOf('Host').some(({ dockerDisk }) => dockerDisk !== undefined),
+  };
+}
+
+/** Returns undefined if the swarm may still have a manager that can be asked. */
+export function judgeLoss(
+  managers: readonly Sighting[],
+  workers: readonly Sighting[],
+  holdings: Holdings,
+): Loss | undefined {
+  const { environment, data } = holdings;
+  const areAll = (kind: Sighting['kind']): boolean => managers.length > 0 && managers.every((one) => one.kind === kind);
+  const names = managers.map(({ name }) => name).join(', ');
+  if (areAll('unreachable')) return { kind: 'unreachable', message: ifLostForGood(holdings) };
+  if (areAll('other key')) return { kind: 'other key', message: otherKeysText(managers, holdings) };
+  if (!areAll('no manager')) return undefined;
+  const missing = data.filter((name) =>
+    [...managers, ...workers].every((one) => one.kind === 'no manager' && !one.data.includes(name)),
+  );
+  const cause = `the swarm of ${environment} is gone${withData(missing)}: ${names} ${managers.length === 1 ? 'answers, but manages' : 'answer, but manage'} no swarm`;
+  if (data.length > 0 && missing.length === data.length) {
+    const disk = `if Docker's own disk still has the data, mount it again: ${commandLine('up', environment)}`;
+    return {
+      kind: 'everything',
+      message: withFix(cause, wayBack(holdings), ...(holdings.hasDockerDisk ? [disk] : [])),
+    };
+  }
+  const again = `form it again${data.length > 0 ? ', with the data that is left' : ''}: ${commandLine('up', environment, '--refresh')}`;
+  const rest = missing.length > 0 ? ['that run says how to restore each missing volume, or to start it empty'] : [];
+  return { kind: 'swarm', message: withFix(cause, again, ...rest) };
+}
+
+/** Returns the fix for managers that don't answer, besides starting them. */
+export function ifLostForGood(holdings: Holdings): string {
+  const { environment, data } = holdings;
+  return `if every machine is lost, the swarm is gone${withData(data)}: write each new address into Pulumi.${environment}.yaml; ${wayBack(holdings)}`;
+}
+
+/** Returns the error for those of the machines that show another host key. */
+export function otherKeysText(machines: readonly Sighting[], holdings: Holdings): string {
+  const changed = machines.filter((one) => one.kind === 'other key');
+  return withFix(
+    [
+      ...changed.map(({ name, cause }) => `${name}: connecting over SSH failed: ${cause}`),
+      `If every machine was reinstalled or replaced, the swarm is gone${withData(holdings.data)}.`,
+      'Otherwise this may be an attack, or the address belongs to another machine.',
+    ],
+    "compare the fingerprint at the machine's console: ssh-keygen -l -f /etc/ssh/ssh_host_<type>_key.pub",
+    ...changed.flatMap(({ name, hostKey }) => [
+      `if it is the same, set this for ${name} in Pulumi.${holdings.environment}.yaml:`,
+      `  hostKey: ${hostKey}`,
+    ]),
+    wayBack(holdings),
+  );
+}
+
+function wayBack({ environment, hasBackups }: Pick<Holdings, 'environment' | 'hasBackups'>): string {
+  return hasBackups
+    ? `to bring everything back from the backups: ${commandLine('restore', environment)}`
+    : `${environment} has no backups; to start empty: ${emptyStartCommand(environment)}`;
+}
+
+/** Unlike `up`, `restore` takes the lost machines out of the state. */
+export function emptyStartCommand(environment: string): string {
+  return allowingEmptyVolumes(environment, commandLine('restore', environment));
+}
+
+function withData(data: readonly string[]): string {
+  return data.length > 0 ? `, with the ${volumesText(data)}` : '';
+}
+
+export function unfinishedRestore(environment: string): Cause {
+  return {
+    cause: `the restore of ${environment} is not finished`,
+    fix: `continue it, which also applies your edits: ${commandLine('restore', environment)}`,
+  };
+}

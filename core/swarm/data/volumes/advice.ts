@@ -1,0 +1,57 @@
+/** The commands and settings that messages about volumes recommend. */
+import { commandLine, isPackaged, PACKAGE } from '../../../command-line';
+import type { VolumePolicy } from '../../../settings/values';
+import { isFolder } from './local';
+
+export function moveCommand(environment: string, volume: string, to = '<node>', from?: string): string {
+  return isPackaged()
+    ? `npx ${PACKAGE} volumes move ${environment} ${volume}${from ? ` --from ${from}` : ''} --to ${to}`
+    : `make volumes ENV=${environment} MOVE=${volume}${from ? ` FROM=${from}` : ''} TO=${to}`;
+}
+
+/** Returns the command that makes the copy on a node the live one. */
+export function useCopyCommand(environment: string, volume: string): string {
+  return moveCommand(environment, volume, '<node>', '<node>');
+}
+
+/** Returns the command that removes the old copy on a node, or with `kept`, what restores and moves have kept there. */
+export function removeCommand(environment: string, volume: string, node: string, { kept = false } = {}): string {
+  return isPackaged()
+    ? `npx ${PACKAGE} volumes remove ${environment} ${volume} --node ${node}${kept ? ' --kept' : ''}`
+    : `make volumes ENV=${environment} REMOVE=${volume} NODE=${node}${kept ? ' KEPT=1' : ''}`;
+}
+
+export function restoreCommand(environment: string, volume: string, node = '<node>'): string {
+  const options = isPackaged() ? `--volume ${volume} --node ${node}` : `VOLUME=${volume} NODE=${node}`;
+  return `${commandLine('restore', environment)} ${options}`;
+}
+
+/** Returns the line of an environment file that sets a volume's policy. */
+export function policyLine(volume: string, policy: VolumePolicy): string {
+  return `\`volumes: { ${/^[\w.-]+$/.test(volume) ? volume : JSON.stringify(volume)}: ${policy} }\``;
+}
+
+/** Returns the line that gives up the files at a path of an image. @param key such as `cache:/data` */
+export function sourceLine(stack: string, key: string): string {
+  return `\`'${key}': source\` under stacks.${stack}.mounts`;
+}
+
+/** Returns the ways out for a volume whose node is gone. */
+export function lostVolumeFix(environment: string, volume: string): string {
+  if (isFolder(volume)) return `${folderMove(volume)}, or start empty with ${policyLine(volume, 'disposable')}`;
+  return (
+    `restore its backup if it has one (${restoreCommand(environment, volume)}), use a copy that a node has ` +
+    `(${useCopyCommand(environment, volume)}), or start empty with ${policyLine(volume, 'disposable')}`
+  );
+}
+
+/** Returns how a service that is pinned to a folder gets to another node. */
+export function folderMove(folder: string): string {
+  return `copy or restore ${folder} to another node, and give its service a constraint for that node`;
+}
+
+/** Returns the change of a compose file after which a declared volume is an existing one. */
+export function namingLine(from: { volume: string; hasDevice: boolean }, to: { stack: string; key: string }): string {
+  const driver = from.hasDevice ? ' and its former `driver_opts`' : '';
+  return `set \`name: ${from.volume}\`${driver} under volumes.${to.key} in the compose file of ${to.stack}`;
+}

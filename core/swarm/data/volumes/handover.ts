@@ -1,0 +1,150 @@
+/** Decides what a move or a restore of a volume changes: which services stop, and which volumes go along. */
+import type { ApiNode, ApiService, ServiceSpec } from '../../../docker/types';
+import { type FailureParts, StepError } from '../../../errors';
+import { lacksImageOf } from '../../missing-images';
+import { isNamed, nameOf, takesTasks } from '../../nodes';
+import { matchesConstraints } from '../../services/constraints';
+import { isGlobal, isJob } from '../../services/mode';
+import type { SwarmSnapshot } from '../../snapshot';
+import { folderMove, policyLine, useCopyCommand } from './advice';
+import { hasPlatform } from './choose-nodes';
+import { connected, isFolder, mounts, volumeMounts } from './local';
+import { liveNodes, nodesText, type StatefulService, statefulServices } from './location';
+import { disposableOf, ownConstraints, pinOf, replicasBeforeStop } from './marks';
+
+export interface Handover {
+  /** The volume, and the others that its services need on the same node. */
+  volumes: string[];
+  /** The folders of the old node that these services write to. The user has to copy them. Default: none. */
+  folders?: string[];
+  /** All services that use the volumes, except for jobs. */
+  stopping: ApiService[];
+  /** The services that get other nodes, with these. */
+  moving: StatefulService[];
+  /** The nodes with the live copy afterwards, by volume. */
+  live: Map<string, ApiNode[]>;
+}
+
+/** Returns the error for a move or restore that is refused. */
+export function refusal(volume: string, cause: string, fix: string): StepError {
+  return new StepError({ machine: `volume ${volume}`, step: 'checking it (nothing was changed)', cause, fix });
+}
+
+/**
+ * Plans that a local volume's copy on `target` becomes live.
+ * @param isReplaced true for the nodes whose copies are live no longer
+ * @throws StepError if a service can't follow
+ */
+export function planHandover(
+  snapshot: SwarmSnapshot,
+  volume: string,
+  target: ApiNode,
+  isReplaced: (node: ApiNode) => boolean,
+): Handover {
+  if (isFolder(volume)) throw refusal(volume, 'it is a folder of a node', folderMove(volume));
+  if (!takesTasks(target)) {
+    throw refusal(volume, `${nameOf(target)} takes no tasks`, 'choose a node that is ready and active');
+  }
+  if (usersOf([volume], snapshot).some(({ Spec }) => disposableOf(Spec).includes(volume))) {
+    const fix = `set ${policyLine(volume, 'pinned')} in the environment file, and run up`;
+    throw refusal(volume, 'it is disposable, so its service may start on any node', fix);
+  }
+  const after = (nodes: readonly ApiNode[]): ApiNode[] => [
+    ...new Set([...nodes.filter((node) => !isReplaced(node)), target]),
+  ];
+  const displaced = statefulServices(snapshot).filter(
+    ({ service, nodes }) =>
+      nodes.some((node) => node !== target && isReplaced(node)) || lacksNode(service, nodes, target),
+  );
+  const moving = connected(
+    displaced.filter(({ volumes }) => volumes.includes(volume)),
+    displaced,
+  );
+  for (const { service } of moving) assertCanFollow(service, volume, target);
+  const needed = [...new Set([volume, ...moving.flatMap((stateful) => stateful.volumes)])];
+  const volumes = needed.filter((name) => !isFolder(name));
+  return {
+    volumes,
+    folders: needed.filter(isFolder),
+    stopping: usersOf(volumes, snapshot),
+    moving: moving.map((stateful) => ({ ...stateful, nodes: after(stateful.nodes) })),
+    live: new Map(volumes.map((name) => [name, after(liveNodes(name, snapshot))])),
+  };
+}
+
+/** True if a service has never run, or one of its nodes has left the swarm. */
+function lacksNode({ Spec }: ApiService, nodes: readonly ApiNode[], target: ApiNode): boolean {
+  return !nodes.includes(target) && nodes.length < (pinOf(Spec)?.hostnames.length ?? 1);
+}
+
+/** Returns the services that have to stop before the files of these volumes are copied or replaced. */
+export function usersOf(volumes: readonly string[], { services }: SwarmSnapshot): ApiService[] {
+  return services.filter(({ Spec }) => !isJob(Spec.Mode) && volumes.some((volume) => mounts(Spec, volume)));
+}
+
+function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode): void {
+  if (isGlobal(Spec.Mode)) {
+    const cause = `${Spec.Name} is a global service, with a copy of its own on each of its nodes`;
+    throw refusal(volume, cause, 'make it a replicated service first');
+  }
+  const unmet = ownConstraints(Spec).filter((constraint) => !matchesConstraints(target, [constraint]));
+  if (unmet.length > 0) {
+    const cause = `${nameOf(target)} does not meet a constraint of ${Spec.Name}: ${unmet.join(' and ')}`;
+    throw refusal(
+      volume,
+      cause,
+      `choose another node; or replace the constraint by ${policyLine(volume, 'pinned')}, and run up`,
+    );
+  }
+  if (lacksImageOf(target, Spec)) {
+    throw refusal(
+      volume,
+      `${nameOf(target)} has not received the image of ${Spec.Name}`,
+      'run up first, which copies it there',
+    );
+  }
+  if (!hasPlatform(target, Spec)) {
+    throw refusal(volume, `the image of ${Spec.Name} is not made for ${nameOf(target)}`, 'choose another node');
+  }
+}
+
+/**
+ * Returns the node to move a volume from.
+ * @param copies the nodes that have a volume of this name
+ * @throws StepError unless that is clear
+ */
+export function sourceOf(snapshot: SwarmSnapshot, volume: string, copies: readonly ApiNode[]): ApiNode {
+  const live = liveNodes(volume, snapshot);
+  const candidates = live.length > 0 ? live : candidatesWithoutLabel(usersOf([volume], snapshot), copies);
+  const [only, ...others] = candidates;
+  if (only && others.length === 0) return only;
+  const cause = only ? `${nodesText(candidates)} each have a copy` : 'no node of the swarm has its live copy';
+  throw refusal(
+    volume,
+    cause,
+    'name the node to copy from, or restore the volume; the command volumes lists all copies',
+  );
+}
+
+/** A pinned service without a label has lost its node, unless its move was interrupted between the two labels. */
+function candidatesWithoutLabel(users: readonly ApiService[], copies: readonly ApiNode[]): readonly ApiNode[] {
+  const pinned = users.find(({ Spec }) => pinOf(Spec))?.Spec;
+  if (!pinned) return copies;
+  if (replicasBeforeStop(pinned) === undefined) return [];
+  return copies.filter((node) => pinOf(pinned)?.hostnames.some((name) => isNamed(node, { name })));
+}
+
+/** @throws StepError if a move or restore has stopped the service, as its files may be incomplete */
+export function assertNotStopped(
+  spec: ServiceSpec,
+  environment: string,
+  work: Pick<FailureParts, 'machine' | 'step'>,
+): void {
+  if (replicasBeforeStop(spec) === undefined) return;
+  const [volume = '<volume>'] = volumeMounts(spec).map((mount) => mount.volume);
+  throw new StepError({
+    ...work,
+    cause: `${spec.Name} is stopped for a move or restore of its volumes, and its files may be incomplete`,
+    fix: `wait for that command, or run it again if it was interrupted; to start on a node’s copy as it is: ${useCopyCommand(environment, volume)}`,
+  });
+}

@@ -1,0 +1,70 @@
+/**
+ * Adds the mounts that keep an image's `VOLUME`s (../data/image-volumes.ts). A label says what was changed, so that the
+ * service can still be compared with its compose file.
+ */
+import type { ApiMount, ServiceSpec } from '../../../docker/types';
+import { isDatabaseFolder, isWithin } from '../paths';
+import { mountsIn } from './local';
+
+const LABEL = 'pulumi-swarm.kept-mounts';
+const ORDERS = ['UpdateConfig', 'RollbackConfig'] as const;
+
+interface Changes {
+  targets: string[];
+  /** The targets that the compose file lists as volumes without a name. */
+  unnamed: string[];
+  /** The settings that had the order start-first. */
+  orders: (typeof ORDERS)[number][];
+}
+
+function changesOf({ Labels }: ServiceSpec): Changes | undefined {
+  const text = Labels?.[LABEL];
+  return text === undefined ? undefined : (JSON.parse(text) as Changes);
+}
+
+export function keptMounts(spec: ServiceSpec): ApiMount[] {
+  const { targets = [] } = changesOf(spec) ?? {};
+  return mountsIn(spec).filter(({ Target }) => targets.includes(Target));
+}
+
+/**
+ * Replaces the added mounts. The old and the new task then have the same files, so the service stops first, unless it
+ * shares the mount above in that way already, and is no database.
+ */
+export function withKeptMounts(service: ServiceSpec, mounts: readonly ApiMount[]): ServiceSpec {
+  const spec = withoutKeptMounts(service);
+  const declared = mountsIn(spec);
+  const isFree = ({ Target }: ApiMount): boolean =>
+    declared.every((mount) => mount.Target !== Target || (mount.Type === 'volume' && !mount.Source));
+  const added = mounts.filter(isFree).sort((one, other) => (one.Target < other.Target ? -1 : 1));
+  if (added.length === 0) return spec;
+  const targets = added.map(({ Target }) => Target);
+  const mayShare = (target: string): boolean =>
+    declared.some(({ Source, Target }) => Source && isWithin(target, Target)) &&
+    !isDatabaseFolder(target, spec.TaskTemplate.ContainerSpec?.Image ?? '');
+  const changes: Changes = {
+    targets,
+    unnamed: targets.filter((target) => declared.some(({ Target }) => Target === target)),
+    orders: targets.every(mayShare) ? [] : ORDERS.filter((key) => spec[key]?.Order === 'start-first'),
+  };
+  const labelled = { ...spec, Labels: { ...spec.Labels, [LABEL]: JSON.stringify(changes) } };
+  return changed(labelled, changes, added, 'stop-first');
+}
+
+export function withoutKeptMounts(spec: ServiceSpec): ServiceSpec {
+  const changes = changesOf(spec);
+  if (!changes) return spec;
+  const Labels = Object.fromEntries(Object.entries(spec.Labels ?? {}).filter(([key]) => key !== LABEL));
+  const unnamed = changes.unnamed.map((Target) => ({ Type: 'volume', Target }));
+  return changed({ ...spec, Labels }, changes, unnamed, 'start-first');
+}
+
+function changed(spec: ServiceSpec, { targets, orders }: Changes, mounts: ApiMount[], Order: string): ServiceSpec {
+  const { ContainerSpec } = spec.TaskTemplate;
+  const Mounts = [...mountsIn(spec).filter(({ Target }) => !targets.includes(Target)), ...mounts];
+  return {
+    ...spec,
+    ...Object.fromEntries(orders.map((key) => [key, { ...spec[key], Order }])),
+    TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: ContainerSpec && { ...ContainerSpec, Mounts } },
+  };
+}

@@ -1,0 +1,53 @@
+/**
+ * The volumes that stand for mounted folders. Under docker compose, such a folder is the user's own, whom `user` usually
+ * names. A new volume belongs to root, or to the owner of the image's folder.
+ */
+import { dataVolumeKey } from '../../../compose/mounted';
+import { STACK_LABEL } from '../../../compose/objects';
+import type { ApiMount, ServiceSpec } from '../../../docker/types';
+import type { Workload } from '../image-volumes';
+import { mountsIn } from './local';
+
+export function folderMounts(spec: ServiceSpec): ApiMount[] {
+  const prefix = `${spec.Labels?.[STACK_LABEL] ?? ''}_${dataVolumeKey('.')}-`;
+  return mountsIn(spec).filter(({ Type, Source }) => Type === 'volume' && `${Source ?? ''}-`.startsWith(prefix));
+}
+
+/**
+ * Returns the user who should own a volume, as `1000:1000` or `node`; undefined for root, and if the services that may
+ * write to it disagree. A `user` in the compose file counts more than the `USER` of any image.
+ */
+export function ownerOf(volume: string, workloads: readonly Workload[]): string | undefined {
+  const writers = workloads.filter(({ spec }) =>
+    folderMounts(spec).some(({ Source, ReadOnly }) => Source === volume && !ReadOnly),
+  );
+  const isRoot = (user: string): boolean => /^(root|0|)(:|$)/.test(user);
+  const declared = writers
+    .map(({ spec }) => spec.TaskTemplate.ContainerSpec?.User ?? '')
+    .filter((user) => !isRoot(user));
+  const [user = '', ...others] = new Set(declared.length > 0 ? declared : writers.map(userOf));
+  return isRoot(user) || others.length > 0 ? undefined : user;
+}
+
+export function userOf({ spec, image }: Workload): string {
+  return spec.TaskTemplate.ContainerSpec?.User ?? image?.user ?? '';
+}
+
+/**
+ * Protects the owner of these volumes, and of no others. While a volume is empty, each new container would give it the
+ * owner of the image's folder again (moby, container_unix.go, CopyImagePathContent). Fingerprints leave this out.
+ */
+export function withKeptOwners(spec: ServiceSpec, volumes: readonly string[]): ServiceSpec {
+  const { ContainerSpec } = spec.TaskTemplate;
+  const folders = folderMounts(spec);
+  if (!ContainerSpec || folders.length === 0) return spec;
+  const Mounts = mountsIn(spec).map((mount) => {
+    const NoCopy = volumes.includes(mount.Source ?? '') || undefined;
+    return folders.includes(mount) ? { ...mount, VolumeOptions: { ...mount.VolumeOptions, NoCopy } } : mount;
+  });
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Mounts } } };
+}
+
+export function keptOwners(spec: ServiceSpec): string[] {
+  return folderMounts(spec).flatMap(({ Source = '', VolumeOptions }) => (VolumeOptions?.NoCopy ? Source : []));
+}

@@ -1,0 +1,275 @@
+/** Decides to which nodes the services of a stack are pinned. */
+import type { ApiNode, ApiService, ApiVolume, ServiceSpec } from '../../../docker/types';
+import { isStaleJoin, nameOf } from '../../nodes';
+import { matchesConstraints } from '../../services/constraints';
+import { isAnyJob, isGlobal } from '../../services/mode';
+import type { SwarmSnapshot } from '../../snapshot';
+import { stackOf } from '../../specs';
+import { mountedData } from '../inventory';
+import { nodesWithFolder } from '../node-storage';
+import { type Disks } from '../places';
+import { type Load, loadIn, nodesNeeded, rankNodes, replicasOf } from './choose-nodes';
+import { keptMounts } from './kept-mounts';
+import {
+  connected,
+  isFolder,
+  isLocal,
+  localNames,
+  mounts,
+  policyOf,
+  volumeMounts,
+  type VolumePolicies,
+  writesTo,
+} from './local';
+import { dataVolumes, liveNodes, nodesWithDataOf } from './location';
+import { ownConstraints, type Pin, pinOf, withDisposable, withPin } from './marks';
+
+/** The volumes on the machines, by node id. Machines that didn't answer are missing. */
+export type Copies = ReadonlyMap<string, readonly ApiVolume[]>;
+
+/** A service that has to stay with its volumes. */
+interface Demand {
+  spec: ServiceSpec;
+  kind: Pin['kind'];
+  volumes: string[];
+  /** The service as it is now. */
+  running?: ApiService;
+  /** True if it gets a volume that has data, and that no service keeps on a node any more. */
+  isHeir?: boolean;
+}
+
+export interface Placement extends Demand {
+  /** Empty if the nodes with its data have left the swarm. */
+  nodes: ApiNode[];
+}
+
+/** Why a service can't be pinned. `elsewhere`: it can't run where the data is. `ambiguous`: any copy may be the live one. */
+export interface PinRefusal {
+  reason: 'elsewhere' | 'ambiguous';
+  service: string;
+  volume: string;
+  nodes: ApiNode[];
+}
+
+export interface PinPlan {
+  /** All services of the stack, with their marks. */
+  specs: ServiceSpec[];
+  placements: Placement[];
+  refusals: PinRefusal[];
+}
+
+export interface StackToPin {
+  name: string;
+  specs: readonly ServiceSpec[];
+  policies?: VolumePolicies;
+  /** Names of other stacks' services that are removed, as this stack gets their volumes. Default: none. */
+  predecessors?: readonly string[];
+  /** Names of the services that stay with their data during this deployment, even without a policy. Default: none. */
+  held?: readonly string[];
+  /** What the nodes have in the folders that pin services. Default: unknown. */
+  disks?: Disks;
+}
+
+/** True if the plan depends on the volumes on the machines. It doesn't for services that stay pinned as they are. */
+export function needsCopies(stack: StackToPin, snapshot: SwarmSnapshot): boolean {
+  const all = snapshot.services.map(({ Spec }) => Spec);
+  return new Planner(stack, snapshot, new Map()).demands.some(
+    ({ spec, volumes, running }) =>
+      !running ||
+      !pinOf(running.Spec) ||
+      dataVolumes(running.Spec, all).join() !== volumes.join() ||
+      ownConstraints(running.Spec).join() !== ownConstraints(spec).join(),
+  );
+}
+
+/**
+ * Pins each service to the nodes where it runs; a new one to those with its volumes; else to the best ones.
+ * @param snapshot the whole swarm, as stacks can share volumes
+ */
+export function planPins(stack: StackToPin, snapshot: SwarmSnapshot, copies: Copies): PinPlan {
+  return new Planner(stack, snapshot, copies).plan();
+}
+
+class Planner {
+  readonly demands: Demand[];
+  private readonly specs: ServiceSpec[];
+  /** All services of the swarm after the deployment. */
+  private readonly future: ServiceSpec[];
+  private readonly placements: Placement[] = [];
+  private readonly disks: Disks;
+
+  constructor(
+    { name, specs, policies, predecessors = [], held = [], disks = new Map() }: StackToPin,
+    private readonly snapshot: SwarmSnapshot,
+    private readonly copies: Copies,
+  ) {
+    this.disks = disks;
+    const isFree = (volume: string): boolean =>
+      !isFolder(volume) && (policyOf(volume, policies) === 'disposable' || this.isShared(volume));
+    const isPinned = (volume: string): boolean => isFolder(volume) || policyOf(volume, policies) === 'pinned';
+    this.specs = specs.map((spec) => withDisposable(spec, localNames(volumeMounts(spec)).filter(isFree)));
+    const stays = (spec: ServiceSpec): boolean => stackOf(spec) !== name && !predecessors.includes(spec.Name);
+    this.future = [...this.specs, ...snapshot.services.map(({ Spec }) => Spec).filter(stays)];
+    this.demands = this.specs.flatMap((spec): Demand[] => {
+      const volumes = dataVolumes(spec, this.future);
+      if (volumes.length === 0 || isGlobal(spec.Mode)) return [];
+      const running = snapshot.services.find(({ Spec }) => Spec.Name === spec.Name);
+      const demand = { spec, volumes, running };
+      if (volumes.some(isPinned) || keptMounts(spec).length > 0) return [{ ...demand, kind: 'pinned' }];
+      const added = volumes.filter((volume) => !running || !mounts(running.Spec, volume));
+      const isHeir = added.some((volume) => this.losesWriter(volume));
+      // Swarm would start it on any node, where Docker creates the volume again.
+      if (isHeir && !isAnyJob(spec)) return [{ ...demand, kind: 'held', isHeir }];
+      const isHeld = held.includes(spec.Name) || (running !== undefined && pinOf(running.Spec) !== undefined);
+      return isHeld && !isAnyJob(spec) ? [{ ...demand, kind: 'held' }] : [];
+    });
+  }
+
+  plan(): PinPlan {
+    const refusals: PinRefusal[] = [];
+    // Services that exist are placed first, so that new ones follow them.
+    const isNew = ({ running, spec }: Demand): number => Number(!running || isAnyJob(spec));
+    for (const demand of this.demands.toSorted((one, other) => isNew(one) - isNew(other))) {
+      const lost = this.lostPin(demand);
+      const nodes = lost ? [] : this.nodesFor(demand);
+      if ('reason' in nodes) {
+        refusals.push(nodes);
+      } else if (lost || nodes.length > 0) {
+        const pin = { kind: demand.kind, hostnames: lost?.hostnames ?? nodes.map(nameOf) };
+        this.placements.push({ ...demand, nodes, spec: withPin(demand.spec, pin, demand.volumes) });
+      }
+    }
+    const pinned = new Map(this.placements.map(({ spec }) => [spec.Name, spec]));
+    return { specs: this.specs.map((spec) => pinned.get(spec.Name) ?? spec), placements: this.placements, refusals };
+  }
+
+  /** True for a volume in a known place whose service has been removed, or is about to be. */
+  private losesWriter(volume: string): boolean {
+    const writers = this.snapshot.services.filter(({ Spec }) => writesTo(Spec, volume) && !isAnyJob(Spec));
+    const goes = ({ Spec }: ApiService): boolean =>
+      !this.future.some((next) => next.Name === Spec.Name && writesTo(next, volume));
+    return (writers.length === 0 || writers.some(goes)) && liveNodes(volume, this.snapshot).length > 0;
+  }
+
+  /** Returns the pin to nodes that have left the swarm with the service's data. Other copies are older. */
+  private lostPin({ volumes, running }: Demand): Pin | undefined {
+    const isLost = (volume: string, service: ApiService): boolean =>
+      mounts(service.Spec, volume) &&
+      !this.snapshot.nodes.some((node) => this.hasFilesIn(volume, node)) &&
+      pinOf(service.Spec) !== undefined &&
+      nodesWithDataOf(service, this.snapshot).length === 0 &&
+      (service === running || liveNodes(volume, this.snapshot).length === 0);
+    const lost = this.snapshot.services.find((service) => volumes.some((volume) => isLost(volume, service)));
+    return lost && pinOf(lost.Spec);
+  }
+
+  private nodesFor(demand: Demand): ApiNode[] | PinRefusal {
+    const { spec, volumes } = demand;
+    const fitting = this.snapshot.nodes.filter((node) => fits(node, spec));
+    let withData: ApiNode[] | undefined;
+    for (const volume of volumes.filter((name) => !isFolder(name))) {
+      const { nodes, usedBy } = this.locate(volume, demand);
+      const usable = nodes.filter((node) => (withData ?? fitting).includes(node));
+      const refusal = { service: spec.Name, volume };
+      if (usable.length > replicasOf(spec) && !usedBy) return { ...refusal, reason: 'ambiguous', nodes: usable };
+      if (usable.length > 0) {
+        withData = usable;
+        continue;
+      }
+      // Services whose constraints keep them apart have a copy each.
+      const hasOwnCopy = usedBy === 'others' && !nodes.some((node) => fitting.includes(node));
+      const mayHaveData = nodes.some((node) => !this.copies.has(node.ID) || this.hasCopy(node, volume));
+      if (mayHaveData && !hasOwnCopy) return { ...refusal, reason: 'elsewhere', nodes };
+    }
+    for (const folder of volumes.filter(isFolder)) {
+      const nodes = this.nodesForFolder(folder, demand, withData ?? fitting);
+      if ('reason' in nodes) return nodes;
+      if (nodes.length > 0) withData = nodes;
+    }
+    const kept = withData ?? [];
+    const missing = nodesNeeded(spec) - kept.length;
+    if (missing <= 0) return kept;
+    const others = fitting.filter((node) => !kept.includes(node));
+    return [...kept, ...rankNodes(others, spec, this.load(), this.preferencesOf(demand)).slice(0, missing)];
+  }
+
+  /** Users copy folders themselves, so a service may follow its constraints to any node that has files there. */
+  private nodesForFolder(folder: string, demand: Demand, allowed: readonly ApiNode[]): ApiNode[] | PinRefusal {
+    const { spec, running, volumes } = demand;
+    const homes = running ? nodesWithDataOf(running, this.snapshot) : [];
+    const having = this.snapshot.nodes.filter(({ ID }) => nodesWithFolder(folder, this.disks).includes(ID));
+    const isMounted =
+      running && mountedData({ spec: running.Spec }).some(({ source, device }) => [source, device].includes(folder));
+    const { nodes: inUse, usedBy } =
+      isMounted && homes.length > 0 ? { nodes: homes, usedBy: 'itself' } : this.locate(folder, demand);
+    const staying = inUse.filter((node) => allowed.includes(node));
+    if (staying.length > 0) return staying;
+    const usable = having.filter((node) => allowed.includes(node));
+    const leavesFiles =
+      usedBy === 'itself' && inUse.some((node) => !this.disks.has(node.ID) || this.hasFilesIn(folder, node));
+    if (leavesFiles && !usable.some((node) => this.hasFilesIn(folder, node)))
+      return { reason: 'elsewhere', service: spec.Name, volume: folder, nodes: inUse };
+    const hasAll = ({ ID }: ApiNode): boolean =>
+      volumes.filter(isFolder).every((one) => nodesWithFolder(one, this.disks).includes(ID));
+    return rankNodes(usable, spec, this.load(), [
+      hasAll,
+      (node) => homes.includes(node),
+      ...this.preferencesOf(demand),
+    ]).slice(0, nodesNeeded(spec));
+  }
+
+  private hasFilesIn(folder: string, { ID }: ApiNode): boolean {
+    return this.disks.get(ID)?.paths.get(folder)?.content === 'files';
+  }
+
+  /** Returns the nodes with the data of a volume, and which services use it there. None for a new volume. */
+  private locate(volume: string, { spec, running }: Demand): { nodes: ApiNode[]; usedBy?: 'itself' | 'others' } {
+    const hasUsedIt = running && mounts(running.Spec, volume) && !isAnyJob(spec);
+    const own = hasUsedIt ? nodesWithDataOf(running, this.snapshot) : [];
+    if (own.length > 0) return { nodes: own, usedBy: 'itself' };
+    const placed = this.placements.filter(({ volumes }) => volumes.includes(volume));
+    const writers = placed.filter((other) => writesTo(other.spec, volume));
+    const planned = new Set((writers.length > 0 ? writers : placed).flatMap(({ nodes }) => nodes));
+    if (planned.size > 0) return { nodes: [...planned], usedBy: 'others' };
+    const live = liveNodes(volume, this.snapshot);
+    if (live.length === 0) return { nodes: this.snapshot.nodes.filter((node) => this.hasCopy(node, volume)) };
+    const isUsed = this.snapshot.services.some(
+      ({ Spec }) =>
+        Spec.Name !== spec.Name && this.future.some((next) => next.Name === Spec.Name && writesTo(next, volume)),
+    );
+    return { nodes: live, usedBy: isUsed ? 'others' : undefined };
+  }
+
+  /** Prefers nodes that have a copy already, then those that also suit the services it shares volumes with. */
+  private preferencesOf(demand: Demand): ((node: ApiNode) => boolean)[] {
+    const partners = connected([demand], this.demands);
+    const places = partners.flatMap((partner) => partner.volumes.map((volume) => this.locate(volume, partner).nodes));
+    return [
+      (node) => demand.volumes.some((volume) => this.hasCopy(node, volume)),
+      (node) => places.every((nodes) => nodes.length === 0 || nodes.includes(node)),
+      (node) => partners.every(({ spec }) => fits(node, spec)),
+    ];
+  }
+
+  private load(): Load {
+    const load = loadIn(this.snapshot);
+    return (node) => [
+      ...load(node),
+      ...this.placements.filter(({ nodes, running }) => !running && nodes.includes(node)).map(({ spec }) => spec),
+    ];
+  }
+
+  private hasCopy({ ID }: ApiNode, volume: string): boolean {
+    return this.copies.get(ID)?.some(({ Name }) => Name === volume) ?? false;
+  }
+
+  /** True for an external volume that the machines mount from elsewhere. */
+  private isShared(volume: string): boolean {
+    const copies = [...this.copies.values()].flat().filter(({ Name }) => Name === volume);
+    return copies.length > 0 && !copies.some(isLocal);
+  }
+}
+
+function fits(node: ApiNode, spec: ServiceSpec): boolean {
+  return !isStaleJoin(node) && matchesConstraints(node, ownConstraints(spec));
+}

@@ -1,0 +1,175 @@
+/**
+ * Runs one command in a new container with the settings of a service.
+ *
+ * The container is the task of a temporary service, because only tasks get secrets and can join networks that aren't
+ * attachable. The task itself only waits, and the command is executed inside it: swarm can neither delay a task until
+ * its output is read, nor close a task's input.
+ */
+import { optionName } from '../../command-line';
+import type { ApiMount, ApiNode, ApiService, ApiTask, ServiceSpec } from '../../docker/types';
+import { withFix } from '../../errors';
+import { hasPlatform } from '../data/volumes/choose-nodes';
+import { localNames, volumeMounts, volumesText } from '../data/volumes/local';
+import { liveNodes, nodesText, nodesWithDataOf, reasonToWait } from '../data/volumes/location';
+import { disposableOf, ownConstraints, pinOf } from '../data/volumes/marks';
+import { lacksImageOf } from '../missing-images';
+import { compareNames, nameOf, takesTasks } from '../nodes';
+import { matchesConstraints } from '../services/constraints';
+import { isAnyJob } from '../services/mode';
+import { aliasesOf, isWanted } from '../services/tasks';
+import type { SwarmSnapshot } from '../snapshot';
+import { stackOf } from '../specs';
+
+/** Label of such a service and of its container, with the stack of the original. */
+export const FRESH_LABEL = 'pulumi-swarm.fresh';
+
+export function isFresh({ Spec }: ApiService): boolean {
+  return Spec.Labels?.[FRESH_LABEL] !== undefined;
+}
+
+/** True if the task of a temporary service has ended. Until then, somebody's command may be running in it. */
+export function isStale({ ID }: ApiService, tasks: readonly ApiTask[]): boolean {
+  const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
+  return own.length > 0 && !own.some(isWanted);
+}
+
+/** The shell that waits in the container, and the mounts that it needs. */
+export interface WaitingShell {
+  command: string[];
+  mounts: ApiMount[];
+}
+
+export const IMAGE_SHELL: WaitingShell = { command: ['/bin/sh'], mounts: [] };
+
+const LENT_FOLDER = '/.pulumi-swarm';
+
+/** For an image without a shell: returns the node's own, mounted read-only. @param libraries the output of `ldd` for it */
+export function nodeShell(program: string, libraries: string): WaitingShell {
+  const inside = (file: string): string => `${LENT_FOLDER}/${file.slice(file.lastIndexOf('/') + 1)}`;
+  const files = [...libraries.matchAll(/(\/\S+) \(0x/g)].map(([, file = '']) => file);
+  const loader = files.find((file) => /\/ld[-\d.][^/]*$/.test(file));
+  return {
+    command: [...(loader ? [inside(loader), '--library-path', LENT_FOLDER] : []), inside(program)],
+    mounts: [program, ...files].map((file) => ({ Type: 'bind', Source: file, Target: inside(file), ReadOnly: true })),
+  };
+}
+
+/** Waits on an input that never ends. At the stop, passes SIGTERM on to all processes, and waits for them. */
+const WAIT = `trap 'kill -TERM -1; while kill -0 -1; do sleep 0.1 || read -r -t 0.1 _; done; exit 0' TERM
+while :; do read -r _; done`;
+
+/** Swarm allows 63 characters. */
+export function freshName({ Name }: ServiceSpec, suffix: string): string {
+  return `${Name.slice(0, 56 - suffix.length)}-fresh-${suffix}`;
+}
+
+export interface FreshSettings {
+  name: string;
+  node: ApiNode;
+  shell: WaitingShell;
+  /** Default: the service's. */
+  user?: string;
+}
+
+/**
+ * Returns the service for a fresh container. Nothing leads requests to it: it has no port, alias or host name of the
+ * original, and none of its labels, by which proxies and stacks find their services.
+ */
+export function freshSpec(original: ServiceSpec, { name, node, shell, user }: FreshSettings): ServiceSpec {
+  const { ContainerSpec: container = { Image: '' }, Networks, Resources } = original.TaskTemplate;
+  const Labels = { [FRESH_LABEL]: stackOf(original) ?? '' };
+  // The name of the service has to lead to its tasks, not to this container.
+  const linesToItself = aliasesOf(original.TaskTemplate).map((alias) => `127.0.0.1 ${alias}`);
+  return {
+    Name: name,
+    Labels,
+    Mode: { Replicated: { Replicas: 1 } },
+    EndpointSpec: { Mode: 'dnsrr' },
+    TaskTemplate: {
+      ContainerSpec: {
+        ...container,
+        Labels,
+        Command: [...shell.command, '-c', WAIT],
+        Args: undefined,
+        Env: container.Env?.map((pair) => pair.replaceAll(/\{\{\s*\.Service\.Name\s*\}\}/g, original.Name)),
+        User: user ?? container.User,
+        Mounts: [...(container.Mounts ?? []), ...shell.mounts],
+        Hostname: undefined,
+        Hosts: container.Hosts?.filter((line) => !linesToItself.includes(line)),
+        Healthcheck: { Test: ['NONE'] },
+        Init: false,
+        TTY: false,
+        OpenStdin: true,
+        StopSignal: 'SIGTERM',
+      },
+      Networks: Networks?.map(({ Target }) => ({ Target })),
+      // Without reserved memory and processors, it also fits on a node that is full.
+      Resources: { ...Resources, Reservations: { GenericResources: Resources?.Reservations?.GenericResources } },
+      Placement: { Constraints: [`node.id==${node.ID}`] },
+      RestartPolicy: { Condition: 'none' },
+      LogDriver: { Name: 'none' },
+    },
+  };
+}
+
+/** Returns the program that gets a command as its arguments, as with `docker compose run`. */
+export function entrypointOf({ TaskTemplate }: ServiceSpec, ofImage: readonly string[]): string[] {
+  const words = TaskTemplate.ContainerSpec?.Command ?? ofImage;
+  return words.join('') === '' ? [] : [...words];
+}
+
+export interface FreshPlaces {
+  /** In order of preference: nodes that run the service, then nodes that ran it, as both have its image. */
+  nodes: ApiNode[];
+  /** Volumes that the node has to have already, as the swarm doesn't tell where they are. */
+  unlocated: string[];
+}
+
+/** Returns where a fresh container may run. @param named the user's choice @throws Error if there is no such node */
+export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?: ApiNode): FreshPlaces {
+  const { ID, Spec } = service;
+  const volumes = localNames(volumeMounts(Spec)).filter((volume) => !disposableOf(Spec).includes(volume));
+  const homes = volumes.length === 0 ? snapshot.nodes : nodesWithVolumes(service, volumes, snapshot);
+  const isUnlocated = homes.length === 0 && !pinOf(Spec);
+  const refuse = (cause: string, fix: string): Error =>
+    new Error(withFix(`no fresh container of ${Spec.Name} can start: ${cause}`, fix));
+  const templated = volumes.find((volume) => volume.includes('{{'));
+  if (templated) throw refuse(`each task has its own volume ${templated}`, 'run the command in a task');
+  if (isUnlocated && !named) {
+    const fix = `name it with ${optionName('node')}; the command volumes lists all copies`;
+    throw refuse(`it is unknown which node has its ${volumesText(volumes)}`, fix);
+  }
+  if (named && homes.length > 0 && !homes.includes(named)) {
+    throw refuse(`${nameOf(named)} does not have its data`, `use ${nodesText(homes)}, with ${volumesText(volumes)}`);
+  }
+  const allowed = named && (isUnlocated || homes.length > 0) ? [named] : homes;
+  const fits = (node: ApiNode): boolean =>
+    takesTasks(node) &&
+    matchesConstraints(node, ownConstraints(Spec)) &&
+    hasPlatform(node, Spec) &&
+    !lacksImageOf(node, Spec);
+  if (!allowed.some(fits)) {
+    const waiting = reasonToWait(Spec, { volumes, nodes: [...homes] });
+    const unfit = `it needs an active node that meets its constraints, and ${nodesText(allowed)} won't do`;
+    throw refuse(waiting ? `it ${waiting}` : unfit, 'the command status shows the nodes');
+  }
+  const rankOf = (node: ApiNode): number => {
+    const tasks = snapshot.tasks.filter(({ ServiceID, NodeID }) => ServiceID === ID && NodeID === node.ID);
+    return tasks.some(isWanted) ? 0 : 2 - Math.sign(tasks.length);
+  };
+  const nodes = allowed
+    .filter(fits)
+    .sort((one, other) => rankOf(one) - rankOf(other) || compareNames(nameOf(one), nameOf(other)));
+  return { nodes, unlocated: isUnlocated ? volumes : [] };
+}
+
+/**
+ * Returns the nodes with a service's data. For an unpinned job, the live copy counts, as the volume may have moved
+ * since the job's last run.
+ */
+function nodesWithVolumes(service: ApiService, volumes: readonly string[], snapshot: SwarmSnapshot): ApiNode[] {
+  const own = nodesWithDataOf(service, snapshot);
+  if (pinOf(service.Spec) || (own.length > 0 && !isAnyJob(service.Spec))) return own;
+  const live = snapshot.nodes.filter((node) => volumes.every((volume) => liveNodes(volume, snapshot).includes(node)));
+  return live.length > 0 ? live : own;
+}

@@ -1,0 +1,84 @@
+/** Decides how to change a service to a new spec. */
+import type { ApiService, ServiceSpec } from '../../docker/types';
+import { withoutMarks } from '../data/volumes/marks';
+import { withReportOf } from '../schedules/marks';
+import { isStoppedJob, runningOnce } from '../services/jobs';
+import { isJob, modeName } from '../services/mode';
+import { forceUpdateOf, storageOf } from '../specs';
+import { type Fingerprint, fingerprintService, isSame } from './fingerprint';
+
+/**
+ * `replace`: swarm can't change a service's mode, so the service is deleted and created again. `keep`: no change is
+ * needed.
+ */
+export type ServiceChange = 'create' | 'update' | 'replace' | 'keep';
+
+/**
+ * Decides how to change a service.
+ * @param networkNames the name of each network by its id: swarm stores the id of a network that was given by name
+ * @param forced minimum value of ForceUpdate, which makes swarm replace all tasks when it increases
+ */
+export function changeOf(
+  running: ApiService | undefined,
+  wanted: ServiceSpec,
+  networkNames: Readonly<Record<string, string>>,
+  forced = 0,
+): ServiceChange {
+  if (!running) return 'create';
+  if (modeName(running.Spec.Mode) !== modeName(wanted.Mode)) return 'replace';
+  // After a paused update, tasks of the old version may still run. Swarm only continues with a new version of the
+  // service.
+  if (running.UpdateStatus?.State.endsWith('paused')) return 'update';
+  if (forceUpdateOf(running) < forced) return 'update';
+  // An update runs a job again, so a job gets its pin and the default restart policy with its next change.
+  const printOf = (spec: ServiceSpec): Fingerprint =>
+    fingerprintService(isJob(spec.Mode) ? runningOnce(withoutMarks(spec)) : spec, networkNames);
+  return isSame(printOf(running.Spec), printOf(wanted)) ? 'keep' : 'update';
+}
+
+/**
+ * Returns the spec to update a service with. Swarm replaces tasks if their spec is written differently, for example
+ * with mounts in another order, even if it means the same (swarmkit orchestrator.IsTaskDirty). So unchanged parts are
+ * sent in the service's current form, and ForceUpdate never decreases.
+ * @param networkNames the name of each network by its id
+ */
+export function updateFor(
+  running: ApiService,
+  wanted: ServiceSpec,
+  networkNames: Readonly<Record<string, string>>,
+  forced = 0,
+): ServiceSpec {
+  const { Spec: now } = running;
+  const before = fingerprintService(now, networkNames);
+  const meansSame = (part: Partial<ServiceSpec>): boolean =>
+    isSame(before, fingerprintService({ ...now, ...part }, networkNames));
+  const { Placement, ...task } = wanted.TaskTemplate;
+  // If only the placement changes, tasks keep running on nodes that still match it.
+  const isSameTask = meansSame({ TaskTemplate: { ...task, Placement: now.TaskTemplate.Placement } });
+  const isSamePlacement = meansSame({ TaskTemplate: { ...now.TaskTemplate, Placement } });
+  // A forced restart or the repetition of a failed job starts new tasks anyway, so they get what fingerprints leave out.
+  const isRestart = forced > forceUpdateOf(running) || isStoppedJob(now);
+  return {
+    ...withReportOf(now, wanted),
+    TaskTemplate: {
+      ...(isSameTask && !isRestart ? now.TaskTemplate : wanted.TaskTemplate),
+      Placement: isSamePlacement ? now.TaskTemplate.Placement : Placement,
+      ForceUpdate: Math.max(forceUpdateOf(running), forced),
+    },
+    EndpointSpec: meansSame({ EndpointSpec: wanted.EndpointSpec }) ? now.EndpointSpec : wanted.EndpointSpec,
+  };
+}
+
+/**
+ * Returns true if the services can't exist at the same time: they have the same name, publish the same port, or write
+ * to the same volume.
+ */
+export function excludes(one: ServiceSpec, other: ServiceSpec): boolean {
+  const portsOf = ({ EndpointSpec }: ServiceSpec): string[] =>
+    (EndpointSpec?.Ports ?? []).flatMap(({ PublishedPort, Protocol }) =>
+      PublishedPort ? `${PublishedPort}/${Protocol}` : [],
+    );
+  const holdingsOf = (spec: ServiceSpec): string[] => [...portsOf(spec), ...storageOf(spec.TaskTemplate)];
+  const taken = holdingsOf(other);
+  return one.Name === other.Name || holdingsOf(one).some((holding) => taken.includes(holding));
+}

@@ -1,0 +1,59 @@
+/**
+ * Detaches a service while its networks are replaced: it loses its tasks, networks and ports. A label records the earlier
+ * settings, so that any later run can reattach the service. Unlike a removal, this keeps the image digest, registry
+ * login and pins.
+ */
+import type { ServiceSpec } from '../../docker/types';
+import { withPlacement } from '../data/volumes/marks';
+import { isScheduled } from '../schedules/marks';
+
+const LABEL = 'pulumi-swarm.before-pause';
+
+/** A constraint that no node meets. */
+const DETACHED = 'node.id==paused';
+
+interface BeforeDetach {
+  /** Absent for a service that the constraint stops. */
+  replicas?: number;
+  /** By name, as their ids change. */
+  networks: ServiceSpec['TaskTemplate']['Networks'];
+  endpoint: ServiceSpec['EndpointSpec'];
+}
+
+export function isDetached({ Labels }: ServiceSpec): boolean {
+  return Labels?.[LABEL] !== undefined;
+}
+
+/** @param networkNames the name of each network by its id */
+export function detached(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): ServiceSpec {
+  if (isDetached(spec)) return spec;
+  const { Networks, ...task } = spec.TaskTemplate;
+  // A constraint would stop replicas one by one, as an update. Scaling a scheduled job would lose the logs of its runs.
+  const replicas = isScheduled(spec) ? undefined : spec.Mode.Replicated?.Replicas;
+  const before: BeforeDetach = {
+    replicas,
+    networks: Networks?.map((one) => ({ ...one, Target: networkNames[one.Target] ?? one.Target })),
+    endpoint: spec.EndpointSpec,
+  };
+  const withoutNetworks: ServiceSpec = {
+    ...spec,
+    Labels: { ...spec.Labels, [LABEL]: JSON.stringify(before) },
+    TaskTemplate: task,
+    EndpointSpec: { ...spec.EndpointSpec, Ports: [] },
+  };
+  if (replicas !== undefined) return { ...withoutNetworks, Mode: { Replicated: { Replicas: 0 } } };
+  return withPlacement(withoutNetworks, { Constraints: [...(task.Placement?.Constraints ?? []), DETACHED] });
+}
+
+/** Returns the spec that a service had before it was detached. Any other spec is returned unchanged. */
+export function reattached(spec: ServiceSpec): ServiceSpec {
+  const { [LABEL]: text, ...Labels } = spec.Labels ?? {};
+  if (text === undefined) return spec;
+  const { replicas, networks, endpoint } = JSON.parse(text) as BeforeDetach;
+  const TaskTemplate = { ...spec.TaskTemplate, Networks: networks };
+  const attached: ServiceSpec = { ...spec, Labels, TaskTemplate, EndpointSpec: endpoint };
+  if (replicas !== undefined) return { ...attached, Mode: { Replicated: { Replicas: replicas } } };
+  return withPlacement(attached, {
+    Constraints: TaskTemplate.Placement?.Constraints?.filter((one) => one !== DETACHED),
+  });
+}

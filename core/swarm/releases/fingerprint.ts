@@ -1,0 +1,117 @@
+import { diffTrees } from '../../compose/diff';
+import { chosenOptions } from '../../docker/network-options';
+import type { ApiNetwork, ServiceMode, ServiceSpec } from '../../docker/types';
+import { isRecord } from '../../records';
+import { withKeptOwners } from '../data/volumes/owners';
+import { withoutEncryption } from '../encryption';
+import { withoutRuns } from '../schedules/marks';
+import { withoutTimeToStart } from '../services/health-checks';
+import { withoutKeepalive } from '../services/keepalive';
+import { withoutLogLimit } from '../services/log-limit';
+import { modeName } from '../services/mode';
+import { describeRest, PARTS, record, set, type Description } from './describe';
+
+/**
+ * The declared settings of a service or a network, by their paths in a compose file. Settings without a key in a
+ * compose file are under `other`, by their names in the Engine API. Equivalent services have equal fingerprints:
+ * defaults, values that swarm adds, settings that a deployment adds, such as the log limit, forced restarts and the runs
+ * of scheduled jobs are left out.
+ */
+export type Fingerprint = Readonly<Record<string, Description>>;
+
+/** Parts of the spec that users don't declare. */
+const UNDECLARED = ['Name', 'TaskTemplate.ForceUpdate', 'TaskTemplate.Runtime', 'TaskTemplate.ContainerSpec.Isolation'];
+
+/**
+ * Returns the fingerprint of an existing or planned service.
+ *
+ * @param networkNames the name of each network by its id; a network without a name here keeps its id
+ */
+export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): Fingerprint {
+  const declared = withKeptOwners(withoutTimeToStart(withoutLogLimit(withoutKeepalive(withoutRuns(spec)))), []);
+  const whole = JSON.parse(JSON.stringify(declared)) as Tree;
+  const print: Tree = {};
+  const { replicas, concurrent } = countsOf(spec.Mode);
+  const put = (to: string, description: Description | undefined): void => {
+    if (description !== undefined) setAt(print, to.split('.'), description);
+  };
+  for (const [from, to, describe] of PARTS) put(to, describe(takeAt(whole, from.split('.'))));
+  put('deploy.mode', modeName(spec.Mode));
+  put('deploy.replicas', replicas);
+  put('deploy.max_concurrent', concurrent);
+  put('networks', networksOf(takeAt(whole, ['TaskTemplate', 'Networks']), networkNames));
+  for (const path of [...UNDECLARED, 'Mode']) takeAt(whole, path.split('.'));
+  put('other', record(remainder(whole)));
+  return print as Fingerprint;
+}
+
+/**
+ * Returns the fingerprint of a network, without the encryption that the swarm's setting adds: the Cluster compares that.
+ * @param subnets true if the user chose them; subnets that swarm assigned are left out
+ */
+export function fingerprintNetwork(network: ApiNetwork, subnets: boolean): Fingerprint {
+  const { Driver, Attachable, Internal, Labels, Options, IPAM } = withoutEncryption(network);
+  const parts: Record<string, Description | undefined> = {
+    driver: Driver,
+    driver_opts: record(chosenOptions(Options)),
+    attachable: Attachable ? 'true' : undefined,
+    internal: Internal ? 'true' : undefined,
+    labels: record(Labels),
+    subnets: subnets ? set((IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? [])) : undefined,
+  };
+  return Object.fromEntries(Object.entries(parts).filter(([, value]) => value !== undefined)) as Fingerprint;
+}
+
+/** Returns true if the services or networks are equivalent. */
+export function isSame(one: Fingerprint, other: Fingerprint): boolean {
+  return diffTrees(one, other, () => false).length === 0;
+}
+
+function countsOf({ Replicated, ReplicatedJob, Global, GlobalJob }: ServiceMode): {
+  replicas?: string;
+  concurrent?: string;
+} {
+  if (Global ?? GlobalJob) return {};
+  if (!ReplicatedJob) return { replicas: String(Replicated?.Replicas ?? 1) };
+  const { MaxConcurrent = 1, TotalCompletions = MaxConcurrent } = ReplicatedJob;
+  const concurrent = MaxConcurrent === TotalCompletions ? undefined : String(MaxConcurrent);
+  return { replicas: String(TotalCompletions), concurrent };
+}
+
+/** Returns the aliases by network name. The list of aliases can be empty. */
+function networksOf(value: unknown, names: Readonly<Record<string, string>>): Description | undefined {
+  const networks = (value ?? []) as { Target: string; Aliases?: string[]; [more: string]: unknown }[];
+  const entries = networks.map(({ Target, Aliases, ...more }): [string, string[]] => {
+    const rest = describeRest(more);
+    return [names[Target] ?? Target, [...(set(Aliases) ?? []), ...(rest === '' ? [] : [rest])]];
+  });
+  if (entries.length === 0) return undefined;
+  return Object.fromEntries(entries.sort(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+type Tree = Record<string, unknown>;
+
+/** Removes the value at a path and returns it. */
+function takeAt(tree: Tree, [key = '', ...rest]: readonly string[]): unknown {
+  const inner = tree[key];
+  if (rest.length > 0) return isRecord(inner) ? takeAt(inner, rest) : undefined;
+  Reflect.deleteProperty(tree, key);
+  return inner;
+}
+
+function setAt(tree: Tree, [key = '', ...rest]: readonly string[], value: unknown): void {
+  if (rest.length === 0) tree[key] = value;
+  else setAt((tree[key] ??= {}) as Tree, rest, value);
+}
+
+/** Describes all remaining values, by path. */
+function remainder(value: unknown, path: readonly string[] = []): Record<string, string> {
+  if (isRecord(value)) {
+    return Object.assign(
+      {},
+      ...Object.entries(value).map(([key, inner]) => remainder(inner, [...path, key])),
+    ) as Record<string, string>;
+  }
+  const rest = describeRest(value);
+  return rest === '' ? {} : { [path.join('.')]: rest };
+}

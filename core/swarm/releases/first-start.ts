@@ -1,0 +1,83 @@
+/** Decides which services of a deployment start for the first time, and what the ends of their tasks mean. */
+import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
+import { type HealthFault, wasKilled } from '../causes/container';
+import { type Inventory, mountedData } from '../data/inventory';
+import { runsClient, suggestsDatabase } from '../data/paths';
+import type { DataPlan } from '../data/plan';
+import { isScheduled } from '../schedules/marks';
+import { isJob } from '../services/mode';
+import { judgeService } from '../services/rollout/convergence';
+import { crashingServices } from '../services/rollout/crash-loops';
+import { isCrash } from '../services/rollout/crashes';
+import { commandOf, hasHealthCheck, isEnded } from '../services/tasks';
+import { serviceNamed, type SwarmSnapshot } from '../snapshot';
+import { hasData, imageOf } from '../specs';
+import { currentRelease, type History } from './history';
+import { isServer, type SiteRoute } from './servers';
+
+/**
+ * Names the services that have never worked, and those that the user lets start without their data. The new services of
+ * a released stack only count if one of them has data to set up, so that other broken releases fail quickly.
+ * @param now milliseconds since 1970
+ */
+export function findFirstStarts(
+  { plan, inventory }: { plan: DataPlan; inventory: Inventory },
+  history: History,
+  now: number,
+): string[] {
+  const current = currentRelease(history);
+  const crashing = crashingServices(inventory, now).map(({ name }) => name);
+  const hasWorked = ({ Name }: ServiceSpec): boolean => {
+    const service = serviceNamed(Name, inventory);
+    if (!service) return false;
+    if (current?.services.some((released) => released.Name === Name)) return true;
+    return judgeService(service, inventory.tasks, inventory.nodes).converged && !crashing.includes(Name);
+  };
+  const added = plan.specs.filter((spec) => !hasWorked(spec));
+  const isSetUp = !current || added.some((spec) => mountedData({ spec }).length > 0);
+  const isEmptied = ({ Name }: ServiceSpec): boolean =>
+    plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
+  return plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec)).map(({ Name }) => Name);
+}
+
+/**
+ * Returns when a service counts as ready for a task that has crashed; undefined if the task can't have been waiting for it.
+ * Without a health check, a database runs long before it opens its port.
+ * @param started names of the services whose tasks the deployment starts
+ */
+export function readinessOf(
+  { ID, Spec }: ApiService,
+  crash: ApiTask,
+  started: ReadonlySet<string>,
+  routes: readonly SiteRoute[],
+): 'runs' | 'listens' | 'completes' | undefined {
+  if (ID === crash.ServiceID || isScheduled(Spec)) return undefined;
+  const isStarted = started.has(Spec.Name);
+  if (isJob(Spec.Mode)) return isStarted ? 'completes' : undefined;
+  // A worker has the variables of the database, but the image of the application.
+  const isOtherProgram = imageOf(Spec) !== crash.Spec.ContainerSpec?.Image;
+  if (isOtherProgram && suggestsDatabase(Spec) && !runsClient(commandOf(Spec.TaskTemplate))) return 'listens';
+  if (!isStarted) return undefined;
+  return hasData(Spec) || isServer(Spec, routes) ? 'listens' : 'runs';
+}
+
+/**
+ * Lists the tasks that have crashed during a release which didn't change their services, as a worker does when its queue
+ * is replaced. A kill has another cause.
+ * @param touched names of the changed services
+ */
+export function crashesBeside(touched: ReadonlySet<string>, before: SwarmSnapshot, after: SwarmSnapshot): ApiTask[] {
+  const changedIds = after.services.filter(({ Spec }) => touched.has(Spec.Name)).map(({ ID }) => ID);
+  const endedBefore = new Set(before.tasks.filter(isEnded).map(({ ID }) => ID));
+  return after.tasks.filter(
+    (task) => isCrash(task) && !wasKilled(task) && !endedBefore.has(task.ID) && !changedIds.includes(task.ServiceID),
+  );
+}
+
+/** Says why a task is still starting. A worker never passes the check of a web server's image, so its fix can't wait for the time limit. */
+export function describeWait({ Spec }: ApiTask, { cause }: HealthFault): string {
+  const mayBeWorker = !hasHealthCheck(Spec) && commandOf(Spec).length > 0;
+  return mayBeWorker
+    ? `${cause}; if the image’s check doesn’t fit its command, set \`healthcheck: { disable: true }\``
+    : cause;
+}

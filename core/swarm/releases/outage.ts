@@ -1,0 +1,94 @@
+/** Decides which services can be deployed while nodes are down, or lack an image that they have missed. */
+import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
+import { hasPlatform } from '../data/volumes/choose-nodes';
+import { ownConstraints, pinConstraints, withoutMarks } from '../data/volumes/marks';
+import { lacksImageOf } from '../missing-images';
+import { isReady, isStaleJoin, takesTasks } from '../nodes';
+import { matchesConstraints } from '../services/constraints';
+import { isAnyJob, isGlobal } from '../services/mode';
+import { imageOf } from '../specs';
+import { changeOf } from './change';
+
+/** A service that can't run in full without some nodes. */
+export interface Shortage {
+  spec: ServiceSpec;
+  /** `image`: the nodes lack its image. `room`: the other nodes have no room for all its replicas. */
+  reason: 'image' | 'room';
+  /** The nodes that it needs. */
+  nodes: ApiNode[];
+  /** Number of replicas for which the other nodes have room. */
+  room: number;
+  /** True if the deployment changes the service, which then can't succeed. Else the service only waits for the nodes. */
+  isRefused: boolean;
+}
+
+interface RunningStack {
+  services: readonly ApiService[];
+  nodes: readonly ApiNode[];
+  /** The name of each network by its id. */
+  networkNames: Readonly<Record<string, string>>;
+}
+
+/** True if a node is down, or lacks the image of one of the services. */
+export function isOutage(specs: readonly ServiceSpec[], nodes: readonly ApiNode[]): boolean {
+  return nodes.some((node) => !isReady(node) || specs.some((spec) => lacksImageOf(node, spec)));
+}
+
+/** True if a service stays below its replicas until a node that is Down comes back. */
+export function needsDownNode(spec: ServiceSpec, nodes: readonly ApiNode[]): boolean {
+  const fitting = fittingNodes(spec, nodes);
+  const isShort = roomOn(fitting.filter(takesTasks), spec) < tasksToPlace(spec);
+  return isShort && fitting.some(({ Status }) => Status.State === 'down');
+}
+
+export function shortagesOf(specs: readonly ServiceSpec[], stack: RunningStack): Shortage[] {
+  return specs.flatMap((spec) => shortageOf(spec, stack) ?? []);
+}
+
+function shortageOf(spec: ServiceSpec, { services, nodes, networkNames }: RunningStack): Shortage | undefined {
+  const replicas = tasksToPlace(spec);
+  if (replicas === 0) return undefined;
+  const running = services.find(({ Spec }) => Spec.Name === spec.Name);
+  const fitting = fittingNodes(spec, nodes);
+  const lacking = fitting.filter((node) => lacksImageOf(node, spec));
+  const others = fitting.filter((node) => !lacking.includes(node));
+  const room = roomOn(others.filter(takesTasks), spec);
+
+  // A global service would lose the task that it has on a node that still works.
+  const losing = isGlobal(spec.Mode) ? lacking.filter(takesTasks) : [];
+  const needed = roomOn(others, spec) < replicas ? lacking : losing;
+  if (needed.length > 0) {
+    const isRefused = running === undefined || imageOf(running.Spec) !== imageOf(spec);
+    return { spec, reason: 'image', nodes: needed, room, isRefused };
+  }
+
+  // A service with no usable node at all is no shortage: it waits for its nodes, and swarm accepts its update at once.
+  const absent = fitting.filter((node) => !isReady(node) || lacking.includes(node));
+  if (room === 0 || room >= replicas || absent.length === 0 || isAnyJob(spec)) return undefined;
+  // Swarm's update would wait for ever at the replica that has no place.
+  const unmarked = running && { ...running, Spec: withoutMarks(running.Spec) };
+  const isRefused = changeOf(unmarked, withoutMarks(spec), networkNames) !== 'keep';
+  return { spec, reason: 'room', nodes: absent, room, isRefused };
+}
+
+/** Returns the nodes that a service may run on, whatever their state. */
+export function fittingNodes(spec: ServiceSpec, nodes: readonly ApiNode[]): ApiNode[] {
+  const constraints = [...ownConstraints(spec), ...pinConstraints(spec)];
+  return nodes.filter((node) => !isStaleJoin(node) && matchesConstraints(node, constraints) && hasPlatform(node, spec));
+}
+
+/** A job or a global service needs one node. */
+function tasksToPlace({ Mode }: ServiceSpec): number {
+  return Mode.Replicated?.Replicas ?? 1;
+}
+
+function roomOn(nodes: readonly ApiNode[], spec: ServiceSpec): number {
+  return nodes.length * Math.min(replicasPerNode(spec), tasksToPlace(spec));
+}
+
+function replicasPerNode({ TaskTemplate, EndpointSpec }: ServiceSpec): number {
+  const hasHostPort = EndpointSpec?.Ports?.some((port) => port.PublishMode === 'host' && port.PublishedPort);
+  if (hasHostPort) return 1;
+  const limit = TaskTemplate.Placement?.MaxReplicas ?? 0;
+  return limit === 0 ? Infinity : limit;
+}

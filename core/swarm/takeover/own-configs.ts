@@ -1,0 +1,17 @@
+/** Tells the configs in which pulumi-swarm keeps its records from those of the user. */
+import type { ApiSwarmFile } from '../../docker/types';
+import { recordIn } from '../data/record';
+import { isLockConfig } from '../lock';
+import { handedOverIn } from '../releases/data-images';
+import { isOfHistory } from '../releases/history';
+import { isUnfinishedConfig } from '../releases/unfinished';
+
+export function isOwnConfig(config: Pick<ApiSwarmFile, 'Spec'>): boolean {
+  return (
+    isLockConfig(config) ||
+    isOfHistory(config) ||
+    isUnfinishedConfig(config) ||
+    recordIn(config) !== undefined ||
+    handedOverIn(config).length > 0
+  );
+}

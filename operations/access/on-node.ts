@@ -1,0 +1,39 @@
+/** Works on a node of the swarm, which may be unreachable or lack a login. */
+import type { ApiNode } from '../../core/docker/types';
+import { nameOf } from '../../core/swarm/nodes';
+import { within } from '../../core/time-limit';
+import type { ConnectedMachine, RunOnManager } from './access';
+import type { Logins } from './registry-logins';
+
+/** The access that finding the cause of a failure needs. */
+export interface Investigation {
+  /** For commands in fixes. */
+  environment: string;
+  onManager: RunOnManager;
+  /** Connects to a node. @returns undefined if the environment has no login for it */
+  machineOf: (node: ApiNode) => Promise<ConnectedMachine | undefined>;
+  logins: Logins;
+  signal: AbortSignal;
+}
+
+export type NodeAccess = Pick<Investigation, 'machineOf' | 'signal'>;
+
+/** Three tries of five seconds at most, and a login. */
+export const NODE_SECONDS = 30;
+
+/** The program doesn't declare the node. */
+export class NoLogin extends Error {}
+
+/** Works on a node, within a time limit. */
+export function onNode<T>(
+  node: ApiNode,
+  access: NodeAccess,
+  work: (machine: ConnectedMachine, signal: AbortSignal) => Promise<T>,
+  seconds: number = NODE_SECONDS,
+): Promise<T> {
+  return within({ signal: access.signal, seconds }, async (signal) => {
+    const machine = await access.machineOf(node);
+    if (!machine) throw new NoLogin(`there is no login for ${nameOf(node)}`);
+    return work(machine, signal);
+  });
+}

@@ -1,0 +1,164 @@
+/**
+ * Pins services to the nodes with their volumes during a drain or a stop, even if no setting pins them. The swarm
+ * stores such a temporary pin with the kind `held`.
+ *
+ * Example: shop_db has its volume on node2, which is drained for an update. Swarm would start shop_db on node3, with a
+ * new, empty volume. With the pin, the task waits until node2 is back. The pin is removed once the task runs there.
+ */
+import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
+import { replicasOf } from '../../core/swarm/data/volumes/choose-nodes';
+import { volumesText } from '../../core/swarm/data/volumes/local';
+import {
+  dataVolumes,
+  mayBeRescheduled,
+  type StatefulService,
+  statefulServices,
+} from '../../core/swarm/data/volumes/location';
+import {
+  hasReplicaLimit,
+  pinLabel,
+  pinOf,
+  withoutPin,
+  withoutReplicaLimit,
+  withPin,
+  withReplicaLimit,
+} from '../../core/swarm/data/volumes/marks';
+import { nameOf, takesTasks } from '../../core/swarm/nodes';
+import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
+import { isScaledToZeroForUpdate } from '../../core/swarm/services/stop-for-update';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
+import { type RunOnManager } from '../access/access';
+import { changeService, readSwarm } from '../access/services';
+import { pollUntilDone, type Observation } from '../access/wait';
+import { type StepContext } from '../context';
+import { labelNodes, type LabelledNodes } from './labels';
+
+type Context = Pick<StepContext, 'signal' | 'status'>;
+
+/** Chooses among the services with data. */
+export type Selection = (stateful: StatefulService) => boolean;
+
+export function withDataOn(nodeId: string): Selection {
+  return ({ nodes }) => nodes.some(({ ID }) => ID === nodeId);
+}
+
+/** Returns the services that swarm would start on other nodes, away from their data, unless they are pinned. */
+export function servicesNeedingPins(snapshot: SwarmSnapshot): StatefulService[] {
+  return statefulServices(snapshot).filter(
+    ({ service, nodes }) =>
+      mayBeRescheduled(service.Spec) && !isScaledToZeroForUpdate(service.Spec) && nodes.length > 0,
+  );
+}
+
+/** Returns the announcement for a service whose node is about to be drained. */
+export function downtimeNotice({ service, volumes, nodes }: StatefulService): string {
+  const subject = `${nodes.length > 1 ? 'a replica of ' : ''}${service.Spec.Name}`;
+  return `${subject} pauses until this node is back: it stays with its ${volumesText(volumes)}`;
+}
+
+/** Announces and pins the services with data on a node that is about to be drained. @returns their names */
+export async function pinForDrain(
+  onManager: RunOnManager,
+  snapshot: SwarmSnapshot,
+  nodeId: string,
+  context: Context & Pick<StepContext, 'warn'>,
+): Promise<string[]> {
+  const services = servicesNeedingPins(snapshot).filter(withDataOn(nodeId));
+  for (const stateful of services) context.warn(downtimeNotice(stateful));
+  await pinTemporarily(onManager, services, context);
+  return services.map(({ service }) => service.Spec.Name);
+}
+
+/** Lets services run only on their `nodes`. Restarts no task that runs there. */
+export async function pinTemporarily(
+  onManager: RunOnManager,
+  services: readonly StatefulService[],
+  context: Context,
+): Promise<void> {
+  await labelNodes(onManager, pinLabelsOf(services), context);
+  for (const { service, volumes, nodes } of services) {
+    // Updating a job would run it again. A pinned job needs no update, as it follows the node labels.
+    if (!mayBeRescheduled(service.Spec)) continue;
+    await changeService(onManager, service.ID, context, (spec) => withTemporaryPin(spec, volumes, nodes));
+  }
+}
+
+/** Changes where a running service has its data, and pins the service to `nodes` in the same update. */
+export async function pin(
+  onManager: RunOnManager,
+  { service, nodes }: Omit<StatefulService, 'volumes'>,
+  change: (spec: ServiceSpec) => ServiceSpec,
+  { services }: SwarmSnapshot,
+  context: Context,
+): Promise<void> {
+  const changed = change(service.Spec);
+  const volumes = dataVolumes(changed, [changed, ...services.map(({ Spec }) => Spec)]);
+  await labelNodes(onManager, pinLabelsOf([{ service, volumes, nodes }]), context);
+  const hostnames = nodes.map(nameOf);
+  await changeService(onManager, service.ID, context, (spec) =>
+    withPin(change(spec), { kind: 'pinned', hostnames }, volumes),
+  );
+}
+
+function withTemporaryPin(spec: ServiceSpec, volumes: readonly string[], nodes: readonly ApiNode[]): ServiceSpec {
+  const pinned = withPin(spec, { kind: pinOf(spec)?.kind ?? 'held', hostnames: nodes.map(nameOf) }, volumes);
+  if (nodes.length === 1) return withoutReplicaLimit(pinned);
+  return withReplicaLimit(pinned, Math.ceil(replicasOf(spec) / nodes.length));
+}
+
+export function pinLabelsOf(services: readonly StatefulService[]): LabelledNodes {
+  return new Map(
+    services.flatMap(({ service, volumes, nodes }) =>
+      volumes.map((volume) => [pinLabel(service.Spec.Name, volume), nodes] as const),
+    ),
+  );
+}
+
+/**
+ * Unpins the services that run on their nodes again. The others stay pinned, which loses nothing: their next
+ * deployment unpins them.
+ * @param waitSeconds time for services to start. Default: none
+ * @param awaited ids of services that stay pinned, but get that time too. Default: none
+ */
+export async function removeTemporaryPins(
+  onManager: RunOnManager,
+  isSelected: Selection,
+  context: Context,
+  waitSeconds = 0,
+  awaited: readonly string[] = [],
+): Promise<void> {
+  const deadline = Date.now() + waitSeconds * 1000;
+  const wait = { step: 'services to run with their volumes', intervalMs: 500 };
+  const running = await pollUntilDone(wait, context, async (): Promise<Observation<StatefulService[]>> => {
+    const snapshot = await readSwarm(onManager, context);
+    const due = servicesNeedingPins(snapshot).filter(isSelected).filter(mayBeUnpinned);
+    const pinned = statefulServices(snapshot).filter(
+      ({ service, nodes }) => awaited.includes(service.ID) && nodes.every(takesTasks),
+    );
+    const starting = [...due, ...pinned].filter(
+      ({ service }) => !judgeConvergence([service], snapshot.tasks, snapshot.nodes).converged,
+    );
+    if (starting.length === 0 || Date.now() >= deadline) return { done: due.filter((one) => !starting.includes(one)) };
+    return { pending: starting.map(({ service }) => service.Spec.Name).join(', ') };
+  });
+  for (const { service } of running) {
+    await changeService(onManager, service.ID, context, (spec) =>
+      withoutReplicaLimit(hasTemporaryPin(spec) ? withoutPin(spec) : spec),
+    );
+  }
+  const free = running
+    .filter(({ service }) => hasTemporaryPin(service.Spec))
+    .map((stateful) => ({ ...stateful, nodes: [] }));
+  await labelNodes(onManager, pinLabelsOf(free), context);
+}
+
+function hasTemporaryPin(spec: ServiceSpec): boolean {
+  return pinOf(spec)?.kind === 'held';
+}
+
+/** A service without replicas has no tasks, so only its pin tells where its data is. */
+function mayBeUnpinned({ service: { Spec }, nodes }: StatefulService): boolean {
+  return (
+    (hasTemporaryPin(Spec) || hasReplicaLimit(Spec)) && Spec.Mode.Replicated?.Replicas !== 0 && nodes.every(takesTasks)
+  );
+}

@@ -1,0 +1,113 @@
+/** Errors for a swarm without a working manager, and whether it makes sense to wait. */
+import { page } from '../core/command-line';
+import { ApiError, type EngineApi, isLocked } from '../core/docker/engine-api';
+import { isConnectionFailure, messageOf, StepError, type FailureParts } from '../core/errors';
+import { invalidCertificate } from '../core/swarm/causes/node';
+import { type MachineEndpoint } from '../core/swarm/endpoints';
+import { TimeLimitError } from '../core/time-limit';
+
+/** No manager answers and has quorum. */
+export class NoManager extends StepError {
+  /** True if waiting may help. If all managers are locked, it never does. */
+  readonly mayComeBack: boolean;
+  /** True if at least one manager answers, so that the cause may just be an election. */
+  readonly mayBeElection: boolean;
+  /** True if no machine of a manager answers at all. */
+  readonly areAllOff: boolean;
+  /** True if a login was refused. Another try could lock the user out. */
+  readonly isLoginRefused: boolean;
+
+  constructor(managers: readonly MachineEndpoint[], errors: unknown[]) {
+    const causes = errors.map((error, index) => {
+      const cause = error instanceof StepError ? error.parts.cause : messageOf(error);
+      return `${managers[index]?.name ?? '?'}: ${cause.split('\n')[0] ?? ''}`;
+    });
+    super({
+      machine: managers.map(({ name }) => name).join(', '),
+      step: `looking for a manager that answers${isAboutQuorum(errors) ? ' and has quorum' : ''}`,
+      ...whyNone(errors),
+      cause: causes.join('; '),
+    });
+    this.mayBeElection = errors.some(isServerError);
+    this.areAllOff = errors.every(isUnreachable);
+    this.isLoginRefused = errors.some((error) => isRefusal(error) && error.kind !== 'host-key');
+    const others = errors.filter((error) => !isLocked(error));
+    this.mayComeBack =
+      !errors.every(isRefusal) && others.some(others.length < errors.length ? isServerError : isManagerLost);
+  }
+}
+
+/**
+ * Replaces the error "not a swarm manager" by the real cause from `docker info`. An engine also gives that error if it
+ * is a manager whose swarm component has failed to start.
+ */
+export async function withEngineError(error: unknown, api: EngineApi, signal: AbortSignal): Promise<unknown> {
+  if (!(error instanceof ApiError && error.parts.cause.includes('not a swarm manager'))) return error;
+  const reason = (await api.info({ signal }).catch(() => undefined))?.Swarm.Error;
+  if (!reason) return error;
+  const { machine, step } = error.parts;
+  const invalid = invalidCertificate(reason, 'manager');
+  return invalid
+    ? new InvalidCertificate({ machine, step, ...invalid })
+    : new ApiError(machine, step, error.status, reason);
+}
+
+/** Waiting doesn't help, as a node can only renew its certificate while that is valid. */
+class InvalidCertificate extends StepError {}
+
+/** Returns true for a lost connection, and for the server error of a manager that was demoted or has no leader. */
+function isManagerLost(error: unknown): boolean {
+  return isConnectionFailure(error) || isServerError(error);
+}
+
+/** Returns true if the login to a machine got no answer. */
+export function isUnreachable(error: unknown): boolean {
+  if (!(error instanceof StepError)) return error instanceof TimeLimitError;
+  return error.kind === 'unreachable' && error.parts.step === 'connecting over SSH';
+}
+
+/** Returns true if a machine answers, and its key or the login is refused. Trying again could lock the user out. */
+function isRefusal(error: unknown): error is StepError {
+  return error instanceof StepError && ['host-key', 'login', 'credentials'].includes(error.kind);
+}
+
+/** Returns true if a manager answers but can't process requests, usually because the swarm has no leader. */
+export function isServerError(error: unknown): boolean {
+  return error instanceof ApiError && error.status >= 500;
+}
+
+/**
+ * Returns false if the only manager doesn't answer. A server error may mean that the swarm has more managers than were asked.
+ * @param errors one for each manager
+ */
+function isAboutQuorum(errors: readonly unknown[]): boolean {
+  return errors.length !== 1 || errors.some(isServerError);
+}
+
+function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
+  if (errors.some(isLocked)) return { kind: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
+  const start = isAboutQuorum(errors)
+    ? `start the managers that are down, or Docker on them; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`
+    : `start the machine, or Docker on it; for a machine that locks you out, or is lost and needs \`restore\`, see ${page('recovery.md')}`;
+  // If the swarm has a leader, one working login is enough, so the fix for a refused login comes first.
+  const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
+  const invalid = errors.find((error) => error instanceof InvalidCertificate);
+  const fix = invalid?.parts.fix ?? refusal?.parts.fix ?? start;
+  return { kind: errors.some(isManagerLost) ? 'unreachable' : 'failed', fix };
+}
+
+/** Returns true if no manager works because all that answer wait for the unlock key. */
+export function isSwarmLocked(error: unknown): boolean {
+  return error instanceof StepError && error.kind === 'locked';
+}
+
+/** Returns true if no manager works because too few of them can be reached. */
+export function isSwarmUnreachable(error: unknown): boolean {
+  return error instanceof NoManager && error.kind === 'unreachable';
+}
+
+/** Returns true if waiting may help. */
+export function mayComeBack(error: unknown, waitsForElectionsOnly = false): boolean {
+  if (!(error instanceof NoManager)) return isManagerLost(error);
+  return error.mayComeBack && (error.mayBeElection || !waitsForElectionsOnly);
+}
