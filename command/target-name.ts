@@ -36,7 +36,8 @@ export function withEnvironmentName(
   const fixed = others.filter(({ variadic }) => !variadic);
   const takesCommand = fixed.length < others.length;
   const lacksOne = (takesCommand ? before : operands).length === fixed.length;
-  if (word === undefined || wantsHelp || (!lacksOne && !takesCommand)) return words;
+  if (word === undefined || wantsHelp) return words;
+  if (!lacksOne && !takesCommand) return words;
 
   const { names, hasState } = findEnvironments();
   // Only a complete command line can be meant for an environment without a file. Asking the backend may take a second.

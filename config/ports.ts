@@ -127,8 +127,9 @@ function unnamedWarnings(
   rules: PortRules | undefined,
   ofSites: readonly number[],
 ): Problem[] {
-  const isMeant = (port: DeclaredPort): boolean =>
-    allow.some((rule) => namesPort(rule, port)) || (port.protocol === 'tcp' && ofSites.includes(port.published ?? 0));
+  const isOfSite = ({ protocol, published = 0 }: DeclaredPort): boolean =>
+    protocol === 'tcp' && ofSites.includes(published);
+  const isMeant = (port: DeclaredPort): boolean => isOfSite(port) || allow.some((rule) => namesPort(rule, port));
   const open = ports.filter((port) => sourcesOf(port, rules) === 'anybody' && !isMeant(port));
   if (open.length === 0) return [];
   const message =

@@ -44,7 +44,8 @@ export function parseCidr(text: string): { address: string; prefix: number } | u
  */
 export function parseNetwork(text: string): Network | undefined {
   const cidr = parseCidr(text);
-  return cidr && isIPv4(cidr.address) && firstAddress(cidr) === cidr.address ? cidr : undefined;
+  if (!cidr || !isIPv4(cidr.address)) return undefined;
+  return firstAddress(cidr) === cidr.address ? cidr : undefined;
 }
 
 export function formatNetwork({ address, prefix }: Network): string {

@@ -34,5 +34,6 @@ export function encodeProgress(
 export function decodeProgress(line: string): Required<PartProgress> | undefined {
   const [start, index, label = '', machine = '', detail] = line.split(SEPARATOR);
   const state = STATES[Number(index)];
-  return start === '' && state && detail !== undefined ? { state, label, machine, detail } : undefined;
+  if (start !== '' || !state || detail === undefined) return undefined;
+  return { state, label, machine, detail };
 }

@@ -113,7 +113,8 @@ class Passes {
     for (const urn of failed) if (!waited.has(urn)) this.failed.add(urn);
     // Each pass excludes more than the one before, so the passes end.
     const hasNewFailures = this.failed.size > failedBefore;
-    this.isStopped = isInterrupted || wasKilled(status) || (status !== 0 && !hasNewFailures);
+    const isStuck = status !== 0 && !hasNewFailures;
+    this.isStopped = isInterrupted || wasKilled(status) || isStuck;
     return hasNewFailures && !this.isStopped;
   }
 

@@ -34,8 +34,10 @@ export function removalsIn(planned: readonly Planned[]): RemovalsByUrn {
 
 /** Returns the address of a node on an existing machine; undefined for other resources. */
 function existingAddress(state: StepState | undefined): unknown {
-  const { address, isMade } = state?.inputs ?? {};
-  return state?.type === NODE && !isMade && address !== HIDDEN ? address : undefined;
+  if (state?.type !== NODE) return undefined;
+  const { address, isMade } = state.inputs ?? {};
+  if (isMade || address === HIDDEN) return undefined;
+  return address;
 }
 
 /**
@@ -89,7 +91,9 @@ function cellsOf(resource: StoredResource): string[] | undefined {
 /** Returns the name of the machine that is deleted with this resource. Commands that delete nothing only set it up. */
 function machineOf({ urn, type, inputs = {} }: StoredResource): string | undefined {
   const isOfMachine = ['machine', 'forwarded ports'].includes(subjectOf(urn).kind);
-  return isOfMachine && (!type.startsWith('command:') || 'delete' in inputs) ? nameOf(urn) : undefined;
+  const deletesNothing = type.startsWith('command:') && !('delete' in inputs);
+  if (!isOfMachine || deletesNothing) return undefined;
+  return nameOf(urn);
 }
 
 /** Returns a line each about volumes and backups that outlast the resources in `going`. */

@@ -19,7 +19,9 @@ export function withSubject({ urn, text }: Message): string {
   const isNamed = kind !== 'foreign' && kind !== 'part' && firstWords(text).includes(name);
   // The error of an image begins with the machine that builds it.
   const needsNone = ['record', 'check', 'swarm', 'image'].includes(kind);
-  return isNamed || needsNone ? text : `${kind === 'stack' || kind === 'node' ? name : describeResource(urn)}: ${text}`;
+  if (isNamed || needsNone) return text;
+  if (kind === 'stack' || kind === 'node') return `${name}: ${text}`;
+  return `${describeResource(urn)}: ${text}`;
 }
 
 function firstWords(text: string): string[] {

@@ -42,9 +42,11 @@ export class LogSorter {
     try {
       const heads = [...this.runs, this.lines.sort(byTime).values()].map((run) => ({ run, line: run.next().value }));
       for (;;) {
-        const oldest = heads.reduce((best, head) =>
-          head.line && (!best.line || head.line.time < best.line.time) ? head : best,
-        );
+        const oldest = heads.reduce((best, head) => {
+          if (!head.line) return best;
+          if (!best.line) return head;
+          return head.line.time < best.line.time ? head : best;
+        });
         if (!oldest.line) return;
         yield oldest.line.text;
         oldest.line = oldest.run.next().value;

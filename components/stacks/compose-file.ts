@@ -55,7 +55,8 @@ export function referencedTexts({ now, later }: ComposeSources, kind: TextKind):
       if ('failure' in read && read.kind === undefined) throw fileError(compose, file, read.failure);
     return ifAny(textsOf(referenced[kind]));
   };
-  return now.isUnknown || (kind === 'envFiles' && areEnvFilesUnknown(now)) ? later(textsIn) : textsIn(now);
+  const isUnknown = now.isUnknown || (kind === 'envFiles' && areEnvFilesUnknown(now));
+  return isUnknown ? later(textsIn) : textsIn(now);
 }
 
 /** Lists the mounted files; undefined if there are none. @throws RunError if a path can't be listed */
@@ -121,9 +122,10 @@ function fileError({ file }: ComposeFile, ...parts: string[]): pulumi.RunError {
 /** Lists the images of a compose file, which may depend on variables. For an invalid file, the result is empty. */
 export function imagesOf({ now, later }: ComposeSources): pulumi.Input<string[]> {
   const unknownPlaces = now.dependents(now.compose.unknown ?? []);
-  const isUnknown = unknownPlaces.some(
-    ([section, service, key]) => (section ?? 'services') === 'services' && (!service || !key || key === 'image'),
-  );
+  const isUnknown = unknownPlaces.some(([section = 'services', service, key]) => {
+    if (section !== 'services') return false;
+    return !service || !key || key === 'image';
+  });
   return isUnknown ? later(imagesIn) : imagesIn(now);
 }
 

@@ -139,7 +139,8 @@ function removed(text: string, map: YAMLMap, pair: Pair): string {
   const lineStart = start - columnOf(text, start);
   if (!map.flow && text.slice(lineStart, start).trim() === '') return spliced(text, lineStart, endOfLine(text, end));
   if (previous) return spliced(text, endOf(text, previous), end);
-  return spliced(text, start, next ? startOf(next) : end, next || map.flow ? '' : '{}');
+  if (next) return spliced(text, start, startOf(next));
+  return spliced(text, start, end, map.flow ? '' : '{}');
 }
 
 function inBlockStyle(text: string, column: number, entry: unknown): string {

@@ -92,7 +92,11 @@ function privateAddresses({ https, machines, nodes, hosts }: EnvironmentFile, pr
   if (machines.kind === 'uml') return [];
   return nodes
     .filter(({ name }) => proxyNodes.includes(name))
-    .map(({ host, address, network }) => knownText((hosts.network ?? network) ? address : (host ?? address)) ?? '')
+    .map(({ host, address, network }) => {
+      const hasStaticAddress = (hosts.network ?? network) !== undefined;
+      const endpoint = hasStaticAddress ? address : (host ?? address);
+      return knownText(endpoint) ?? '';
+    })
     .filter(isPrivate);
 }
 

@@ -124,7 +124,8 @@ export class Connections {
     const { privateKey, privateKeyPassword, agentSocketPath } = proof;
     if (privateKey !== undefined) return { privateKey };
     const isOpenSsh = usesOpenSsh(this.ssh);
-    const file = proof.privateKeyFile ?? (isOpenSsh || provesIdentity(proof) ? undefined : DEFAULT_KEY_FILE);
+    const defaultFile = isOpenSsh || provesIdentity(proof) ? undefined : DEFAULT_KEY_FILE;
+    const file = proof.privateKeyFile ?? defaultFile;
     if (file === undefined) return {};
     if (!isOpenSsh && !(agentSocketPath !== undefined && choosesAgentKey(file, privateKeyPassword))) {
       return { privateKey: this.keys.read(file, name, at, newKey(file), privateKeyPassword) };

@@ -5,6 +5,7 @@ export function availabilityOf(
   { membership, nodes }: Pick<EnvironmentFile, 'membership' | 'nodes'>,
   { availability, role }: NodeEntry,
 ): NonNullable<NodeEntry['availability']> {
-  const isDrainedManager = role === 'manager' && membership.drainManagers === true;
-  return availability ?? (isDrainedManager && nodes.some((node) => node.role === 'worker') ? 'drain' : 'active');
+  if (availability !== undefined) return availability;
+  if (role !== 'manager' || membership.drainManagers !== true) return 'active';
+  return nodes.some((node) => node.role === 'worker') ? 'drain' : 'active';
 }

@@ -217,7 +217,8 @@ function secretsOf(
     if (secret.external)
       return { refusal: `the secret ${name} is external, and swarm doesn't hand out its content; remove external` };
     const read = secret.file === undefined ? undefined : readBytes(besideCompose(compose, secret.file));
-    const content = ownValue(entry.secrets, name) ?? (read && 'bytes' in read ? contentText(read.bytes) : undefined);
+    const ofFile = read && 'bytes' in read ? contentText(read.bytes) : undefined;
+    const content = ownValue(entry.secrets, name) ?? ofFile;
     if (content !== undefined) contents[id] = content;
   }
   return { contents };

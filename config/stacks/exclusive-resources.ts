@@ -36,6 +36,7 @@ function storageOf({ services, volumes }: StackModel): string[] {
     if (type === 'bind') return [`folder ${source}`];
     const { name, external = false, driver_opts: { device } = {} } = volumes[source] ?? {};
     if (device !== undefined) return [`folder ${device}`];
-    return name !== undefined || external ? [`volume ${name ?? source}`] : [];
+    if (name !== undefined) return [`volume ${name}`];
+    return external ? [`volume ${source}`] : [];
   });
 }

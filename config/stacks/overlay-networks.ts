@@ -163,8 +163,10 @@ function needsOf(service: ServiceModel, all: readonly DeclaredNode[]): Needs {
 function ownNetworks(stacks: readonly ParsedStack[], subnetSize: number): Demand[] {
   return [...grouped(stacks.flatMap(attachmentsOf), ({ network }) => network).values()].flatMap((members): Demand[] => {
     const maker = members.find(({ declared }) => !declared.external);
-    if (!maker || (maker.declared.driver ?? 'overlay') !== 'overlay' || maker.declared.ipam?.driver) return [];
+    if (!maker) return [];
     const { stack, networkKey, declared } = maker;
+    const { driver = 'overlay', ipam } = declared;
+    if (driver !== 'overlay' || ipam?.driver) return [];
     const prefixes = (declared.ipam?.config ?? []).flatMap(({ subnet }) => parseNetwork(subnet)?.prefix ?? []);
     const isExact = prefixes.length > 0;
     const at = stack.root.at('networks').at(networkKey);

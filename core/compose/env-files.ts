@@ -204,8 +204,11 @@ function endOfQuoted(lines: readonly string[], index: number): number {
   const quote = /^[^#=]*=(["'])(?!.*\1)/.exec(lines[index] ?? '')?.[1];
   if (quote === undefined) return index;
   const length = lines.slice(index + 1, index + MOST_LINES).findIndex((line) => line.includes(quote));
-  const last = lines[index + 1 + length];
-  return length !== -1 && last?.trimEnd().endsWith(quote) && !ASSIGNMENT.test(last) ? index + 1 + length : index;
+  if (length === -1) return index;
+  const end = index + 1 + length;
+  const last = lines[end] ?? '';
+  const closesValue = last.trimEnd().endsWith(quote) && !ASSIGNMENT.test(last);
+  return closesValue ? end : index;
 }
 
 function parseLine(line: string): { name: string; value?: string } | { problem: string } {

@@ -82,7 +82,8 @@ export const portOrRange: Rule = {
   isGood: (text) => {
     if (!/^\d{1,5}(-\d{1,5})?$/.test(text)) return false;
     const [first = 0, last] = text.split('-').map(Number);
-    return first >= 1 && (last ?? first) <= 65535 && (last === undefined || first < last);
+    if (last === undefined) return first >= 1 && first <= 65535;
+    return first >= 1 && first < last && last <= 65535;
   },
   error: 'must be a port, such as 80, or a range of ports, such as "8000-8010"',
 };

@@ -186,8 +186,11 @@ export class SshConnection {
     explain?: (result: ExecResult) => Error | undefined,
   ): Promise<Duplex> {
     const { commandLine, passwordLine, preamble } = remoteCommand(`exec ${command}`, { sudo: await this.sudo() });
-    const failureOf = (result?: ExecResult): Error =>
-      (result && explain?.(result)) ?? new Error(lastLines(result?.stderr ?? '') || 'the machine closed the session');
+    const failureOf = (result?: ExecResult): Error => {
+      const explained = result && explain?.(result);
+      if (explained) return explained;
+      return new Error(lastLines(result?.stderr ?? '') || 'the machine closed the session');
+    };
     return this.sessions.open('stream', { commandLine }, signal, async (channel) => {
       whenAborted(signal, () => {
         hangUp(channel);

@@ -60,7 +60,8 @@ export const stackEncoding: StateEncoding = {
 
 /** Returns the path in the state of the value that contains a place of the model. */
 export function placeInState(place: readonly string[]): readonly string[] {
-  return place[0] === 'services' ? place.slice(0, SPLIT_SETTINGS.includes(place[2] ?? '') ? 4 : 3) : place;
+  if (place[0] !== 'services') return place;
+  return place.slice(0, SPLIT_SETTINGS.includes(place[2] ?? '') ? 4 : 3);
 }
 
 type Change = (value: Value | undefined, ...keys: string[]) => Value | undefined;

@@ -74,7 +74,8 @@ export function checkClusterSettings(
 }
 
 function outOfBounds(value: number | undefined, least: number, most: number): string | undefined {
-  if (value === undefined || (Number.isInteger(value) && value >= least && value <= most)) return undefined;
+  if (value === undefined) return undefined;
+  if (Number.isInteger(value) && value >= least && value <= most) return undefined;
   return `${String(value)} is not a whole number from ${least} to ${most}`;
 }
 

@@ -18,9 +18,9 @@ export function forceUpdateOf(service: ApiService | undefined): number {
 
 /** Returns the volumes and folders that a task writes to. Leaves out sockets, because they store nothing. */
 export function storageOf({ ContainerSpec }: Pick<TaskSpec, 'ContainerSpec'>): string[] {
-  return (ContainerSpec?.Mounts ?? []).flatMap(({ Type, Source, ReadOnly }) =>
-    Source && !ReadOnly && !Source.endsWith('.sock') ? [`${Type} ${Source}`] : [],
-  );
+  return (ContainerSpec?.Mounts ?? [])
+    .filter(({ Source, ReadOnly }) => Source && !ReadOnly && !Source.endsWith('.sock'))
+    .map(({ Type, Source }) => `${Type} ${Source}`);
 }
 
 /** True for what the manual calls a service with data. */

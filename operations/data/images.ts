@@ -47,7 +47,8 @@ export async function readNextImage(
   const before = running ? imageOf(running.Spec) : '';
   const isKnownProgram = reader.images.has(before) && repositoryOf(before) === repositoryOf(image);
   const hasMounts = mountedData({ spec }, inventory.record.policies).length > 0;
-  if (!hasData && !hasMounts && (isKnownProgram || !suggestsDatabase(spec))) return undefined;
+  const mayBeNewDatabase = !isKnownProgram && suggestsDatabase(spec);
+  if (!hasData && !hasMounts && !mayBeNewDatabase) return undefined;
 
   const nodes = homes.length > 0 ? homes : await likelyNodes(spec, onManager, context);
   // An image without a digest may have been built by hand, on any node.

@@ -158,7 +158,6 @@ function hasTemporaryPin(spec: ServiceSpec): boolean {
 
 /** A service without replicas has no tasks, so only its pin tells where its data is. */
 function mayBeUnpinned({ service: { Spec }, nodes }: StatefulService): boolean {
-  return (
-    (hasTemporaryPin(Spec) || hasReplicaLimit(Spec)) && Spec.Mode.Replicated?.Replicas !== 0 && nodes.every(takesTasks)
-  );
+  if (!hasTemporaryPin(Spec) && !hasReplicaLimit(Spec)) return false;
+  return Spec.Mode.Replicated?.Replicas !== 0 && nodes.every(takesTasks);
 }

@@ -82,7 +82,9 @@ export async function rescueUnnamed(
     const here = written.filter((one) => one.path === path);
     const carry = carried.find(({ mount }) => mount.Target === path);
     const isInUse = inventory.services.some((other) => mounts(other.Spec, place.source));
-    const { source = '' } = carry ?? here.find(({ container }) => isUp(container) && !isInUse) ?? {};
+    const ofRunningTask = isInUse ? undefined : here.find(({ container }) => isUp(container));
+    // Empty if no copy takes the place of the volume's files.
+    const source = (carry ?? ofRunningTask)?.source ?? '';
     const tell = (folder: string): void => {
       if (folder) context.info(`earlier files of ${Spec.Name} at ${path} are kept in ${folder} on ${machine.name}`);
     };

@@ -37,8 +37,10 @@ export function releaseNotices(
     const isFailed = error !== undefined || (hasFailed && !isRolledBack);
     if (!isFailed && !isRolledBack) return [];
     // If the state records neither a failure nor a rollback, the current release may be the failed release itself.
-    const { number: release, commit } = (hasFailed || isRolledBack ? currentRelease(history) : undefined) ?? {};
-    return [{ stack, state: isFailed ? 'failed' : 'rolled back', release, commit, error }];
+    const release = hasFailed || isRolledBack ? currentRelease(history) : undefined;
+    return [
+      { stack, state: isFailed ? 'failed' : 'rolled back', release: release?.number, commit: release?.commit, error },
+    ];
   });
   return notices.sort((one, other) => (one.stack < other.stack ? -1 : 1));
 }

@@ -151,7 +151,9 @@ function unitFindings(environment: string, { name, usage = {} }: NodeHealth): Fi
 
 function kindOf({ isMissing, isUndeclared, state, problem }: NodeHealth): Finding['kind'] {
   if (isMissing) return 'membership';
-  return !isUndeclared && (state !== 'ready' || problem?.startsWith('unreachable')) ? 'node' : 'machine';
+  if (isUndeclared) return 'machine';
+  const isAway = state !== 'ready' || problem?.startsWith('unreachable');
+  return isAway ? 'node' : 'machine';
 }
 
 function startFix({ role }: NodeHealth): string {

@@ -89,7 +89,8 @@ export async function awaitHealth(
         return describeTrial(name, verdict);
     }
     const node = nodes.find(({ problem, isUndeclared }) => problem !== undefined && !isUndeclared);
-    return node && scope.nodes === 'ready' && isWithin(nodeSeconds) ? `${node.name}: ${node.problem}` : undefined;
+    if (!node || scope.nodes !== 'ready' || !isWithin(nodeSeconds)) return undefined;
+    return `${node.name}: ${node.problem}`;
   };
 
   const awaitedOnMachines = ({

@@ -32,7 +32,9 @@ export async function explainFailures(
       // Swarm's note that it has paused the update is outdated after the rollback, and only has the id of a task.
       const own = errors.filter((error) => !error.startsWith('update paused'));
       // A task that is stuck has no error. Only the line says where the task waits, and why.
-      const progress = (service.isServerFault ?? (suspect && isEnded(suspect))) ? [] : [line];
+      const hasEnded = suspect !== undefined && isEnded(suspect);
+      const hasError = service.isServerFault ?? hasEnded;
+      const progress = hasError ? [] : [line];
       const reasons = [...progress, ...(own.length > 0 ? own : errors), ...diagnosisLines({ cause, log })].map(
         (reason) => `  ${reason}`,
       );

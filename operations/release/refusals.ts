@@ -79,9 +79,10 @@ function refuseHalfSetUp({ specs, attempted }: ReleasePlan, guard: DataGuard, en
 
 function staysWithData(spec: ServiceSpec, { inventory, placement }: DataGuard): boolean {
   const running = serviceNamed(spec.Name, inventory);
-  const isBound =
-    (running !== undefined && pinOf(running.Spec) !== undefined) || (placement.held ?? []).includes(spec.Name);
-  return isBound && mountedData({ spec }, inventory.record.policies).length > 0;
+  const isPinned = running !== undefined && pinOf(running.Spec) !== undefined;
+  const isHeld = placement.held?.includes(spec.Name) ?? false;
+  if (!isPinned && !isHeld) return false;
+  return mountedData({ spec }, inventory.record.policies).length > 0;
 }
 
 /** Finds the reservations that no node can meet, and the paths that nodes lack. @param leaving see `unmetReservations` */

@@ -221,9 +221,9 @@ async function waitForPrevious(
 }
 
 function describePrevious({ line, errors, states, isServerFault }: ServiceConvergence): string {
+  const isStarting = 'preparing' in states || 'starting' in states;
   // The only error of a slow start is the time limit.
-  if (!isServerFault && errors.length === 1 && (states.preparing ?? states.starting))
-    return `the previous version is still starting: ${line}`;
+  if (isStarting && !isServerFault && errors.length === 1) return `the previous version is still starting: ${line}`;
   return `the previous version doesn’t ${isServerFault ? 'answer' : 'run'} either: ${[line, ...errors].join('; ')}`;
 }
 

@@ -45,8 +45,13 @@ const READ_SECONDS = 15;
 /** Evidence that can't be read is left out: the failure itself has to be reported in any case. */
 export async function diagnose(service: FailingService, investigation: Investigation): Promise<Diagnosis> {
   const { name, errors, suspect, fix } = service;
+  const causeOf = async (): Promise<Cause | undefined> => {
+    if (service.knownCause) return service.knownCause;
+    if (!suspect || service.isServerFault) return undefined;
+    return findCause(service, suspect, investigation);
+  };
   const [found, log] = await Promise.all([
-    service.knownCause ?? (suspect && !service.isServerFault ? findCause(service, suspect, investigation) : undefined),
+    causeOf(),
     suspect && hasContainer(suspect) ? lastLogLines(suspect.ID, investigation) : [],
   ]);
   if (found) return { ...found, log };

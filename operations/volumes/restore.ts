@@ -144,8 +144,10 @@ async function plan(
   // A restore on a node without a live copy replaces the only live copy. Of several live copies, it replaces only those
   // on nodes that are down. Example: replicas use node1 and node2, and node2 is down. A restore on node3 moves node2's
   // replica there, and leaves node1's data alone.
-  const isReplaced = (other: ApiNode): boolean =>
-    !live.includes(target) && live.includes(other) && (live.length === 1 || !isReady(other));
+  const isReplaced = (other: ApiNode): boolean => {
+    if (live.includes(target) || !live.includes(other)) return false;
+    return live.length === 1 || !isReady(other);
+  };
   const handover = planHandover(snapshot, volume, target, isReplaced);
   if (stopping.length > 0 && !live.includes(target) && handover.moving.length === 0) {
     throw refusal(volume, `its services run on ${nodesText(live)}`, 'restore the volume on one of these nodes');

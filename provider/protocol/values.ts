@@ -41,7 +41,10 @@ const PLAIN_IN_SECRETS = /^connection\.(proxy\.)?(host|user)$/;
 export function secretTexts({ value, secretPaths }: Decoded, derived: readonly string[] = []): string[] {
   const walk = (item: Value | undefined, path: PropertyPath, isInside: boolean): string[] => {
     const isSecret = secretPaths.has(path);
-    if (typeof item === 'string') return isSecret || (isInside && !PLAIN_IN_SECRETS.test(path)) ? [item] : [];
+    if (typeof item === 'string') {
+      const isPartOfSecret = isInside && !PLAIN_IN_SECRETS.test(path);
+      return isSecret || isPartOfSecret ? [item] : [];
+    }
     if (typeof item !== 'object' || item === null) return [];
     const inside = isInside || (isSecret && !derived.includes(String(pathSegments(path)[0])));
     const entries = Array.isArray(item) ? [...item.entries()] : Object.entries(item);

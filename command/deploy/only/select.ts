@@ -81,9 +81,8 @@ function requireKnown(names: readonly string[], stacks: readonly Planned[]): voi
 function requireSameNodes(resources: readonly Planned[]): void {
   const swarm = resources.filter(({ kind }) => kind === 'swarm' || kind === 'node');
   if (swarm.some(({ kind, before }) => kind === 'swarm' && !before)) throw notDeployed();
-  const changed = swarm.filter(
-    (one) => (isChanged(one) && one.action !== 'update') || one.deletesOld || valuesOf(one, 'role').length > 1,
-  );
+  const comesOrGoes = (one: Planned): boolean => isChanged(one) && one.action !== 'update';
+  const changed = swarm.filter((one) => comesOrGoes(one) || one.deletesOld || valuesOf(one, 'role').length > 1);
   if (changed.length === 0) return;
   const cause = `the members of the swarm or their roles change (${changed.map(labelOf).join(', ')})`;
   throw refusal(cause, `${WHOLE_RUN}, or take that change out of the file for now`);

@@ -53,7 +53,8 @@ export function ownersOfSiteChanges(proxies: Planned, stacks: readonly Planned[]
   const hasOtherFiles = ({ name, hasLogin }: LabelledRoute): boolean => {
     const site = { names: [name] } as const;
     const [old, next] = [before, after].map((compose) => compose?.configs[FILES.chain(site)]?.content);
-    return old !== next || changesSecret(FILES.key(site)) || (hasLogin && changesSecret('password-'));
+    if (old !== next || changesSecret(FILES.key(site))) return true;
+    return hasLogin && changesSecret('password-');
   };
   const changed = [...difference(routesOf(before), routesOf(after)), ...routes.filter(hasOtherFiles)];
   const networksOf = (compose?: ProxyCompose): string[] =>

@@ -161,8 +161,11 @@ async function printTables(
     askManagers(connections.some(usesOpenSsh) ? [] : (stored.dockerHosts ?? [])),
     askEndpoints(outputs, undefined, downHostsOf(running, health)),
   ]);
-  // The proxies have a section of their own.
-  const isShown = (stack: string): boolean => (only?.includes(stack) ?? true) && !(sites && stack === HTTPS_STACK);
+  const isShown = (stack: string): boolean => {
+    // The proxies have a section of their own.
+    if (sites && stack === HTTPS_STACK) return false;
+    return only === undefined || only.includes(stack);
+  };
   const details = { services: serviceRows(running, health, isShown), ports: health?.ports };
   console.log(`\n${renderSummary(environment, outputs, answers, managers, details)}`);
   if (!sites) return;

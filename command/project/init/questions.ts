@@ -28,8 +28,12 @@ export async function askForMachines(options: MachineOptions): Promise<Omit<Proj
   if (kind !== 'existing') return createdMachines(kind);
   const lacksManagers = options.managers === undefined;
   const terminal = lacksManagers && process.stdin.isTTY ? createInterface(process.stdin, process.stdout) : undefined;
-  const answer = async (option: keyof typeof QUESTIONS, otherwise: string): Promise<string> =>
-    options[option] ?? (((await terminal?.question(QUESTIONS[option])) ?? '').trim() || otherwise);
+  const answer = async (option: keyof typeof QUESTIONS, otherwise: string): Promise<string> => {
+    const given = options[option];
+    if (given !== undefined) return given;
+    if (!terminal) return otherwise;
+    return (await terminal.question(QUESTIONS[option])).trim() || otherwise;
+  };
   try {
     const managers = listed(await answer('managers', EXAMPLE_MANAGER));
     if (terminal && managers.join() === 'containers') return createdMachines('containers');

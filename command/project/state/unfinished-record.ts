@@ -30,7 +30,8 @@ export function readUnfinishedRun(file: string, folder: string, environment: str
   if (text === 'failed release\n') return { kind: 'failed release', since };
   const { unfinished, switchedOff = [] } = readRecord(folder, environment);
   const isNewer = (changeTime(recordFile(folder, environment)) ?? 0) >= since;
-  return { kind: isNewer && (unfinished === 'off' || switchedOff.length > 0) ? 'off' : 'begun', since };
+  const isOff = unfinished === 'off' || switchedOff.length > 0;
+  return { kind: isNewer && isOff ? 'off' : 'begun', since };
 }
 
 /** Returns milliseconds since 1970; undefined if the file doesn't exist. */

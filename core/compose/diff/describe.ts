@@ -159,7 +159,8 @@ function valuesOf({ keys, kind, old, new: next }: Change, { isSecret }: Pick<Cha
   const isList = known.every((value) => Array.isArray(value));
   if (isUnknown(next) && isPrivate(keys)) return '[unknown]';
   // A service's network is described as a whole, without its aliases.
-  const isOne = kind !== 'update' && (known.every(isRecord) || (keys[2] === 'networks' && keys.length === 4));
+  const isNetwork = keys[2] === 'networks' && keys.length === 4;
+  const isOne = kind !== 'update' && (isNetwork || known.every(isRecord));
   if (isPrivate(keys) || isOne) return { add: 'added', delete: 'removed', update: 'changes' }[kind];
   if (isSecret(keys)) return `${MASK} => ${MASK}`;
   if (!isList || ORDERED.includes(keys.at(-1) ?? '')) return `${shown(old)} => ${shown(next)}`;

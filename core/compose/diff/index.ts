@@ -91,7 +91,8 @@ function withoutEmptyList(value: unknown): unknown {
 
 /** Returns true for a service, network etc., and for a service's reference to a network or another service. */
 function isOneThing(keys: readonly string[]): boolean {
-  return keys.length === 2 || (keys.length === 4 && (keys[2] === 'networks' || keys[2] === 'depends_on'));
+  if (keys.length === 4) return keys[2] === 'networks' || keys[2] === 'depends_on';
+  return keys.length === 2;
 }
 
 function isRecordOrAbsent(value: unknown): value is Record<string, unknown> | undefined {

@@ -67,9 +67,12 @@ export class Variables {
     return words.map((word, index) => {
       const before = words[index - 1] ?? '';
       const isOption = (text: string): boolean => /^--?[a-z][a-z-]*$/.test(text);
-      const isValue = isOption(before) && (looksSecret(before) || (before === '-a' && words.includes('redis-cli')));
+      const isOfRedis = before === '-a' && words.includes('redis-cli');
+      const isValue = isOfRedis || (isOption(before) && looksSecret(before));
       const isAttached = /^-p./.test(word) && words.some((other) => /^(?:mysql|mariadb)/.test(other));
-      return isValue || isAttached || (!isOption(word) && this.isSecret(word)) ? this.hide(place, word) : word;
+      if (isValue || isAttached) return this.hide(place, word);
+      if (isOption(word) || !this.isSecret(word)) return word;
+      return this.hide(place, word);
     });
   }
 

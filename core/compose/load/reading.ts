@@ -145,9 +145,9 @@ export class Reading {
       return undefined;
     }
     const { from } = this;
-    const listing =
-      this.listed.get(place) ??
-      ('read' in from ? from.list(place, mayBeFolder) : (ownValue(from.mounted ?? {}, place) ?? MISSING));
+    let listing = this.listed.get(place);
+    if ('read' in from) listing ??= from.list(place, mayBeFolder);
+    else listing ??= ownValue(from.mounted ?? {}, place) ?? MISSING;
     this.listed.set(place, listing);
     if ('files' in listing) this.budget.spend(at, Object.keys(listing.files).length);
     return listing;
@@ -197,8 +197,9 @@ export class Reading {
   private read(kind: TextKind, file: string): Read | undefined {
     if (this.unknown.has(ANY_FILE[kind])) return undefined;
     const { from } = this;
-    const read =
-      this.asked[kind].get(file) ?? ('read' in from ? from.read(file) : (ownValue(from[kind] ?? {}, file) ?? MISSING));
+    let read = this.asked[kind].get(file);
+    if ('read' in from) read ??= from.read(file);
+    else read ??= ownValue(from[kind] ?? {}, file) ?? MISSING;
     this.asked[kind].set(file, read);
     return read;
   }

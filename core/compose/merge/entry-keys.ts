@@ -18,9 +18,10 @@ export function expandPortRange(port: Tree): Tree[] {
   const [, address, published, target = '', protocol] = SHORT_PORT.exec(textOf(port) ?? '') ?? [];
   const targets = readRange(target);
   const publisheds = published ? readRange(published) : undefined;
-  const [only] = targets ?? [];
-  const isUnequal = publisheds && targets && targets.length > 1 && publisheds.length !== targets.length;
-  if (!targets || (published && !publisheds) || isUnequal) return [port];
+  if (!targets) return [port];
+  if (published && !publisheds) return [port];
+  if (publisheds && targets.length > 1 && publisheds.length !== targets.length) return [port];
+  const [only] = targets;
   return (publisheds ?? targets).map((_, index) => {
     const parts = [address, publisheds?.[index], targets[index] ?? only];
     const numbers = parts.filter((part) => part !== undefined).join(':');

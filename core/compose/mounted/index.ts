@@ -116,7 +116,8 @@ function ship(one: PathMount, kind: 'content' | 'secret' | undefined, stack: Rep
   if (!Object.hasOwn(listed.files, ITSELF))
     stack.addMount(one.service, { type: 'tmpfs', target: mount.target, read_only: true, tmpfs: { mode: 0o755 } });
   for (const [file, fileKind] of Object.entries(listed.files)) {
-    const section = fileKind !== 'empty' && (kind === 'secret' || fileKind === 'secret') ? 'secrets' : 'configs';
+    const isSecret = kind === 'secret' || fileKind === 'secret';
+    const section = isSecret && fileKind !== 'empty' ? 'secrets' : 'configs';
     stack.addFile(one.service, section, posix.join(path, file), posix.join(mount.target, file), fileKind);
   }
 }

@@ -68,8 +68,12 @@ function ruleOf(line: string): Rule {
 function expressionOf(pattern: string): string {
   // Docker compares plain text directly, also after `**` or before it. So `**.log` matches `a.log`, and `^` is no anchor.
   const [, before = '', text, after] = /^(\*\*\/?)?([^*?[\]\\]*)(\*\*)?$/.exec(pattern) ?? [];
-  if (text !== undefined && !(before && after))
-    return `${before === '**' ? '.*' : before && ANY_FOLDERS}${text.replaceAll(/\W/gu, literal)}${after ? '.*' : ''}`;
+  if (text !== undefined && !(before && after)) {
+    const plain = text.replaceAll(/\W/gu, literal);
+    if (before === '**') return `.*${plain}`;
+    if (before === '**/') return ANY_FOLDERS + plain;
+    return after ? `${plain}.*` : plain;
+  }
   // Docker leaves `|` as it is, so beside a wildcard it means "or".
   const forGo = pattern.replaceAll(/\*\*\/?|\\.|\{\d+(?:,\d*)?\}|[*?.+(){}$]/gsu, (token, at: number) => {
     if (token.startsWith('**')) return at + token.length === pattern.length ? '.*' : ANY_FOLDERS;

@@ -116,8 +116,9 @@ export function brokenOnNode(
   const rulesAreGone = broken('Docker’s iptables rules for published ports are gone, as after a restart of firewalld');
   if (result === undefined) return { state: 'unknown', cause: 'the node was too busy to try' };
   const lacksRule = translated === undefined && !hasNftables;
+  if (result === 'held') return rulesAreGone;
   // Once the queue of dockerd's socket is full, it answers no more.
-  if (result === 'held' || (result === 'silent' && lacksRule && mode !== 'host')) return rulesAreGone;
+  if (result === 'silent' && lacksRule && mode !== 'host') return rulesAreGone;
   const unreached = unreachedTasks(target, tasks);
   // In host mode, no overlay network lies between the node and its task.
   if (unreached && !(mode === 'host' && unreached.fix === OVERLAY_FIX)) return unreached;

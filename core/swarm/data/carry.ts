@@ -75,7 +75,8 @@ export function writtenAt(path: string, service: ApiService, inventory: Inventor
     const written = unnamedOf(service, node, inventory).find(
       (one) => one.path === path && contentOf(one, disk) === 'files',
     );
+    if (written) return [{ node, source: written.source }];
     const isRescued = contentOf(rescuePlace(service.Spec, path), disk) === 'files';
-    return written || isRescued ? [{ node, source: written?.source ?? '' }] : [];
+    return isRescued ? [{ node, source: '' }] : [];
   });
 }

@@ -1,6 +1,7 @@
 /** The causes and fixes in messages about a service's data. */
 import { page } from '../../command-line';
 import { dataVolumeKey } from '../../compose/mounted';
+import type { ApiNode } from '../../docker/types';
 import type { Cause } from '../cause';
 import { nameOf } from '../nodes';
 import { isDatabaseAt, type Workload } from './image-volumes';
@@ -59,12 +60,7 @@ export function describeMissing(
   const place = placeText({ ...entry, subpath: undefined });
   const former = entry.nodes.map(({ name }) => name);
   const [home] = nodesOf(entry, inventory).filter((other) => other !== node);
-  if (
-    node &&
-    home &&
-    former.length === 1 &&
-    (isMarkedOn(entry, inventory.disks.get(home.ID)) ?? !inventory.disks.has(home.ID))
-  ) {
+  if (node && home && former.length === 1 && mayStillHave(home, entry, inventory)) {
     const cause = `its files are in ${place} on ${nameOf(home)}, but swarm has moved the service to ${nameOf(node)}`;
     return { cause, fix: `take it back to its data: ${moveCommand(environment, source, nameOf(home), nameOf(home))}` };
   }
@@ -76,7 +72,8 @@ export function describeMissing(
       cause: `swarm has deleted ${place}, which had the files of ${path}`,
       fix: 'load a dump after the start, if you have one',
     };
-  if (kind === 'folder' || (device !== undefined && (reason === 'empty' || !entry.isMarked)))
+  const mayLackItsDisk = device !== undefined && (reason === 'empty' || !entry.isMarked);
+  if (kind === 'folder' || mayLackItsDisk)
     return { cause, fix: `mount its disk again, or restore its files (${page('backups.md')})` };
   const target = inventory.nodes.some((one) => nameOf(one) === name) ? name : undefined;
   const copy =
@@ -136,14 +133,20 @@ function describeLeft(
 export function describeSharedFiles(workload: Workload): Cause | undefined {
   const { spec } = workload;
   const replicas = replicasOf(spec);
-  const { path } =
-    mountedData(workload).find(
-      (entry) =>
-        isDatabaseAt(workload, entry.path) && !isTemplate(entry) && replicas > (entry.isRemote ? 1 : nodesNeeded(spec)),
-    ) ?? {};
+  const isShared = (entry: Place): boolean => {
+    const copies = entry.isRemote ? 1 : nodesNeeded(spec);
+    return !isTemplate(entry) && replicas > copies;
+  };
+  const path = mountedData(workload).find((entry) => isDatabaseAt(workload, entry.path) && isShared(entry))?.path;
   if (path === undefined) return undefined;
   return {
     cause: `the ${replicas} replicas of ${spec.Name} share the database files in ${path}, which fails on their lock, or damages them`,
     fix: 'set `replicas: 1`, or give each replica its own volume',
   };
+}
+
+/** True if a node has the marked files, or couldn't be read. */
+function mayStillHave(node: ApiNode, entry: DataEntry, { disks }: Inventory): boolean {
+  const disk = disks.get(node.ID);
+  return disk === undefined || isMarkedOn(entry, disk) === true;
 }

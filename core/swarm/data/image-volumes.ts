@@ -188,10 +188,12 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
   if (useOf(next, path, around.policies) === 'disposable') return undefined;
   if (isDatabaseAt(next, path) && replicasOf(spec) > replicasOf(withoutUpdateStop(before))) return undefined;
   const [place, above] = [placeIn(mount), placeAbove(before, path)];
-  if (above?.subpath && isSamePlace(above, place)) return isUnnamed || !image ? mountWithin(spec, path) : undefined;
+  const mayBeUnnamed = isUnnamed || !image;
+  if (above?.subpath && isSamePlace(above, place)) return mayBeUnnamed ? mountWithin(spec, path) : undefined;
+  if (mayBeUnnamed) return mount;
   // Redis 8 still writes to /data, but has dropped its VOLUME.
-  const isSameProgram = image?.volumes.length === 0 && repositoryOf(imageOf(spec)) === repositoryOf(imageOf(before));
-  return isUnnamed || !image || isSameProgram ? mount : undefined;
+  const isSameProgram = repositoryOf(imageOf(spec)) === repositoryOf(imageOf(before));
+  return isSameProgram && image.volumes.length === 0 ? mount : undefined;
 }
 
 /** Prefers the volume or folder above, so that its backups, moves and restores include the files. */
@@ -208,7 +210,8 @@ function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, s
   if (isDatabaseAt({ spec, image }, path) && specs.some(isTwin)) return own;
   const isOld = (node: ApiNode): boolean =>
     !isStaleJoin(node) && !supportsSubpath(node.Description.Engine.EngineVersion);
-  return above.kind === 'volume' && nodes.some(isOld) ? own : (mountWithin(spec, path) ?? own);
+  if (above.kind === 'volume' && nodes.some(isOld)) return own;
+  return mountWithin(spec, path) ?? own;
 }
 
 export function ownMount(spec: ServiceSpec, path: string): ApiMount {

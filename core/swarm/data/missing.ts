@@ -37,8 +37,8 @@ export function missingData(name: string, inventory: Inventory): MissingData[] {
   const { Spec } = service;
   const workload = workloadOf(Spec, inventory);
   const homes = homesOf(service, inventory);
-  const hasOneCopy =
-    homes.length === 1 && !isGlobal(Spec.Mode) && (replicasOf(Spec) === 1 || pinOf(Spec) !== undefined);
+  const staysTogether = replicasOf(Spec) === 1 || pinOf(Spec) !== undefined;
+  const hasOneCopy = homes.length === 1 && !isGlobal(Spec.Mode) && staysTogether;
   const mounted = entries
     .filter((entry) => isStillMounted(entry, workload))
     .flatMap((entry) => {
@@ -71,7 +71,8 @@ function reasonOn(
   if (contentOf({ ...entry, subpath: undefined }, disk) === 'missing') return 'missing';
   if (entry.isMarked && isMarkedOn(entry, disk) === false) return 'replaced';
   // Other programs may delete all their files, but a database doesn't: somebody else has, or its disk isn't mounted.
-  return isDatabase && entry.hadFiles && !mayHaveFiles(entry, disk) ? 'empty' : undefined;
+  if (isDatabase && entry.hadFiles && !mayHaveFiles(entry, disk)) return 'empty';
+  return undefined;
 }
 
 /** True if the data of a service that has to be created again may be on a node. Old copies don't count. */

@@ -25,13 +25,19 @@ export function entriesToRecord(service: ApiService, inventory: Inventory, isAcc
   if (!hasWorked && recorded.length === 0 && Spec.Mode.Replicated?.Replicas !== 0) return [];
   const missing = isAccepted ? [] : missingData(Spec.Name, inventory).map(({ entry }) => entry);
   const present = dataOf(Spec.Name, inventory).filter(({ path }) => !missing.some((entry) => entry.path === path));
-  const seen = present.flatMap((entry) => {
+  const entries = [...new Set(missing)];
+  for (const entry of present) {
     const old = recorded.find((one) => one.path === entry.path && isSamePlace(one, entry));
     const isKnown =
       entry.nodes.length > 0 && entry.nodes.every(({ id }) => isInspected(entry, inventory.disks.get(id)));
-    return old && !isKnown ? { ...old, image: entry.image } : (asFound(entry, inventory.disks) ?? []);
-  });
-  return [...new Set(missing), ...seen];
+    if (old && !isKnown) {
+      entries.push({ ...old, image: entry.image });
+      continue;
+    }
+    const found = asFound(entry, inventory.disks);
+    if (found) entries.push(found);
+  }
+  return entries;
 }
 
 /** True if the user gives up all the data that a service misses. */

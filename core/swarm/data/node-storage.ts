@@ -1,9 +1,9 @@
 /** Finds the storage that is on a node's own disk, although a service's spec doesn't show that. */
-import type { ServiceSpec } from '../../docker/types';
+import type { ApiVolume, ServiceSpec } from '../../docker/types';
 import { serviceNamed } from '../snapshot';
 import { homesOf, type Inventory, mountedData, recordedFor } from './inventory';
 import { isOfSystem, isWithin } from './paths';
-import { boundFolder, copiesOf, type Disks, isTemplate } from './places';
+import { boundFolder, copiesOf, type Disks, isTemplate, type Place } from './places';
 import { replicasOf } from './volumes/choose-nodes';
 import { keptMounts, withoutKeptMounts } from './volumes/kept-mounts';
 import { isLocal, nodeStorageOf, policyOf } from './volumes/local';
@@ -24,21 +24,34 @@ export function findNodeStorage(spec: ServiceSpec, inventory: Inventory): string
   const isSpread =
     replicasOf(spec) > 1 &&
     (homes.length > 1 || recordedFor(spec.Name, inventory).some(({ nodes }) => nodes.length > 1));
-  const found = mountedData({ spec: withoutKeptMounts(spec) }, record.policies).flatMap((entry) => {
+  const storageOf = (entry: Place & { path: string }): string | undefined => {
     const { kind, source, device, isRemote } = entry;
     const copies = (homes.length > 0 ? homes : inventory.nodes).flatMap(({ ID }) => copiesOf(source, disks.get(ID)));
     const isUnread = homes.some(({ ID }) => !disks.has(ID));
-    if (copies.some(isLocal) || (kind === 'volume' && isUnread && before.includes(source)))
-      return (device ?? isRemote) ? source : [];
-    const folder = kind === 'folder' ? source : copies[0] ? boundFolder(copies[0]) : device;
-    if (folder === undefined || isOfSystem(folder) || isTemplate(entry) || !mayBeRescheduled(spec)) return [];
+    const wasLocal = kind === 'volume' && isUnread && before.includes(source);
+    if (wasLocal || copies.some(isLocal)) {
+      // The compose file has given the volume a device, but the copy that exists keeps its own settings.
+      const isDeclaredElsewhere = Boolean(device ?? isRemote);
+      return isDeclaredElsewhere ? source : undefined;
+    }
+    const folder = folderBehind(entry, copies[0]);
+    if (folder === undefined || isOfSystem(folder) || isTemplate(entry) || !mayBeRescheduled(spec)) return undefined;
     const hasKeptData = keptMounts(spec).some(({ Target }) => isWithin(Target, entry.path));
-    if (policyOf(source, record.policies) !== 'pinned' && !hasKeptData) return [];
+    if (policyOf(source, record.policies) !== 'pinned' && !hasKeptData) return undefined;
     // The server of an NFS share has the folder on its own disk, so one node that mounts it decides.
-    if ([...disks.values()].some(({ paths }) => SHARED.test(paths.get(folder)?.fileSystem ?? ''))) return [];
-    return before.includes(folder) || (!isSpread && nodesWithFolder(folder, disks).length > 0) ? folder : [];
-  });
-  return [...new Set(found)].sort();
+    if ([...disks.values()].some(({ paths }) => SHARED.test(paths.get(folder)?.fileSystem ?? ''))) return undefined;
+    if (before.includes(folder)) return folder;
+    if (isSpread || nodesWithFolder(folder, disks).length === 0) return undefined;
+    return folder;
+  };
+  const found = mountedData({ spec: withoutKeptMounts(spec) }, record.policies).map(storageOf);
+  return [...new Set(found.filter((storage) => storage !== undefined))].sort();
+}
+
+/** Returns the folder of the node that a mount leads to; undefined for a plain volume. */
+function folderBehind({ kind, source, device }: Place, copy: ApiVolume | undefined): string | undefined {
+  if (kind === 'folder') return source;
+  return copy ? boundFolder(copy) : device;
 }
 
 /** Returns the ids of the nodes that have files in a folder; if none has, of the nodes that have the folder. */

@@ -93,7 +93,6 @@ export function suggestsDatabase({
   const names =
     /db\b|database|sql|postg|pgvector|percona|mongo|redis|valkey|dragonfly|neo4j|minio|rabbit|clickhouse|cassandra|scylla|search|prometheus/;
   const isOfServer = (variable: string): boolean => /^(POSTGRES_PASSWORD|\w+_ROOT_PASSWORD)/.test(variable);
-  return (
-    names.test(`${Name} ${repositoryOf(ContainerSpec?.Image ?? '')}`) || (ContainerSpec?.Env ?? []).some(isOfServer)
-  );
+  const { Image = '', Env = [] } = ContainerSpec ?? {};
+  return names.test(`${Name} ${repositoryOf(Image)}`) || Env.some(isOfServer);
 }

@@ -74,7 +74,9 @@ export function shareOf({ Options }: Partial<Pick<ApiVolume, 'Options'>>): strin
 
 /** Returns the folder of the node that a volume stands for by its option `o: bind`. */
 export function boundFolder({ Options }: Partial<Pick<ApiVolume, 'Options'>>): string | undefined {
-  return Options?.device && /(^|,)r?bind(,|$)/.test(Options.o ?? '') ? normalPath(Options.device) : undefined;
+  if (!Options?.device) return undefined;
+  const isBind = /(^|,)r?bind(,|$)/.test(Options.o ?? '');
+  return isBind ? normalPath(Options.device) : undefined;
 }
 
 /** Returns the same text for the same place, such as `shop_data/data` or `/srv/data`. */

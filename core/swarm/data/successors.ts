@@ -27,8 +27,9 @@ export function withRecordedPlaces(
     entries.flatMap(({ service: name, path, source, subpath, kind }) => {
       const service = name.slice(stack.length + 1);
       const { image, mounts } = ownValue(ownValue(before, stack) ?? {}, service) ?? {};
-      if ((kind === 'folder' && isScratch(path)) || subpath !== undefined || !mounts || has(after, stack, service))
-        return [];
+      if (!mounts || has(after, stack, service)) return [];
+      if (subpath !== undefined) return [];
+      if (kind === 'folder' && isScratch(path)) return [];
       return { stack, service, image, path, source, isDeclared: mounts.some(({ target }) => target === path) };
     }),
   );

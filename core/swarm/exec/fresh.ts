@@ -142,7 +142,8 @@ export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?
   if (named && homes.length > 0 && !homes.includes(named)) {
     throw refuse(`${nameOf(named)} does not have its data`, `use ${nodesText(homes)}, with ${volumesText(volumes)}`);
   }
-  const allowed = named && (isUnlocated || homes.length > 0) ? [named] : homes;
+  const mayChoose = isUnlocated || homes.length > 0;
+  const allowed = named && mayChoose ? [named] : homes;
   const fits = (node: ApiNode): boolean =>
     takesTasks(node) &&
     matchesConstraints(node, ownConstraints(Spec)) &&

@@ -63,9 +63,10 @@ export function probesOf(members: readonly Member[], settings: ReachabilitySetti
   const portsTo = new Map(members.map((member) => [member, answeredPorts(member, settings)]));
   const managers = members.filter(({ role }) => role === 'manager');
   const workers = members.filter(({ role }) => role !== 'manager');
+  const isUntried = (from: Member, to: Member): boolean => to.isNew || (from.isNew && !settings.setupOpensPorts);
   return members.flatMap((from, index) =>
     [...managers, ...sampleOf(workers, index)]
-      .filter((to) => to !== from && (to.isNew || (from.isNew && !settings.setupOpensPorts)))
+      .filter((to) => to !== from && isUntried(from, to))
       .flatMap((to) => (portsTo.get(to) ?? []).map((port) => ({ from: from.name, to: to.name, port }))),
   );
 }

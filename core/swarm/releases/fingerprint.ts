@@ -83,7 +83,9 @@ function networksOf(value: unknown, names: Readonly<Record<string, string>>): De
   const networks = (value ?? []) as { Target: string; Aliases?: string[]; [more: string]: unknown }[];
   const entries = networks.map(({ Target, Aliases, ...more }): [string, string[]] => {
     const rest = describeRest(more);
-    return [names[Target] ?? Target, [...(set(Aliases) ?? []), ...(rest === '' ? [] : [rest])]];
+    const lines = [...(set(Aliases) ?? [])];
+    if (rest !== '') lines.push(rest);
+    return [names[Target] ?? Target, lines];
   });
   if (entries.length === 0) return undefined;
   return Object.fromEntries(entries.sort(([one], [other]) => (one < other ? -1 : 1)));

@@ -128,7 +128,8 @@ function setUpsIn(config: ApiSwarmFile): SetUp[] {
   if (format !== '1') return [];
   return (unpack(config) as SetUpOfFormat1[]).flatMap(({ service, folders, places, firstTasks = [] }) => {
     const first = firstTasks.find(({ isFinished }) => !isFinished);
-    return folders && first ? [{ service, folders, places: places[first.nodeId] ?? [], taskId: first.id }] : [];
+    if (!folders || !first) return [];
+    return [{ service, folders, places: places[first.nodeId] ?? [], taskId: first.id }];
   });
 }
 

@@ -69,8 +69,11 @@ function takenPorts(model: StackModel, stack: string, { services }: SwarmContent
   return Object.entries(model.services).flatMap(([name, { ports }]) =>
     ports.flatMap(({ published, protocol, mode }) => {
       if (published === undefined) return [];
-      const isTaken = ({ PublishedPort, Protocol, PublishMode }: ApiPort): boolean =>
-        PublishedPort === published && Protocol === protocol && (mode === 'ingress' || PublishMode !== 'host');
+      const isTaken = ({ PublishedPort, Protocol, PublishMode }: ApiPort): boolean => {
+        if (PublishedPort !== published || Protocol !== protocol) return false;
+        // Two ports in host mode may be on different nodes.
+        return mode === 'ingress' || PublishMode !== 'host';
+      };
       const found = taken.find(({ port }) => isTaken(port));
       if (!found) return [];
       const holder = stackOf(found.owner);

@@ -36,7 +36,9 @@ export function isSlowToStop(task: TaskSpec): boolean {
 
 /** True if a service must be stopped before tasks of `from` are replaced by tasks of `to`. */
 export function mustStopBeforeUpdate(from: ServiceSpec, to: ServiceSpec): boolean {
-  return mayOverlap(from, to) || (!isAnyJob(from) && !isAnyJob(to) && breaksMeshPorts(from, to));
+  if (mayOverlap(from, to)) return true;
+  if (isAnyJob(from) || isAnyJob(to)) return false;
+  return breaksMeshPorts(from, to);
 }
 
 /**

@@ -43,7 +43,8 @@ export function startOf(spec: ServiceSpec, swarm: SwarmSnapshot, staysWithData: 
     running && staysWithData ? nodesWithDataOf(running, swarm).filter((node) => fitting.includes(node)) : [];
   const nodes = (homes.length >= nodesNeeded(spec) ? homes : fitting).filter(takesTasks);
   if (nodes.length === 0 || spec.Mode.Replicated?.Replicas === 0) return [];
-  const stops = running && !isAnyJob(spec) && (stopsFirst(spec) || mustStopBeforeUpdate(running.Spec, spec));
+  if (!running || isAnyJob(spec)) return [{ spec, nodes, stopsOn: [] }];
+  const stops = stopsFirst(spec) || mustStopBeforeUpdate(running.Spec, spec);
   return [{ spec, nodes, stopsOn: stops ? nodesRunning(running, swarm) : [] }];
 }
 
@@ -70,13 +71,13 @@ export function unmetReservations(
   const load = loadIn({ ...swarm, tasks: swarm.tasks.filter((task) => !isEnded(task)) });
   const stays = (spec: ServiceSpec): boolean =>
     !isAnyJob(spec) && !leaving.includes(spec.Name) && !starts.some((start) => start.spec.Name === spec.Name);
+  const hasNoChoice = ({ spec, nodes }: Start): boolean => nodes.length === 1 || isGlobal(spec.Mode);
+  const certain = starts.filter((start) => !isAnyJob(start.spec) && hasNoChoice(start));
   const certainOn = (node: ApiNode): ServiceSpec[] => [
     ...load(node).filter(stays),
-    ...starts.flatMap(({ spec, nodes }) =>
-      !isAnyJob(spec) && nodes.includes(node) && (nodes.length === 1 || isGlobal(spec.Mode))
-        ? Array<ServiceSpec>(replicasOf(spec)).fill(spec)
-        : [],
-    ),
+    ...certain
+      .filter(({ nodes }) => nodes.includes(node))
+      .flatMap(({ spec }) => Array<ServiceSpec>(replicasOf(spec)).fill(spec)),
   ];
   return starts.flatMap(({ spec, nodes }) =>
     RESOURCES.flatMap(({ key, text }): Obstacle[] => {

@@ -118,8 +118,9 @@ const SCHEDULE = 60e9;
  */
 export function isScheduledRestart(task: ApiTask, tasks: readonly ApiTask[]): boolean {
   const { Condition = 'any', Delay = 0 } = task.Spec.RestartPolicy ?? {};
-  const isBefore = (other: ApiTask): boolean =>
-    isEnded(other) && other.Slot === task.Slot && (task.Slot !== undefined || other.NodeID === task.NodeID);
+  // The tasks of a global service have a node instead of a slot.
+  const isSamePlace = (other: ApiTask): boolean => task.Slot !== undefined || other.NodeID === task.NodeID;
+  const isBefore = (other: ApiTask): boolean => isEnded(other) && other.Slot === task.Slot && isSamePlace(other);
   const isPlanned = task.DesiredState === 'ready' && Condition === 'any' && Delay >= SCHEDULE;
   return isPlanned && lastOf(tasks.filter(isBefore))?.Status.State === 'complete';
 }

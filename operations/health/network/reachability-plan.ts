@@ -64,9 +64,10 @@ export function plansOf(
       index,
       MOST_PORTS,
     );
-    const remote = tried.flatMap((port) =>
-      port.tasks.flatMap((task) => (port.mode === 'host' || !task.address || task.node === node ? [] : { port, task })),
-    );
+    const remote = tried
+      .filter(({ mode }) => mode !== 'host')
+      .flatMap((port) => port.tasks.map((task) => ({ port, task })))
+      .filter(({ task }) => task.address && task.node !== node);
     const onePerNode = [...new Map(remote.map((probe) => [probe.task.node, probe])).values()];
     const neighbour = nodes.length > 1 ? nodes[(index + 1) % nodes.length] : undefined;
     return { node, ports, tried, neighbour, direct: sample(onePerNode, index, MOST_TASK_NODES) };
@@ -138,5 +139,6 @@ export function taskTarget(port: Port, { address }: PortTask): string {
 export function outsideTarget({ node, neighbour }: Plan, { published, openTo }: Port): string | undefined {
   // The Status.Addr of a manager may be 0.0.0.0.
   const address = node.ManagerStatus?.Addr.replace(/:\d+$/, '') ?? node.Status.Addr;
-  return neighbour && openTo && isIPv4(address) ? `node/${published}/${address}` : undefined;
+  if (!neighbour || !openTo || !isIPv4(address)) return undefined;
+  return `node/${published}/${address}`;
 }

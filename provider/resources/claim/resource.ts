@@ -113,7 +113,8 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     const deadline = Date.now() + START_MS;
     await pollUntilDone(wait, context, (): Promise<Observation<true>> => {
       const isLeaving = run.handOver.isLeaving(stack);
-      const isLate = isLeaving && !run.handOver.isPending(stack) && (run.failures.isRunEnding || Date.now() > deadline);
+      const isTimeUp = run.failures.isRunEnding || Date.now() > deadline;
+      const isLate = isLeaving && !run.handOver.isPending(stack) && isTimeUp;
       if (isLate || run.failures.names('stack').includes(stack)) {
         run.failures.isRunEnding = true;
         run.failures.abandonWaitIfEnding(wait, context);

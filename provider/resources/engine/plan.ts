@@ -112,7 +112,9 @@ export function daemonFileFor(
   wanted: DaemonConfiguration | undefined,
   { hasDocker, daemonFile }: Pick<MachineFacts, 'hasDocker' | 'daemonFile'>,
 ): DaemonConfiguration | undefined {
-  return wanted ?? (hasDocker || daemonFile !== undefined ? undefined : withLogRotation({}));
+  if (wanted !== undefined) return wanted;
+  if (hasDocker || daemonFile !== undefined) return undefined;
+  return withLogRotation({});
 }
 
 /** A plan, with the software and the daemon.json that it leads to. */
@@ -140,7 +142,8 @@ export function sourceFor({ source, version }: DeclaredEngine, facts: MachineFac
   if (isRefusal(offered)) return undefined;
   const installed = isRefusal(own) ? undefined : facts.packages[own.packages[0] ?? ''];
   const isInterrupted = facts.unfinishedPackages.some((name) => offered.packages.includes(name));
-  return facts.hasDocker && !isInterrupted && matchesPin(installed, version) ? undefined : source;
+  if (!facts.hasDocker || isInterrupted) return source;
+  return matchesPin(installed, version) ? undefined : source;
 }
 
 /** Returns undefined if Docker is installed from an unknown source and no source or version is declared. */

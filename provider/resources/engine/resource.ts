@@ -107,6 +107,8 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     // Only the machine knows which packages another source provides.
     const known = old && found && isSameSource(old.inputs, news) ? found : undefined;
     const reinstalled = known === undefined || !isResolved(version) || !matchesPin(known.installedVersion, version);
+    const mayGetOtherPackages = reinstalled && keepsInstalled(getResolved(source));
+    const knownPackages = mayGetOtherPackages ? undefined : known?.packages;
     const keepsStore =
       found !== undefined &&
       isResolved(version) &&
@@ -118,8 +120,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     return {
       name,
       source,
-      packages:
-        news.packages ?? (reinstalled && keepsInstalled(getResolved(source)) ? undefined : known?.packages) ?? UNKNOWN,
+      packages: news.packages ?? knownPackages ?? UNKNOWN,
       version,
       daemon,
       held: version === undefined ? undefined : true,

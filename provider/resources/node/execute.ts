@@ -95,7 +95,8 @@ async function executeByManager(
 ): Promise<void> {
   const onManager = onOtherManager(access, target, context);
   const limits = withDefaultLimits(target.limits);
-  const nodeId = ('nodeId' in step ? step.nodeId : undefined) ?? target.nodeId ?? '';
+  const named = 'nodeId' in step ? step.nodeId : undefined;
+  const nodeId = named ?? target.nodeId ?? '';
   switch (step.kind) {
     case 'setRole':
       await setRole(

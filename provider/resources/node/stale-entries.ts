@@ -40,8 +40,10 @@ export async function cleanUpAfterFailedJoin(
   inputs: NodeInputs,
   context: OperationContext,
 ): Promise<void> {
-  const isStale = (node: ApiNode): boolean =>
-    isStaleJoin(node) || (isNameless(node) && isOld(node) && !run.membership.isJoining(inputs.clusterId));
+  const isStale = (node: ApiNode): boolean => {
+    if (isStaleJoin(node)) return true;
+    return isNameless(node) && isOld(node) && !run.membership.isJoining(inputs.clusterId);
+  };
   await removeStaleEntries(run.access, inputs, context, isStale);
 }
 

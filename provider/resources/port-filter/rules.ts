@@ -119,9 +119,11 @@ function matchOf({ port, protocol }: PortRule): Pick<Rule, 'protocol' | 'port'> 
 export function listedClosures({ rules: { policy, allow }, ports }: Settings): string[] {
   const mayBeOpened = (port: FilteredPort): boolean =>
     allow.some((rule) => rule.port === undefined || namesPort(rule, port));
-  const listed = ports.filter(
-    (port) => port.mode === 'host' || (port.loopback === true && (policy === 'open' || mayBeOpened(port))),
-  );
+  const listed = ports.filter((port) => {
+    if (port.mode === 'host') return true;
+    if (port.loopback !== true) return false;
+    return policy === 'open' || mayBeOpened(port);
+  });
   const named = policy === 'open' ? allow.filter(isRestriction).map(matchOf) : [];
   const closures = [...listed.map(({ published, protocol }) => ({ port: published, protocol })), ...named];
   return [policy, ...new Set(closures.map(({ port, protocol }) => `${port}/${protocol}`).sort())];

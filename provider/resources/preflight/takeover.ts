@@ -144,8 +144,9 @@ function isInUse({ info, state, swarmId }: Newcomer): boolean {
 
 function isEntryOf(node: ApiNode, { info, choice, swarmId }: Newcomer): boolean {
   const id = info?.Swarm.NodeID ?? '';
+  if (id !== '') return node.ID === id;
   // A locked engine doesn't know its id.
-  return id === '' ? swarmId !== undefined && 'address' in choice && isAt(node, choice) : node.ID === id;
+  return swarmId !== undefined && 'address' in choice && isAt(node, choice);
 }
 
 const OUTSIDE: ApiInfo['Swarm'] = {

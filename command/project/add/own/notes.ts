@@ -57,11 +57,12 @@ const HIDDEN_CLIENTS = [
 
 /** Names the services that look like a step of a set-up, which docker compose runs once. Only the user can tell. */
 export function oneShotNotes(stack: string, { services }: StackModel): string[] {
-  const names = Object.entries(services).flatMap(([name, { command, entrypoint, depends_on = {}, ports, deploy }]) => {
+  const names: string[] = [];
+  for (const [name, { command, entrypoint, depends_on = {}, ports, deploy }] of Object.entries(services)) {
     const isStep = (command ?? entrypoint) !== undefined && Object.keys(depends_on).length > 0;
     const isMeantToLast = ports.length > 0 || deploy.restart_policy?.condition === 'any';
-    return isStep && !isMeantToLast && deploy.mode === 'replicated' ? `${stack}_${name}` : [];
-  });
+    if (isStep && !isMeantToLast && deploy.mode === 'replicated') names.push(`${stack}_${name}`);
+  }
   return section(
     'These services have to keep running. If one is meant to run once and end,\ngive it `deploy: { mode: replicated-job }`:',
     names,

@@ -84,7 +84,8 @@ function filesWithPasswords({ referenced }: ParsedCompose): string[] {
 }
 
 function isPassword(name: string, value: string): boolean {
-  return !/^(|true|false)$/i.test(value) && (SECRET_NAME.test(name) || looksSecret(name) || looksSecret(value));
+  if (/^(|true|false)$/i.test(value)) return false;
+  return SECRET_NAME.test(name) || looksSecret(name) || looksSecret(value);
 }
 
 /** What `add` has done with the passwords of a stack. */

@@ -47,8 +47,9 @@ export function parsePlace(text: string): Place {
     /^(?:ssh:\/\/)?(?:([^\s@:-][^\s:]*)@)?(?:(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d+))?|([\da-f]*:[\da-f.]*:[\da-f:.]*))$/i;
   const [, user, bracketed, named, port, bare] = form.exec(text) ?? [];
   const host = bracketed ?? named ?? bare;
+  const isBadPort = port !== undefined && (Number(port) < 1 || Number(port) > 65_535);
   // The error doesn't quote the text, which may have a password before the @.
-  if (host === undefined || (port !== undefined && (Number(port) < 1 || Number(port) > 65_535)))
+  if (host === undefined || isBadPort)
     throw new UsageError(withFix('that is not the address of a machine', 'write it as [user@]host[:port]'));
   return { host, ...(port !== undefined && { port: Number(port) }), ...(user !== undefined && { user }) };
 }
@@ -72,7 +73,7 @@ export class Logins {
     private readonly context: AccessContext,
   ) {
     const isOpenSsh = hasOpenSsh();
-    [this.managerUser] = (isOpenSsh && user === undefined ? configuredUsers([manager.host]) : undefined) ?? [];
+    if (isOpenSsh && user === undefined) this.managerUser = configuredUsers([manager.host])?.[0];
     const login = user ?? this.managerUser ?? 'root';
     this.shared = {
       client: isOpenSsh ? 'openssh' : undefined,

@@ -71,8 +71,10 @@ export function mayBeRescheduled(spec: ServiceSpec): boolean {
  */
 export function servicesWithDataOnlyOn(nodeIds: readonly string[], snapshot: SwarmSnapshot): StatefulService[] {
   return statefulServices(snapshot).filter(({ service: { Spec }, nodes }) => {
-    const { length } = nodes.filter(({ ID }) => nodeIds.includes(ID));
-    return length > 0 && (pinOf(Spec) !== undefined || (length === nodes.length && !isAnyJob(Spec)));
+    const leaving = nodes.filter(({ ID }) => nodeIds.includes(ID));
+    if (leaving.length === 0) return false;
+    if (pinOf(Spec) !== undefined) return true;
+    return leaving.length === nodes.length && !isAnyJob(Spec);
   });
 }
 

@@ -78,7 +78,8 @@ export function outlineOf(
     if (mount.type !== 'volume' || mount.source === undefined) return true;
     if (typeof mount.source !== 'string' || typeof mount.target !== 'string') return false;
     const volume = volumes[mount.source];
-    const isNamed = isRecord(volume) && typeof volume.external === 'boolean' && typeof (volume.name ?? '') === 'string';
+    if (!isRecord(volume) || typeof volume.external !== 'boolean') return false;
+    const isNamed = typeof (volume.name ?? '') === 'string';
     return isNamed && !isUnknownAt('volumes', mount.source, 'name');
   };
   const onSwarm = (mount: MountModel): ApiMount[] =>
@@ -108,7 +109,8 @@ function dataMount({ Type, Source, Target, ReadOnly, VolumeOptions: { Subpath } 
   if (typeof Source !== 'string' || typeof Target !== 'string') return [];
   const mount = { Type, Source, Target: normalPath(Target), ...(ReadOnly === true && { ReadOnly }) };
   if (Type === 'bind') return isOfSystem(normalPath(Source)) ? [] : [{ ...mount, Source: normalPath(Source) }];
-  return Type === 'volume' && Source ? [{ ...mount, ...(Subpath && { VolumeOptions: { Subpath } }) }] : [];
+  if (Type !== 'volume' || Source === '') return [];
+  return Subpath ? [{ ...mount, VolumeOptions: { Subpath } }] : [mount];
 }
 
 /** Returns the stacks that run in a swarm. */

@@ -236,7 +236,11 @@ function isRunning({ Status }: ApiTask): boolean {
  */
 function begunBy(run: readonly ApiTask[], onReady: (task: ApiTask) => boolean): number {
   const last = [...groupTasks(run, ({ NodeID = '' }) => NodeID).values()].flatMap((tasks) => lastOf(tasks) ?? []);
-  return last.filter((task) => isComplete(task) || (onReady(task) && (isWanted(task) || isFailed(task)))).length;
+  const counts = (task: ApiTask): boolean => {
+    if (isComplete(task)) return true;
+    return onReady(task) && (isWanted(task) || isFailed(task));
+  };
+  return last.filter(counts).length;
 }
 
 /**
@@ -256,7 +260,8 @@ function taskErrors(tasks: readonly ApiTask[], byId: NodesById): string[] {
     const { Err, Message, State } = task.Status;
     if (!Err && !isFailed(task)) return [];
     const where = nodeNameOf(task, byId);
-    return [`${where === undefined ? '' : `${where}: `}${reasonOf(task) ?? Message ?? State}`];
+    const reason = reasonOf(task) ?? Message ?? State;
+    return [where === undefined ? reason : `${where}: ${reason}`];
   });
 }
 

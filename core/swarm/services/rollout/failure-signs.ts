@@ -27,9 +27,8 @@ export type TasksBySlot = ReadonlyMap<string, readonly ApiTask[]>;
 
 /** Groups tasks by replica number, which starts at 0 for a job, or by node for a global service. */
 export function placesOf({ Spec }: ApiService, tasks: readonly ApiTask[], nodes: NodesById): TasksBySlot {
-  return groupTasks(tasks, (task) =>
-    isGlobal(Spec.Mode) ? `the task on ${nodeNameOf(task, nodes) ?? 'no node'}` : `replica ${task.Slot ?? 0}`,
-  );
+  if (isGlobal(Spec.Mode)) return groupTasks(tasks, (task) => `the task on ${nodeNameOf(task, nodes) ?? 'no node'}`);
+  return groupTasks(tasks, ({ Slot = 0 }) => `replica ${Slot}`);
 }
 
 export function crashLoops({ Spec }: ApiService, places: TasksBySlot): string[] {
@@ -137,5 +136,6 @@ export function failedPullOf(failures: readonly ApiTask[]): FailedPull | undefin
   const last = lastOf(
     failures.filter(({ Status }) => !Status.ContainerStatus?.ContainerID && isPullFailure(Status.Err ?? '')),
   );
-  return last && { image: last.Spec.ContainerSpec?.Image ?? '', error: last.Status.Err ?? '' };
+  if (!last) return undefined;
+  return { image: last.Spec.ContainerSpec?.Image ?? '', error: last.Status.Err ?? '' };
 }

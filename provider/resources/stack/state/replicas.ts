@@ -19,7 +19,8 @@ export function declaredReplicas(model: unknown, secretPaths: readonly PropertyP
   const counts = Object.entries(services).flatMap(([name, service]) => {
     const { mode, replicas } = isRecord(service) && isRecord(service.deploy) ? service.deploy : {};
     const isSecret = secrets.some((place) => overlap(['services', name, 'deploy', 'replicas'], place));
-    return mode === 'replicated' && typeof replicas === 'number' && !isSecret ? [[name, replicas] as const] : [];
+    if (mode !== 'replicated' || typeof replicas !== 'number' || isSecret) return [];
+    return [[name, replicas] as const];
   });
   return Object.fromEntries(counts);
 }

@@ -44,9 +44,10 @@ export class StoredStacks {
   /** Returns the names of all stacks of a swarm. */
   async namesIn(urn: string, clusterId: string): Promise<string[]> {
     const resources = await (this.resources ??= this.state.read(urn));
-    return resources.flatMap(({ type, inputs: { name, clusterId: swarm } = {} }) =>
-      type === 'swarm:index:Stack' && swarm === clusterId && typeof name === 'string' ? name : [],
-    );
+    return resources
+      .filter(({ type, inputs }) => type === 'swarm:index:Stack' && inputs?.clusterId === clusterId)
+      .map(({ inputs }) => inputs?.name)
+      .filter((name) => typeof name === 'string');
   }
 }
 
