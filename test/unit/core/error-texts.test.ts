@@ -23,9 +23,9 @@ describe('the quoted log', () => {
     ],
     ['Caused by: java.net.ConnectException: refused', ['\t... 12 more']],
     ['panic: no database', ['main.main()', '\t/app/main.go:5 +0x25']],
-  ])('has the line "%s" from above its stack trace', (error, end) => {
+  ])('has the line "%s" from above its stack trace, with the first frame', (error, end) => {
     const lines = ['ERROR: an earlier one', error, ...frames, ...end];
-    expect(logExcerpt(`${lines.join('\n')}\n`)).toEqual([error, '…', ...lines.slice(-5)]);
+    expect(logExcerpt(`${lines.join('\n')}\n`)).toEqual([error, frames[0], '…', ...lines.slice(-5)]);
   });
 
   it.each([

@@ -65,7 +65,8 @@ export function recordChanges(old: ExistingStack, urn: string): Diff['changes'] 
  */
 export function idleServicesToAccept(old: ExistingStack, urn: string): string[] {
   const givenUp = storedEntries(old).filter(({ source }) => allowsStartWithout(source, environmentOf(urn)));
-  const { name, model } = old.inputs;
+  if (givenUp.length === 0) return [];
+const { name, model } = old.inputs;
   return Object.entries(model?.services ?? {})
     .filter(
       ([, { deploy, schedule }]) => schedule !== undefined || deploy.mode.endsWith('-job') || deploy.replicas === 0,
