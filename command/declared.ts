@@ -6,7 +6,7 @@ import type { RunningEnvironment } from './open';
 import { encryptedResourcesOf } from './project/pulumi/state';
 import { hasSucceededSince } from './project/state/history';
 import { hasPendingRun, runningDeployment, unfinishedKind } from './project/state/unfinished';
-import { exposuresOf, filteringNodesAmong, httpsAmong, pendingAmong, stacksAmong } from './stored';
+import { exposuresOf, filteringNodesAmong, httpsAmong, localPortsAmong, pendingAmong, stacksAmong } from './stored';
 
 /** @param isPendingInState true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
 export function declaredIn(running: RunningEnvironment, isPendingInState = false): DeclaredEnvironment {
@@ -20,6 +20,7 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
     nodes,
     stacks,
     exposures: exposuresOf(stacks),
+    localPorts: localPortsAmong(resources),
     backupNodes,
     backedUpVolumes: backupNodes.flatMap(({ backup }) => Object.keys({ ...backup.volumes, ...backup.folders })),
     isRestoring: readRestoreRecord(running) !== undefined,

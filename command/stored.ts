@@ -106,6 +106,18 @@ export function stacksAmong(resources: readonly StoredResource[]): StoredStack[]
   });
 }
 
+/** Returns the port on 127.0.0.1 for each published port of containers as machines. */
+export function localPortsAmong(resources: readonly StoredResource[]): Map<number, number> {
+  const ports = new Map<number, number>();
+  for (const { inputs = {} } of resources) {
+    const { environment } = inputs as { environment?: { FORWARDED_PORTS?: unknown } };
+    if (typeof environment?.FORWARDED_PORTS !== 'string') continue;
+    for (const [, local, published] of environment.FORWARDED_PORTS.matchAll(/(\d+):(\d+)/g))
+      ports.set(Number(published), Number(local));
+  }
+  return ports;
+}
+
 /** Returns the declared ports of each stack, with their rules. */
 export function exposuresOf(stacks: readonly StoredStack[]): Exposure[] {
   return stacks.map(({ name, model, portRules }) => ({ ports: servicePorts(name, model), rules: portRules }));

@@ -32,6 +32,8 @@ export interface DeclaredEnvironment {
   nodes: readonly DeclaredNode[];
   stacks: readonly DeclaredStack[];
   exposures: readonly Exposure[];
+  /** With containers as machines, the port on 127.0.0.1 for each published TCP port. Default: none. */
+  localPorts?: ReadonlyMap<number, number>;
   /** The nodes that make backups. */
   backupNodes: readonly MachineEndpoint[];
   /** Names of the volumes, and paths of the folders, that have backups. */

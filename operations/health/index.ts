@@ -142,7 +142,7 @@ export async function examine(
     pending: pendingChanges(snapshot, declared.nodes, declared.pending),
     missingImages,
     paused,
-    ports: portStatuses(snapshot, declared.exposures),
+    ports: portStatuses(snapshot, declared.exposures, declared.localPorts),
     reachability,
     filterProblems: filters.flat(),
     jobs,

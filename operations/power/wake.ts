@@ -53,7 +53,8 @@ export async function wake(
 export async function startContainers(resources: readonly MadeResource[], home: string): Promise<boolean> {
   let started = '';
   for (const group of containerGroups(resources)) {
-    const env = { ...process.env, CONTAINER_GROUP: group };
+    const own = resources.map(({ inputs }) => inputs?.environment).filter((one) => one?.CONTAINER_GROUP === group);
+    const env = { ...process.env, CONTAINER_GROUP: group, MACHINES: own.map((one) => one?.MACHINE ?? '').join(' ') };
     try {
       const { stdout, stderr } = await promisify(execFile)(path.join(home, CONTAINERS_SCRIPT), ['start'], { env });
       process.stderr.write(stderr);

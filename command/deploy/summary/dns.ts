@@ -12,8 +12,7 @@ const LOOKUP_MS = 5000;
 
 /** Resolves like the programs of this computer, with its file of hosts. */
 export async function resolveHere(name: string): Promise<string[]> {
-  // Browsers and curl resolve these names themselves (RFC 6761).
-  if (/(^|\.)localhost$/.test(name)) return ['127.0.0.1'];
+  if (isLocalhost(name)) return ['127.0.0.1'];
   try {
     const found = await untilAborted(AbortSignal.timeout(LOOKUP_MS), lookup(name, { all: true }));
     return found.map(({ address }) => address);
@@ -21,6 +20,11 @@ export async function resolveHere(name: string): Promise<string[]> {
     if (['ENOTFOUND', 'ENODATA'].includes((error as NodeJS.ErrnoException).code ?? '')) return [];
     throw error;
   }
+}
+
+/** Browsers and curl resolve these names themselves (RFC 6761). */
+function isLocalhost(name: string): boolean {
+  return /(^|\.)localhost$/.test(name);
 }
 
 export interface DnsFinding {
@@ -66,7 +70,7 @@ export async function checkDns(
     return {
       name,
       warning: warningOf(name, ofDomains[index], own),
-      records: usable.map((value) => [name, typeOf(value), value]),
+      records: isLocalhost(name) ? [] : usable.map((value) => [name, typeOf(value), value]),
     };
   });
 }

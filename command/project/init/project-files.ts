@@ -29,6 +29,8 @@ export interface ProjectSettings {
   sudo: boolean;
   /** True to log in with this computer's `ssh`. */
   hasOpenSsh: boolean;
+  /** Only for containers. */
+  portOffset: number;
 }
 
 export interface ProjectFolder {
@@ -179,10 +181,10 @@ function nodeNamesFor(addresses: readonly string[]): string[] {
   return areDistinct ? labels : addresses.map((_, index) => `node${index + 1}`);
 }
 
-function containerMachines(): string {
+function containerMachines({ portOffset }: ProjectSettings): string {
   return `    machines:
       kind: containers # on this computer's Docker engine: ${page('containers.md')}
-      portOffset: 8000 # ports open on 127.0.0.1: 80 at 8080, 443 at 8443
+      portOffset: ${portOffset} # ports open on 127.0.0.1: 80 at ${portOffset + 80}, 443 at ${portOffset + 443}
     nodes:
       - name: manager1
         role: manager

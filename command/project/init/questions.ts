@@ -22,8 +22,10 @@ User [root]: `,
 
 type MachineOptions = Partial<Pick<ProjectSettings, 'kind'> & Record<keyof typeof QUESTIONS, string>>;
 
+type Answers = Omit<ProjectSettings, 'environment' | 'portOffset'>;
+
 /** Asks for the missing options. Asks nothing without a terminal, or if the command line names the managers. */
-export async function askForMachines(options: MachineOptions): Promise<Omit<ProjectSettings, 'environment'>> {
+export async function askForMachines(options: MachineOptions): Promise<Answers> {
   const { kind = 'existing' } = options;
   if (kind !== 'existing') return createdMachines(kind);
   const lacksManagers = options.managers === undefined;
@@ -49,7 +51,7 @@ export async function askForMachines(options: MachineOptions): Promise<Omit<Proj
   }
 }
 
-function createdMachines(kind: ProjectSettings['kind']): Omit<ProjectSettings, 'environment'> {
+function createdMachines(kind: ProjectSettings['kind']): Answers {
   return { kind, managers: [], workers: [], sudo: false, hasOpenSsh: false };
 }
 

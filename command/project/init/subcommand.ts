@@ -15,6 +15,7 @@ import { completeGitignore } from './gitignore';
 import { allowPackageSource } from './npmrc';
 import { KINDS, projectFiles, projectFrame, type ProjectFolder, type ProjectSettings } from './project-files';
 import { sdkStep } from './pnpm';
+import { freePortOffset } from './port-offset';
 import { askForMachines, EXAMPLE_MANAGER, EXAMPLE_WORKERS, listed } from './questions';
 import { keepTarballIn } from './tarball';
 import { CI_SYSTEMS } from './workflows';
@@ -127,7 +128,8 @@ interface Draft {
 
 async function draftFromAnswers(folder: ProjectFolder, environment: string, options: InitOptions): Promise<Draft> {
   const backend = sharedBackend(options.state);
-  const settings = { environment, backend, key: options.key, ...(await askForMachines(options)) };
+  const portOffset = freePortOffset(process.cwd());
+  const settings = { environment, backend, portOffset, key: options.key, ...(await askForMachines(options)) };
   checkManagers(settings);
   const { kind, managers, workers } = settings;
   const examples = listed(`${EXAMPLE_MANAGER} ${EXAMPLE_WORKERS}`);

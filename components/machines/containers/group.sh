@@ -72,7 +72,7 @@ forward_port() {
   docker rm --force "$name" >/dev/null 2>&1 || true
   is_in_use "$error" || fail "port $1 of 127.0.0.1 can't be opened: $error" 'correct that, then run this again'
   fail "port $1 of 127.0.0.1 is in use by $(user_of_port "$1")" \
-    "stop that, or move this environment's ports: with machines.portOffset: $(($1 - $2 + 8000)), port $2 opens at $(($1 + 8000))"
+    "stop that, or move this environment's ports: with machines.portOffset: $(($1 - $2 + 10000)), port $2 opens at $(($1 + 10000))"
 }
 
 user_of_port() {

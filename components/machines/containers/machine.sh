@@ -83,6 +83,11 @@ wait_for_ssh() {
 
 start_stopped() {
   local stopped machines name error
+  for name in ${MACHINES:-}; do
+    docker container inspect "$GROUP-$name" >/dev/null 2>&1 ||
+      printf 'warning: the container of %s was removed, so the node stays down\n  fix: %s\n' "$name" \
+        "to get a new node, give it another name under nodes; or begin again with down and up" >&2
+  done
   stopped=$(list_containers --filter status=exited)
   for name in $stopped; do
     error=$(docker start "$name" 2>&1) || echo "warning: the container $name doesn't start: $error" >&2

@@ -27,17 +27,19 @@ export interface PortStatus {
   port: string;
   service: string;
   mode: ServicePort['mode'];
-  /** In words: `anybody`, `no other machine`, or addresses, networks and `members`. */
+  /** In words: `anybody`, `no other machine`, `this computer, at 127.0.0.1:8080`, or addresses, networks and `members`. */
   reachedBy: string;
 }
 
 /**
  * Says who may reach each port, also those of services that the environment doesn't declare.
  * @param declared the stacks of the environment, which all have the same rules or none
+ * @param localPorts the ports of 127.0.0.1 that lead to published TCP ports. Default: none
  */
 export function portStatuses(
   snapshot: Pick<SwarmSnapshot, 'services' | 'nodes'>,
   declared: readonly Exposure[],
+  localPorts: ReadonlyMap<number, number> = new Map(),
 ): PortStatus[] {
   const running = runningPorts(snapshot.services);
   const hasMeshOverIPv6 = snapshot.nodes.some(({ Description }) => {
@@ -52,6 +54,9 @@ export function portStatuses(
     // Its old rule is still in force, but no stack in the state has that rule any more.
     if (!own && interim.some(({ PublishedPort }) => PublishedPort === port.published))
       return 'as before, until the proxies are deployed';
+    const local = port.protocol === 'tcp' ? localPorts.get(port.published ?? 0) : undefined;
+    if (local !== undefined && sourcesOf({ ...port, loopback: own?.loopback }, rules) === 'anybody')
+      return `this computer, at 127.0.0.1:${local}`;
     const sources = describeSources({ ...port, loopback: own?.loopback }, rules);
     const lacksRule = port.mode === 'host' ? own?.mode !== 'host' : hasMeshOverIPv6 && !own;
     const isOpenForIPv6 = lacksRule && sourcesOf(port, rules) !== 'anybody';

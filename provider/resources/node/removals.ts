@@ -1,6 +1,6 @@
 /** Removes nodes from the swarm; the last one removes the swarm. */
 import { type ApiNode } from '../../../core/docker/types';
-import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
+import { firstLineOf, isConnectionFailure, messageOf, StepError } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import { planRemoval } from '../../../core/swarm/membership/plan';
 import { type MembershipStep } from '../../../core/swarm/membership/steps';
@@ -153,9 +153,9 @@ export class Removals {
     } catch (error) {
       context.signal.throwIfAborted();
       if (!isConnectionFailure(error) && !(error instanceof StepError)) throw error;
-      context.warn(
-        `${inputs.name} can’t leave by itself and is removed once the swarm reports it as Down: ${messageOf(error)}`,
-      );
+      // A machine that is deleted next needs no repair.
+      const reason = inputs.isMade ? firstLineOf(error) : messageOf(error);
+      context.warn(`${inputs.name} can’t leave by itself and is removed once the swarm reports it as Down: ${reason}`);
       return { ended: false };
     }
   }

@@ -70,7 +70,9 @@ test('a preview needs no engine', async () => {
 });
 
 test('up makes a manager and two workers, with a page on 127.0.0.1 only', async () => {
-  expect(await run('pulumi-swarm up')).toContain('is live at http://127.0.0.1:8080/');
+  expect(await run('pulumi-swarm up')).toMatch(
+    /this computer, at 127.0.0.1:8080[^]*is live at http:..127.0.0.1:8080\//,
+  );
   expect(await run('curl -fsS http://127.0.0.1:8080/')).toContain('Welcome to nginx');
   const addresses = (await run(`docker ps --format '{{.Ports}}'`)).match(/\S+(?=:\d+->)/g);
   expect(addresses).toEqual(Array(4).fill('127.0.0.1'));
@@ -113,9 +115,10 @@ test('after a restart of the engine, up brings back all nodes, with the rows', a
   expect(await site()).toBe('second');
 });
 
-test('a removed node leaves neither its container nor its volumes', async () => {
+test('up names a container that was removed by hand, and leaves no volume of its node', async () => {
+  await run(`docker rm --force ${containerOf('worker3')}`);
   await set(['nodes', 3]);
-  await run('pulumi-swarm up --yes');
+  expect(await run('pulumi-swarm up --yes')).toContain('the container of worker3 was removed');
   expect(await run('docker ps -a; docker volume ls')).not.toContain('worker3');
 });
 

@@ -108,6 +108,16 @@ describe('the ports of a running swarm', () => {
     service('by-hand', [9100, 'host']),
   ];
 
+  it('on containers are listed with their address on this computer, if they are open', () => {
+    const local = new Map([
+      [80, 8080],
+      [8000, 16_000],
+    ]);
+    const [open, ...others] = portStatuses({ services, nodes: [] }, [{ ports: [], rules }], local);
+    expect(open).toMatchObject({ port: '80/tcp', reachedBy: 'this computer, at 127.0.0.1:8080' });
+    expect(JSON.stringify(others)).not.toContain('this computer');
+  });
+
   it('are listed with who may reach them', () => {
     const declared = [{ ports: [port(3306, { loopback: true })], rules }];
     expect(portsText(portStatuses({ services, nodes: [] }, declared)).split('\n')).toEqual([

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer as createTcpServer, type Server } from 'node:net';
 import { createServer } from 'node:tls';
 import * as fc from 'fast-check';
-import { checkDns } from '../../../../command/deploy/summary/dns';
+import { checkDns, resolveHere } from '../../../../command/deploy/summary/dns';
 import { renderHttps } from '../../../../command/deploy/summary/https-summary';
 import {
   type CertificateHealth,
@@ -115,6 +115,12 @@ describe('DNS', () => {
       { name: 'inside.org', warning: 'inside.org is not in DNS yet', records: [['inside.org', 'A', '192.168.1.5']] },
     ]);
     expect(await check('192.168.1.5', '11.0.0.2')).toHaveProperty('0.records', [['new.org', 'A', '11.0.0.2']]);
+  });
+
+  it('needs no record for a name below localhost', async () => {
+    expect(await checkDns(['shop.localhost'], ['127.0.0.1'], resolveHere)).toEqual([
+      { name: 'shop.localhost', records: [] },
+    ]);
   });
 
   it('needs a CNAME for one host name, such as a load balancer’s, and addresses for several', async () => {
