@@ -78,6 +78,11 @@ test('up makes a manager and two workers, with a page on 127.0.0.1 only', async 
   expect(addresses).toEqual(Array(4).fill('127.0.0.1'));
 });
 
+test('a node boots without a failed unit, and systemd loads no modules', async () => {
+  expect(await onManager('systemctl is-system-running')).toBe('running');
+  expect(await onManager('journalctl --boot')).not.toContain('Load Kernel Module');
+});
+
 test('a built application with a database gets a site, whose port replaces no node', async () => {
   const before = await runningMachines();
   await run('mkdir app');
