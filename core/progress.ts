@@ -37,3 +37,6 @@ export function decodeProgress(line: string): Required<PartProgress> | undefined
   if (start !== '' || !state || detail === undefined) return undefined;
   return { state, label, machine, detail };
 }
+
+/** The note of a deletion that only changes the state. The command's screen then doesn't call it a removal. */
+export const TAKEN_OVER = 'nothing is removed, as another resource manages it now';

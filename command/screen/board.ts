@@ -5,7 +5,7 @@ import { subjectOf } from '../../core/state/subject';
 import { type Message } from '../project/pulumi/messages';
 import { plannedBy, type Step } from '../project/pulumi/steps';
 import { MOST_NOTES, noteLines } from './messages';
-import { byRank, joinTitles, stepLine, type Title, titleOf } from './wording';
+import { byRank, joinTitles, stepLine, type Title, titleInState, titleOf } from './wording';
 
 /** A step, or a part of a step, such as one service of a release. */
 interface Task extends Title {
@@ -90,6 +90,13 @@ export class Board {
       state !== 'running' && { state: state === 'abandoned' ? 'stopped' : state, end: now },
     );
     if (state === 'abandoned') this.tasks.delete(part);
+  }
+
+  /** Gives a running deletion the title of one that only changes the state. @returns false if the resource has no line */
+  markAsForgotten(urn: string): boolean {
+    const step = this.steps.get(urn);
+    if (step) Object.assign(step, titleInState('forget', urn));
+    return step !== undefined;
   }
 
   /** Keeps a note for the last line of its step. @returns false if the resource has no line */

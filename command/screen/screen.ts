@@ -1,5 +1,6 @@
 /** The screen of `up`, `preview`, `down`, `on`, `restore`, `rollback`, `restart` and `backup`. It follows all their runs of Pulumi. */
 import { CANCELLED } from '../../core/failure-notes';
+import { TAKEN_OVER } from '../../core/progress';
 import { type Subject, subjectOf } from '../../core/state/subject';
 import type { StepContext } from '../../operations/context';
 import type { RunEvent } from '../project/pulumi/events';
@@ -236,6 +237,7 @@ export class Screen {
     const { kind } = subjectOf(urn);
     // The run gets one error for the interruption.
     if (this.isInterrupted && severity === 'error' && text.endsWith(CANCELLED)) return;
+    if (text === TAKEN_OVER && this.board.markAsForgotten(urn)) return;
     // Each engine announces the same change, and its line names all machines afterwards.
     const key = kind === 'engine' ? text : withSubject(message);
     const isHeld = severity === 'error' || (severity === 'warning' && !WARNED_AT_ONCE.includes(kind));

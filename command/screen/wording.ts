@@ -54,11 +54,15 @@ export function titleOf({ urn, kind, name, item, action, inState }: Planned, isO
   const label = template.replace('%', () => (kind === 'image' ? item.replace('.', '-') : item));
   const rank = action === 'delete' ? 2 * KINDS.length - KINDS.indexOf(kind) : KINDS.indexOf(kind);
   if (label === '') return undefined;
-  if (inState)
-    return { label: `${inState} ${describeResource(urn)} (only the state changes)`, name: '', rank, isRemoval: false };
+  if (inState) return { ...titleInState(inState, urn), rank };
   const isRemoval = replace !== undefined && (action === 'delete' || action === 'replace');
   const hasOwnLine = kind === 'stack' || kind === 'foreign';
   return hasOwnLine ? { label: `${label} ${name}`, name: '', rank, isRemoval } : { label, name, rank, isRemoval };
+}
+
+/** Returns the title of a step that changes nothing on the machines. */
+export function titleInState(verb: NonNullable<Planned['inState']>, urn: string): Omit<Title, 'rank'> {
+  return { label: `${verb} ${describeResource(urn)} (only the state changes)`, name: '', isRemoval: false };
 }
 
 export function byRank(one: Title, other: Title): number {

@@ -23,6 +23,8 @@ export interface StoredResource<Properties = object> {
   retainOnDelete?: boolean;
   deletedWith?: string;
   replaceWith?: string[];
+  /** True if Pulumi refuses to delete it. */
+  protect?: boolean;
   /** True if the resource has been replaced, and is still to be deleted. */
   delete?: boolean;
   /** True if the resource has been deleted, and its replacement is still to be created. */

@@ -14,11 +14,13 @@ export async function assertNoFormerAuthority(run: RunParts<'firstContact' | 'st
   const stored = await run.state.read(urn).catch(() => []);
   const authorities = onSameMachines(run, stored).filter(({ inputs }) => inputs?.use === 'authority');
   if (authorities.every((authority) => authority.urn === urn)) return;
+  // The resources that this run has created are protected too. The next `up` protects the others again.
+  const unprotect = authorities.some(({ protect }) => protect) ? ', after `pulumi state unprotect --all`' : '';
   throw new Error(
     withFix(
       'under its new name or parent, the environment would get a new internal authority, which no device trusts',
       `give the environment an alias (${page('library.md')}, "Options and names"); ` +
-        'if this was no preview, first take the change back for one `up --refresh`',
+        `if this was no preview, first take the change back for one \`up --refresh\`${unprotect}`,
       `or accept a new authority: ${takeoverHint(urn)}`,
     ),
   );

@@ -1,6 +1,7 @@
 /** Keeps a deletion from removing what another resource has taken over (../managed-objects.ts). */
 import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
+import { TAKEN_OVER } from '../../../core/progress';
 import { environmentOf } from '../../../core/state/urn';
 import { type AnyResource } from '../../protocol/resource';
 import { objectOf, swarmObject } from '../managed-objects';
@@ -39,7 +40,7 @@ export function withTakeoverGuard(
       const fate = await objects.release(resource, context.urn, object);
       if (fate === 'taken back' && !isRefreshed) throw staleStateError(context.urn);
       if (fate !== 'removed') {
-        context.info('nothing is removed, as another resource manages it now');
+        context.info(TAKEN_OVER);
         return;
       }
       // The process for the old resources of a moved environment sees no program, and would act as in a destroy.

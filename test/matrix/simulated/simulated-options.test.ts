@@ -205,6 +205,17 @@ describe('an environment with an internal authority', () => {
     await swarm.expectUnchanged();
   });
 
+  it('says how a protected environment gets back from a refused move', async () => {
+    await swarm.run('up', { protect: true });
+    await expect(swarm.run('up', { ...MOVED, protect: true })).rejects.toThrow('after `pulumi state unprotect --all`');
+    await swarm.project.unprotectAll();
+    await swarm.run('up', { protect: true }, '--refresh');
+    expect((await swarm.run('preview', { protect: true })).changes).toEqual([]);
+    await expect(swarm.run('destroy', { protect: true })).rejects.toThrow('because it is protected');
+    await swarm.run('up', {});
+    swarm.expectRunning();
+  });
+
   it('moves only with an alias, which keeps the authority', async () => {
     for (const command of ['preview', 'up'] as const)
       await expect(swarm.run(command, MOVED)).rejects.toThrow('would get a new internal authority');

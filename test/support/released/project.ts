@@ -80,6 +80,10 @@ export class Project {
     }
   }
 
+  async unprotectAll(): Promise<void> {
+    await this.pulumi('state', 'unprotect', '--all', '--yes');
+  }
+
   async renameStack(name: string): Promise<void> {
     await this.pulumi('stack', 'rename', name);
     this.stack = name;

@@ -11,7 +11,7 @@ import { listNames } from '../../../../command/screen/wording';
 import { formatFor } from '../../../../command/terminal/print';
 import { splitTables } from '../../../../command/terminal/tables';
 import { wrap } from '../../../../command/terminal/wrap';
-import { decodeProgress, encodeProgress } from '../../../../core/progress';
+import { decodeProgress, encodeProgress, TAKEN_OVER } from '../../../../core/progress';
 import { align } from '../../../../core/text/columns';
 
 const urnOf = (type: string, name: string): string => `urn:pulumi:home::swarm::${type}::${name}`;
@@ -81,6 +81,13 @@ it('says nothing of what stays, of what a refresh finds, and of records', async 
     end(claim),
   );
   expect(lines).toEqual([]);
+});
+
+it('calls a deletion that removes nothing no removal', async () => {
+  const urn = own('Cluster', 'old');
+  expect(await run(begin(urn, 'delete'), say('info', urn, TAKEN_OVER), end(urn, 'delete'))).toEqual([
+    '  done    forget swarm old (only the state changes)',
+  ]);
 });
 
 it('announces a pause before its step ends', () => {
