@@ -12,7 +12,7 @@ import { isFolder } from './volumes/local';
 import { type MountOutline, type ServiceOutline, type StackOutline, type StackOutlines } from './volumes/outline';
 
 /**
- * Lets ../volumes/switches.ts compare data that is in no volume of a compose file. A removed service gets its recorded
+ * Lets volumes/switches.ts compare data that is in no volume of a compose file. A removed service gets its recorded
  * folders and image volumes. A new service gets its folders; with the same image, also what it would have at the recorded
  * paths. Such mounts have an empty key.
  */

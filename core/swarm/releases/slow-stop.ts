@@ -1,7 +1,7 @@
 /**
  * Decides which services are stopped before their tasks are replaced. In the order stop-first, swarm starts the new task
  * after a minute, even if the old one is still stopping (swarmkit restart.go, defaultOldTaskTimeout; issue 3274). The
- * other reason for a stop is in mesh-ports.ts.
+ * other reason for a stop is in ../services/mesh-ports.ts.
  */
 import { type ApiService, NANOSECONDS_PER_SECOND, type ServiceSpec, type TaskSpec } from '../../docker/types';
 import { volumeMounts } from '../data/volumes/local';

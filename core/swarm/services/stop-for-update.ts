@@ -1,5 +1,5 @@
 /**
- * Stops a service for its update: its old tasks stop, and no new task starts. slow-stop.ts decides when that is
+ * Stops a service for its update: its old tasks stop, and no new task starts. ../releases/slow-stop.ts decides when that is
  * needed. A label records what the stop has changed, so that any later run can undo it.
  */
 import type { ServiceSpec } from '../../docker/types';
