@@ -252,7 +252,8 @@ describe('the npm package', () => {
       callProject('cluster');
       const { text } = await preview();
       expect(text).toContain('marks the swarm as owned by cluster/e2e-package');
-      expect(text).toMatch(/: preview\n {2}~ {2}update the swarm \S+\n +marks the swarm as owned by \S+\n\n/);
+      expect(text).toMatch(/: preview\n {2}~ {2}update the swarm \S+\n +marks the swarm as owned by \S+\nwarning: /);
+      expect(text).toContain('fix: finish the rename: SWARM_TAKE_FROM=swarm/e2e-package ');
     });
   });
 });
