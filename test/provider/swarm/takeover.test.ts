@@ -137,7 +137,9 @@ it('a config with another content in its file is refused before any machine is c
 
 it('encryption, which would pause its services, is refused until the swarm has been taken over', async () => {
   production.configure(fileOf(CAREFUL, { stacks: { web: WEB }, cluster: { encryptNetworks: true } }));
-  expect(await refusal(() => production.up())).toMatch(/would stop web_web\s+fix: take the swarm over without that/);
+  expect(await refusal(() => production.up())).toMatch(
+    /would stop web_web\s+while taking .*\s+fix: take the swarm over without that/,
+  );
 });
 
 it('a careful up takes it over, says so, and keeps its tasks and settings', async () => {

@@ -176,7 +176,7 @@ describe('init', () => {
 
   it.each([
     [['--managers', '192.0.2.1,192.0.2.2'], 'use an odd number'],
-    [['--kind', 'cloud'], 'Allowed choices are existing, virtualbox, aws'],
+    [['--kind', 'cloud'], 'Allowed choices are existing, containers, virtualbox, aws'],
   ])('refuses %j and writes nothing', async (options, message) => {
     expect(await run('init', 'home', ...options)).toBe(2);
     expect(said.join('\n')).toContain(message);
