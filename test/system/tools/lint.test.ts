@@ -15,6 +15,7 @@ it('lint runs the linters of npm on a computer without the others, and names tho
     'actionlint needs the program actionlint, or Go and its module proxy',
     'go vet needs Go',
     'gofmt needs Go',
+    'runs imports',
     'runs knip',
     'runs oxlint',
     'runs prettier',
