@@ -14,6 +14,6 @@ export function logExcerpt(log: string): string[] {
   const error = lines.findLastIndex((line) => ERROR_LINE.test(line));
   if (error === -1 || error >= start) return lines.slice(start);
   const afterError = error + 2;
-if (afterError >= start) return lines.slice(error);
-return [...lines.slice(error, afterError), '…', ...lines.slice(start)];
+  if (afterError >= start) return lines.slice(error);
+  return [...lines.slice(error, afterError), '…', ...lines.slice(start)];
 }

@@ -66,7 +66,7 @@ export function recordChanges(old: ExistingStack, urn: string): Diff['changes'] 
 export function idleServicesToAccept(old: ExistingStack, urn: string): string[] {
   const givenUp = storedEntries(old).filter(({ source }) => allowsStartWithout(source, environmentOf(urn)));
   if (givenUp.length === 0) return [];
-const { name, model } = old.inputs;
+  const { name, model } = old.inputs;
   return Object.entries(model?.services ?? {})
     .filter(
       ([, { deploy, schedule }]) => schedule !== undefined || deploy.mode.endsWith('-job') || deploy.replicas === 0,
