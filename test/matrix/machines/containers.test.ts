@@ -70,9 +70,9 @@ test('a preview needs no engine', async () => {
 });
 
 test('up makes a manager and two workers, with a page on 127.0.0.1 only', async () => {
-  expect(await run('pulumi-swarm up')).toMatch(
-    /this computer, at 127.0.0.1:8080[^]*is live at http:..127.0.0.1:8080\//,
-  );
+  const screen = await run('pulumi-swarm up');
+  expect(screen).toContain('this computer, at 127.0.0.1:8080');
+  expect(screen).toContain('is live at http://127.0.0.1:8080/');
   expect(await run('curl -fsS http://127.0.0.1:8080/')).toContain('Welcome to nginx');
   const addresses = (await run(`docker ps --format '{{.Ports}}'`)).match(/\S+(?=:\d+->)/g);
   expect(addresses).toEqual(Array(4).fill('127.0.0.1'));
