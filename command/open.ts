@@ -16,6 +16,7 @@ import {
   type RunOnManager,
   type ConnectedMachine,
 } from '../operations/access/access';
+import type { Mutexes } from '../operations/access/mutex';
 import type { Investigation } from '../operations/access/on-node';
 import { type Logins } from '../operations/access/registry-logins';
 import { type WithLock } from '../operations/lock';
@@ -35,15 +36,17 @@ export interface OpenOptions {
   signal?: AbortSignal;
   /** The resources of its swarm, for a command that has read the whole state. */
   resources?: readonly StoredResource[];
+  /** Connections to go on with. Default: none. */
+  access?: Access;
 }
 
 /** Runs `work` with an environment, and then closes its connections. @throws Error if it has no state */
 export async function withEnvironment<T>(
   target: NamedEnvironment,
-  { signal = new AbortController().signal, resources = resourcesOf(target) }: OpenOptions,
+  { signal = new AbortController().signal, resources = resourcesOf(target), access }: OpenOptions,
   work: (running: RunningEnvironment) => Promise<T>,
 ): Promise<T> {
-  const running = new RunningEnvironment(target, resources, signal);
+  const running = new RunningEnvironment(target, resources, signal, access);
   try {
     return await work(running);
   } catch (error) {
@@ -56,8 +59,7 @@ export async function withEnvironment<T>(
 export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Investigation {
   readonly project: Project;
   readonly environment: string;
-  /** Refuses managers of another environment's swarm. */
-  readonly access: Access;
+
   /** None if the environment has never got so far, or its program only deploys stacks. */
   readonly storedNodes: readonly StoredNode[];
   /** For calls that have nothing to say while they wait. */
@@ -71,10 +73,11 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
     target: NamedEnvironment,
     readonly resources: readonly StoredResource[],
     signal: AbortSignal,
+    /** Refuses managers of another environment's swarm. */
+    readonly access = new Access(ownerNamed(target)),
   ) {
     this.project = target.project;
     this.environment = target.environment;
-    this.access = new Access(ownerNamed(target));
     this.storedNodes = nodesAmong(resources);
     this.quietly = { signal: this.signal, status: () => undefined };
     this.stopWith(signal);
@@ -84,6 +87,10 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   get nodes(): readonly StoredNode[] {
     if (this.storedNodes.length > 0) return this.storedNodes;
     throw new NoNodes(withFix(`${this.environment} has no nodes`, commandLine('up', this.environment)));
+  }
+
+  get mutexes(): Mutexes {
+    return this.access.mutexes;
   }
 
   get managers(): ManagerEndpoint[] {

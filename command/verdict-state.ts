@@ -7,15 +7,36 @@ import { decryptedState, stateInFile } from './project/pulumi/state';
 import { requireState } from './project/state/presence';
 import type { NamedEnvironment } from './target';
 
-/**
- * Returns the state as `pulumi stack export` does; its secrets stay encrypted if the verdict and the summary read none.
- * @param options `withLogins` also counts the logins for registries, which explain why a pull fails
+interface VerdictStateOptions {
+  /** Also counts the logins for registries, which explain why a pull fails. Default: false. */
+  withLogins?: boolean;
+  /** Resources with their secrets, from an earlier export, that haven't changed since. Default: none. */
+  decrypted?: readonly StoredResource[];
+}
+
+/** Returns the state as `pulumi stack export` does; its secrets stay encrypted if the verdict and the summary read none.
  */
-export function exportForVerdict(target: NamedEnvironment, { withLogins = false } = {}): ExportedState {
+export function exportForVerdict(target: NamedEnvironment, options: VerdictStateOptions = {}): ExportedState {
   requireState(target);
+  return stateWithoutExport(target, options) ?? decryptedState(target);
+}
+
+/** Returns undefined if the state is in no folder, or if a verdict needs a secret that isn't known. */
+export function stateWithoutExport(
+  target: NamedEnvironment,
+  { withLogins = false, decrypted = [] }: VerdictStateOptions = {},
+): ExportedState | undefined {
   const encrypted = stateInFile(target);
-  const isEnough = encrypted?.deployment?.resources?.every((resource) => !hasNeededSecret(resource, withLogins));
-  return encrypted && isEnough ? encrypted : decryptedState(target);
+  if (!encrypted?.deployment?.resources) return undefined;
+  const resources: StoredResource[] = [];
+  for (const resource of encrypted.deployment.resources) {
+    const readable = hasNeededSecret(resource, withLogins)
+      ? decrypted.find(({ urn }) => urn === resource.urn)
+      : resource;
+    if (!readable) return undefined;
+    resources.push(readable);
+  }
+  return { deployment: { ...encrypted.deployment, resources } };
 }
 
 function hasNeededSecret({ type, inputs, outputs }: StoredResource, withLogins: boolean): boolean {

@@ -10,18 +10,18 @@ import { explainLoss } from './loss';
 import { type RunningEnvironment } from './open';
 import { print, printError } from './terminal/print';
 
-interface SettleOptions extends Partial<Pick<WaitOptions, 'isBeingIssued' | 'status'>> {
+interface SettleOptions extends Partial<Pick<WaitOptions, 'isBeingIssued' | 'ask' | 'status'>> {
   /** The options for Pulumi of a run that has just succeeded, and so has done what earlier runs left unfinished. */
   finished?: readonly string[];
 }
 
 /** Waits for services and ports that may still be starting. @throws Error if no manager answers */
 export async function settle(running: RunningEnvironment, scope: Scope, options: SettleOptions = {}): Promise<Settled> {
-  const { isBeingIssued, finished, status = printError } = options;
+  const { isBeingIssued, ask, finished, status = printError } = options;
   const { downSeconds: nodeSeconds } = withDefaultLimits(running.nodes[0]?.limits);
   try {
     if (finished) await recordSuccess(running, finished);
-    return await awaitHealth(declaredIn(running), running, scope, { nodeSeconds, isBeingIssued, status });
+    return await awaitHealth(declaredIn(running), running, scope, { nodeSeconds, isBeingIssued, ask, status });
   } catch (error) {
     if (error instanceof ForeignSwarm || running.signal.aborted) throw error;
     const reason = messageOf(await explainLoss(error, running));

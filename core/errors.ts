@@ -50,6 +50,9 @@ export class StepError extends Error {
   }
 }
 
+/** A change was refused before any service was changed. */
+export class ChangeRefusal extends StepError {}
+
 function render({ machine, step, cause, details = [], fix }: FailureParts, report?: string, ending = ''): string {
   const failure = [report ?? `${machine}: ${step} failed: ${oneLine(cause)}`, ...details].join('\n    ') + ending;
   return fix ? withFix(failure, oneLine(fix)) : failure;

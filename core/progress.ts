@@ -6,10 +6,13 @@
 /** The command sets this variable for the provider unless it shows Pulumi's own screen. */
 export const SCREEN_VARIABLE = 'SWARM_SCREEN';
 
-const STATES = ['running', 'done', 'failed', 'abandoned'] as const;
+const STATES = ['running', 'done', 'failed', 'abandoned', 'watching'] as const;
 
 export interface PartProgress {
-  /** `abandoned`: the part's line goes away without a result, as when another part has failed. */
+  /**
+   * `watching`: the part still runs, but its step only waits for time to pass. `abandoned`: the part's line goes away without
+   * a result, as when another part has failed.
+   */
   state: (typeof STATES)[number];
   /** Such as `copy shop-web to`. Parts with the same label share a line. */
   label: string;

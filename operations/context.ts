@@ -1,5 +1,6 @@
 /** The context that an operation gets from its caller, which is a command or a resource of the provider. */
 import { type PartProgress } from '../core/progress';
+import type { Notice } from '../core/swarm/data/refusals';
 
 export interface StepContext {
   /** Aborted when the user cancels, or the time is up. */
@@ -13,6 +14,10 @@ export interface StepContext {
   report?(progress: PartProgress): void;
   /** True to wait for an election, but not for managers that are off, as they may stay off for long. Default: false. */
   waitsForElectionsOnly?: boolean;
+}
+
+export function tell(notices: readonly Notice[], context: Pick<StepContext, 'info' | 'warn'>): void {
+  for (const { level, text } of notices) context[level](text);
 }
 
 /** Prints a line about a machine. */

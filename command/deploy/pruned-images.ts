@@ -4,7 +4,7 @@ import { type NodeImageInputs } from '../../core/settings/values';
 import { serviceNamed } from '../../core/swarm/snapshot';
 import { readSwarm } from '../../operations/access/services';
 import { type MissingImage, readMissingImages } from '../../operations/health/workloads/images';
-import { provideImages } from '../../operations/images/provide';
+import { provideImages } from '../../operations/release/images';
 import { type RunningEnvironment } from '../open';
 import { type Screen } from '../screen/screen';
 import { stacksAmong } from '../stored';
@@ -38,7 +38,7 @@ export async function copyPrunedImages(
   if (spare.length === 0) return [];
   const context = { ...running.quietly, info: screen.say, warn: screen.say };
   await screen.during('copying images', () =>
-    provideImages({ starts: [], spare, swarm, logins: {} }, running, context),
+    provideImages({ starts: [], spare, swarm }, { logins: {} }, running, context),
   );
   const lost = (await readMissing()).map(({ image }) => image);
   const targets = built.filter(({ inputs }) => lost.includes((inputs as NodeImageInputs).image));

@@ -26,6 +26,7 @@ import type { Screen } from '../screen/screen';
 import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
 import { yesOption } from '../terminal/question';
 import { confirmUp, mustAskBeforeUp } from './confirm-removals';
+import { HeadStart } from './head-start';
 import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Outcome, type Pass } from './passes';
 import { copyPrunedImages } from './pruned-images';
@@ -48,34 +49,46 @@ export function addUp(program: Command): void {
     .option('--refresh', 'first read the real state, to repair what was changed manually or was down')
     .addOption(yesOption())
     .addOption(verboseOption())
-    .action(async (name: string | undefined, more: string[], { only, refresh, yes, verbose }: UpOptions) => {
-      const target = targetOf(name, more);
-      checkOptions(target, only);
-      const wasUnfinished = target.project.isUnfinished(target.environment);
-      const options = [...(refresh ? ['--refresh'] : []), ...(yes ? ['--yes'] : []), ...target.options];
-      const screen = await openScreen(target, { verbose }, 'deploying');
-      const run = await up({ ...target, options }, screen, only);
-      process.exitCode = run.status;
-      if (run.status !== 0) return;
-      // What an earlier run has left unfinished may be in the parts that --only leaves out.
-      const isFinished = !only || !wasUnfinished;
-      if (isFinished) target.project.noteFinished(target.environment);
-      const repair = async (running: RunningEnvironment): Promise<void> => {
-        const building = await copyPrunedImages(running, screen, only);
-        // The user's own options for Pulumi may have left the images out.
-        if (building.length === 0 || target.options.length > 0) return;
-        process.exitCode = (await up({ ...target, options: building }, screen)).status;
-        if (isFinished && process.exitCode === 0) target.project.noteFinished(target.environment);
-      };
-      await showSummary(target, screen, run, { only, repair });
+    .action(async (name: string | undefined, more: string[], options: UpOptions) => {
+      const headStart = new HeadStart();
+      await upAndSummarize(targetOf(name, more), options, headStart).finally(() => headStart.end());
     });
 }
 
-/**
- * Creates or updates an environment, which stays marked as unfinished. Prints the errors of a failed run.
- * @param only names of the stacks to change. Default: everything
- */
-export async function up(target: Target, screen: Screen, only?: readonly string[]): Promise<Run> {
+async function upAndSummarize(
+  target: Target,
+  { only, refresh, yes, verbose }: UpOptions,
+  headStart: HeadStart,
+): Promise<void> {
+  checkOptions(target, only);
+  const wasUnfinished = target.project.isUnfinished(target.environment);
+  const options = [...(refresh ? ['--refresh'] : []), ...(yes ? ['--yes'] : []), ...target.options];
+  const screen = await openScreen(target, { verbose }, 'deploying');
+  const run = await up({ ...target, options }, screen, { only, headStart });
+  process.exitCode = run.status;
+  if (run.status !== 0) return;
+  // What an earlier run has left unfinished may be in the parts that --only leaves out.
+  const isFinished = !only || !wasUnfinished;
+  if (isFinished) target.project.noteFinished(target.environment);
+  const repair = async (running: RunningEnvironment): Promise<void> => {
+    const building = await copyPrunedImages(running, screen, only);
+    // The user's own options for Pulumi may have left the images out.
+    if (building.length === 0 || target.options.length > 0) return;
+    process.exitCode = (await up({ ...target, options: building }, screen)).status;
+    if (isFinished && process.exitCode === 0) target.project.noteFinished(target.environment);
+  };
+  await showSummary(target, screen, run, { only, headStart, repair });
+}
+
+interface RunOptions {
+  /** Names of the stacks to change. Default: everything. */
+  only?: readonly string[];
+  /** Default: no machine is asked for the verdict while Pulumi runs. */
+  headStart?: HeadStart;
+}
+
+/** Creates or updates an environment, which stays marked as unfinished. Prints the errors of a failed run. */
+export async function up(target: Target, screen: Screen, { only, headStart }: RunOptions = {}): Promise<Run> {
   const { project, environment } = target;
   const settings = readEnvironment(project, environment, settingsIn);
   warnOfTrackedPassphrase(project);
@@ -104,7 +117,7 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
   const run = async (chosen: readonly string[]): Promise<Outcome> => {
     const outcome = await upInPasses(
       {
-        up: async (all, variables) => (lastPass = await pulumiUp(target, screen, all, variables)),
+        up: async (all, variables) => (lastPass = await pulumiUp(target, screen, all, variables, headStart)),
         preview: (all) =>
           screen.during('finding what can be done despite the failure', () =>
             previewRun({ ...target, options: [...all] }, (error) => {
@@ -119,6 +132,7 @@ export async function up(target: Target, screen: Screen, only?: readonly string[
     return (last = outcome);
   };
   const needsJournal = !settings.checkpoints || isContinued;
+  if (!options.includes('--refresh')) headStart?.begin(target);
   return withPendingRun(target, async (record) => {
     process.env[BEGUN_RESOURCES_VARIABLE] = record;
     const status = needsJournal
@@ -146,11 +160,13 @@ async function pulumiUp(
   screen: Screen,
   options: readonly string[],
   env: Record<string, string>,
+  headStart: HeadStart | undefined,
 ): Promise<Pass & OperationExit> {
   const failed: string[] = [];
   const errors = new Map<string, string>();
   let hasBegun = false;
   const onEvent = (event: RunEvent): void => {
+    headStart?.follow(event);
     if (event.type === 'begin' && actionOf(event.step)) hasBegun = true;
     if (event.type === 'end' && event.outcome === 'failed' && event.step.op !== 'refresh') failed.push(event.step.urn);
     if (event.type !== 'message') return;

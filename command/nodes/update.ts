@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
+import { servicesNeedingPins } from '../../core/swarm/data/volumes/hold';
 import { hostnameOf, isAt } from '../../core/swarm/nodes';
 import { align } from '../../core/text/columns';
 import { readSwarm } from '../../operations/access/services';
-import { downtimeNotice, servicesNeedingPins } from '../../operations/data/temporary-pins';
+import { downtimeNotice } from '../../operations/data/temporary-pins';
 import { isDrainedByProvider } from '../../operations/update/drain';
 import { findUpdates, updateNodes, type UpdateResult } from '../../operations/update/update';
 import { withEnvironment, type RunningEnvironment } from '../open';

@@ -1,7 +1,8 @@
 /** The project folder of a command: its environments, its records in `.state`, and Pulumi with its settings. */
-import { spawn, spawnSync, type SpawnOptions, type SpawnSyncReturns } from 'node:child_process';
+import { execFile, spawn, spawnSync, type SpawnOptions, type SpawnSyncReturns } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
+import { promisify } from 'node:util';
 import { environmentsAmong } from '../../config/file/environment-file';
 import { PACKAGE } from '../../core/command-line';
 import { withFix } from '../../core/errors';
@@ -95,6 +96,12 @@ export class Project {
     const result = spawnSync('pulumi', args, { ...options, encoding: 'utf8' });
     if (result.error) throw result.error;
     return { ...result, stderr: withoutChecksumWarnings(result.stderr) };
+  }
+
+  /** Runs `pulumi` beside other work, without a terminal. @returns its output @throws Error if it fails or is aborted */
+  async pulumiInBackground(args: readonly string[], signal: AbortSignal): Promise<string> {
+    const options = { cwd: this.folder, env: this.variables, maxBuffer: 2 ** 30, signal };
+    return (await promisify(execFile)('pulumi', args, options)).stdout;
   }
 
   /** Like {@link tryPulumi}, for a long run: the screen goes on meanwhile. @throws ProgramFailure if it was interrupted */

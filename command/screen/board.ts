@@ -84,11 +84,9 @@ export class Board {
     const part =
       known && isRunning(known) ? known : this.add({ label, name: machine, rank: step.rank, isRemoval: false }, now);
     step.parts.set(key, part);
-    Object.assign(
-      part,
-      { detail },
-      state !== 'running' && { state: state === 'abandoned' ? 'stopped' : state, end: now },
-    );
+    part.detail = detail;
+    if (state === 'running' || state === 'watching') return;
+    Object.assign(part, { state: state === 'abandoned' ? 'stopped' : state, end: now });
     if (state === 'abandoned') this.tasks.delete(part);
   }
 

@@ -165,7 +165,7 @@ export class Screen {
       if (!this.board.setStatus(event.urn, event.text)) this.setStatus(event.text || 'finding further changes');
     } else if (event.type === 'progress') {
       this.board.setProgress(event.urn, event.progress, Date.now());
-      if (event.progress.state !== 'running') this.printFinishedAfter(event.urn);
+      if (!['running', 'watching'].includes(event.progress.state)) this.printFinishedAfter(event.urn);
     } else if (event.type === 'end' && actionOf(event.step)) {
       this.status = { text: 'finding further changes', since: Date.now() };
       if (event.outcome === 'skipped') this.skipped.add(event.step.urn);

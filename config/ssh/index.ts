@@ -107,9 +107,11 @@ export class Connections {
     const proofAt = proof === own ? at : 'ssh';
     if (proof.privateKey !== undefined) this.keys.checkGiven(proof, name, proofAt);
     const isOpenSsh = usesOpenSsh(shared);
+    // OpenSSH has its own configuration for these.
+    const defaults = isOpenSsh ? {} : { port: DEFAULT_PORT, user: DEFAULT_USER };
     return withoutUndefined({
-      port: own.port ?? (isOpenSsh ? undefined : DEFAULT_PORT),
-      user: own.user ?? shared.user ?? (isOpenSsh ? undefined : DEFAULT_USER),
+      port: own.port ?? defaults.port,
+      user: own.user ?? shared.user ?? defaults.user,
       client: isOpenSsh ? shared.client : undefined,
       knownHostsFile: shared.knownHostsFile,
       ...this.key(proof, name, `${proofAt}.privateKeyFile`),

@@ -33,6 +33,14 @@ export function lacksImage(node: ApiNode, image: string): boolean {
   return node.Spec.Labels?.[missingImageLabel(image)] !== undefined;
 }
 
+/** Returns the nodes as they are once those with these ids are labelled as lacking an image. */
+export function withImageMissing(nodes: readonly ApiNode[], image: string, nodeIds: readonly string[]): ApiNode[] {
+  return nodes.map((node) => {
+    if (!nodeIds.includes(node.ID)) return node;
+    return { ...node, Spec: { ...node.Spec, Labels: { ...node.Spec.Labels, [missingImageLabel(image)]: 'true' } } };
+  });
+}
+
 /** True if a node is known to lack the image of a service. */
 export function lacksImageOf(node: ApiNode, spec: ServiceSpec): boolean {
   return lacksImage(node, spec.TaskTemplate.ContainerSpec?.Image ?? '');

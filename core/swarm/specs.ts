@@ -1,6 +1,6 @@
 /** Reads the basic facts of a service. */
 import { STACK_LABEL } from '../compose/objects';
-import type { ApiService, ServiceSpec, TaskSpec } from '../docker/types';
+import type { ApiNetwork, ApiService, ServiceSpec, TaskSpec } from '../docker/types';
 
 /** Returns the name of the stack that an object belongs to, or undefined. */
 export function stackOf({ Labels }: { Labels?: Record<string, string> | null }): string | undefined {
@@ -26,4 +26,25 @@ export function storageOf({ ContainerSpec }: Pick<TaskSpec, 'ContainerSpec'>): s
 /** True for what the manual calls a service with data. */
 export function hasData({ TaskTemplate }: ServiceSpec): boolean {
   return storageOf(TaskTemplate).length > 0;
+}
+
+const FOREIGN = 'service ';
+
+/**
+ * Returns the name of a service in the compose file. A service that was labelled by hand may have a name outside of the
+ * stack.
+ */
+export function nameInStack(stack: string, { Name }: Pick<ServiceSpec, 'Name'>): string {
+  return Name.startsWith(`${stack}_`) ? Name.slice(stack.length + 1) : `${FOREIGN}${Name}`;
+}
+
+/** Returns true for the key of a service that has the label of the stack but not its name. */
+export function isForeignKey(name: string): boolean {
+  return name.startsWith(FOREIGN);
+}
+
+/** True if a service is connected to a network. */
+
+export function isConnected({ Spec }: ApiService, { Id, Name }: ApiNetwork): boolean {
+  return (Spec.TaskTemplate.Networks ?? []).some(({ Target }) => Target === Id || Target === Name);
 }

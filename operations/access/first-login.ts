@@ -6,7 +6,7 @@ import { formatHostKey } from '../../core/ssh/keys/host-key';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type RunningSwarm } from '../../core/swarm/takeover/stacks';
 import { type Access, type AccessContext, type ConnectedMachine } from './access';
-import { readRunningSwarm } from './services';
+import { readSwarmState } from './services';
 
 export interface Visited extends ConnectedMachine {
   /** The key that the machine has proven to have. */
@@ -30,7 +30,7 @@ export async function readWholeSwarm(
   if (problem) throw new StepError({ machine: manager.name, step: 'reading the swarm', ...problem });
   const [swarm, contents] = await Promise.all([
     manager.api.swarmInspect({ signal }),
-    readRunningSwarm(manager, { signal }),
+    readSwarmState(manager, { signal }),
   ]);
   return { swarm, ...contents };
 }

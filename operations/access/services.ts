@@ -1,8 +1,8 @@
 /** Reads and changes the services of a whole swarm, whichever stack they belong to. */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { isNotFound, ApiError, type EngineApi } from '../../core/docker/engine-api';
-import type { ApiNetwork, ApiService, ServiceSpec } from '../../core/docker/types';
-import { isFresh } from '../../core/swarm/exec/fresh';
+import type { ApiNetwork, ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
+import { FRESH_LABEL, isFresh } from '../../core/swarm/exec/fresh';
 import type { SwarmContents } from '../../core/swarm/releases/refusals';
 import { canonical } from '../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
@@ -32,6 +32,22 @@ export function readSwarm(onManager: RunOnManager, { signal }: Partial<Context> 
   });
 }
 
+/** Everything in a swarm at one time. */
+export interface SwarmState extends RunningSwarm {
+  /** The name of each network by its id, as services refer to networks by id. */
+  networkNames: Readonly<Record<string, string>>;
+}
+
+/** Reads everything in a swarm but its fresh containers. */
+export async function readSwarmState(manager: ConnectedMachine, { signal }: Context): Promise<SwarmState> {
+  const { api } = manager;
+  const [contents, tasks] = await Promise.all([readContents(manager, { signal }), api.tasks({}, { signal })]);
+  const networks = await withHostNetworks(api, contents, signal);
+  const networkNames = Object.fromEntries(networks.map(({ Id, Name }) => [Id, Name]));
+  const isOfFresh = ({ Spec }: ApiTask): boolean => Spec.ContainerSpec?.Labels?.[FRESH_LABEL] !== undefined;
+  return { ...contents, networks, networkNames, tasks: tasks.filter((task) => !isOfFresh(task)) };
+}
+
 /** Reads everything in a swarm but its tasks and fresh containers. */
 export async function readContents({ api }: ConnectedMachine, { signal }: Context): Promise<SwarmContents> {
   const [nodes, services, networks, configs, secrets] = await Promise.all([
@@ -42,11 +58,6 @@ export async function readContents({ api }: ConnectedMachine, { signal }: Contex
     api.secrets({}, { signal }),
   ]);
   return { nodes, services: services.filter((service) => !isFresh(service)), networks, configs, secrets };
-}
-
-export async function readRunningSwarm(manager: ConnectedMachine, { signal }: Context): Promise<RunningSwarm> {
-  const [contents, tasks] = await Promise.all([readContents(manager, { signal }), manager.api.tasks({}, { signal })]);
-  return { ...contents, networks: await withHostNetworks(manager.api, contents, signal), tasks };
 }
 
 /** Adds the networks `host` and `bridge` if services use them: they have an id in the swarm that no list shows. */

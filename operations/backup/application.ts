@@ -2,7 +2,7 @@
 import { page, subcommandLine } from '../../core/command-line';
 import type { StackModel } from '../../core/compose/model';
 import type { ApiTask } from '../../core/docker/types';
-import { StepError } from '../../core/errors';
+import { ChangeRefusal, StepError } from '../../core/errors';
 import { routesAmong } from '../../core/https/route-labels';
 import { failingHealthCheck } from '../../core/swarm/causes/container';
 import { dependentsOf } from '../../core/swarm/data/restore/dependents';
@@ -14,9 +14,7 @@ import type { Investigation } from '../access/on-node';
 import { readSwarm } from '../access/services';
 import { type Observation, pollUntilDone } from '../access/wait';
 import type { StepContext } from '../context';
-import { DataRefusal } from '../data/guard';
-import type { ReleaseAccess } from '../release';
-import { ReleaseRefusal } from '../release/refusals';
+import type { ReleaseAccess } from '../release/request';
 import { type Restart, restartServices } from '../release/restart';
 import { containerOf, diagnosisLines, lastLogLines } from '../services/diagnose';
 import { serversBehind, tryServers } from '../services/servers';
@@ -133,7 +131,7 @@ export async function requireLogins(
     if (names.length === 0) continue;
     context.info(`restarting ${names.join(', ')}, to test the login`);
     await restartServices({ stack, names, limits, registries }, access, context).catch((error: unknown) => {
-      if (!(error instanceof StepError) || error instanceof ReleaseRefusal || error instanceof DataRefusal) throw error;
+      if (!(error instanceof StepError) || error instanceof ChangeRefusal) throw error;
       // Swarm leaves the failed update paused.
       const restarts = names.map((name) => subcommandLine('restart', access.environment, name)).join(' && ');
       const fix = `set the new password in the database again (${page('backups.md#after-a-restore')}), then run: ${restarts}`;

@@ -3,18 +3,16 @@
  * check, secure, make its change, record.
  */
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
-import { messageOf, StepError, withFix } from '../../core/errors';
+import { ChangeRefusal, messageOf } from '../../core/errors';
 import { type Cause } from '../../core/swarm/cause';
-import { allowingEmptyVolumes, allowsEmptyVolumes, allowsStartWithout } from '../../core/swarm/data/agreement';
-import { describeLoss, optOutHint } from '../../core/swarm/data/describe';
 import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import { homesOf, type Inventory, mountedData, workloadOf } from '../../core/swarm/data/inventory';
 import { hasPassedCheck, isLossAgreed } from '../../core/swarm/data/next-record';
-import { type DataPlan, mayLeaveItsData, planData, type StackChange } from '../../core/swarm/data/plan';
+import { type DataPlan, planData, type StackChange } from '../../core/swarm/data/plan';
 import { type DataRecord } from '../../core/swarm/data/record';
+import { type AttemptedChange, ruleOnData, type Ruling, type StackData } from '../../core/swarm/data/refusals';
 import { nodesWithDataOf } from '../../core/swarm/data/volumes/location';
 import { keptOwners, withKeptOwners } from '../../core/swarm/data/volumes/owners';
-import { type StackToPin } from '../../core/swarm/data/volumes/plan';
 import { isReady, nameOf } from '../../core/swarm/nodes';
 import { withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
 import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
@@ -22,7 +20,7 @@ import { imageOf, stackOf } from '../../core/swarm/specs';
 import { DEFAULT_CONVERGE_SECONDS } from '../access/limits';
 import { type Logins } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
-import { type StepContext } from '../context';
+import { type StepContext, tell } from '../context';
 import { stopped, stopServices } from '../services/stop';
 import { endUpdateStop } from '../services/stop-for-update';
 import { waitForServices } from '../services/wait';
@@ -30,54 +28,19 @@ import { findPulledDigests, readNextImage } from './images';
 import { readNextPlaces, takeInventory } from './inventory';
 import { giveVolumesToUser } from './owners';
 import { type DataAccess, NodeReader } from './reader';
-import { readOwnRecords, recordData } from './record';
+import { ownRecord, recordData } from './record';
 import { createSubfolders, secureService } from './secure';
 import { type Rescue, rescueUnnamed, undoRescue } from './unnamed';
 
-/** A change was refused before any service was changed. */
-export class DataRefusal extends StepError {}
-
-/** The attempted change, as a refusal names it. */
-export interface AttemptedChange {
-  /** Such as `stack shop`. */
-  machine: string;
-  /** Such as `deploying it (no service was changed)`. */
-  step: string;
-  /** The command to repeat with the agreement. */
-  command: string;
-  /** Replaces the fixes that ask for an edit of the compose file. Default: none. */
-  withoutEdit?: string;
-}
-
-export interface DescribedLoss extends Cause {
-  /** The volumes and folders that an agreement has to name. */
-  sources: readonly string[];
-}
-
-/** @throws DataRefusal if there are any losses, unless the user has agreed */
-export function refuseLosses(
-  losses: readonly DescribedLoss[],
-  { command, machine, step }: AttemptedChange,
-  environment: string,
-  context: Pick<StepContext, 'warn'>,
-): void {
-  if (losses.length === 0) return;
-  const causeOf = (some: readonly Cause[]): string => some.map(({ cause }) => cause).join('; ');
-  const refused = losses.filter(({ sources }) => !sources.every((source) => allowsStartWithout(source, environment)));
-  if (refused.length === 0) {
-    context.warn(`continuing as requested: ${causeOf(losses)}`);
-    return;
-  }
-  const sources = refused.flatMap((loss) => loss.sources);
-  const fixes = [
-    ...new Set(refused.map(({ fix }) => fix)),
-    `to start empty: ${allowingEmptyVolumes(environment, command, sources)}`,
-  ];
-  throw new DataRefusal({ machine, step, cause: causeOf(refused), fix: fixes.join('; ') });
+/** Tells the user the notices of a ruling. @throws ChangeRefusal if it refuses */
+export function enforce({ refusal, notices }: Ruling, context: Pick<StepContext, 'info' | 'warn'>): void {
+  tell(notices, context);
+  if (refusal) throw new ChangeRefusal(refusal);
 }
 
 export interface GuardedChange extends StackChange {
   record: DataRecord;
+  /** The whole swarm, if any service starts. */
   snapshot: SwarmSnapshot;
   /** Default: none. */
   logins?: Logins;
@@ -87,7 +50,9 @@ export interface GuardedChange extends StackChange {
   attempted?: AttemptedChange;
 }
 
-export class DataGuard {
+export class DataGuard implements StackData {
+  /** The stack with its new record, once that is written. */
+  recorded?: Inventory;
   private readonly rescues: Rescue[] = [];
   private readonly predecessors: DataGuard[] = [];
   /** Names of the volumes that were given to the user of their service. */
@@ -98,49 +63,42 @@ export class DataGuard {
     /** As it was read for the check. */
     readonly inventory: Inventory,
     readonly plan: DataPlan,
+    readonly pullFailure: Cause | undefined,
     private readonly access: DataAccess & { reader: NodeReader },
     private readonly context: StepContext,
   ) {
     this.given = new Set([...inventory.services.map(({ Spec }) => Spec), ...plan.specs].flatMap(keptOwners));
   }
 
-  /** Changes nothing, but may pull images. @throws DataRefusal if a service would start without its data */
-  static async check(
+  get keys(): StackData['keys'] {
+    return this.change.keys;
+  }
+
+  /** Reads the data of a stack, and the images that its services are about to get. Changes nothing, but may pull those. */
+  static async read(
     change: GuardedChange,
     { environment, onManager, machineOf }: DataAccess,
     context: StepContext,
   ): Promise<DataGuard> {
-    const { record, snapshot, specs, touched, attempted, logins = {}, keys = new Map() } = change;
+    const { record, snapshot: swarm, specs, touched, attempted, logins = {} } = change;
     const reader = new NodeReader(machineOf, context.signal);
-    const inventory = await takeInventory(record, snapshot, reader);
+    const inventory = await takeInventory(record, swarm, reader);
     const starting = attempted ? specs.filter(({ Name }) => touched.has(Name)) : [];
     const pulls = await Promise.all(
-      starting.map((spec) => readNextImage(spec, inventory, { reader, onManager, logins }, context)),
+      starting.map((spec) => readNextImage(spec, inventory, { reader, swarm, logins }, context)),
     );
-    const failure = pulls.find((one) => one !== undefined);
-    if (attempted && failure) throw new DataRefusal({ ...attempted, ...failure });
+    const pullFailure = pulls.find((one) => one !== undefined);
     await readNextPlaces(specs, inventory, reader);
-    const plan = planData(change, inventory);
-    const losses = plan.losses.map((loss) => {
-      const { cause, fix } = describeLoss(loss, inventory, environment, keys);
-      const { reason, entry } = loss;
-      const keeping = (reason === 'mount' ? attempted?.withoutEdit : undefined) ?? fix;
-      return { reason, cause, fix: keeping + optOutHint(entry, record.stack), sources: [entry.source] };
-    });
-    if (attempted)
-      refuseLosses(
-        losses.filter(({ reason }) => reason !== 'target'),
-        attempted,
-        environment,
-        context,
-      );
-    for (const { reason, cause, fix } of losses) if (reason === 'target') context.warn(withFix(cause, fix));
-    for (const { entry, reason } of attempted ? plan.losses : []) {
-      if (entry.kind === 'volume' && (reason === 'missing' || reason === 'replaced'))
-        context.info(`the volume ${entry.source} is new: ${entry.service} starts without its earlier files`);
-    }
     const access = { environment, onManager, machineOf, reader };
-    return new DataGuard(change, { ...inventory, disks: new Map(reader.disks) }, plan, access, context);
+    const read = { ...inventory, disks: new Map(reader.disks) };
+    return new DataGuard(change, read, planData(change, inventory), pullFailure, access, context);
+  }
+
+  /** Reads, and rules on what was read. @throws ChangeRefusal if a service would start without its data */
+  static async check(change: GuardedChange, access: DataAccess, context: StepContext): Promise<DataGuard> {
+    const guard = await DataGuard.read(change, access, context);
+    enforce(ruleOnData(guard, change.attempted, access.environment), context);
+    return guard;
   }
 
   /** Gives a digest to the services with data that lack one. Only for tasks that start anyway, as it replaces them. */
@@ -184,16 +142,6 @@ export class DataGuard {
     return plan.ending.some(({ carries }) => carries.length > 0);
   }
 
-  /** The services to deploy, with what decides on their nodes. */
-  get placement(): Pick<StackToPin, 'specs' | 'held' | 'disks'> {
-    const { change, inventory, plan, access } = this;
-    const starting = allowsEmptyVolumes(access.environment)
-      ? []
-      : plan.specs.filter(({ Name }) => change.touched.has(Name));
-    const held = starting.filter((spec) => mayLeaveItsData(spec, inventory)).map(({ Name }) => Name);
-    return { specs: plan.specs, held, disks: inventory.disks };
-  }
-
   /** Prepares the nodes on which a service is about to start. */
   async prepare(service: string, nodes: readonly ApiNode[]): Promise<void> {
     const { touched, logins = {} } = this.change;
@@ -215,7 +163,8 @@ export class DataGuard {
    */
   async record(): Promise<Inventory | undefined> {
     await this.undoRescues();
-    return this.writeRecord();
+    this.recorded = await this.writeRecord();
+    return this.recorded;
   }
 
   /** Gives the tasks that haven't ended after all their files back. */
@@ -314,7 +263,9 @@ export async function checkServices(
   const snapshot = await readSwarm(access.onManager, context);
   const selected = snapshot.services.filter((service) => isTouched(service, snapshot)).map(({ Spec }) => Spec);
   const stacks = [...new Set(selected.flatMap((spec) => stackOf(spec) ?? []))];
-  const records = await readOwnRecords(stacks, snapshot, access.onManager, context.signal);
+  if (stacks.length === 0) return [];
+  const configs = await access.onManager(({ api }) => api.configs({}, { signal: context.signal }));
+  const records = stacks.map((stack) => ownRecord(stack, snapshot, configs)).filter((record) => record !== undefined);
   const checks = records.map((record) => {
     const specs = snapshot.services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) === record.stack);
     const touched = new Set(specs.filter((spec) => selected.includes(spec)).map(({ Name }) => Name));

@@ -13,13 +13,11 @@ import { ownConstraints } from '../../core/swarm/data/volumes/marks';
 import { folderMounts } from '../../core/swarm/data/volumes/owners';
 import { isReady } from '../../core/swarm/nodes';
 import { matchesConstraints } from '../../core/swarm/services/constraints';
-import { serviceNamed } from '../../core/swarm/snapshot';
+import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { imageOf } from '../../core/swarm/specs';
-import { type ConnectedMachine, type RunOnManager } from '../access/access';
-import { withDefaultLimits } from '../access/limits';
-import { authenticationFor, type Logins } from '../access/registry-logins';
-import { readSwarm } from '../access/services';
+import type { Logins } from '../access/registry-logins';
 import { type StepContext } from '../context';
+import { pullImage } from '../images/supply';
 import { type NodeReader } from './reader';
 
 /**
@@ -30,7 +28,7 @@ import { type NodeReader } from './reader';
 export async function readNextImage(
   spec: ServiceSpec,
   inventory: Inventory,
-  { reader, onManager, logins }: { reader: NodeReader; onManager: RunOnManager; logins: Logins },
+  { reader, swarm, logins }: { reader: NodeReader; swarm: SwarmSnapshot; logins: Logins },
   context: StepContext,
 ): Promise<Cause | undefined> {
   const image = imageOf(spec);
@@ -50,7 +48,7 @@ export async function readNextImage(
   const mayBeNewDatabase = !isKnownProgram && suggestsDatabase(spec);
   if (!hasData && !hasMounts && !mayBeNewDatabase) return undefined;
 
-  const nodes = homes.length > 0 ? homes : await likelyNodes(spec, onManager, context);
+  const nodes = homes.length > 0 ? homes : likelyNodes(spec, swarm);
   // An image without a digest may have been built by hand, on any node.
   const [node] = await reader.readImage(image, image.includes('@') ? nodes.slice(0, 2) : nodes);
   if (!node || reader.images.has(image)) return undefined;
@@ -58,8 +56,9 @@ export async function readNextImage(
     await pullImage(await reader.connect(node), image, logins, context);
   } catch (error) {
     context.signal.throwIfAborted();
+    if (!hasData || before === image) return undefined;
     const message = error instanceof StepError ? error.parts.cause : messageOf(error);
-    return hasData && before !== image ? explainPullFailure(image, message, registryOf(image) in logins) : undefined;
+    return explainPullFailure(image, message, registryOf(image) in logins);
   }
   await reader.readImage(image, [node]);
   return undefined;
@@ -95,19 +94,7 @@ export async function findPulledDigests(
   return found;
 }
 
-async function likelyNodes(spec: ServiceSpec, onManager: RunOnManager, context: StepContext): Promise<ApiNode[]> {
-  const snapshot = await readSwarm(onManager, context);
+function likelyNodes(spec: ServiceSpec, snapshot: SwarmSnapshot): ApiNode[] {
   const fits = (node: ApiNode): boolean => matchesConstraints(node, ownConstraints(spec));
   return rankNodes(snapshot.nodes.filter(isReady), spec, loadIn(snapshot), [fits]);
-}
-
-export async function pullImage(
-  { name, api, limits }: ConnectedMachine,
-  image: string,
-  logins: Logins,
-  context: StepContext,
-): Promise<void> {
-  context.status(`pulling ${image.replace(/@.*/, '')} on ${name}`);
-  const options = { signal: context.signal, timeoutSeconds: withDefaultLimits(limits).installSeconds };
-  await api.imagePull(image, authenticationFor(image, logins), options);
 }

@@ -1,14 +1,11 @@
 /** Writes the node labels that say where volumes are (core/swarm/data/volumes/marks.ts). */
-import { type ApiNode } from '../../core/docker/types';
+import { keysOf, type LabelledNodes } from '../../core/swarm/data/volumes/labels';
 import { type RunOnManager } from '../access/access';
 import { changeNode } from '../access/nodes';
 import { type StepContext } from '../context';
 
 /** Key of the mutex for reading where volumes are and labelling the nodes accordingly. */
 export const VOLUME_LABELS = 'volume labels';
-
-/** For each label key, the nodes that must have the label. All other nodes lose it. */
-export type LabelledNodes = ReadonlyMap<string, readonly Pick<ApiNode, 'ID'>[]>;
 
 /** Removes labels first: after an interruption, a service may wait, but can't alternate between two copies. */
 export async function labelNodes(
@@ -18,8 +15,9 @@ export async function labelNodes(
 ): Promise<void> {
   if (wanted.size === 0) return;
   const nodes = await onManager(({ api }) => api.nodes({}, { signal: context.signal }));
-  const changes = nodes.map(({ ID, Spec }) => {
-    const keys = [...wanted].filter(([, labelled]) => labelled.some((node) => node.ID === ID)).map(([key]) => key);
+  const changes = nodes.map((node) => {
+    const { ID, Spec } = node;
+    const keys = keysOf(node, wanted);
     const found = Object.keys(Spec.Labels ?? {});
     const added = keys.filter((key) => !found.includes(key));
     return { ID, added, removed: found.filter((key) => wanted.has(key) && !keys.includes(key)) };

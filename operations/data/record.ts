@@ -1,5 +1,5 @@
 /** Reads and writes the record of a stack's data (core/swarm/data/record.ts). */
-import { STACK_LABEL } from '../../core/compose/objects';
+import type { ApiSwarmFile } from '../../core/docker/types';
 import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import { type Inventory, nodesOf, workloadOf } from '../../core/swarm/data/inventory';
 import { missingData } from '../../core/swarm/data/missing';
@@ -14,7 +14,7 @@ import {
   recordsAmong,
 } from '../../core/swarm/data/record';
 import { disposableOf } from '../../core/swarm/data/volumes/marks';
-import { historiesAmong } from '../../core/swarm/releases/history';
+import { isOfHistory } from '../../core/swarm/releases/history';
 import { canonical } from '../../core/swarm/services/tasks';
 import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { stackOf } from '../../core/swarm/specs';
@@ -35,20 +35,16 @@ export function blankRecord(stack: string, { services }: SwarmSnapshot): DataRec
   return { stack, policies: Object.fromEntries(disposable.map((name) => [name, 'disposable'])), entries: [] };
 }
 
-/** Returns the records of these stacks, without the stacks that were deployed by hand. */
-export async function readOwnRecords(
-  stacks: readonly string[],
-  snapshot: SwarmSnapshot,
-  onManager: RunOnManager,
-  signal: AbortSignal,
-): Promise<DataRecord[]> {
-  if (stacks.length === 0) return [];
-  const [records, configs] = await Promise.all([
-    readRecords(onManager, signal),
-    onManager(({ api }) => api.configs({ label: [STACK_LABEL] }, { signal })),
-  ]);
-  const histories = historiesAmong(configs);
-  return stacks.flatMap((stack) => records.get(stack) ?? (histories.has(stack) ? blankRecord(stack, snapshot) : []));
+/** Returns the record of a stack; undefined for one that was deployed by hand. */
+export function ownRecord(
+  stack: string,
+  swarm: SwarmSnapshot,
+  configs: readonly ApiSwarmFile[],
+): DataRecord | undefined {
+  const own = configs.filter((config) => stackOf(config.Spec) === stack);
+  const record = recordsAmong(configs).get(stack);
+  if (record) return record;
+  return own.some(isOfHistory) ? blankRecord(stack, swarm) : undefined;
 }
 
 interface Changes {

@@ -4,22 +4,20 @@ import { withFix } from '../../core/errors';
 import { type Carry } from '../../core/swarm/data/carry';
 import { placeText } from '../../core/swarm/data/describe';
 import { ownMount, placeOfMount } from '../../core/swarm/data/image-volumes';
-import { homesOf, type Inventory, rescuePlace } from '../../core/swarm/data/inventory';
+import { type Inventory, rescuePlace } from '../../core/swarm/data/inventory';
 import { boundFolder, canTakeFiles, contentOf, type Disk, mountAbove, type Place } from '../../core/swarm/data/places';
+import { planSecuring } from '../../core/swarm/data/secure';
 import { useCopyCommand } from '../../core/swarm/data/volumes/advice';
-import { keptMounts, withKeptMounts, withoutKeptMounts } from '../../core/swarm/data/volumes/kept-mounts';
-import { nodeStorageOf } from '../../core/swarm/data/volumes/local';
+import { keptMounts, withoutKeptMounts } from '../../core/swarm/data/volumes/kept-mounts';
 import { nodesText } from '../../core/swarm/data/volumes/location';
-import { pinOf, withNodeStorage } from '../../core/swarm/data/volumes/marks';
-import { isGlobal } from '../../core/swarm/services/mode';
 import { imageOf } from '../../core/swarm/specs';
 import { type ConnectedMachine } from '../access/access';
 import { type Logins } from '../access/registry-logins';
-import { changeService, ignoreNotFound } from '../access/services';
+import { ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
+import { pullImage } from '../images/supply';
 import { stopForUpdate } from '../services/stop-for-update';
 import { inspectPaths, runOnFiles } from './files';
-import { pullImage } from './images';
 import { type DataAccess, type NodeReader } from './reader';
 import { pin } from './temporary-pins';
 import { createVolume, removeEmptied } from './unnamed';
@@ -34,7 +32,7 @@ export async function secureService(
   { environment, onManager, reader }: DataAccess & { reader: NodeReader },
   context: StepContext,
 ): Promise<void> {
-  const { ID, Spec } = service;
+  const { Spec } = service;
   await stopForUpdate(onManager, service, context, { purpose: 'to move its files out of an unnamed volume' });
   for (const carry of carries) {
     await moveIntoPlace(Spec, carry, await reader.connect(carry.node), context).catch((error: unknown) => {
@@ -42,18 +40,12 @@ export async function secureService(
       throw error;
     });
   }
+  const securing = planSecuring(service, carries, inventory);
   const added = new Map(carries.map(({ mount }) => [mount.Target, mount]));
-  const folders = carries.flatMap(({ place }) => (place.kind === 'folder' ? place.source : (place.device ?? [])));
-  const mounted = (spec: ServiceSpec): ServiceSpec =>
-    withNodeStorage(withKeptMounts(spec, [...keptMounts(Spec), ...added.values()]), [
-      ...nodeStorageOf(Spec),
-      ...folders,
-    ]);
-  const nodes = pinOf(Spec) ? homesOf(service, inventory) : [...new Set(carries.map(({ node }) => node))];
   for (const { Target, Source } of added.values()) {
     const saved = rescuePlace(Spec, Target);
     const others = inventory.nodes.filter(
-      (node) => !nodes.includes(node) && contentOf(saved, inventory.disks.get(node.ID)) === 'files',
+      (node) => !securing.nodes.includes(node) && contentOf(saved, inventory.disks.get(node.ID)) === 'files',
     );
     if (others.length === 0 || saved.source !== Source) continue;
     const problem = `${Spec.Name} doesn’t get the files that its earlier tasks wrote to ${Target}, which are in ${placeText(saved)} on ${nodesText(others)}`;
@@ -61,8 +53,7 @@ export async function secureService(
       withFix(problem, `copy what you need, or return to them: ${useCopyCommand(environment, saved.source)}`),
     );
   }
-  if (isGlobal(Spec.Mode)) await changeService(onManager, ID, context, mounted);
-  else await pin(onManager, { service, nodes }, mounted, inventory, context);
+  await pin(onManager, service, securing, context);
 }
 
 async function moveIntoPlace(

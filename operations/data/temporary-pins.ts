@@ -5,33 +5,19 @@
  * Example: shop_db has its volume on node2, which is drained for an update. Swarm would start shop_db on node3, with a
  * new, empty volume. With the pin, the task waits until node2 is back. The pin is removed once the task runs there.
  */
-import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
-import { replicasOf } from '../../core/swarm/data/volumes/choose-nodes';
+import type { ApiService, ServiceSpec } from '../../core/docker/types';
+import { pinLabelsOf, type Pinning, servicesNeedingPins, withTemporaryPin } from '../../core/swarm/data/volumes/hold';
 import { volumesText } from '../../core/swarm/data/volumes/local';
-import {
-  dataVolumes,
-  mayBeRescheduled,
-  type StatefulService,
-  statefulServices,
-} from '../../core/swarm/data/volumes/location';
-import {
-  hasReplicaLimit,
-  pinLabel,
-  pinOf,
-  withoutPin,
-  withoutReplicaLimit,
-  withPin,
-  withReplicaLimit,
-} from '../../core/swarm/data/volumes/marks';
-import { nameOf, takesTasks } from '../../core/swarm/nodes';
+import { mayBeRescheduled, type StatefulService, statefulServices } from '../../core/swarm/data/volumes/location';
+import { hasReplicaLimit, pinOf, withoutPin, withoutReplicaLimit } from '../../core/swarm/data/volumes/marks';
+import { takesTasks } from '../../core/swarm/nodes';
 import { judgeConvergence } from '../../core/swarm/services/rollout/convergence';
-import { isScaledToZeroForUpdate } from '../../core/swarm/services/stop-for-update';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type RunOnManager } from '../access/access';
 import { changeService, readSwarm } from '../access/services';
 import { pollUntilDone, type Observation } from '../access/wait';
 import { type StepContext } from '../context';
-import { labelNodes, type LabelledNodes } from './labels';
+import { labelNodes } from './labels';
 
 type Context = Pick<StepContext, 'signal' | 'status'>;
 
@@ -40,14 +26,6 @@ export type Selection = (stateful: StatefulService) => boolean;
 
 export function withDataOn(nodeId: string): Selection {
   return ({ nodes }) => nodes.some(({ ID }) => ID === nodeId);
-}
-
-/** Returns the services that swarm would start on other nodes, away from their data, unless they are pinned. */
-export function servicesNeedingPins(snapshot: SwarmSnapshot): StatefulService[] {
-  return statefulServices(snapshot).filter(
-    ({ service, nodes }) =>
-      mayBeRescheduled(service.Spec) && !isScaledToZeroForUpdate(service.Spec) && nodes.length > 0,
-  );
 }
 
 /** Returns the announcement for a service whose node is about to be drained. */
@@ -83,35 +61,14 @@ export async function pinTemporarily(
   }
 }
 
-/** Changes where a running service has its data, and pins the service to `nodes` in the same update. */
 export async function pin(
   onManager: RunOnManager,
-  { service, nodes }: Omit<StatefulService, 'volumes'>,
-  change: (spec: ServiceSpec) => ServiceSpec,
-  { services }: SwarmSnapshot,
+  { ID }: ApiService,
+  { labels, change }: Pinning,
   context: Context,
 ): Promise<void> {
-  const changed = change(service.Spec);
-  const volumes = dataVolumes(changed, [changed, ...services.map(({ Spec }) => Spec)]);
-  await labelNodes(onManager, pinLabelsOf([{ service, volumes, nodes }]), context);
-  const hostnames = nodes.map(nameOf);
-  await changeService(onManager, service.ID, context, (spec) =>
-    withPin(change(spec), { kind: 'pinned', hostnames }, volumes),
-  );
-}
-
-function withTemporaryPin(spec: ServiceSpec, volumes: readonly string[], nodes: readonly ApiNode[]): ServiceSpec {
-  const pinned = withPin(spec, { kind: pinOf(spec)?.kind ?? 'held', hostnames: nodes.map(nameOf) }, volumes);
-  if (nodes.length === 1) return withoutReplicaLimit(pinned);
-  return withReplicaLimit(pinned, Math.ceil(replicasOf(spec) / nodes.length));
-}
-
-export function pinLabelsOf(services: readonly StatefulService[]): LabelledNodes {
-  return new Map(
-    services.flatMap(({ service, volumes, nodes }) =>
-      volumes.map((volume) => [pinLabel(service.Spec.Name, volume), nodes] as const),
-    ),
-  );
+  await labelNodes(onManager, labels, context);
+  await changeService(onManager, ID, context, change);
 }
 
 /**

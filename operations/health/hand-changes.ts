@@ -38,11 +38,12 @@ export function handChanges(declared: DeclaredService, { Spec }: ApiService): Ha
     ...(isStopped ? ['was stopped'] : []),
     ...(unpublished.length > 0 ? [`no longer publishes port ${unpublished.map(portName).join(', ')}`] : []),
   ];
+  const state = isScaledDown || isStopped ? 'stopped' : 'unpublished';
   const changed = released ? changedKeys(released, Spec) : [];
   return {
     ...(isScaled && { declared: replicas }),
     ...(changed.length > 0 && { changed }),
-    ...(problems.length > 0 && { state: isScaledDown || isStopped ? 'stopped' : 'unpublished' }),
+    ...(problems.length > 0 && { state }),
     problems,
   };
 }

@@ -1,34 +1,26 @@
 /** Reads everything that the verdict on an environment needs. Each file beside this one judges one part. */
 import { STACK_LABEL } from '../../core/compose/objects';
-import { currentRelease, historiesAmong, type History } from '../../core/swarm/releases/history';
+import { historiesAmong, type History } from '../../core/swarm/releases/history';
 import { type UnfinishedDeployment, stillUnfinished } from '../../core/swarm/releases/unfinished';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { SwarmAccess } from '../access/access';
-import type { Investigation } from '../access/on-node';
 import { readUnfinishedDeployment } from '../release/unfinished';
 import { adviceOn } from './advice';
+import { type AskMachines, askMachines, type HealthAccess } from './answers';
 import { restoreFinding } from './backups';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices, type RunningChange } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
-import { withMachines } from './machines';
 import { portStatuses } from './network/ports';
-import { readReachability } from './network/reachability';
-import { readCertificates } from './network/read-certificates';
-import { readRoutes } from './network/routes';
-import { readSiteErrors } from './network/site-errors';
 import { readSplitFindings } from './network/split-encryption';
 import { judgeNodes, quorumAmong } from './nodes';
-import { readJobHealth, readBackupHealth, readFilterProblems, readSnapshot, withDiagnoses } from './read';
+import { readJobHealth, readSnapshot, withDiagnoses } from './read';
 import { declaredDuring, readRunningChange } from './running-change';
 import { type Health, type Observations, verdictOn } from './verdict';
 import { readPauseFindings } from './workloads/backup-pauses';
 import { readDataFindings } from './workloads/data';
 import { readMissingImages } from './workloads/images';
-import { readPausedTasks } from './workloads/paused';
 import { pendingChanges } from './workloads/pending';
 import { judgeServices } from './workloads/services';
-
-export type HealthAccess = SwarmAccess & Investigation;
 
 /** What the swarm's own records say about the deployments. */
 export interface Deployments {
@@ -90,45 +82,15 @@ export async function examine(
   { services: wanted, histories, releases, unfinished, running }: Deployments,
   snapshot: SwarmSnapshot,
   access: HealthAccess,
+  ask: AskMachines = askMachines,
 ): Promise<Health> {
   const swarm = judgeSnapshot(snapshot, { nodes: declared.nodes, services: wanted });
   const names = new Set(wanted.map(({ name }) => name));
-  const isDown = (name: string): boolean => swarm.nodes.some((node) => node.name === name && node.state !== 'ready');
-  // A login on a node that is down would only wait for its timeout.
-  const quick: SwarmAccess = {
-    onManager: access.onManager,
-    signal: access.signal,
-    logIn: (node) => (isDown(node.name) ? Promise.reject(new Error('its node is down')) : access.logIn(node)),
-  };
-  const unusedPorts = [...histories.values()].flatMap((history) => currentRelease(history)?.unusedPorts ?? []);
-  const filtering = declared.filteringNodes.filter(({ name }) => !isDown(name));
-  const [
-    nodes,
-    services,
-    missingImages,
-    paused,
-    reachability,
-    filters,
-    jobs,
-    backups,
-    certificates,
-    routes,
-    siteErrors,
-    data,
-    pauses,
-    splits,
-  ] = await Promise.all([
-    withMachines(swarm.nodes, declared.nodes, access),
+  const [{ nodes, ...answers }, services, missingImages, jobs, data, pauses, splits] = await Promise.all([
+    ask({ declared, histories, snapshot }, access),
     withDiagnoses(swarm.services, snapshot, access),
     readMissingImages(snapshot, access, (name) => names.has(name)),
-    readPausedTasks(snapshot, access),
-    readReachability(snapshot, declared.exposures, access, unusedPorts),
-    Promise.all(filtering.map((node) => readFilterProblems(node, access, declared.isReplacingFilters))),
     readJobHealth(snapshot, access),
-    Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, quick))),
-    readCertificates(declared.https, quick),
-    readRoutes(snapshot, access),
-    readSiteErrors(snapshot, histories, access),
     readDataFindings(
       declared.stacks.map(({ name }) => name),
       snapshot,
@@ -141,15 +103,15 @@ export async function examine(
     releases,
     pending: pendingChanges(snapshot, declared.nodes, declared.pending),
     missingImages,
-    paused,
+    paused: answers.paused,
     ports: portStatuses(snapshot, declared.exposures, declared.localPorts),
-    reachability,
-    filterProblems: filters.flat(),
+    reachability: answers.reachability,
+    filterProblems: answers.filterProblems,
     jobs,
-    backups,
-    certificates,
-    routes,
-    siteErrors,
+    backups: answers.backups,
+    certificates: answers.certificates,
+    routes: answers.routes,
+    siteErrors: answers.siteErrors,
   } satisfies Partial<Observations>;
   const present = Object.fromEntries(Object.entries(parts).filter(([, list]) => list.length > 0));
   const specs = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));

@@ -5,14 +5,15 @@ import { reasonOf } from '../../core/swarm/services/tasks';
 import { answerSecondsOf, startSecondsOf } from '../access/limits';
 import { type Observation, pollUntilDone } from '../access/wait';
 import { diagnose, diagnosisLines } from '../services/diagnose';
-import { type Deployments, examine, type HealthAccess, judgeSnapshot, readDeployments } from '.';
-import { type CertificateHealth } from './network/certificates';
-import { CrashWatch } from './workloads/crash-watch';
+import { type Deployments, examine, judgeSnapshot, readDeployments } from '.';
+import type { AskMachines, HealthAccess } from './answers';
 import { type DeclaredEnvironment } from './declared';
 import { bySeverity, type Finding, isProblem } from './findings';
-import { readSnapshot } from './read';
+import { type CertificateHealth } from './network/certificates';
 import { serviceOf } from './network/routes';
+import { readSnapshot } from './read';
 import { type Health, type Observations } from './verdict';
+import { CrashWatch } from './workloads/crash-watch';
 
 /** Time for tasks to start that the run didn't wait for, as after a power cut, unless their stack sets its own. */
 const RECOVERY_SECONDS = 120;
@@ -45,6 +46,8 @@ export interface WaitOptions {
   nodeSeconds: number;
   /** Returns true for a certificate that is worth waiting for. Default: none is. */
   isBeingIssued?: (certificate: CertificateHealth) => boolean;
+  /** Default: the machines are asked now. */
+  ask?: AskMachines;
   /** Gets a line whenever the reason to wait changes. */
   status: (line: string) => void;
 }
@@ -60,7 +63,7 @@ export async function awaitHealth(
   declared: DeclaredEnvironment,
   access: HealthAccess,
   scope: Scope,
-  { nodeSeconds, isBeingIssued, status }: WaitOptions,
+  { nodeSeconds, isBeingIssued, ask, status }: WaitOptions,
 ): Promise<Settled> {
   const deployments = await readDeployments(declared, access);
   const wanted = deployments.services.filter(({ name, stack }) => scope.hasService(name, stack));
@@ -123,7 +126,7 @@ export async function awaitHealth(
     const swarm = judgeSnapshot(snapshot, { nodes: declared.nodes, services: deployments.services });
     const early = repeated.length > 0 ? undefined : awaitedInSwarm(swarm, crashes);
     if (early !== undefined) return { pending: early };
-    const examined = await examine(declared, deployments, snapshot, access);
+    const examined = await examine(declared, deployments, snapshot, access, ask);
     const late = repeated.length > 0 ? undefined : awaitedOnMachines(examined);
     if (late !== undefined) return { pending: late };
     const found = await Promise.all(repeated.map((one) => crashFinding(one, access)));

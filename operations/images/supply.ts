@@ -1,15 +1,22 @@
-/** Brings images to machines: each is built once for a platform, and only if no machine has it. */
+/**
+ * Brings images to machines: every pull, copy and build starts here. A built image is built once for a platform, and only
+ * if no machine has it.
+ */
 import { basename } from 'node:path';
 import { repositoryOf } from '../../core/compose/image';
 import { isSamePlatform } from '../../core/docker/platform';
-import { isConnectionFailure, StepError } from '../../core/errors';
+import { isConnectionFailure, messageOf, StepError } from '../../core/errors';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
+import { grouped } from '../../core/records';
 import { isBuiltOnNodes } from '../../core/registries';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
-import { type Access } from '../access/access';
+import { shortImage } from '../../core/swarm/missing-images';
+import type { Access, ConnectedMachine } from '../access/access';
 import { type DownNodes } from '../access/down-nodes';
-import { type StepContext, asPart } from '../context';
+import { withDefaultLimits } from '../access/limits';
+import { authenticationFor, type Logins } from '../access/registry-logins';
+import { asPart, type StepContext } from '../context';
 import { type Failures } from '../failures';
 import { type Build, buildImage, buildStep, limitCache, provideBuildKit } from './build';
 import { type Candidate, defaultBuilder, type Stock } from './plan';
@@ -259,4 +266,75 @@ function missingBase(machine: string, base: string, platform: string): StepError
     cause: `this run doesn’t build it for ${platform}`,
     fix: 'give both services the same platform, or run it again without --target',
   });
+}
+
+/** A machine that has answered. */
+export interface MachineStock extends Stock {
+  machine: ConnectedMachine;
+}
+
+/**
+ * Brings a built image to the machines that have lost it, as by `docker system prune`, and updates their stocks. A failure
+ * is only a warning, as no task may need that machine.
+ * @param supply builds the image for a platform that has no copy left; undefined if nothing is to be built
+ */
+export async function restock(
+  image: string,
+  stocks: readonly MachineStock[],
+  supply: ImageSupply | undefined,
+  context: StepContext,
+): Promise<void> {
+  const platforms = [...grouped(stocks, ({ platform }) => platform).values()].map(async (alike) => {
+    const holder = alike.find(({ hasImage }) => hasImage);
+    const lacking = alike.filter(({ hasImage }) => !hasImage);
+    if (holder) await copyFrom(holder.machine, image, lacking, context);
+    else if (supply) await rebuildFor(lacking, image, supply, context);
+  });
+  await Promise.all(platforms);
+}
+
+async function copyFrom(
+  { ssh, limits }: ConnectedMachine,
+  image: string,
+  lacking: readonly MachineStock[],
+  context: StepContext,
+): Promise<void> {
+  const original = new Original(ssh, image, withDefaultLimits(limits).installSeconds);
+  const copies = lacking.map(async (stock) => {
+    context.info(`${stock.machine.name} lacks the image ${shortImage(image)}`);
+    try {
+      await original.copyTo(stock.machine.ssh, context);
+      stock.hasImage = true;
+    } catch (error) {
+      context.warn(messageOf(error));
+    }
+  });
+  await Promise.all(copies).finally(() => original.close());
+}
+
+async function rebuildFor(
+  lacking: readonly MachineStock[],
+  image: string,
+  supply: ImageSupply,
+  context: StepContext,
+): Promise<void> {
+  const results = await Promise.allSettled(
+    lacking.map(async (stock) => {
+      await supply.rebuild(stock.machine.name, image, context);
+      stock.hasImage = (await stockOf(stock.machine.ssh, image, context.signal)).hasImage;
+    }),
+  );
+  const failure = results.find((result) => result.status === 'rejected');
+  if (failure) context.warn(messageOf(failure.reason));
+}
+
+export async function pullImage(
+  { name, api, limits }: ConnectedMachine,
+  image: string,
+  logins: Logins,
+  context: StepContext,
+): Promise<void> {
+  context.status(`pulling ${image.replace(/@.*/, '')} on ${name}`);
+  const options = { signal: context.signal, timeoutSeconds: withDefaultLimits(limits).installSeconds };
+  await api.imagePull(image, authenticationFor(image, logins), options);
 }

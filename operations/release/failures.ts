@@ -1,19 +1,11 @@
 /** Explains why a stack fails, with the errors of its tasks, their causes and their last log lines. */
-import type { Cursor } from '../../core/compose/yaml/cursor';
-import { formatProblem } from '../../core/compose/yaml/source';
 import { StepError } from '../../core/errors';
+import { type FailedStack, located } from '../../core/swarm/releases/locate';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isEnded } from '../../core/swarm/services/tasks';
 import type { Investigation } from '../access/on-node';
 import { diagnose, diagnosisLines } from '../services/diagnose';
-import { nameInStack, subjectName } from '../services/view';
-
-interface FailedStack {
-  /** Undefined for a service that belongs to no stack. */
-  stack?: string;
-  /** The compose file, to find the line number of a service. Default: errors name no file. */
-  root?: Cursor;
-}
+import { subjectName } from '../services/view';
 
 /** Returns an error with each failing service at its place in the compose file. */
 export async function explainFailures(
@@ -48,21 +40,4 @@ export async function explainFailures(
     report: [`the release of ${stack ?? 'a service'} has failed`, ...explained.flatMap(({ lines }) => lines)],
     fix: [...new Set(explained.map(({ fix }) => fix))].join('; '),
   });
-}
-
-/** Puts the place of a service in the compose file before a text. @param image the image that the service lacks */
-export function located(text: string, { stack = '', root }: FailedStack, service: string, image?: string): string {
-  const place = root && placeOf(root.at('services').at(nameInStack(stack, { Name: service })), image);
-  return place ? formatProblem(place.problem(text)) : text;
-}
-
-/**
- * Returns the place of the service in the compose file; or that of its image if the image does not exist and is set in
- * another file. An image with a digest was found in its registry, so its name is correct.
- */
-function placeOf(service: Cursor, lacking: string | undefined): Cursor {
-  const image = service.at('image');
-  const isElsewhere = image.problem('').file !== service.problem('').file;
-  const isMissing = lacking !== undefined && !lacking.includes('@');
-  return isElsewhere && isMissing ? image : service;
 }

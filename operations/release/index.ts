@@ -1,45 +1,80 @@
-/** The one sequence of a release. Deployments, `rollback` and `restart` only differ in their plans. */
-import type { StepContext } from '../context';
-import type { DataAccess } from '../data/reader';
-import { provideImages } from '../images/provide';
-import { type WithLock } from '../lock';
-import type { ReleasePlan } from './plan';
-import { checkOrRefuse, refuseObstacles } from './refusals';
-import { EarlyTasksError, Rollout } from './rollout';
-
-export type ReleaseAccess = DataAccess & { withLock: WithLock };
+/** The one way of a release: read, plan, execute. Deployments, `rollback` and `restart` only differ in their requests. */
+import { ChangeRefusal } from '../../core/errors';
+import { refusalOfObstacles } from '../../core/swarm/releases/locate';
+import { planRelease } from '../../core/swarm/releases/plan';
+import { readSwarmState, type SwarmState } from '../access/services';
+import { type StepContext, tell } from '../context';
+import { provideImages } from './images';
+import { observe, type PlannedRelease } from './observe';
+import type { Passed, ReleaseAccess, ReleaseRequest } from './request';
+import { EarlyTasksError, type PortLender, Rollout } from './rollout';
 
 /**
+ * Locks and reads the swarm for a release. Repeats the release once if its tasks have only started too early.
  * @param work what others are told while the swarm is locked
- * @throws ReleaseRefusal or DataRefusal before any task has stopped; else a StepError after the changes were undone
  */
-export function release<Result>(
+export async function withSwarmForRelease<Result>(
   work: string,
-  makePlan: () => Promise<ReleasePlan<Result>>,
   access: ReleaseAccess,
   context: StepContext,
+  release: (swarm: SwarmState) => Promise<Result>,
 ): Promise<Result> {
   const attempt = (): Promise<Result> =>
-    access.withLock(work, async () => {
-      const plan = await makePlan();
-      const checked = await checkOrRefuse(plan, access, context);
-      refuseObstacles(await provideImages(checked, access, context), plan);
-      const rollout = new Rollout(plan, checked, access, context);
-      try {
-        await rollout.apply();
-        await rollout.judge();
-      } catch (error) {
-        throw await rollout.undo(error);
-      } finally {
-        rollout.stopWatching();
-      }
-      return rollout.record();
-    });
-  return attempt().catch((error: unknown) => {
+    access.withLock(work, async () => release(await access.onManager((manager) => readSwarmState(manager, context))));
+  try {
+    return await attempt();
+  } catch (error) {
     if (!(error instanceof EarlyTasksError)) throw error;
     context.info(
       'retrying: tasks started on a node before their network was ready there, or their configs and secrets',
     );
     return attempt();
-  });
+  }
+}
+
+/**
+ * Reads the nodes, plans the release, and provides its images. Changes no service.
+ * @throws ChangeRefusal
+ */
+export async function planOrRefuse(
+  request: ReleaseRequest,
+  swarm: SwarmState,
+  access: ReleaseAccess,
+  context: StepContext,
+): Promise<PlannedRelease> {
+  const observed = await observe(request, swarm, access, context);
+  const decision = planRelease(request, observed.seen);
+  tell(decision.notices, context);
+  if (decision.kind === 'refused') throw new ChangeRefusal(decision.refusal);
+  const { plan } = decision;
+  const obstacles = await provideImages(
+    plan.images,
+    { logins: request.logins, supply: access.images },
+    access,
+    context,
+  );
+  if (obstacles.length > 0) throw new ChangeRefusal(refusalOfObstacles(obstacles, request));
+  return { ...observed, request, plan };
+}
+
+/**
+ * @param ports default: no other stack has a port of this one
+ * @throws StepError after the changes were undone
+ */
+export async function execute(
+  release: PlannedRelease,
+  access: ReleaseAccess,
+  context: StepContext,
+  ports?: PortLender,
+): Promise<Passed> {
+  const rollout = new Rollout(release, access, context, ports);
+  try {
+    await rollout.apply();
+    await rollout.judge();
+  } catch (error) {
+    throw await rollout.undo(error);
+  } finally {
+    rollout.stopWatching();
+  }
+  return rollout.finish();
 }

@@ -1,30 +1,27 @@
-/** Keeps running services with their local volumes while their tasks are replaced: swarm chooses a node for each new task. */
-import { type StatefulService, statefulServices } from '../../core/swarm/data/volumes/location';
+/** Removes the temporary pins of a release that has passed. After a failure they stay, as the next tasks would start elsewhere. */
+import { labelsOfPlacements } from '../../core/swarm/data/volumes/labels';
+import { stackOf } from '../../core/swarm/specs';
 import type { RunOnManager } from '../access/access';
-import { readSwarm } from '../access/services';
 import type { StepContext } from '../context';
-import type { DataGuard } from '../data/guard';
-import { pinTemporarily, removeTemporaryPins, servicesNeedingPins } from '../data/temporary-pins';
+import { labelNodes } from '../data/labels';
+import { removeTemporaryPins } from '../data/temporary-pins';
+import type { Passed } from './request';
 
-/** @returns those of the named services that have data */
-export async function pinServicesWithData(
-  names: readonly string[],
-  guard: DataGuard | undefined,
+/** Unpins the services of a rollback or a restart. */
+export function unpinServices({ specs }: Passed, onManager: RunOnManager, context: StepContext): Promise<void> {
+  return removeTemporaryPins(onManager, ({ service }) => specs.some(({ Name }) => Name === service.Spec.Name), context);
+}
+
+/** Unpins a stack that has been deployed. */
+export async function unpinStack(
+  stack: string,
+  { specs, pins }: Passed,
   onManager: RunOnManager,
   context: StepContext,
-): Promise<StatefulService[]> {
-  const snapshot = await readSwarm(onManager, context);
-  const stateful = statefulServices(snapshot).filter(named(names));
-  for (const { service, nodes } of stateful) await guard?.prepare(service.Spec.Name, nodes);
-  await pinTemporarily(onManager, servicesNeedingPins(snapshot).filter(named(names)), context);
-  return stateful;
-}
-
-/** After a failure the pins stay, as the next tasks would start elsewhere. */
-export function unpinServices(names: readonly string[], onManager: RunOnManager, context: StepContext): Promise<void> {
-  return removeTemporaryPins(onManager, named(names), context);
-}
-
-function named(names: readonly string[]): (stateful: StatefulService) => boolean {
-  return ({ service }) => names.includes(service.Spec.Name);
+): Promise<void> {
+  if (!pins.some(({ kind }) => kind === 'held')) return;
+  await removeTemporaryPins(onManager, ({ service }) => stackOf(service.Spec) === stack, context);
+  if (!pins.some(({ isHeir }) => isHeir)) return;
+  const lasting = pins.filter(({ kind }) => kind === 'pinned');
+  await labelNodes(onManager, labelsOfPlacements(specs, lasting), context);
 }

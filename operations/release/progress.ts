@@ -1,40 +1,64 @@
 /** Reports how far each changed service of a release has come. */
-import { type ApiTask } from '../../core/docker/types';
+import type { ApiTask, ServiceSpec } from '../../core/docker/types';
 import { type PartProgress } from '../../core/progress';
 import { isScheduled } from '../../core/swarm/schedules/marks';
-import { type Convergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isJob } from '../../core/swarm/services/mode';
+import { type Convergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { type Wave } from './services';
 
 /**
  * Returns a report for each service that the wave has changed, or that has failed.
  * @param oldTasks the stack's tasks before the deployment
- * @param isFinal true once the wait for the wave has ended
+ * @param stage `ended` once the wait for the wave is over
  */
 export function progressOfWave(
   { specs, created, previousVersions }: Pick<Wave, 'specs' | 'created' | 'previousVersions'>,
   convergence: Convergence,
   oldTasks: readonly ApiTask[],
-  isFinal: boolean,
+  stage: 'early wave' | 'last wave' | 'ended',
 ): PartProgress[] {
-  return convergence.services.flatMap((service): PartProgress[] => {
-    const { id, name: label, failed, converged, running, desired } = service;
+  const areAllUp = convergence.services.every(
+    ({ running, desired, isUpdateIdle }) => running >= desired && !isUpdateIdle,
+  );
+  const state = stage === 'last wave' && areAllUp ? 'watching' : 'running';
+  const reports: PartProgress[] = [];
+  for (const service of convergence.services) {
+    const { id, name: label, failed } = service;
     const spec = specs.find(({ Name }) => Name === label);
-    if (isFinal && failed) return [{ state: 'failed', label }];
-    if (!spec || !(created.has(label) || previousVersions.has(id))) return [];
-    const verb = isJob(spec.Mode) ? 'complete' : isReplacing(service, oldTasks) ? 'replaced' : 'running';
-    const count = isScheduled(spec)
-      ? 'scheduled'
-      : `${running} of ${desired} ${desired === 1 ? 'task' : 'tasks'} ${verb}`;
-    const result = [count, service.waitsFor ?? []].flat().join('; ');
-    if (isFinal) return [{ state: convergence.failed ? 'abandoned' : 'done', label, detail: result }];
-    const waiting = Object.entries(service.states).map(([state, number]) => `${number} ${state}`);
-    const watching = converged && !isJob(spec.Mode) ? ['watching for crashes'] : [];
-    const detail = [[count, ...waiting, ...watching].join(', '), service.errors[0] ?? service.waitsFor ?? []]
-      .flat()
-      .join('; ');
-    return [{ state: 'running', label, detail }];
-  });
+    if (stage === 'ended' && failed) {
+      reports.push({ state: 'failed', label });
+      continue;
+    }
+    const isChanged = created.has(label) || previousVersions.has(id);
+    if (!spec || !isChanged) continue;
+    const count = describeCount(service, spec, oldTasks);
+    if (stage === 'ended') {
+      const detail = [count, service.waitsFor ?? []].flat().join('; ');
+      reports.push({ state: convergence.failed ? 'abandoned' : 'done', label, detail });
+    } else {
+      reports.push({ state, label, detail: describeWait(service, spec, count) });
+    }
+  }
+  return reports;
+}
+
+function describeCount(service: ServiceConvergence, spec: ServiceSpec, oldTasks: readonly ApiTask[]): string {
+  if (isScheduled(spec)) return 'scheduled';
+  const { running, desired } = service;
+  const tasks = `${running} of ${desired} ${desired === 1 ? 'task' : 'tasks'}`;
+  if (isJob(spec.Mode)) return `${tasks} complete`;
+  return isReplacing(service, oldTasks) ? `${tasks} replaced` : `${tasks} running`;
+}
+
+function describeWait(
+  { states, converged, errors, waitsFor }: ServiceConvergence,
+  spec: ServiceSpec,
+  count: string,
+): string {
+  const parts = [count, ...Object.entries(states).map(([state, number]) => `${number} ${state}`)];
+  if (converged && !isJob(spec.Mode)) parts.push('watching for crashes');
+  const reason = errors[0] ?? waitsFor;
+  return reason === undefined ? parts.join(', ') : `${parts.join(', ')}; ${reason}`;
 }
 
 /** False for a new service, and for a service that keeps its tasks, as when it is scaled. */

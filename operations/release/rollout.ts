@@ -1,26 +1,21 @@
 /** Brings the services of a stack to new specs in the order of their dependencies, and back if one fails. */
-import type { ApiService } from '../../core/docker/types';
-import { StepError } from '../../core/errors';
-import { HTTPS_STACK } from '../../core/https/sites';
+import type { ApiService, ServiceSpec } from '../../core/docker/types';
+import { ChangeRefusal, StepError } from '../../core/errors';
 import { upCommand } from '../../core/swarm/data/agreement';
-import type { Inventory } from '../../core/swarm/data/inventory';
 import { excludes } from '../../core/swarm/releases/change';
 import { databasesFirst } from '../../core/swarm/releases/databases-first';
 import { crashesBeside } from '../../core/swarm/releases/first-start';
-import { findNewDatabases } from '../../core/swarm/releases/set-up';
+import { currentRelease } from '../../core/swarm/releases/history';
 import { isSameVersion } from '../../core/swarm/releases/undo';
 import { withTimeToStart } from '../../core/swarm/services/health-checks';
 import { type Convergence, judgeService, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { crashingServices } from '../../core/swarm/services/rollout/crash-loops';
 import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
 import { serviceNamed } from '../../core/swarm/snapshot';
-import { hasData } from '../../core/swarm/specs';
 import { startSecondsOf } from '../access/limits';
 import type { Investigation } from '../access/on-node';
 import { readSwarm, writeSpec } from '../access/services';
 import type { StepContext } from '../context';
-import { DataRefusal } from '../data/guard';
-import type { DataAccess } from '../data/reader';
 import { NoManager } from '../no-manager';
 import { CrashExcuses } from '../services/crash-excuses';
 import { HealthWatch } from '../services/health-watch';
@@ -31,9 +26,10 @@ import { demandsOf, urlsToRecord } from './demands';
 import { explainFailures } from './failures';
 import { watchingJobs } from './jobs';
 import { asBefore, judgeTasks, type Verdict } from './judge';
-import type { Placed, ReleasePlan } from './plan';
+import type { PlannedRelease } from './observe';
+import { prepare, type Prepared } from './prepare';
 import { progressOfWave } from './progress';
-import { type Checked, ReleaseRefusal } from './refusals';
+import type { Passed, ReleaseAccess } from './request';
 import {
   applyServices,
   assertUnchanged,
@@ -63,23 +59,30 @@ export class ServicesFailed extends StepError {
 
 /** Returns an error in several lines, for a command that is no deployment. A failure of services gets the heading. */
 export function withHeading(heading: string, error: unknown): unknown {
-  if (error instanceof ReleaseRefusal || error instanceof DataRefusal)
-    return new Error(error.inLines, { cause: error });
+  if (error instanceof ChangeRefusal) return new Error(error.inLines, { cause: error });
   if (!(error instanceof ServicesFailed)) return error;
   const { report = [] } = error.parts;
   return new Error(new StepError({ ...error.parts, report: [heading, ...report.slice(1)] }).inLines, { cause: error });
 }
 
+/** The other stacks of a run, which may still publish ports that they no longer declare. */
+export interface PortLender {
+  /** Frees the ports of these services. */
+  take(stack: string, specs: readonly ServiceSpec[]): Promise<void>;
+  /** Undoes `take`. @param created names of the release's new services @returns lines for the error */
+  giveBack(stack: string, created: ReadonlySet<string>): Promise<string[]>;
+}
+
 /** What `apply` has begun. */
 interface Applied {
-  placed: Placed;
+  prepared: Prepared;
   /** All waves together, with what they have changed. */
   all: Wave;
   watches: Pick<ServicesToWaitFor, 'excuses' | 'setUps' | 'health'>;
   successors: SuccessorWatch;
 }
 
-export class Rollout<Result> {
+export class Rollout {
   private applied?: Applied;
   /** Absent for a service that belongs to no stack. */
   private setUps?: SetUpWatch;
@@ -88,56 +91,59 @@ export class Rollout<Result> {
   private readonly awaited = new Set<string>();
   private readonly history = new TaskHistory();
 
+  private readonly conversions: Conversions;
+
   constructor(
-    private readonly plan: ReleasePlan<Result>,
-    private readonly checked: Checked,
-    private readonly access: DataAccess,
+    private readonly release: PlannedRelease,
+    private readonly access: ReleaseAccess,
     private readonly context: StepContext,
-  ) {}
+    private readonly ports?: PortLender,
+  ) {
+    this.conversions = new Conversions(release, this.investigation);
+  }
 
   /** Changes the services wave by wave. Leaves the wait for the last wave to {@link judge}. */
   async apply(): Promise<void> {
-    const { stack, logins, forcedIn, limits, routes = this.checked.baseline.routes } = this.plan;
-    const { guard, touched } = this.checked;
-    const { environment, onManager } = this.access;
-    const limitSeconds = startSecondsOf(limits);
-    if (stack !== undefined)
-      this.setUps = await resumeSetUps(stack, this.plan, this.checked, this.access, this.context);
-    const placed = await this.plan.place(guard);
-    const { firstStarts, found } = placed;
-    const first = firstStarts ?? [];
-    const newSpecs = placed.specs.filter(({ Name }) => first.includes(Name));
-    if (guard) this.setUps?.expect(findNewDatabases(newSpecs, guard.inventory));
-    const terms = { excusable: new Set([...first, ...this.untouched]), started: new Set([...first, ...touched]) };
-    const excuses =
-      firstStarts && new CrashExcuses({ ...terms, found: found.tasks, routes, limitSeconds }, this.investigation);
-    // A service that was deployed by hand has no guard. The health check of the proxies waits by itself.
-    const givesTime = guard !== undefined && stack !== HTTPS_STACK;
-    const specs = placed.specs.map((spec) =>
-      withTimeToStart(spec, first.includes(spec.Name) || (givesTime && hasData(spec))),
+    const { release, access, context } = this;
+    const { purpose, environment, stack, limits } = release.request;
+    const { waves, forced, firstStarts = [], slowStarts, newDatabases } = release.plan;
+    const { onManager } = access;
+    if (stack !== undefined) this.setUps = await resumeSetUps(stack, release, access, context);
+    const prepared = await prepare(release, access, context);
+    this.setUps?.expect(newDatabases);
+    const all = newWave({
+      environment,
+      stack,
+      specs: prepared.specs.map((spec) => withTimeToStart(spec, slowStarts.includes(spec.Name))),
+      // In a restart, a service keeps the login that it has.
+      logins: purpose.kind === 'restart' ? {} : release.request.logins,
+      waiting: prepared.waiting,
+      limitSeconds: startSecondsOf(limits),
+      forced,
+    });
+    const successors = new SuccessorWatch(all, (name) => this.unproven.includes(name), access, context);
+    const health = new HealthWatch(
+      async (name) => !firstStarts.includes(name) && this.goesBack(name),
+      this.investigation,
     );
-    const forced = forcedIn?.(found) ?? new Map<string, number>();
-    const all = newWave({ environment, stack, logins, limitSeconds, forced, ...placed, specs });
-    const successors = new SuccessorWatch(all, (name) => this.unproven.includes(name), this.access, this.context);
-    const health = new HealthWatch(async (name) => !first.includes(name) && this.goesBack(name), this.investigation);
-    this.applied = { placed, all, watches: { excuses, health, setUps: this.setUps }, successors };
+    const watches = { excuses: this.excusesFor(prepared), health, setUps: this.setUps };
+    this.applied = { prepared, all, watches, successors };
     successors.start();
-    const { waves } = this;
     for (const names of waves) {
       await this.start(this.waveOf(names));
-      if (names !== waves.at(-1)) await this.awaitWave(names, (wait) => waitForServices(wait, onManager, this.context));
+      if (names !== waves.at(-1)) await this.awaitWave(names, (wait) => waitForServices(wait, onManager, context));
     }
   }
 
   /** @throws ServicesFailed with the errors of the tasks and their last log lines */
   async judge(): Promise<void> {
-    const { access, context } = this;
+    const { release, access, context } = this;
     const isLeftConverting = (await this.conversions.among(this.untouched)).length > 0;
-    const demands = demandsOf(this.plan, this.checked, isLeftConverting, context);
+    const demands = demandsOf(release, isLeftConverting, context);
     // An unchanged server may fail on its changed database.
-    for (const name of this.checked.baseline.working) if (this.staysUntouched(name)) this.awaited.add(name);
+    for (const name of release.baseline.working) if (this.staysUntouched(name)) this.awaited.add(name);
     await this.awaitWave(
-      this.waves.at(-1) ?? [],
+      release.plan.waves.at(-1) ?? [],
       async (wait) => (this.verdict = await judgeTasks({ ...wait, lasting: true }, demands, access, context)),
     );
     await access.onManager((manager) => assertUnchanged(manager, this.begun.all, context));
@@ -152,14 +158,14 @@ export class Rollout<Result> {
     const { outcome, busy } = this.applied ? await this.goBack(failed) : { outcome: [], busy: [] };
     outcome.push(...(await this.removeHalfSetUp()));
     // A database may run although the release has failed.
-    if (!(error instanceof NoManager)) await this.recordData();
+    if (!(error instanceof NoManager)) await this.release.guard?.record();
     const { cause, report = [`${error.parts.machine}: ${error.parts.step} failed: ${cause}`] } = error.parts;
     const parts = { ...error.parts, cause: [cause, ...outcome].join('; '), report: [...report, ...outcome] };
-    if (failed.length > 0 && failed.every(({ name }) => busy.includes(name)))
+    if (failed.length === 0) return outcome.length > 0 ? new StepError(parts) : error;
+    if (failed.every(({ name }) => busy.includes(name)))
       parts.fix = `to wait for it again: ${upCommand(this.access.environment)}`;
-    if (failed.length > 0)
-      return failed.every(({ early }) => early) ? new EarlyTasksError(parts) : new ServicesFailed({ parts }, failed);
-    return outcome.length > 0 ? new StepError(parts) : error;
+    if (failed.every(({ early }) => early)) return new EarlyTasksError(parts);
+    return new ServicesFailed({ parts }, failed);
   }
 
   /** Ends what runs beside the release, once that is judged or undone. */
@@ -167,22 +173,27 @@ export class Rollout<Result> {
     this.applied?.successors.stop();
   }
 
-  async record(): Promise<Result> {
-    const { plan, checked, context } = this;
+  /** Tidies up after a release that has passed, and records where its data is. */
+  async finish(): Promise<Passed> {
+    const { release, access, context } = this;
+    const { request, seen, guard, baseline } = release;
+    const { prepared, all, watches } = this.begun;
     const { services = [], readings = [], answeredPorts = [] } = this.verdict ?? {};
-    for (const id of this.begun.all.stoppedIds) await overwriteStoppedPreviousSpec(this.access.onManager, id, context);
+    for (const id of all.stoppedIds) await overwriteStoppedPreviousSpec(access.onManager, id, context);
     for (const { id, tasks, running } of services) if (tasks.length > running) await this.dropSurplusTasks(id);
-    await this.prune((service) => plan.isUnwanted(service) && !plan.spared?.includes(service.Spec.Name));
-    const [inventory, swarm] = await Promise.all([this.recordData(), readSwarm(this.access.onManager, context)]);
-    const beside = crashesBeside(checked.touched, checked.swarm, swarm).map(({ ID }) => ID);
-    return plan.record({
-      ...this.begun.placed,
+    await this.removeUnwanted(({ Spec }) => !request.spared?.includes(Spec.Name));
+    const [inventory, swarm] = await Promise.all([guard?.record(), readSwarm(access.onManager, context)]);
+    const beside = crashesBeside(seen.touched, seen.swarm, swarm).map(({ ID }) => ID);
+    return {
+      specs: prepared.specs,
+      pins: prepared.pins,
+      found: prepared.found,
       services,
       inventory,
-      excusedTasks: [...new Set([...(this.begun.watches.excuses?.excused ?? []), ...beside])],
-      workingUrls: urlsToRecord(plan, checked, readings, context),
-      answeredPorts: [...checked.baseline.answeredPorts, ...answeredPorts],
-    });
+      excusedTasks: [...new Set([...(watches.excuses?.excused ?? []), ...beside])],
+      workingUrls: urlsToRecord(release, readings, context),
+      answeredPorts: [...baseline.answeredPorts, ...answeredPorts],
+    };
   }
 
   private get begun(): Applied {
@@ -191,46 +202,56 @@ export class Rollout<Result> {
   }
 
   private get untouched(): string[] {
-    return this.plan.specs.map(({ Name }) => Name).filter((name) => !this.checked.touched.has(name));
+    const { request, seen } = this.release;
+    return request.specs.map(({ Name }) => Name).filter((name) => !seen.touched.has(name));
   }
 
-  private get waves(): ReleasePlan['waves'] {
-    return this.plan.waves.flatMap((wave) => this.withDatabasesFirst(wave));
+  private excusesFor({ found }: Prepared): CrashExcuses | undefined {
+    const { request, plan, seen, baseline } = this.release;
+    const { firstStarts } = plan;
+    if (!firstStarts) return undefined;
+    const terms = {
+      excusable: new Set([...firstStarts, ...this.untouched]),
+      started: new Set([...firstStarts, ...seen.touched]),
+      found: found.tasks,
+      routes: request.routes ?? baseline.routes,
+      limitSeconds: startSecondsOf(request.limits),
+    };
+    return new CrashExcuses(terms, this.investigation);
   }
 
-  private withDatabasesFirst(names: readonly string[]): (readonly string[])[] {
-    const { guard, touched } = this.checked;
-    const specs = this.begun.all.specs.filter(({ Name }) => touched.has(Name));
-    return guard ? databasesFirst(names, specs, guard.inventory) : [names];
-  }
-
-  private get conversions(): Conversions {
-    return new Conversions(this.plan, this.checked, this.investigation);
+  /** Returns those of these services that the others need as their databases. */
+  private databasesAmong(names: readonly string[]): readonly string[] {
+    const { seen, guard } = this.release;
+    if (!guard) return [];
+    const specs = this.begun.all.specs.filter(({ Name }) => seen.touched.has(Name));
+    return databasesFirst(names, specs, guard.inventory).slice(0, -1).flat();
   }
 
   private get investigation(): Investigation {
     const { environment, onManager, machineOf } = this.access;
-    return { environment, onManager, machineOf, logins: this.plan.logins, signal: this.context.signal };
+    return { environment, onManager, machineOf, logins: this.release.request.logins, signal: this.context.signal };
   }
 
   private get unproven(): string[] {
-    const crashing = crashingServices(this.begun.placed.found, Date.now()).map(({ name }) => name);
-    const released = this.plan.current?.services.map(({ Name }) => Name) ?? [];
-    return [...crashing, ...this.checked.baseline.faults.keys()].filter((name) => !released.includes(name));
+    const { request, baseline } = this.release;
+    const crashing = crashingServices(this.begun.prepared.found, Date.now()).map(({ name }) => name);
+    const released = currentRelease(request.history)?.services.map(({ Name }) => Name) ?? [];
+    return [...crashing, ...baseline.faults.keys()].filter((name) => !released.includes(name));
   }
 
   /** True if a service fails once its declared check would have stopped it. A restart has no other version to go back to. */
   private async goesBack(name: string): Promise<boolean> {
-    const { all, placed } = this.begun;
-    const [previous, next] = [serviceNamed(name, placed.found)?.Spec, all.specs.find(({ Name }) => Name === name)];
+    const { all, prepared } = this.begun;
+    const [previous, next] = [serviceNamed(name, prepared.found)?.Spec, all.specs.find(({ Name }) => Name === name)];
     if (!previous || !next || isSameVersion(previous, next)) return false;
     return (await this.conversions.among([name])).length === 0;
   }
 
   private staysUntouched(name: string): boolean {
-    const { found, waiting } = this.begun.placed;
+    const { found, waiting } = this.begun.prepared;
     const service = serviceNamed(name, found);
-    if (!service || this.checked.touched.has(name) || waiting.has(name)) return false;
+    if (!service || this.release.seen.touched.has(name) || waiting.has(name)) return false;
     return judgeService(service, found.tasks, found.nodes).converged;
   }
 
@@ -242,32 +263,34 @@ export class Rollout<Result> {
   private async start(wave: Wave): Promise<void> {
     const { context } = this;
     const { onManager } = this.access;
-    const { isUnwanted, predecessors = [] } = this.plan;
-    await this.prune((service) => isUnwanted(service) && wave.specs.some((spec) => excludes(spec, service.Spec)));
+    const { stack = '', predecessors = [] } = this.release.request;
+    await this.removeUnwanted((service) => wave.specs.some((spec) => excludes(spec, service.Spec)));
     if (predecessors.length > 0) await onManager((manager) => removePredecessors(manager, predecessors, wave, context));
-    await this.plan.takePorts?.(wave.specs);
+    await this.ports?.take(stack, wave.specs);
     await watchingJobs(wave, onManager, context, () => onManager((manager) => applyServices(manager, wave, context)));
     for (const { Name } of wave.specs) if (!wave.waiting.has(Name)) this.awaited.add(Name);
   }
 
-  private async prune(isUnwanted: (service: ApiService) => boolean): Promise<void> {
-    const { stack, removed } = this.begun.all;
-    if (stack !== undefined)
-      await this.access.onManager((manager) => pruneServices(manager, stack, isUnwanted, this.context, removed));
+  private async removeUnwanted(isDue: (service: ApiService) => boolean): Promise<void> {
+    const { stack, unwanted } = this.release.request;
+    if (stack === undefined || unwanted.length === 0) return;
+    const goes = (service: ApiService): boolean => unwanted.includes(service.Spec.Name) && isDue(service);
+    await this.access.onManager((manager) => pruneServices(manager, stack, goes, this.context, this.begun.all.removed));
   }
 
   private awaitWave(
     names: readonly string[],
     waitFor: (wait: ServicesToWaitFor) => Promise<Convergence>,
   ): Promise<void> {
-    const { plan, context, history, investigation, awaited: services } = this;
+    const { release, context, history, investigation, awaited: services } = this;
     const { onManager } = this.access;
     const { watches, successors } = this.begun;
     const wave = this.waveOf(names);
     const { stack, limitSeconds, previousVersions: touched } = wave;
-    const { tasks } = this.begun.placed.found;
+    const { tasks } = this.begun.prepared.found;
+    const during = names === release.plan.waves.at(-1) ? 'last wave' : 'early wave';
     const onRead = (state: Convergence, isFinal = false): void => {
-      for (const progress of progressOfWave(wave, successors.withCauses(state), tasks, isFinal))
+      for (const progress of progressOfWave(wave, successors.withCauses(state), tasks, isFinal ? 'ended' : during))
         context.report?.(progress);
     };
     return watchingJobs(wave, onManager, context, async () => {
@@ -277,15 +300,17 @@ export class Rollout<Result> {
       );
       onRead(convergence, true);
       const failing = convergence.services.filter(({ failed }) => failed);
-      if (convergence.failed) throw new ServicesFailed(await explainFailures(plan, failing, investigation), failing);
+      if (convergence.failed)
+        throw new ServicesFailed(await explainFailures(release.request, failing, investigation), failing);
     });
   }
 
   private async goBack(failed: readonly ServiceConvergence[]): Promise<{ outcome: string[]; busy: string[] }> {
-    const { plan, access, context } = this;
-    const { all: wave, placed } = this.begun;
-    const label = `roll back ${plan.stack ?? plan.attempted.machine}`;
-    const demands = asBefore(this.checked.baseline, plan.limits);
+    const { release, access, context } = this;
+    const { stack, attempted, limits } = release.request;
+    const { all: wave, prepared } = this.begun;
+    const label = `roll back ${stack ?? attempted.machine}`;
+    const demands = asBefore(release.baseline, limits);
     const crashed = failed.filter(({ isOverdue }) => !isOverdue).map(({ name }) => name);
     const settingUp = this.setUps?.underWay.filter((name) => !crashed.includes(name)) ?? [];
     const { converting, waiting } = await this.conversions.behind(failed, [...this.awaited]);
@@ -294,37 +319,31 @@ export class Rollout<Result> {
     const outcome = await undoDeployment(
       {
         wave,
-        found: placed.found,
+        found: prepared.found,
         downgrades: await this.conversions.findRebased(),
         failed: new Set(failed.map(({ id }) => id)),
         unproven: this.unproven,
         busy,
-        databasesAmong: (names) => this.withDatabasesFirst(names).slice(0, -1).flat(),
+        databasesAmong: (names) => this.databasesAmong(names),
         demands,
       },
       access,
       context,
     );
     outcome.push(...describeBusy({ settingUp, converting }, wave));
-    outcome.push(...((await plan.returnPorts?.(wave.created)) ?? []));
+    outcome.push(...((await this.ports?.giveBack(stack ?? '', wave.created)) ?? []));
     // The error says what has become of each service.
     context.report?.({ state: 'abandoned', label });
     return { outcome, busy };
   }
 
   private async removeHalfSetUp(): Promise<string[]> {
-    const { guard } = this.checked;
+    const { guard } = this.release;
     return this.setUps && guard ? discardHalfSetUp(this.setUps, guard.inventory, this.access, this.context) : [];
   }
 
   /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */
   private dropSurplusTasks(id: string): Promise<void> {
     return writeSpec(this.access.onManager, id, this.context, ({ Spec }) => Spec);
-  }
-
-  private async recordData(): Promise<Inventory | undefined> {
-    const inventory = await this.checked.guard?.record();
-    if (inventory) this.plan.onDataRecord?.(inventory);
-    return inventory;
   }
 }

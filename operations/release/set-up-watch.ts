@@ -3,7 +3,7 @@ import type { ApiNode, ApiTask } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { type Content, contentOf, type Disk, mayHaveFiles } from '../../core/swarm/data/places';
 import { isReady } from '../../core/swarm/nodes';
-import type { NewDatabase, SetUp } from '../../core/swarm/releases/history';
+import type { History, NewDatabase, SetUp } from '../../core/swarm/releases/history';
 import { listensForOthers } from '../../core/swarm/releases/servers';
 import { describeEarlyEnd, judgeSetUp, type SetUpState } from '../../core/swarm/releases/set-up';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
@@ -15,7 +15,7 @@ import { type DataAccess, NodeReader } from '../data/reader';
 import { tryServers } from '../services/servers';
 import { readStack } from '../services/view';
 import type { SetUps } from '../services/wait';
-import { readHistory, recordSetUps } from './history';
+import { recordSetUps } from './history';
 
 /** Pause between two checks of a running database, each of which starts processes on its node. */
 const CHECK_MS = 2000;
@@ -49,8 +49,7 @@ export class SetUpWatch implements SetUps {
   }
 
   /** Takes up the set-ups of an earlier run whose tasks still run. Nobody has seen how the others have ended. */
-  async resume(swarm: SwarmSnapshot, disks: readonly Disk[]): Promise<void> {
-    const { setUps = [] } = await this.access.onManager((manager) => readHistory(manager, this.stack, this.context));
+  async resume({ setUps = [] }: History, swarm: SwarmSnapshot, disks: readonly Disk[]): Promise<void> {
     this.recorded = canonical(setUps);
     this.ignored = new Set(swarm.tasks.filter(hasStarted).map(({ ID }) => ID));
     for (const setUp of setUps) {

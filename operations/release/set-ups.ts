@@ -12,21 +12,19 @@ import type { StepContext } from '../context';
 import { runOnFiles } from '../data/files';
 import { type DataAccess, NodeReader } from '../data/reader';
 import { readStack } from '../services/view';
-import type { ReleasePlan } from './plan';
-import type { Checked } from './refusals';
+import type { PlannedRelease } from './observe';
 import { removeService } from './services';
 import { type CutShort, SetUpWatch } from './set-up-watch';
 
 /** Takes up the set-ups of an earlier run, and waits for those whose tasks the release would replace. */
 export async function resumeSetUps(
   stack: string,
-  { specs, limits }: ReleasePlan,
-  { swarm, touched, guard }: Checked,
+  { request: { specs, limits }, seen: { swarm, touched, history }, guard }: PlannedRelease,
   access: DataAccess,
   context: StepContext,
 ): Promise<SetUpWatch> {
   const watch = new SetUpWatch(stack, access, context);
-  await watch.resume(swarm, [...(guard?.inventory.disks.values() ?? [])]);
+  await watch.resume(history, swarm, [...(guard?.inventory.disks.values() ?? [])]);
   for (const name of watch.underWay.filter((one) => touched.has(one) && specs.some(({ Name }) => Name === one))) {
     const fix = `run this again to wait longer; to give the set-up up, on a manager: docker service rm ${name}`;
     const wait = { machine: `stack ${stack}`, step: `the set-up of ${name}`, fix, intervalMs: 2000 };

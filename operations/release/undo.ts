@@ -69,7 +69,10 @@ export async function undoDeployment(
     );
     const removed = [...wave.removed.values()];
     const plan = planUndo({ ...wave, updated, removed, failed, downgrades, unproven, busy }, { ...now, services });
-    const scheduled = plan.reverted.flatMap(({ ID, Spec }) => (isScheduled(Spec) ? (updated.get(ID) ?? []) : []));
+    const scheduled = plan.reverted
+      .filter(({ Spec }) => isScheduled(Spec))
+      .map(({ ID }) => updated.get(ID))
+      .filter((previous) => previous !== undefined);
     const slow = slowToRevert(plan, services);
     const before = new Set(tasks.map(({ ID }) => ID));
     // Only wait for services that ran before the deployment: the rollback won't repair the others.

@@ -1,21 +1,23 @@
 /** Finds the published ports that have never answered, for the record of a release. */
 import { withFix } from '../../core/errors';
 import { describePorts } from '../../core/hosts/published-ports';
+import { currentRelease } from '../../core/swarm/releases/history';
 import { isAmong, neverAnswered, portId, tcpPortsOf } from '../../core/swarm/releases/unused-ports';
 import type { StepContext } from '../context';
 import type { DataAccess } from '../data/reader';
 import { serversOf, tryServers } from '../services/servers';
 import { readStack } from '../services/view';
 import { answeredPortsOf } from './judge';
-import type { Passed, ReleasePlan } from './plan';
+import type { Passed, ReleaseRequest } from './request';
 
 /** Warns of the optional ports that the last release hasn't recorded as unused. @returns ids */
 export async function findUnusedPorts(
-  { stack, current, optionalPorts = [] }: Pick<ReleasePlan, 'stack' | 'current' | 'optionalPorts'>,
+  { stack, history, optionalPorts = [] }: ReleaseRequest,
   { specs, answeredPorts }: Passed,
   { onManager, machineOf }: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
+  const current = currentRelease(history);
   const candidates = neverAnswered(tcpPortsOf(specs), current).filter((port) => !isAmong(port, answeredPorts));
   if (candidates.length === 0) return [];
   // The judge hasn't waited for these ports, and may have looked only in the first second of their tasks.

@@ -1,19 +1,9 @@
 /** Reads the services of a stack, with the names of their networks. */
 import type { EngineApi } from '../../core/docker/engine-api';
-import type { ApiNetwork, ApiService, ServiceSpec } from '../../core/docker/types';
+import type { ApiNetwork, ApiService } from '../../core/docker/types';
 import type { RunOnManager } from '../access/access';
 import { readSwarm, stackFilter, type StackView, viewStack, withHostNetworks } from '../access/services';
 import type { StepContext } from '../context';
-
-const FOREIGN = 'service ';
-
-/**
- * Returns the name of a service in the compose file. A service that was labelled by hand may have a name outside of the
- * stack.
- */
-export function nameInStack(stack: string, { Name }: Pick<ServiceSpec, 'Name'>): string {
-  return Name.startsWith(`${stack}_`) ? Name.slice(stack.length + 1) : `${FOREIGN}${Name}`;
-}
 
 /** Names a stack in an error. @param stack undefined for a service that belongs to none */
 export function subjectName(stack: string | undefined): string {
@@ -29,11 +19,6 @@ export function readStack(
   return stack === undefined
     ? readSwarm(onManager, context)
     : onManager(({ api }) => viewStack(api, stack, context.signal));
-}
-
-/** Returns true for the key of a service that has the label of the stack but not its name. */
-export function isForeignKey(name: string): boolean {
-  return name.startsWith(FOREIGN);
 }
 
 /** The services of the stack, all networks, and network names by id, as services refer to networks by id. */

@@ -1,6 +1,7 @@
 /** Drains a node before a change and restores its availability afterwards. */
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
+import { servicesNeedingPins } from '../../core/swarm/data/volumes/hold';
 import { AVAILABILITY_LABEL, userLabels, contentLabels } from '../../core/swarm/membership/labels';
 import { managersOf } from '../../core/swarm/membership/plan';
 import { afterStep } from '../../core/swarm/membership/quorum';
@@ -16,7 +17,7 @@ import { type Limits } from '../access/limits';
 import { changeNode, waitReady } from '../access/nodes';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
-import { pinForDrain, removeTemporaryPins, withDataOn, servicesNeedingPins } from '../data/temporary-pins';
+import { pinForDrain, removeTemporaryPins, withDataOn } from '../data/temporary-pins';
 import { drainWithoutOverlap } from '../services/stop-for-update';
 import { waitForReplicas } from '../services/wait';
 import { servicesToAwait } from './split-encryption';

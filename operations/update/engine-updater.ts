@@ -2,6 +2,7 @@
 import { commandLine } from '../../core/command-line';
 import type { ApiInfo, ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
+import type { AttemptedChange } from '../../core/swarm/data/refusals';
 import type { MachineEndpoint, ManagerEndpoint } from '../../core/swarm/endpoints';
 import { nodesToPromote } from '../../core/swarm/membership/plan';
 import type { UpdateRank } from '../../core/swarm/membership/rolling-update';
@@ -12,10 +13,10 @@ import { waitReady, changeManagersAlone } from '../access/nodes';
 import { setRole } from '../access/roles';
 import { readUnlockKey, unlockIfLocked } from '../access/unlock';
 import type { StepContext } from '../context';
-import { guardNode, type AttemptedChange } from '../data/guard';
+import { guardNode } from '../data/guard';
 import type { DataAccess } from '../data/reader';
 import { isServerError, NoManager } from '../no-manager';
-import type { ReleaseAccess } from '../release';
+import type { ReleaseAccess } from '../release/request';
 import { restartServices } from '../release/restart';
 import { drain, restoreAvailability, isDrainedByProvider, fullyReplicatedServices } from './drain';
 import { prepareDrain, restockNodes } from './relocation';
@@ -186,6 +187,7 @@ export class EngineUpdater {
       machineOf: async (node) =>
         node.ID === nodeId ? this.access.connect(change.machine, context) : change.machineOf?.(node),
       withLock: (what, work) => this.access.lock.during(what, context, work),
+      mutexes: this.access.mutexes,
     };
   }
 

@@ -1,8 +1,11 @@
 /** Gives the images and the judge of a release to tasks that start again without one: in a drain, a move or a restore. */
 import { type ServiceSpec } from '../../core/docker/types';
-import { StepError } from '../../core/errors';
+import { ChangeRefusal, StepError } from '../../core/errors';
+import type { AttemptedChange } from '../../core/swarm/data/refusals';
 import { lastTasksAmong, servicesToJudge, startsOfDrain, waitsForRoom } from '../../core/swarm/membership/drain';
-import { type Obstacle, type Start } from '../../core/swarm/releases/starts';
+import type { ImageNeeds } from '../../core/swarm/releases/images';
+import { refusalOfObstacles } from '../../core/swarm/releases/locate';
+import { type Obstacle, obstaclesOf, type Start } from '../../core/swarm/releases/starts';
 import { isJob } from '../../core/swarm/services/mode';
 import { type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isEnded } from '../../core/swarm/services/tasks';
@@ -12,12 +15,11 @@ import { waitEmpty } from '../access/nodes';
 import { type Logins, loginsFor } from '../access/registry-logins';
 import { readSwarm } from '../access/services';
 import { type StepContext } from '../context';
-import { type AttemptedChange } from '../data/guard';
 import { type DataAccess } from '../data/reader';
-import { type ImageNeeds, provideImages } from '../images/provide';
 import { explainFailures } from '../release/failures';
+import { provideImages } from '../release/images';
 import { asBefore, type Baseline, judgeTasks, readBaseline } from '../release/judge';
-import { findObstacles, refuseObstacles } from '../release/refusals';
+import { readMissingPaths } from '../release/observe';
 
 /** Swarm keeps each service's login to itself, so its tasks may pull an image that we are denied. */
 const NEEDS_LOGIN = /denied|unauthorized|authentication required|no basic auth|forbidden/i;
@@ -44,22 +46,20 @@ export class Relocation {
     private readonly logins: Logins,
   ) {}
 
-  /** Changes no service. @throws ReleaseRefusal if a task would stop whose successor can't start */
+  /** Changes no service. @throws ChangeRefusal if a task would stop whose successor can't start */
   static async prepare(plan: RelocationPlan, access: DataAccess, context: StepContext): Promise<Relocation> {
     const { swarm, starts, essential, names, work, registries = {} } = plan;
     const nodeAccess = { machineOf: access.machineOf, signal: context.signal };
     const refuse = (obstacles: readonly Obstacle[]): void => {
       const stopping = starts.filter(({ stopsOn }) => stopsOn.length > 0).map(({ spec }) => spec.Name);
       const certain = obstacles.filter(({ image, cause }) => !(image?.includes('@') && NEEDS_LOGIN.test(cause)));
-      refuseObstacles(
-        certain.filter(({ service }) => stopping.includes(service)),
-        { attempted: { ...work, command: '' }, stack: undefined },
-      );
+      const blocking = certain.filter(({ service }) => stopping.includes(service));
+      if (blocking.length > 0) throw new ChangeRefusal(refusalOfObstacles(blocking, { attempted: work }));
     };
-    refuse(await findObstacles(essential, swarm, [], nodeAccess));
+    refuse(obstaclesOf(essential, swarm, [], await readMissingPaths(essential, nodeAccess)));
     const logins =
       starts.length > 0 ? await access.onManager((manager) => loginsFor(manager, registries, context)) : {};
-    refuse(await provideImages({ ...plan, logins }, access, context));
+    refuse(await provideImages(plan, { logins }, access, context));
     return new Relocation(await readBaseline(names, swarm, nodeAccess), logins);
   }
 
@@ -104,7 +104,7 @@ interface Drain {
 /**
  * Brings the images to where the tasks of a node will go. The node may also have the last copy of any other built image.
  * @returns the judge, to be called after the drain
- * @throws ReleaseRefusal
+ * @throws ChangeRefusal
  */
 export async function prepareDrain(
   drain: Drain,
@@ -147,7 +147,7 @@ const STACK_LIMIT = /(start|answer)TimeoutSeconds/g;
 /** Copies the built images back that nodes have lost, as by a prune while they were drained. Refuses nothing. */
 export async function restockNodes(access: DataAccess, context: StepContext): Promise<void> {
   const swarm = await readSwarm(access.onManager, context);
-  await provideImages({ starts: [], spare: lastingSpecs(swarm), swarm, logins: {} }, access, context);
+  await provideImages({ starts: [], spare: lastingSpecs(swarm), swarm }, { logins: {} }, access, context);
 }
 
 /** A job without a schedule only runs in a release. */

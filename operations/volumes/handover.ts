@@ -5,6 +5,7 @@
 import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { markerOf } from '../../core/swarm/data/places';
 import type { Handover } from '../../core/swarm/data/volumes/handover';
+import { pinLabelsOf, servicesNeedingPins } from '../../core/swarm/data/volumes/hold';
 import { nodesWithDataOf } from '../../core/swarm/data/volumes/location';
 import {
   liveLabel,
@@ -28,19 +29,13 @@ import { guardServices } from '../data/guard';
 import { labelNodes } from '../data/labels';
 import { NodeReader } from '../data/reader';
 import { readRecords, recordData } from '../data/record';
-import {
-  pinTemporarily,
-  pinLabelsOf,
-  removeTemporaryPins,
-  type Selection,
-  servicesNeedingPins,
-} from '../data/temporary-pins';
+import { pinTemporarily, removeTemporaryPins, type Selection } from '../data/temporary-pins';
 import { changeUnfinishedDeployment } from '../release/unfinished';
 import { NOWHERE, stopped, stopServices } from '../services/stop';
 import { Relocation } from '../update/relocation';
 import type { VolumeSwarm } from './swarm';
 
-/** Brings the images to the nodes on which the services will start. @throws ReleaseRefusal if a running one couldn't */
+/** Brings the images to the nodes on which the services will start. @throws ChangeRefusal if a running one couldn't */
 export function prepareUsers(swarm: VolumeSwarm, handover: Handover, snapshot: SwarmSnapshot): Promise<Relocation> {
   const starts = handover.stopping.flatMap((service): Start[] => {
     const spec = started(service.Spec);

@@ -165,7 +165,8 @@ function lastBackupOf(copy: Unsaved, all: readonly Unsaved[], snapshots: readonl
   // The backups of the live copy don't have the data of an old one.
   const live = state === 'old copy' ? [] : liveBackupsOf(snapshots, volume);
   const restored = backupFor(node, live);
-  const last = services.length > 0 ? (restored ?? own) : (own ?? restored);
+  const preferred = services.length > 0 ? [restored, own] : [own, restored];
+  const last = preferred.find((backup) => backup !== undefined);
   if (last)
     return { lastBackup: formatTime(last.time), ...(last.machine !== node && { lastBackupFrom: last.machine }) };
   // Of several copies that were backed up, one that is no longer in use on its node may have moved here.

@@ -5,8 +5,7 @@ import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { addressOf, isAt } from '../../core/swarm/nodes';
 import { type Access, type ConnectedMachine, type SwarmTarget } from '../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
-import { type DataAccess } from '../../operations/data/reader';
-import { type WithLock } from '../../operations/lock';
+import type { ReleaseAccess } from '../../operations/release/request';
 import { type OperationContext } from '../protocol/resource';
 import { type RunParts } from './run';
 
@@ -24,7 +23,7 @@ export function dataAccess(
   { access, checked, environment }: RunParts<'access' | 'checked' | 'environment'>,
   swarm: SwarmTarget,
   context: OperationContext,
-): DataAccess & { withLock: WithLock } {
+): ReleaseAccess {
   const endpointOf = (node: ApiNode): MachineEndpoint | undefined =>
     checked.nodesSoFar.get(addressOf(node)) ??
     environment.declaration?.machines.find(({ name }) => name === environment.machineAt(addressOf(node))) ??
@@ -36,6 +35,7 @@ export function dataAccess(
       const machine = await connect(access, endpointOf(node), context);
       return machine && { ...machine, limits: swarm.limits };
     },
+    mutexes: access.mutexes,
     withLock: (what, work) => access.lock.during(what, context, work),
   };
 }

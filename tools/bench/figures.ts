@@ -183,6 +183,8 @@ export interface ReleaseSeconds {
 export interface ApplicationFigures extends Record<Way, ReleaseSeconds[]> {
   /** Runs of `up` without changes. */
   unchanged: number[];
+  /** Runs of plain `pulumi up --skip-preview` without changes. */
+  plainUnchanged: number[];
 }
 
 export interface ReleaseFigures extends Record<ReleaseCase, ApplicationFigures> {

@@ -81,7 +81,7 @@ class ReleaseProject {
     const nodes = machines.map(({ name, address, forward, hostKey }, index) => {
       return { name, role: index === 0 ? 'manager' : 'worker', address, host: forward, hostKey };
     });
-    this.set(['ssh'], { client: 'openssh', user: 'root', privateKeyFile: labKeyFile });
+    this.set(['ssh'], { user: 'root', privateKeyFile: labKeyFile });
     this.set(['nodes'], nodes);
     const allow = PUBLISHED.map((port) => ({ port }));
     this.set(['hosts', 'firewall', 'allow'], allow);
@@ -90,13 +90,15 @@ class ReleaseProject {
 
   async measure(application: Application, rounds: number): Promise<ApplicationFigures> {
     const { say } = this.context;
-    const figures: ApplicationFigures = { script: [], pulumi: [], unchanged: [] };
+    const figures: ApplicationFigures = { script: [], pulumi: [], unchanged: [], plainUnchanged: [] };
     for (const way of orderOf(rounds)) {
       const seconds = await this.release(application, way);
       figures[way].push(seconds);
       const steps = Object.entries({ ...seconds }).map(([step, value]) => `${step} ${value.toFixed(1)} s`);
       say(`${application}, ${way}: ${steps.join(', ')}`);
-      if (way === 'pulumi') figures.unchanged.push(await this.command(['up', ENVIRONMENT]));
+      if (way !== 'pulumi') continue;
+      figures.unchanged.push(await this.command(['up', ENVIRONMENT]));
+      figures.plainUnchanged.push(await this.plainUp());
     }
     return figures;
   }
@@ -160,6 +162,15 @@ class ReleaseProject {
     const env = { PULUMI_BACKEND_URL: undefined, PULUMI_CONFIG_PASSPHRASE_FILE: undefined };
     const options = { title: `pulumi-swarm ${words[0]}`, cwd, env, limitSeconds: LIMIT_SECONDS, signal, onLine };
     return run('node_modules/.bin/pulumi-swarm', words, { ...options, endWith: 'SIGINT', graceSeconds: 20 });
+  }
+
+  /** Leaves out the time for the settings, which a user's shell has already. */
+  private async plainUp(): Promise<number> {
+    const { project: cwd, signal } = this.context;
+    const lines: string[] = [];
+    await this.command(['env'], (line) => lines.push(line));
+    const script = `${lines.join('\n')}\nexec pulumi up --stack ${ENVIRONMENT} --yes --skip-preview`;
+    return run('sh', ['-c', script], { title: 'pulumi up', cwd, limitSeconds: LIMIT_SECONDS, signal });
   }
 
   private async byHand(which: string, application: Application, onLine?: RunOptions['onLine']): Promise<number> {

@@ -4,9 +4,9 @@ import { outputsIn, resourcesIn } from '../../../core/state/exported';
 import { currentRelease } from '../../../core/swarm/releases/history';
 import { declaredServices } from '../../../operations/health/declared';
 import { serviceOf } from '../../../operations/health/network/routes';
-import { tasksCell } from '../../../operations/health/workloads/service-findings';
 import type { Scope, Settled } from '../../../operations/health/settle';
 import type { Health } from '../../../operations/health/verdict';
+import { tasksCell } from '../../../operations/health/workloads/service-findings';
 import { type RunningEnvironment, withEnvironment } from '../../open';
 import type { Screen } from '../../screen/screen';
 import { stacksAmong, ofOneSwarm, type StoredNode } from '../../stored';
@@ -14,6 +14,7 @@ import type { Target } from '../../target';
 import { print } from '../../terminal/print';
 import { reportVerdict, settle } from '../../verdict';
 import { exportForVerdict } from '../../verdict-state';
+import type { HeadStart } from '../head-start';
 import { changedStacks, printChangedTables, siteUrls } from './changed-tables';
 import { withoutAliases, withoutSites, askEndpoints, askManagers, type Outputs, urlsToOpen } from './endpoints';
 import { checkSites, type CheckedSites, summarizeHttps } from './https-summary';
@@ -37,6 +38,8 @@ interface SummaryOptions {
   allNodes?: boolean;
   /** Names of the stacks whose services are shown and have to run. Default: all. */
   only?: readonly string[];
+  /** Default: no machine has been asked yet. */
+  headStart?: HeadStart;
   /** Work before the verdict, which shares its connections. Default: none. */
   repair?: (running: RunningEnvironment) => Promise<void>;
   /** A further check before the verdict, which returns the first lines of the result. Default: none. */
@@ -51,9 +54,10 @@ export async function showSummary(
   options: SummaryOptions = {},
 ): Promise<void> {
   try {
-    const exported = exportForVerdict(target);
+    const { access, decrypted } = (await options.headStart?.result()) ?? {};
+    const exported = exportForVerdict(target, { decrypted });
     const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
-    await withEnvironment(target, { resources }, (running) =>
+    await withEnvironment(target, { resources, access }, (running) =>
       summarize(running, screen, withoutSites({ nodes: [], endpoints: {}, ...outputsIn(exported) }), run, options),
     );
   } finally {
@@ -88,7 +92,12 @@ async function summarize(
     hasService: (_, stack) => only?.includes(stack) ?? true,
     ...(!only && { nodes: allNodes ? 'ready' : 'members' }),
   };
-  const waiting = { isBeingIssued: sites?.isBeingIssued, finished: run.options, status: screen.showWait };
+  const waiting = {
+    isBeingIssued: sites?.isBeingIssued,
+    ask: options.headStart?.askMachines,
+    finished: run.options,
+    status: screen.showWait,
+  };
   const settled = await screen
     .during('checking the services', () => settle(running, scope, waiting))
     .catch(async (error: unknown) => {

@@ -37,6 +37,15 @@ export function decryptedState(target: NamedEnvironment): ExportedState {
   }
 }
 
+/** Returns the state with its secrets, without blocking this process. @throws Error if Pulumi fails */
+export async function decryptInBackground(
+  { project, environment }: NamedEnvironment,
+  signal: AbortSignal,
+): Promise<ExportedState> {
+  const text = await project.pulumiInBackground(exportArguments(environment, { withSecrets: true }), signal);
+  return JSON.parse(text) as ExportedState;
+}
+
 /** Returns the current resources with their secrets. */
 export function allResourcesOf(target: NamedEnvironment): StoredResource[] {
   return resourcesIn(decryptedState(target));

@@ -123,13 +123,12 @@ function leftBy(
   const isAbandoned = known.some((path) => isWithin(path, entry.path) && !wanted.includes(path));
   // If the old image has named no folder, any volume may hold the database that the new image looks for.
   const mayBeDatabase = before?.image !== undefined && known.length === 0 && !isScratch(entry.path);
-  const successors = wanted.filter((path) =>
-    mayBeDatabase
-      ? isDatabaseAt(next, path) && placeAt(next, path) !== undefined
-      : entry.isOfImage && isAbandoned && !known.includes(path),
-  );
-  if (successors.length > 0)
-    return successors.some(leadsToData) ? undefined : { entry, nodes, reason: 'image', path: successors[0] };
+  const successors = wanted.filter((path) => {
+    if (mayBeDatabase) return isDatabaseAt(next, path) && placeAt(next, path) !== undefined;
+    return entry.isOfImage && isAbandoned && !known.includes(path);
+  });
+  if (successors.some(leadsToData)) return undefined;
+  if (successors.length > 0) return { entry, nodes, reason: 'image', path: successors[0] };
   if (leadsToData(entry.path)) return undefined;
 
   const loss: LeftData = { entry, nodes, reason: 'mount', place: placeAt(next, entry.path) };

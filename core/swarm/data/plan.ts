@@ -2,6 +2,7 @@
 import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import { matchesConstraints } from '../services/constraints';
 import { serviceNamed } from '../snapshot';
+import { allowsEmptyVolumes } from './agreement';
 import { type Carry, planCarries } from './carry';
 import { keepImageVolumes } from './image-volumes';
 import { homesOf, type Inventory, mountedData, nodesThatMayHave, unnamedData, workloadOf } from './inventory';
@@ -63,8 +64,14 @@ export function planData({ specs, touched, nodeId }: StackChange, inventory: Inv
   return { specs: next, ending, losses: oncePerSource(losses.filter((loss) => !isElsewhere(loss))) };
 }
 
+/** Names the starting services that stay with their data during a release, even without a policy. */
+export function heldWithData(starting: readonly ServiceSpec[], inventory: Inventory, environment: string): string[] {
+  if (allowsEmptyVolumes(environment)) return [];
+  return starting.filter((spec) => mayLeaveItsData(spec, inventory)).map(({ Name }) => Name);
+}
+
 /** True if a service has its files on one node, and swarm could start its only task on another. */
-export function mayLeaveItsData(spec: ServiceSpec, inventory: Inventory): boolean {
+function mayLeaveItsData(spec: ServiceSpec, inventory: Inventory): boolean {
   const { nodes, disks, record } = inventory;
   const running = serviceNamed(spec.Name, inventory);
   const volumes = mountedData({ spec }, record.policies).filter(({ kind }) => kind === 'volume');

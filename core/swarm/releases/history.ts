@@ -12,6 +12,7 @@ import type { Place } from '../data/places';
 import { withoutMarks } from '../data/volumes/marks';
 import { type RecordConfig, unpack } from '../record-configs';
 import { runningOnce } from '../services/jobs';
+import { stackOf } from '../specs';
 import { type Fingerprint, fingerprintService, isSame } from './fingerprint';
 
 /** The running release, and five to return to. */
@@ -151,6 +152,11 @@ export function isOfHistory({ Spec: { Labels = {} } }: Pick<ApiSwarmFile, 'Spec'
 export function historiesAmong(configs: readonly ApiSwarmFile[]): Map<string, History> {
   const byStack = grouped(configs.filter(isOfHistory), ({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? '');
   return new Map([...byStack].map(([stack, own]) => [stack, historyOf(own)]));
+}
+
+/** @param configs those of the whole swarm */
+export function historyOfStack(stack: string, configs: readonly ApiSwarmFile[]): History {
+  return historyOf(configs.filter((config) => isOfHistory(config) && stackOf(config.Spec) === stack));
 }
 
 /** @param configs those of one stack */

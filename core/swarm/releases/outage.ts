@@ -1,13 +1,17 @@
 /** Decides which services can be deployed while nodes are down, or lack an image that they have missed. */
 import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
+import type { FailureParts } from '../../errors';
+import { lostVolumeFix } from '../data/volumes/advice';
 import { hasPlatform } from '../data/volumes/choose-nodes';
-import { ownConstraints, pinConstraints, withoutMarks } from '../data/volumes/marks';
-import { lacksImageOf } from '../missing-images';
+import { dataVolumes, nodesText } from '../data/volumes/location';
+import { ownConstraints, pinConstraints, pinOf, withoutMarks } from '../data/volumes/marks';
+import { lacksImageOf, shortImage } from '../missing-images';
 import { isReady, isStaleJoin, takesTasks } from '../nodes';
 import { matchesConstraints } from '../services/constraints';
 import { isAnyJob, isGlobal } from '../services/mode';
 import { imageOf } from '../specs';
 import { changeOf } from './change';
+import type { WantedRelease } from './wanted';
 
 /** A service that can't run in full without some nodes. */
 export interface Shortage {
@@ -27,11 +31,6 @@ interface RunningStack {
   nodes: readonly ApiNode[];
   /** The name of each network by its id. */
   networkNames: Readonly<Record<string, string>>;
-}
-
-/** True if a node is down, or lacks the image of one of the services. */
-export function isOutage(specs: readonly ServiceSpec[], nodes: readonly ApiNode[]): boolean {
-  return nodes.some((node) => !isReady(node) || specs.some((spec) => lacksImageOf(node, spec)));
 }
 
 /** True if a service stays below its replicas until a node that is Down comes back. */
@@ -69,6 +68,36 @@ function shortageOf(spec: ServiceSpec, { services, nodes, networkNames }: Runnin
   const unmarked = running && { ...running, Spec: withoutMarks(running.Spec) };
   const isRefused = changeOf(unmarked, withoutMarks(spec), networkNames) !== 'keep';
   return { spec, reason: 'room', nodes: absent, room, isRefused };
+}
+
+/** @param all the services of the stack */
+export function refusalOfShortages(
+  shortages: readonly Shortage[],
+  all: readonly ServiceSpec[],
+  { stack = '', environment }: Pick<WantedRelease, 'stack' | 'environment'>,
+): FailureParts {
+  return {
+    machine: `stack ${stack}`,
+    step: 'deploying it (nothing was released)',
+    cause: shortages.map((shortage) => `${shortage.spec.Name} ${describeShortage(shortage)}`).join('\n'),
+    fix: [...new Set(shortages.map((shortage) => fixFor(shortage, all, environment)))].join('\n'),
+  };
+}
+
+export function describeShortage({ spec, reason, nodes, room }: Shortage): string {
+  const needed = `needs ${nodesText(nodes)}, which ${nodes.some(isReady) ? 'can’t be reached' : 'is down'}`;
+  return reason === 'image'
+    ? `${needed} and can’t get the image ${shortImage(imageOf(spec))}`
+    : `${needed}: the other nodes have room for ${room} of its replicas`;
+}
+
+function fixFor({ spec, reason, nodes, room }: Shortage, all: readonly ServiceSpec[], environment: string): string {
+  const again = `bring ${nodesText(nodes)} back, and run it again`;
+  if (reason === 'room') return `${again}; or set the replicas of ${spec.Name} to ${room} for now`;
+  const [volume] = pinOf(spec) ? dataVolumes(spec, all) : [];
+  return volume === undefined
+    ? `${again}; or change the constraints of ${spec.Name}, so that it doesn’t need that node`
+    : `${again}; or first ${lostVolumeFix(environment, volume)}`;
 }
 
 /** Returns the nodes that a service may run on, whatever their state. */

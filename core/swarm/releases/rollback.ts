@@ -23,6 +23,7 @@ import { hasData, imageOf } from '../specs';
 import { changeOf } from './change';
 import { isDetached } from './detach';
 import { changesImageOnData, keepsImageNotice } from './downgrades';
+import { withFileIds, idOf } from './file-ids';
 import { fingerprintService } from './fingerprint';
 import { currentRelease, filesOf, type History, type Release } from './history';
 import { urlOf } from './servers';
@@ -112,10 +113,15 @@ export function planRollback(
     const now = running.get(spec.Name)?.Spec;
     // The engines' defaults may have changed since the release.
     const limited = now && !hasOwnLogging(now) ? withLogLimitOf(now, spec) : spec;
+    // An external config or secret may have been created again under the same name.
     const linked = withPorts(withFileIds(withoutMarks(limited), stack), (port) => isOpen(spec, port));
-    const placed = now && dataVolumes(now, all).length > 0 ? placedLike(now, linked) : linked;
-    const kept = withKeptMounts(now ? inOrderOf(now, placed) : placed, now ? lastingMounts(now) : keptMounts(spec));
-    return withDisposable(now ? kept : withNodeStorage(kept, nodeStorageOf(spec)), disposableOf(now ?? spec));
+    if (!now)
+      return withDisposable(
+        withNodeStorage(withKeptMounts(linked, keptMounts(spec)), nodeStorageOf(spec)),
+        disposableOf(spec),
+      );
+    const placed = dataVolumes(now, all).length > 0 ? placedLike(now, linked) : linked;
+    return withDisposable(withKeptMounts(inOrderOf(now, placed), lastingMounts(now)), disposableOf(now));
   });
   const specs = wanted.filter(
     (spec) => !staying.includes(spec.Name) && changeOf(running.get(spec.Name), spec, networkNames) !== 'keep',
@@ -262,25 +268,6 @@ function exposedPorts(
 
 function withPorts(spec: ServiceSpec, isKept: (port: ApiPort) => boolean): ServiceSpec {
   return { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports: spec.EndpointSpec?.Ports?.filter(isKept) } };
-}
-
-/** Looks up the ids of configs and secrets again, as an external one may have been recreated under the same name. */
-function withFileIds(spec: ServiceSpec, { configs, secrets }: RunningStack): ServiceSpec {
-  const { ContainerSpec: container } = spec.TaskTemplate;
-  if (!container) return spec;
-  const Configs = container.Configs?.map((one) => ({
-    ...one,
-    ConfigID: idOf(configs, one.ConfigName) ?? one.ConfigID,
-  }));
-  const Secrets = container.Secrets?.map((one) => ({
-    ...one,
-    SecretID: idOf(secrets, one.SecretName) ?? one.SecretID,
-  }));
-  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...container, Configs, Secrets } } };
-}
-
-function idOf(files: readonly ApiSwarmFile[], name: string): string | undefined {
-  return files.find(({ Spec }) => Spec.Name === name)?.ID;
 }
 
 function describeChange(

@@ -54,6 +54,25 @@ export function nodesRunning({ ID }: ApiService, { tasks, nodes }: SwarmSnapshot
   return nodes.filter((node) => isReady(node) && running.some(({ NodeID }) => NodeID === node.ID));
 }
 
+/**
+ * Finds the reservations that no node can meet, and the paths that nodes lack.
+ * @param leaving names of the services that the release removes
+ * @param missing the paths that each node is known to lack, by its id
+ */
+export function obstaclesOf(
+  starts: readonly Start[],
+  swarm: SwarmSnapshot,
+  leaving: readonly string[],
+  missing: ReadonlyMap<string, readonly string[]>,
+): Obstacle[] {
+  const specs = starts.map(({ spec }) => spec);
+  const lacks = ({ ID }: ApiNode, path: string): boolean => missing.get(ID)?.includes(path) === true;
+  return [
+    ...unmetReservations(starts, swarm, leaving),
+    ...starts.flatMap((start) => missingPaths(start, requiredPaths(start.spec, specs), lacks)),
+  ];
+}
+
 const RESOURCES = [
   { key: 'MemoryBytes', text: (bytes: number): string => `${Math.round(bytes / 2 ** 20)}M of memory` },
   { key: 'NanoCPUs', text: (nano: number): string => `${nano / 1e9} CPUs` },
@@ -96,13 +115,8 @@ export function unmetReservations(
           return { node, free: Math.max(free, 0) };
         });
       const places = rooms.map(({ free }) => Math.floor(free / size));
-      if (isGlobal(spec.Mode) ? !places.includes(0) : places.reduce((sum, one) => sum + one) >= replicasOf(spec))
-        return [];
-      const each = isGlobal(spec.Mode)
-        ? ' on each node'
-        : replicasOf(spec) > 1
-          ? ` for each of ${replicasOf(spec)} replicas`
-          : '';
+      if (hasRoom(spec, places)) return [];
+      const each = describeReplicas(spec);
       const left = listFirst(
         rooms.map(({ node, free }) => `${text(free)} on ${nameOf(node)}`),
         MOST_NAMED,
@@ -119,6 +133,17 @@ export function unmetReservations(
 }
 
 const MOST_NAMED = 5;
+
+/** @param places number of tasks for which each node has room */
+function hasRoom(spec: ServiceSpec, places: readonly number[]): boolean {
+  if (isGlobal(spec.Mode)) return !places.includes(0);
+  return places.reduce((sum, one) => sum + one) >= replicasOf(spec);
+}
+
+function describeReplicas(spec: ServiceSpec): string {
+  if (isGlobal(spec.Mode)) return ' on each node';
+  return replicasOf(spec) > 1 ? ` for each of ${replicasOf(spec)} replicas` : '';
+}
 
 /**
  * Lists the paths that a node must have for a task.
@@ -145,7 +170,7 @@ function pathsOf(mounts: readonly ApiMount[]): string[] {
  * If only some nodes lack a path, swarm tries another node. That is too late for a service that has stopped by then.
  * @param lacks false if it is unknown
  */
-export function missingPaths(
+function missingPaths(
   { spec, nodes, stopsOn }: Start,
   paths: readonly string[],
   lacks: (node: ApiNode, path: string) => boolean,

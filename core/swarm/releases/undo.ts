@@ -76,9 +76,8 @@ export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): Un
     const previous = updated.get(service.ID);
     if (!previous || created.has(service.Spec.Name) || isJob(service.Spec.Mode)) return false;
     if (service.UpdateStatus?.State.startsWith('rollback') || paused.includes(service)) return false;
-    return failed.has(service.ID)
-      ? !wantsToStay(service) && !hasNoWayBack(service)
-      : !isSameVersion(previous, service.Spec);
+    if (failed.has(service.ID)) return !wantsToStay(service) && !hasNoWayBack(service);
+    return !isSameVersion(previous, service.Spec);
   });
   const upgraded = changed.filter(({ ID, Spec }) => downgrades.includes(Spec.Name) && !failed.has(ID));
   const reverted = changed.filter((service) => !upgraded.includes(service) && !busy.includes(service.Spec.Name));

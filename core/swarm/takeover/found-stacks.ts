@@ -45,9 +45,10 @@ export function findStacks(swarm: RunningSwarm, settings: ClusterSettings): Foun
       const specs = services.map(({ Spec }) => withoutKeepalive(withoutSchedule(withoutMarks(Spec))));
       const stack = { name, overrides: schedulesOf(name, services), ...composeFromSwarm(name, specs, objects) };
       const states = judgeConvergence(services, swarm.tasks, swarm.nodes).services;
-      const stopped = states.filter(
-        ({ ended, converged, failed, suspect }) => ended || (!converged && failed && hasContainer(suspect)),
-      );
+      const stopped = states.filter(({ ended, converged, failed, suspect }) => {
+        const keepsCrashing = !converged && failed && hasContainer(suspect);
+        return ended || keepsCrashing;
+      });
       return {
         ...stack,
         obstacles: [

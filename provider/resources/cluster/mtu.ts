@@ -5,10 +5,10 @@ import { ETHERNET_MTU, ingressWith, mtuOf, swarmMtu } from '../../../core/swarm/
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { withDefaultLimits } from '../../../operations/access/limits';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { removeIfFree } from '../../../operations/release/networks';
 import { type OperationContext, type PreviewInputs } from '../../protocol/resource';
 import { getResolved } from '../../run/inputs';
 import { fitGateway } from '../node/gateway';
-import { removeIfFree } from '../stack/networks';
 import { CONSEQUENCE } from './fixed-settings';
 import { type ClusterInputs } from './properties';
 

@@ -5,6 +5,7 @@ import { type NetworkRequest } from '../../../core/docker/requests';
 import { type ApiNetwork, type ApiService, type ServiceSpec, type SwarmSpec } from '../../../core/docker/types';
 import { withFix } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
+import { servicesNeedingPins } from '../../../core/swarm/data/volumes/hold';
 import { isDetached, detached, reattached } from '../../../core/swarm/releases/detach';
 import { isStoppedJob } from '../../../core/swarm/services/jobs';
 import { isJob } from '../../../core/swarm/services/mode';
@@ -12,17 +13,18 @@ import { type ChangeRecord, recordOf, servicesOn, withRecord } from '../../../co
 import { fullyReplicatedServices, judgeRestored } from '../../../core/swarm/services/replicas';
 import { judgeConvergence, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { isConnected } from '../../../core/swarm/specs';
 import { type RunOnManager } from '../../../operations/access/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { changeNode } from '../../../operations/access/nodes';
 import { changeService, readSwarm, changeVersioned } from '../../../operations/access/services';
 import { type Observation, pollUntilDone, type Wait, waitUntil } from '../../../operations/access/wait';
-import { pinTemporarily, removeTemporaryPins, servicesNeedingPins } from '../../../operations/data/temporary-pins';
+import { pinTemporarily, removeTemporaryPins } from '../../../operations/data/temporary-pins';
+import { removeIfFree } from '../../../operations/release/networks';
 import { removeFresh } from '../../../operations/services/fresh';
 import { stopServices } from '../../../operations/services/stop';
 import { waitForReplicas } from '../../../operations/services/wait';
 import { type OperationContext } from '../../protocol/resource';
-import { isConnected, removeIfFree } from '../stack/networks';
 
 export class NetworkReplacement {
   /** @param swarm the swarm's name, and the time limit for removing or creating a network */

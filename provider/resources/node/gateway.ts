@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { withFix } from '../../../core/errors';
 import { GATEWAY_BRIDGE, gatewayWith, mtuOf } from '../../../core/swarm/mtu';
 import { type ConnectedMachine } from '../../../operations/access/access';
+import { removeIfFree } from '../../../operations/release/networks';
 import { type OperationContext } from '../../protocol/resource';
-import { removeIfFree } from '../stack/networks';
 
 /** The routing mesh of a former swarm or ingress network releases the bridge within seconds. */
 const RELEASE = { tries: 40, intervalMs: 250 };

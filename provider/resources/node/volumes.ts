@@ -1,5 +1,6 @@
 /** Keeps services with their volumes when a node leaves the swarm, or joins it again. */
 import { type ApiNode } from '../../../core/docker/types';
+import { pinLabelsOf } from '../../../core/swarm/data/volumes/hold';
 import { isFolder, NODE_STORAGE_LABEL, nodeStorageOf, writesTo } from '../../../core/swarm/data/volumes/local';
 import { statefulServices } from '../../../core/swarm/data/volumes/location';
 import { liveLabel, pinOf } from '../../../core/swarm/data/volumes/marks';
@@ -10,7 +11,7 @@ import { readSwarm } from '../../../operations/access/services';
 import { inspectPaths } from '../../../operations/data/files';
 import { labelNodes, VOLUME_LABELS } from '../../../operations/data/labels';
 import { type DataAccess } from '../../../operations/data/reader';
-import { pinTemporarily, pinLabelsOf, removeTemporaryPins, withDataOn } from '../../../operations/data/temporary-pins';
+import { pinTemporarily, removeTemporaryPins, withDataOn } from '../../../operations/data/temporary-pins';
 import { type OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';

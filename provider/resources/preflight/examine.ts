@@ -109,6 +109,7 @@ export async function examine(
   for (const { name, formerAddress } of skipped) if (formerAddress) addresses.set(name, formerAddress);
   const firstMet = new Set(machines.filter((one) => one.formerAddress === undefined).map(({ name }) => name));
   const { findings: ofConnections, mtus } = await checkConnections(candidates, settings, context);
+  const isGrowing = machines.length > 1 && newOnes.size > 0;
   const findings = [
     ...seen.filter((one) => one !== undefined && 'severity' in one),
     ...candidates.flatMap(({ machine, isNew, state, choice }) =>
@@ -116,7 +117,7 @@ export async function examine(
     ),
     ...sharedAddresses(addresses, newOnes),
     // A single node behind NAT has worked until now.
-    ...(settings.encryptedNetworks && machines.length > 1 && newOnes.size > 0 ? candidates.flatMap(behindNat) : []),
+    ...(settings.encryptedNetworks && isGrowing ? candidates.flatMap(behindNat) : []),
     ...clockFindings(states, newOnes),
     ...secondSwarm(machines, states, firstMet),
     ...mixedArchitectures(states),

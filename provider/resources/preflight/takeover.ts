@@ -13,7 +13,7 @@ import { portHarms } from '../../../core/swarm/takeover/ports';
 import { type RunningSwarm, stackHarms } from '../../../core/swarm/takeover/stacks';
 import type { ConnectedMachine, LiveManager } from '../../../operations/access/access';
 import { assertOwnedBy } from '../../../operations/access/ownership';
-import { readRunningSwarm } from '../../../operations/access/services';
+import { readSwarmState } from '../../../operations/access/services';
 import type { Existing, OperationContext } from '../../protocol/resource';
 import { allowsTakeover, assertHarmless, takeoverHint } from '../../run/outages/override';
 import type { RunParts } from '../../run/run';
@@ -97,7 +97,7 @@ export async function assertCarefulTakeover(
   const managers = newcomers.filter(({ machine }) => machine.role === 'manager');
   if (managers.length === machines.filter(({ role }) => role === 'manager').length && isFirst) assertOneSwarm(managers);
   for (const newcomer of inUse) assertComparable(newcomer, encounter, context);
-  const swarm = manager && (await readRunningSwarm(manager, context));
+  const swarm = manager && (await readSwarmState(manager, context));
   const harms = (await eachOf(inUse, context, (one) => machineHarms(run, one, swarm, context))).flat();
   const { intent, isOwnSwarm: isOwn } = firstContact;
   if (swarm && isFirst && intent) {

@@ -15,7 +15,7 @@ import { secretPlaces, placeInState } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/values';
 import { declaredMounts, localNames, policyOf } from '../../../core/swarm/data/volumes/local';
 import { type Fingerprint } from '../../../core/swarm/releases/fingerprint';
-import { isForeignKey } from '../../../operations/services/view';
+import { isForeignKey } from '../../../core/swarm/specs';
 import { isProxyCorrection } from '../../old-formats/proxy-configuration';
 import { type Existing, type PreviewInputs, type PropertyChange, type Diff } from '../../protocol/resource';
 import { changedBy } from '../../run/drift';

@@ -1,16 +1,15 @@
 /** Finds the digests of images, so that all nodes run the same version. */
 import { normalImage, platformsOf, type ResolvedImage, withDigest, hasName } from '../../../core/compose/image';
 import { type EngineApi } from '../../../core/docker/engine-api';
-import { type ServiceSpec, type TaskSpec } from '../../../core/docker/types';
+import type { ApiService, ServiceSpec, TaskSpec } from '../../../core/docker/types';
 import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
 import { DOCKER_HUB, explainPullFailure, isBuiltOnNodes, registryOf } from '../../../core/registries';
 import { type RestoredBackup } from '../../../core/swarm/data/restore/restored';
 import { type DataImage, lastImageOn } from '../../../core/swarm/releases/data-images';
+import { nameInStack } from '../../../core/swarm/specs';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { askRegistry, type Logins } from '../../../operations/access/registry-logins';
-import { stackFilter } from '../../../operations/access/services';
 import { readDataImages } from '../../../operations/release/data-images';
-import { nameInStack } from '../../../operations/services/view';
 import { type OperationContext } from '../../protocol/resource';
 import { restoredImages } from './data/restored-images';
 import { type Deployment } from './deployment';
@@ -20,6 +19,8 @@ import { deployedImage, keptImages, storageIn } from './tags';
 export type ServiceImage = { image: string } & Pick<ResolvedImage, 'platforms'>;
 
 interface ImagesToFind extends Pick<Deployment, 'name' | 'model' | 'deployed' | 'tagsToLookUp' | 'isPull'> {
+  /** The stack's services as they run. */
+  services: readonly ApiService[];
   logins: Logins;
   /** Empty unless the run is a restore. */
   restored: readonly RestoredBackup[];
@@ -39,10 +40,9 @@ interface LookUp {
  */
 export async function findImages(
   { api }: ConnectedMachine,
-  { name, model, deployed, tagsToLookUp: due = [], isPull, logins, restored }: ImagesToFind,
+  { name, model, deployed, tagsToLookUp: due = [], isPull, services, logins, restored }: ImagesToFind,
   context: OperationContext,
 ): Promise<Map<string, ServiceImage>> {
-  const services = await api.services(stackFilter(name), { signal: context.signal });
   const running = new Map(services.map(({ Spec }) => [nameInStack(name, Spec), imageOf(Spec.TaskTemplate)]));
   const ownImage = (service: string): string | undefined =>
     deployedImage(deployed, service) ?? running.get(service)?.image;

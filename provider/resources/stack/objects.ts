@@ -1,93 +1,48 @@
-/** Creates and removes the configs and secrets of a stack. Swarm can't change them, so new contents get new names. */
+/** Plans and removes the configs and secrets of a stack. Swarm can't change them, so new contents get new names. */
 import { type StackModel } from '../../../core/compose/model';
-import { isVersionOf, type SwarmObject } from '../../../core/compose/objects';
-import { contentBytes } from '../../../core/compose/objects/content';
+import { isVersionOf, type SwarmObject, swarmObjects } from '../../../core/compose/objects';
 import { digestOf, keptConfigs } from '../../../core/compose/objects/kept';
 import { type FileIds } from '../../../core/compose/swarm-spec/service';
-import { isNotFound, type EngineApi } from '../../../core/docker/engine-api';
-import { type ApiSwarmFile } from '../../../core/docker/types';
+import { isNotFound } from '../../../core/docker/engine-api';
 import { mapValues } from '../../../core/records';
+import { idOf } from '../../../core/swarm/releases/file-ids';
+import { stackIn } from '../../../core/swarm/snapshot';
 import { type ConnectedMachine } from '../../../operations/access/access';
-import { ignoreConflict, stackFilter } from '../../../operations/access/services';
+import { stackFilter, type SwarmState } from '../../../operations/access/services';
 import { type OperationContext } from '../../protocol/resource';
 import { type Deployment } from './deployment';
 
-/**
- * Creates the configs and secrets of a stack, except for configs that its services have already under another name.
- * @param objects see `swarmObjects`
- * @returns the ids of all configs and secrets that the services use, including external ones
- */
-export async function provideObjects(
-  manager: ConnectedMachine,
-  stack: Pick<Deployment, 'name' | 'model' | 'contents'>,
-  objects: ReadonlyMap<string, SwarmObject>,
-  context: OperationContext,
-): Promise<FileIds> {
+interface PlannedObjects {
+  /** All of the compose file, but the external ones. */
+  objects: SwarmObject[];
+  /** Those that the swarm lacks. A config that the services have already under another name isn't among them. */
+  newObjects: SwarmObject[];
+  /** Of all that the services use. New ones have an empty id. */
+  ids: FileIds;
+}
+
+export function planObjects(deployment: Deployment, swarm: SwarmState): PlannedObjects {
+  const { name, model, contents, nameKey } = deployment;
+  const objects = swarmObjects(model, name, contents, nameKey);
   const named = new Map(objects);
-  for (const [key, name] of await findKept(manager, stack, context)) {
+  const digests = mapValues(contents.configs, (content) => digestOf(content));
+  const running = { services: stackIn(swarm, name).services, configs: swarm.configs };
+  for (const [key, kept] of keptConfigs(deployment, digests, running)) {
     const object = objects.get(`configs.${key}`);
-    if (object) named.set(`configs.${key}`, { ...object, name });
+    if (object) named.set(`configs.${key}`, { ...object, name: kept });
   }
-  await createObjects(manager, [...named.values()], context);
-  return findIds(manager, stack.model, named, context);
-}
-
-async function findKept(
-  { api }: ConnectedMachine,
-  stack: Pick<Deployment, 'name' | 'model' | 'contents'>,
-  { signal }: OperationContext,
-): Promise<ReadonlyMap<string, string>> {
-  if (Object.values(stack.model.configs).every(({ external }) => external)) return new Map();
-  const [services, configs] = await Promise.all([
-    api.services(stackFilter(stack.name), { signal }),
-    api.configs({}, { signal }),
-  ]);
-  const digests = mapValues(stack.contents.configs, (content) => digestOf(content));
-  return keptConfigs(stack, digests, { services, configs });
-}
-
-/** Creates the configs and secrets that don't exist yet. */
-async function createObjects(
-  { api }: ConnectedMachine,
-  objects: readonly SwarmObject[],
-  context: OperationContext,
-): Promise<void> {
-  if (objects.length === 0) return;
-  const { signal } = context;
-  const there = await list(api, signal);
-  for (const { kind, name, labels, data, template } of objects) {
-    if (there[kind].has(name)) continue;
-    context.status(`creating the ${kind} ${name}`);
-    const bytes = contentBytes(data);
-    const made =
-      kind === 'config'
-        ? api.configCreate(name, bytes, labels, { signal, template })
-        : api.secretCreate(name, bytes, labels, { signal, template });
-    await made.catch(ignoreConflict);
-  }
-}
-
-async function findIds(
-  { api }: ConnectedMachine,
-  model: StackModel,
-  own: ReadonlyMap<string, SwarmObject>,
-  { signal }: OperationContext,
-): Promise<FileIds> {
-  const there = await list(api, signal);
-  const idsOf = (kind: 'config' | 'secret'): FileIds['configs'] =>
+  const idsOf = (kind: 'configs' | 'secrets'): FileIds['configs'] =>
     Object.fromEntries(
-      Object.entries(model[`${kind}s`]).map(([key, object]) => {
-        const name = own.get(`${kind}s.${key}`)?.name ?? object.name ?? key;
-        return [key, { name, id: there[kind].get(name) ?? '' }];
+      Object.entries(model[kind]).map(([key, declared]) => {
+        const objectName = named.get(`${kind}.${key}`)?.name ?? declared.name ?? key;
+        return [key, { name: objectName, id: idOf(swarm[kind], objectName) ?? '' }];
       }),
     );
-  return { configs: idsOf('config'), secrets: idsOf('secret') };
-}
-
-async function list(api: EngineApi, signal: AbortSignal): Promise<Record<'config' | 'secret', Map<string, string>>> {
-  const [configs, secrets] = await Promise.all([api.configs({}, { signal }), api.secrets({}, { signal })]);
-  const byName = (files: ApiSwarmFile[]) => new Map(files.map(({ ID, Spec }) => [Spec.Name, ID]));
-  return { config: byName(configs), secret: byName(secrets) };
+  return {
+    objects: [...objects.values()],
+    newObjects: [...named.values()].filter((object) => idOf(swarm[`${object.kind}s`], object.name) === undefined),
+    ids: { configs: idsOf('configs'), secrets: idsOf('secrets') },
+  };
 }
 
 /**

@@ -4,17 +4,16 @@ import { isDeepStrictEqual } from 'node:util';
 import { noteBegunResource } from '../../../core/begun-resources';
 import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { formatProblem } from '../../../core/compose/yaml/source';
+import { ChangeRefusal } from '../../../core/errors';
 import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
 import type { DataRecord } from '../../../core/swarm/data/record';
 import { outlineOf } from '../../../core/swarm/data/volumes/outline';
 import { changedTriggers } from '../../../core/swarm/releases/rebalance';
+import { nameInStack } from '../../../core/swarm/specs';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
-import { DataRefusal } from '../../../operations/data/guard';
 import { readHistory } from '../../../operations/release/history';
-import { ReleaseRefusal } from '../../../operations/release/refusals';
 import { ServicesFailed } from '../../../operations/release/rollout';
-import { nameInStack } from '../../../operations/services/view';
 import {
   IncompleteError,
   type CheckContext,
@@ -359,7 +358,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       return { ...outputs, deployed, rebalanced: reasons, data: JSON.stringify(data.entries) };
     } catch (error) {
       this.run.failures.recordContained(context.urn, error);
-      if (old && (error instanceof ReleaseRefusal || error instanceof DataRefusal)) throw error;
+      if (old && error instanceof ChangeRefusal) throw error;
       const failing = error instanceof ServicesFailed ? error.services : [];
       // The image that was to fix an earlier failure has been taken back too.
       const earlier = old?.outputs.failedServices ?? [];

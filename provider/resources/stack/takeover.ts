@@ -1,10 +1,10 @@
 /** Checks a stack that runs already, but isn't in the state. */
 import { digestOf } from '../../../core/compose/objects/kept';
 import { mapValues } from '../../../core/records';
+import { nameInStack } from '../../../core/swarm/specs';
 import { stackHarms } from '../../../core/swarm/takeover/stacks';
-import { readRunningSwarm, stackFilter } from '../../../operations/access/services';
+import { readSwarmState, stackFilter } from '../../../operations/access/services';
 import { isOnlyBegun } from '../../../operations/release/history';
-import { nameInStack } from '../../../operations/services/view';
 import type { OperationContext } from '../../protocol/resource';
 import { assertHarmless } from '../../run/outages/override';
 import type { RunParts } from '../../run/run';
@@ -28,7 +28,7 @@ export async function takeOverStack(
     firstContact.isContinued(context.urn) ||
     (await run.access.onManager(swarm, context, (manager) => isOnlyBegun(manager, name, context)));
   if (!isContinued) {
-    const running = await run.access.onManager(swarm, context, (manager) => readRunningSwarm(manager, context));
+    const running = await run.access.onManager(swarm, context, (manager) => readSwarmState(manager, context));
     const configDigests = mapValues(configs, (content) => digestOf(content));
     const harms = stackHarms({ name, model, configDigests, isOwn: firstContact.isOwnSwarm }, running);
     assertHarmless(harms, `the stack ${name} was not changed`, context);

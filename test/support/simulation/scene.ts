@@ -11,7 +11,7 @@ import { type History, isOfHistory } from '../../../core/swarm/releases/history'
 import { releaseBefore, type RollbackLimits } from '../../../core/swarm/releases/rollback';
 import type { ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
 import type { VolumePolicies } from '../../../core/swarm/data/volumes/local';
-import type { ReleaseAccess } from '../../../operations/release';
+import type { ReleaseAccess } from '../../../operations/release/request';
 import { restartServices } from '../../../operations/release/restart';
 import { rollBackStack } from '../../../operations/release/rollback';
 import { readHistory } from '../../../operations/release/history';

@@ -34,7 +34,8 @@ export function releaseSection(figures: ReleaseFigures): string {
   const ratios = columns.map(({ pulumi, script }) => median(pulumi.map(whole)) / median(script.map(whole)));
   return section('A release', [
     'One changed file is released on three lab machines with Docker 26, by `pulumi-swarm up` or by a script with a registry and ' +
-      '`docker stack deploy`. Both build on the manager, and wait until the new tasks have lasted five seconds.',
+      '`docker stack deploy`. Both build on the manager, and wait until the new tasks have lasted five seconds. ' +
+      '`up` has its default, built-in SSH client; the script has OpenSSH.',
     list(CASES.map(([name, description]) => `**${name}**: ${description}`)),
     `${originLine(figures.origin)} Medians of ${figures.tiny.pulumi.length} alternating rounds.`,
     table(
@@ -43,9 +44,11 @@ export function releaseSection(figures: ReleaseFigures): string {
         ...steps,
         ['ratio', ...ratios.map((ratio) => ratio.toFixed(2))],
         ['`up` without changes', ...columns.map(({ unchanged }) => median(unchanged).toFixed(1))],
+        ['plain Pulumi without changes', ...columns.map(({ plainUnchanged }) => median(plainUnchanged).toFixed(1))],
       ],
     ),
     'Before the build, Pulumi starts the program and the provider and compares all resources, which takes most of a run without ' +
-      'changes. Afterwards, `up` checks the disks and ports of every node. The script does neither.',
+      'changes. Meanwhile, and again while swarm watches the new tasks, `up` checks the disks and ports of every node. The script ' +
+      'does neither. The machines share the two cores with Pulumi, so these checks slow it down here.',
   ]);
 }

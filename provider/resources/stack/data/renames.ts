@@ -10,21 +10,18 @@
  */
 import { STACK_LABEL } from '../../../../core/compose/objects';
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../../../core/docker/types';
-import { messageOf, StepError, withFix } from '../../../../core/errors';
+import { messageOf, withFix } from '../../../../core/errors';
 import { ownValue } from '../../../../core/records';
-import { environmentOf, isOfSeparateStack } from '../../../../core/state/urn';
-import {
-  allowingEmptyVolumes,
-  allowsEmptyVolumes,
-  allowsStartWithout,
-  upCommand,
-} from '../../../../core/swarm/data/agreement';
+import { environmentOf } from '../../../../core/state/urn';
+import { allowsStartWithout } from '../../../../core/swarm/data/agreement';
 import { mountedData } from '../../../../core/swarm/data/inventory';
 import { isWithin } from '../../../../core/swarm/data/paths';
 import { mayHaveFiles, type Place, placeIn } from '../../../../core/swarm/data/places';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
+import { ruleOnLosses } from '../../../../core/swarm/data/refusals';
 import { heirsIn, withRecordedPlaces } from '../../../../core/swarm/data/successors';
 import { withoutKeptMounts } from '../../../../core/swarm/data/volumes/kept-mounts';
+import type { LabelledNodes } from '../../../../core/swarm/data/volumes/labels';
 import { isFolder, localNames, mounts, mountsIn, volumeMounts } from '../../../../core/swarm/data/volumes/local';
 import { liveNodes, nodesText } from '../../../../core/swarm/data/volumes/location';
 import { liveLabel } from '../../../../core/swarm/data/volumes/marks';
@@ -39,23 +36,20 @@ import {
   describeSwitch,
   findSwitches,
   isSameService,
-  keepingLine,
   serviceNameOf,
   switchesToNewVolumes,
-  switchOptOut,
   type Use,
   type VolumeSwitch,
 } from '../../../../core/swarm/data/volumes/switches';
 import { serviceNamed, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
-import { stackOf } from '../../../../core/swarm/specs';
+import { nameInStack, stackOf } from '../../../../core/swarm/specs';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { loginsFor } from '../../../../operations/access/registry-logins';
 import { readSwarm } from '../../../../operations/access/services';
-import { DataGuard, refuseLosses } from '../../../../operations/data/guard';
-import { labelNodes, type LabelledNodes, VOLUME_LABELS } from '../../../../operations/data/labels';
+import { DataGuard, enforce } from '../../../../operations/data/guard';
+import { labelNodes, VOLUME_LABELS } from '../../../../operations/data/labels';
 import { NodeReader } from '../../../../operations/data/reader';
 import { readRecords } from '../../../../operations/data/record';
-import { nameInStack } from '../../../../operations/services/view';
 import { type OperationContext, type PreviewInputs } from '../../../protocol/resource';
 import { getResolved, isResolved } from '../../../run/inputs';
 import { dataAccess } from '../../../run/node-access';
@@ -63,6 +57,7 @@ import { type RunParts } from '../../../run/run';
 import { type StackInputs } from '../state/properties';
 import { StoredStacks } from '../state/stored-stacks';
 import { attemptedChange } from './guard';
+import { overrideCommand, keepingFix, revealNames, unlessAllowed } from './rename-fixes';
 import { policiesOf } from './stored-record';
 
 /** The deployment or removal of a stack. */
@@ -147,7 +142,8 @@ export class RenameGuard {
     await this.checkHeirs(change, snapshot, context);
     await this.labelLiveCopies(inputs, found, snapshot, context);
     const removedByHand = records
-      .flatMap((record) => (record.stack === name ? [] : this.orphansIn(record)))
+      .filter(({ stack }) => stack !== name)
+      .flatMap((record) => this.orphansIn(record))
       .filter(({ service, source }) => added.includes(source) && !serviceNamed(service, snapshot));
     return [
       ...writers.filter(({ Spec }) => isOwn(stackOf(Spec))).map(({ Spec }) => Spec.Name),
@@ -246,7 +242,7 @@ export class RenameGuard {
     snapshot: SwarmSnapshot,
     context: OperationContext,
   ): Promise<void> {
-    const entries = records.flatMap((record) => (record.stack === inputs.name ? this.orphansIn(record) : []));
+    const entries = records.filter(({ stack }) => stack === inputs.name).flatMap((record) => this.orphansIn(record));
     const access = dataAccess(this.run, inputs, context);
     const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
     const attempted = attemptedChange(inputs.name, step, access.environment);
@@ -312,7 +308,7 @@ export class RenameGuard {
         fix: keepingFix(losses, context),
         sources: losses.map(({ from }) => from.volume),
       };
-      refuseLosses([loss], attemptedChange(inputs.name, step, environment), environment, context);
+      enforce(ruleOnLosses([loss], attemptedChange(inputs.name, step, environment), environment), context);
     }
     return new Map(switches.map(({ to }) => [to.volume, filledOn(to)] as const).filter(([, { length }]) => length > 0));
   }
@@ -328,21 +324,20 @@ export class RenameGuard {
     context: OperationContext,
   ): Promise<void> {
     const isOwn = ({ Spec }: ApiService): boolean => stackOf(Spec) === inputs.name;
-    const wanted = Object.entries(this.declared).flatMap(([stack, outline]) =>
-      stack === inputs.name ? [] : volumesIn(outline),
-    );
+    const others = Object.entries(this.declared).filter(([stack]) => stack !== inputs.name);
+    const wanted = others.flatMap(([, outline]) => volumesIn(outline));
     const going = snapshot.services.filter((service) => isOwn(service) && !this.isDeclared(service));
     const volumes = localNames(going.flatMap(({ Spec }) => volumeMounts(Spec))).filter(
       (volume) =>
         wanted.includes(volume) &&
         !snapshot.services.some((service) => !isOwn(service) && mounts(service.Spec, volume)),
     );
-    const labels = new Map([
-      ...[...found].flatMap(([volume, nodes]) =>
-        isFolder(volume) || liveNodes(volume, snapshot).length > 0 ? [] : [[liveLabel(volume), nodes] as const],
-      ),
-      ...volumes.map((volume) => [liveLabel(volume), liveNodes(volume, snapshot)] as const),
-    ]);
+    const labels = new Map<string, readonly Pick<ApiNode, 'ID'>[]>();
+    for (const [volume, nodes] of found) {
+      const isLocated = isFolder(volume) || liveNodes(volume, snapshot).length > 0;
+      if (!isLocated) labels.set(liveLabel(volume), nodes);
+    }
+    for (const volume of volumes) labels.set(liveLabel(volume), liveNodes(volume, snapshot));
     if (labels.size === 0) return;
     await this.run.access.mutexes
       .get(VOLUME_LABELS)
@@ -361,44 +356,4 @@ function outlinesBefore({ services }: SwarmSnapshot, stack: string, stored: Stac
 
 function only(stacks: StackOutlines, isWanted: (stack: string) => boolean): StackOutlines {
   return Object.fromEntries(Object.entries(stacks).filter(([stack]) => isWanted(stack)));
-}
-
-function overrideCommand({ urn }: OperationContext, sources?: readonly string[]): string {
-  const environment = environmentOf(urn);
-  return allowingEmptyVolumes(environment, upCommand(environment), sources);
-}
-
-function keepingFix(switches: readonly VolumeSwitch[], { urn }: OperationContext): string {
-  const renamed = isOfSeparateStack(urn) ? switches.find(({ from, to }) => from.stack !== to.stack) : undefined;
-  const byName = renamed ? `; or, if you have renamed the ComposeStack, give it \`name: '${renamed.from.stack}'\`` : '';
-  return `to keep the data, ${switches.map(keepingLine).join(', and ')}${byName}${switches.map(switchOptOut).join('')}`;
-}
-
-/**
- * Keeps the names of both stacks, their services and their volume keys unmasked, so that the user can copy the fix. A
- * volume's `name` is left out, as it may be secret.
- */
-function revealNames(switches: readonly VolumeSwitch[], context: OperationContext): void {
-  const names = switches.flatMap(({ from, to }) => [
-    from.stack,
-    to.stack,
-    serviceNameOf(from),
-    serviceNameOf(to),
-    from.key,
-    to.key,
-  ]);
-  context.reveal?.(names);
-}
-
-/** Returns the handler for a state that can't be read. */
-function unlessAllowed(stack: string, context: OperationContext): (error: unknown) => StackOutlines {
-  return (error) => {
-    if (allowsEmptyVolumes(environmentOf(context.urn))) return {};
-    throw new StepError({
-      machine: `stack ${stack}`,
-      step: 'reading from the state whether it replaces a stack with data (nothing was changed)',
-      cause: messageOf(error),
-      fix: `run it where \`pulumi stack export --stack ${environmentOf(context.urn)}\` works; or skip this check: ${overrideCommand(context)}`,
-    });
-  };
 }

@@ -6,6 +6,7 @@ import { missingData } from '../../../../core/swarm/data/missing';
 import { isLossAgreed } from '../../../../core/swarm/data/next-record';
 import { findNodeStorage } from '../../../../core/swarm/data/node-storage';
 import { type DataRecord } from '../../../../core/swarm/data/record';
+import { planPinning } from '../../../../core/swarm/data/volumes/hold';
 import { isFolder, nodeStorageOf, policyOf, volumesText } from '../../../../core/swarm/data/volumes/local';
 import { mayBeRescheduled, nodesText } from '../../../../core/swarm/data/volumes/location';
 import { withNodeStorage } from '../../../../core/swarm/data/volumes/marks';
@@ -13,7 +14,7 @@ import { type Logins } from '../../../../operations/access/registry-logins';
 import { viewStack } from '../../../../operations/access/services';
 import { readNextPlaces, takeInventory } from '../../../../operations/data/inventory';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
-import { recordData } from '../../../../operations/data/record';
+import { readRecords, recordData } from '../../../../operations/data/record';
 import { createSubfolders } from '../../../../operations/data/secure';
 import { pin } from '../../../../operations/data/temporary-pins';
 import { type OperationContext } from '../../../protocol/resource';
@@ -30,10 +31,11 @@ export async function surveyData(
   const { environment, onManager, machineOf } = access;
   const { signal } = context;
   const reader = new NodeReader(machineOf, signal);
-  const [record, snapshot] = await Promise.all([
-    currentRecord(stored, access, signal),
+  const [records, snapshot] = await Promise.all([
+    readRecords(onManager, signal),
     onManager(({ api }) => viewStack(api, stored.stack, signal)),
   ]);
+  const record = currentRecord(stored, records);
   const inventory = await takeInventory(record, snapshot, reader);
   const specs = inventory.services.map(({ Spec }) => Spec);
   await readNextPlaces(specs, inventory, reader);
@@ -61,6 +63,7 @@ async function pinToNodeStorage(
     const nodes = homesOf(service, inventory);
     if (added.length === 0 || nodes.length === 0) continue;
     context.info(`${service.Spec.Name} stays on ${nodesText(nodes)}, with its ${volumesText(added)}`);
-    await pin(onManager, { service, nodes }, (spec) => withNodeStorage(spec, storage), inventory, context);
+    const pinning = planPinning({ service, nodes }, (spec) => withNodeStorage(spec, storage), inventory);
+    await pin(onManager, service, pinning, context);
   }
 }

@@ -1,6 +1,6 @@
 /** Keeps, takes and ends the interim ports and services of stacks (core/https/interim.ts). */
 import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
-import { messageOf, StepError } from '../../../../core/errors';
+import { ChangeRefusal, messageOf, StepError } from '../../../../core/errors';
 import {
   asInterimService,
   type InterimPlan,
@@ -17,25 +17,26 @@ import { type Release } from '../../../../core/swarm/releases/history';
 import { stackOf } from '../../../../core/swarm/specs';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { changeService, type StackView } from '../../../../operations/access/services';
-import { checkServices, DataRefusal } from '../../../../operations/data/guard';
-import { type ReleaseAccess } from '../../../../operations/release';
-import { ReleaseRefusal } from '../../../../operations/release/refusals';
+import { checkServices } from '../../../../operations/data/guard';
+
 import { restartServices } from '../../../../operations/release/restart';
 import { pruneServices, removeService } from '../../../../operations/release/services';
 import { readStack } from '../../../../operations/services/view';
 import { type OperationContext } from '../../../protocol/resource';
 import { type RunParts } from '../../../run/run';
+import { stackIn, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
+import type { PortLender } from '../../../../operations/release/rollout';
+import type { ReleaseAccess } from '../../../../operations/release/request';
 
 /** `found` and `current` are the stack and its release before the deployment. */
-export async function readInterimPlan(
+export function interimPlanOf(
   specs: ServiceSpec[],
   { found, current }: { found: StackView; current?: Release },
+  swarm: SwarmSnapshot,
   { firstContact: { intent, declaredRoutes: declared } }: RunParts<'firstContact'>,
-  onManager: RunOnManager,
-  context: OperationContext,
-): Promise<InterimPlan> {
+): InterimPlan {
   if (!intent || declared.length === 0) return { specs, services: [] };
-  const { services, tasks } = await readStack(HTTPS_STACK, onManager, context);
+  const { services, tasks } = stackIn(swarm, HTTPS_STACK);
   // Proxies whose first release has failed stay for their logs.
   const isRunning = ({ ID }: ApiService): boolean =>
     tasks.some(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
@@ -65,7 +66,7 @@ export async function beginInterim(
 }
 
 /** Changes the interim ports and services of other stacks than that of the current resource. */
-export class Interims {
+export class Interims implements PortLender {
   /** The services whose ports were taken, as they were before. */
   private readonly taken: ServiceSpec[] = [];
 
@@ -126,8 +127,8 @@ export class Interims {
     const restart = { stack, names: [spec.Name], registries: settings?.registries, limits: settings, change };
     await restartServices(restart, this.access, this.context).catch((error: unknown) => {
       // The current stack may have changed already, so this must not pass for a refusal of that stack.
-      const isRefusal = error instanceof ReleaseRefusal || error instanceof DataRefusal;
-      throw isRefusal ? new StepError({ ...error.parts, step: `changing its ${portsText(spec)}` }) : error;
+      if (!(error instanceof ChangeRefusal)) throw error;
+      throw new StepError({ ...error.parts, step: `changing its ${portsText(spec)}` });
     });
   }
 

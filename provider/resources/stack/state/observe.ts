@@ -7,7 +7,8 @@ import { isInterimService, withDeclaredPorts } from '../../../../core/https/inte
 import { mapValues } from '../../../../core/records';
 import { pinOf, withoutMarks } from '../../../../core/swarm/data/volumes/marks';
 import { fingerprintNetwork, fingerprintService, type Fingerprint } from '../../../../core/swarm/releases/fingerprint';
-import { listServices, nameInStack, type ServicesView } from '../../../../operations/services/view';
+import { nameInStack } from '../../../../core/swarm/specs';
+import { listServices, type ServicesView } from '../../../../operations/services/view';
 
 const NETWORK = 'network ';
 

@@ -1,7 +1,7 @@
 /** What can't start stops nothing. Each simulated node has 954M of memory and two CPUs. */
 import { ImageApi } from '../../../../core/docker/image-api';
 import { startOf } from '../../../../core/swarm/releases/starts';
-import { provideImages } from '../../../../operations/images/provide';
+import { provideImages } from '../../../../operations/release/images';
 import { refusalOf } from '../../../support/simulation/scene';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
 import type * as simulatedTime from '../../../support/simulated-time';
@@ -29,6 +29,19 @@ async function refusal(services: Record<string, object>): Promise<string> {
   expect(app.scene.services).toEqual(before);
   return message;
 }
+
+it('a refused release creates none of its configs and networks', async () => {
+  await up({ db: database() });
+  const objects = (): Promise<unknown> =>
+    app.scene.access.onManager(async ({ api }) =>
+      [await api.configs({}), await api.networks({})].map(({ length }) => length),
+    );
+  const before = await objects();
+  const services = { db: { ...database(reserving('4G')), configs: ['settings'], networks: ['back'] } };
+  const file = { services, volumes: { data: {} }, configs: { settings: { content: 'x' } }, networks: { back: {} } };
+  expect(await refusalOf(app.run.up(JSON.stringify(file), { volumes: PINNED }))).toContain('reserves 4096M');
+  expect(await objects()).toEqual(before);
+});
 
 describe('a reservation', () => {
   beforeEach(() => up({ db: database(reserving('600M')) }));
@@ -118,8 +131,8 @@ describe('an image', () => {
     simulation.swarm.workload.missingImages.add('web:1');
     for (const { name, pulledImages } of simulation.machines)
       if (!app.runsOn('web').includes(name)) pulledImages.clear();
-    const needs = { swarm, starts: startOf(app.scene.service('app_web').Spec, swarm, false), logins: {} };
-    expect(await provideImages(needs, app.scene.access, app.scene.context)).toEqual([]);
+    const needs = { swarm, starts: startOf(app.scene.service('app_web').Spec, swarm, false) };
+    expect(await provideImages(needs, { logins: {} }, app.scene.access, app.scene.context)).toEqual([]);
     expect(app.scene.warnings).toEqual([expect.stringContaining('not all of its nodes can pull its image')]);
   });
 

@@ -161,6 +161,15 @@ describe.each(LAYOUTS.slice(0, 3))('a database that already has an unnamed volum
     ]);
   });
 
+  it('keeps its task and its spec if its release is refused for a constraint that leads away from its rows', async () => {
+    const other = data.app.runsOn('db').includes('n4') ? 'n5' : 'n4';
+    const [tasks, before] = [data.app.tasks(), structuredClone(spec())];
+    expect(await data.refusal(() => data.up({ deploy: on(`node.hostname == ${other}`) }))).toContain(
+      'no service was changed',
+    );
+    expect([data.app.tasks(), spec(), data.rows(PGDATA)]).toEqual([tasks, before, 'rows']);
+  });
+
   it('has its rows when its stack is removed and deployed again', async () => {
     await data.app.run.down();
     await data.up();

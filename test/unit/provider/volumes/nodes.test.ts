@@ -2,10 +2,11 @@
 import { withDefaultLimits } from '../../../../operations/access/limits';
 import { stopServices } from '../../../../operations/services/stop';
 import { drain, fullyReplicatedServices, restoreAvailability } from '../../../../operations/update/drain';
-import { pinTemporarily, servicesNeedingPins } from '../../../../operations/data/temporary-pins';
+import { pinTemporarily } from '../../../../operations/data/temporary-pins';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { servicesNeedingPins } from '../../../../core/swarm/data/volumes/hold';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),

@@ -7,6 +7,7 @@ const figures = (script: number, pulumi: number): ApplicationFigures => ({
   script: [release(script)],
   pulumi: [release(pulumi)],
   unchanged: [6],
+  plainUnchanged: [5],
 });
 
 it('shows each release beside the script, and their ratio', () => {

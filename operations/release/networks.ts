@@ -1,32 +1,21 @@
 /** Creates and removes the networks of a stack. */
-import { commandLine } from '../../../core/command-line';
-import { type StackModel } from '../../../core/compose/model';
-import { networksOf, type StackNetworks } from '../../../core/compose/swarm-spec';
-import { ApiError, isNotFound, type EngineApi } from '../../../core/docker/engine-api';
-import { type ApiNetwork, type ApiService } from '../../../core/docker/types';
-import { withFix } from '../../../core/errors';
-import { environmentOf } from '../../../core/state/urn';
-import {
-  encryptsNetworks,
-  isUnencrypted,
-  externalNetworkWarning,
-  withEncryption,
-} from '../../../core/swarm/encryption';
-import { swarmMtu, withMtu } from '../../../core/swarm/mtu';
-import { fingerprintNetwork, isSame, type Fingerprint } from '../../../core/swarm/releases/fingerprint';
-import { type RunOnManager, type ConnectedMachine } from '../../../operations/access/access';
-import { ignoreConflict, stackFilter } from '../../../operations/access/services';
-import { waitUntil, type Observation } from '../../../operations/access/wait';
-import { pruneServices } from '../../../operations/release/services';
-import { type OperationContext } from '../../protocol/resource';
-import { networkKey } from './state/observe';
+import { commandLine } from '../../core/command-line';
+import type { StackNetworks } from '../../core/compose/swarm-spec';
+import { ApiError, isNotFound, type EngineApi } from '../../core/docker/engine-api';
+import type { ApiNetwork } from '../../core/docker/types';
+import { withFix } from '../../core/errors';
+import { encryptsNetworks, isUnencrypted, externalNetworkWarning, withEncryption } from '../../core/swarm/encryption';
+import { swarmMtu, withMtu } from '../../core/swarm/mtu';
+import { isConnected } from '../../core/swarm/specs';
+import { type RunOnManager, type ConnectedMachine } from '../access/access';
+import { ignoreConflict } from '../access/services';
+import { waitUntil, type Observation } from '../access/wait';
+import type { StepContext } from '../context';
+import { pruneServices } from './services';
 
-interface DeployedStack {
-  name: string;
-  model: StackModel;
-  /** Services and networks as they were after the last deployment. */
-  deployed: Readonly<Record<string, Fingerprint>>;
-  /** Timeout in seconds for a network to become free. */
+/** The networks of a deployment. */
+export interface WantedNetworks extends StackNetworks {
+  /** Timeout in seconds for a replaced network to become free. */
   limitSeconds: number;
 }
 
@@ -35,13 +24,13 @@ interface DeployedStack {
  * it are removed first; the deployment creates both again.
  */
 export async function removeChangedNetworks(
-  stack: DeployedStack,
+  stack: { name: string; limitSeconds: number },
+  networks: readonly ApiNetwork[],
   onManager: RunOnManager,
-  context: OperationContext,
+  context: StepContext,
 ): Promise<void> {
   const { signal } = context;
-  const networks = await onManager(({ api }) => api.networks(stackFilter(stack.name), { signal }));
-  for (const network of networks.filter((one) => isChanged(one, stack))) {
+  for (const network of networks) {
     context.status(`removing the network ${network.Name}, which was changed, and the services on it`);
     await onManager((manager) =>
       pruneServices(manager, stack.name, (service) => isConnected(service, network), context),
@@ -57,19 +46,6 @@ export async function removeChangedNetworks(
       return isFree ? { done: true } : { pending: 'still in use' };
     });
   }
-}
-
-/** True for a network of the stack that was replaced by hand with different settings. */
-export function isChanged(network: ApiNetwork, { name, model, deployed }: DeployedStack): boolean {
-  const isWanted = networksOf(model, name).own.some(({ Name }) => Name === network.Name);
-  const before = deployed[networkKey(network)];
-  if (!isWanted || before === undefined) return false;
-  return !isSame(before, fingerprintNetwork(network, before.subnets !== undefined));
-}
-
-/** Returns true if a service is connected to a network. */
-export function isConnected({ Spec }: ApiService, { Id, Name }: ApiNetwork): boolean {
-  return (Spec.TaskTemplate.Networks ?? []).some(({ Target }) => Target === Id || Target === Name);
 }
 
 /** Removes a network unless it is in use. @returns true if it is gone; it stays until the last task has released it */
@@ -90,7 +66,8 @@ export async function removeIfFree(api: EngineApi, id: string, signal: AbortSign
 export async function createNetworks(
   { api }: ConnectedMachine,
   { own, external }: StackNetworks,
-  context: OperationContext,
+  environment: string,
+  context: StepContext,
 ): Promise<void> {
   const { signal } = context;
   if (own.length + external.length === 0) return;
@@ -99,7 +76,7 @@ export async function createNetworks(
   for (const network of isEncrypted ? networks.filter(isUnencrypted) : []) {
     if (external.includes(network.Name)) context.warn(externalNetworkWarning(network));
     if (!own.some(({ Name }) => Name === network.Name)) continue;
-    const command = commandLine('up', environmentOf(context.urn), '--refresh');
+    const command = commandLine('up', environment, '--refresh');
     context.warn(
       withFix(`the network ${network.Name} is not encrypted`, `${command}, which pauses the services on it`),
     );

@@ -1,0 +1,141 @@
+/**
+ * Prepares the verdict while `up` only waits. While Pulumi starts, it decrypts the state and logs in. Then, and again while
+ * swarm watches new tasks, it asks the machines. Their answers count if they are recent, and no step, node, service or task
+ * has changed since. Else the verdict asks again.
+ */
+import type { ExportedState, StoredResource } from '../../core/state/exported';
+import { typeOf } from '../../core/state/urn';
+import type { Access } from '../../operations/access/access';
+import { readSwarm } from '../../operations/access/services';
+import { readDeployments } from '../../operations/health';
+import {
+  type Answers,
+  areSameQuestions,
+  type AskMachines,
+  askMachines,
+  type Questions,
+} from '../../operations/health/answers';
+import { declaredIn } from '../declared';
+import { RunningEnvironment } from '../open';
+import type { RunEvent } from '../project/pulumi/events';
+import { decryptInBackground, resourcesOf, stateInFile } from '../project/pulumi/state';
+import { actionOf } from '../project/pulumi/steps';
+
+import type { NamedEnvironment } from '../target';
+import { stateWithoutExport } from '../verdict-state';
+
+/** In a larger swarm, the logins would compete with those of the provider, and the time saved hardly counts. */
+const MOST_NODES = 8;
+
+/** Longer than swarm's watch of 5 s and the end of Pulumi take together. */
+const RECENT_MS = 15_000;
+
+/** The resources of a release. Any other may change a machine, its login or its rules. */
+const RELEASE_TYPES = ['swarm:index:Stack', 'swarm:index:NodeImage'];
+
+interface Inquiry {
+  questions: Questions;
+  /** Undefined if the inquiry has failed. `at` is in milliseconds since 1970. */
+  result: Promise<{ answers: Answers; at: number } | undefined>;
+}
+
+interface Opened {
+  /** With the state from before the run. */
+  running: RunningEnvironment;
+  state: ExportedState;
+}
+
+export class HeadStart {
+  /** Undefined before {@link begin}, after {@link end}, and if the state can't be read. */
+  private opened?: Promise<Opened | undefined>;
+  private inquiry?: Promise<Inquiry | undefined>;
+  /** URNs of the resources that the run has begun to change. */
+  private readonly changed = new Set<string>();
+  /** URNs of the resources that are changing something now. */
+  private readonly busy = new Set<string>();
+  private readonly ended = new AbortController();
+
+  /** Does nothing for a state that is in no folder, as only an export would tell its size. */
+  begin(target: NamedEnvironment): void {
+    const nodes = stateInFile(target)?.deployment?.resources?.filter(({ type }) => type === 'swarm:index:Node') ?? [];
+    if (nodes.length === 0 || nodes.length > MOST_NODES) return;
+    this.opened = open(target, this.ended.signal).catch(() => undefined);
+    this.ask();
+  }
+
+  /** Returns the connections so far, and the decrypted resources that the run has left as they were. */
+  async result(): Promise<{ access: Access; decrypted: StoredResource[] } | undefined> {
+    const opened = await this.opened;
+    if (!opened) return undefined;
+    // The outputs of the program change without a step.
+    const isUnchanged = ({ urn, type }: StoredResource): boolean =>
+      !this.changed.has(urn) && type !== 'pulumi:pulumi:Stack';
+    return { access: opened.running.access, decrypted: opened.state.deployment?.resources?.filter(isUnchanged) ?? [] };
+  }
+
+  follow(event: RunEvent): void {
+    if (event.type === 'begin' && event.step.op === 'refresh') {
+      void this.end();
+    } else if (event.type === 'begin' && actionOf(event.step)) {
+      this.changed.add(event.step.urn);
+      this.markBusy(event.step.urn);
+      if (!RELEASE_TYPES.includes(typeOf(event.step.urn))) void this.end();
+    } else if (event.type === 'end') {
+      this.busy.delete(event.step.urn);
+      if (event.outcome !== 'done') void this.end();
+    } else if (event.type === 'progress' && event.progress.state === 'running') {
+      this.markBusy(event.urn);
+    } else if (event.type === 'progress' && event.progress.state === 'watching') {
+      this.busy.delete(event.urn);
+      if (this.busy.size === 0 && !this.inquiry) this.ask();
+    }
+  }
+
+  /** Gives the early answers to the first caller, if they still count. */
+  readonly askMachines: AskMachines = async (questions, access) => {
+    const pending = this.inquiry;
+    this.inquiry = undefined;
+    const early = await pending;
+    const result = early && areSameQuestions(early.questions, questions) ? await early.result : undefined;
+    if (result && Date.now() - result.at <= RECENT_MS) return result.answers;
+    return askMachines(questions, access);
+  };
+
+  /** Forgets the answers, and closes the connections. */
+  async end(): Promise<void> {
+    const { opened } = this;
+    this.opened = undefined;
+    this.inquiry = undefined;
+    this.ended.abort();
+    await (await opened)?.running.access.close();
+  }
+
+  private markBusy(urn: string): void {
+    this.busy.add(urn);
+    this.inquiry = undefined;
+  }
+
+  /** Failures are left to the verdict, which meets them again. */
+  private ask(): void {
+    this.inquiry = this.opened?.then((opened) => opened && inquire(opened.running)).catch(() => undefined);
+  }
+}
+
+async function open(target: NamedEnvironment, signal: AbortSignal): Promise<Opened> {
+  const state = stateWithoutExport(target) ?? (await decryptInBackground(target, signal));
+  return { running: new RunningEnvironment(target, resourcesOf(target, state), signal), state };
+}
+
+async function inquire(running: RunningEnvironment): Promise<Inquiry> {
+  const declared = declaredIn(running);
+  const [snapshot, { histories }] = await Promise.all([
+    readSwarm(running.onManager, running),
+    readDeployments(declared, running),
+  ]);
+  const questions = { declared, histories, snapshot };
+  const result = askMachines(questions, running).then(
+    (answers) => ({ answers, at: Date.now() }),
+    () => undefined,
+  );
+  return { questions, result };
+}

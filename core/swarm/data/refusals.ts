@@ -1,0 +1,127 @@
+/** Decides whether a change may go on, given what it means for the data of its services. */
+import { type FailureParts, withFix } from '../../errors';
+import { nearest } from '../../text/suggest';
+import type { Cause } from '../cause';
+import { isReady, isStaleJoin } from '../nodes';
+import { allowingEmptyVolumes, allowsStartWithout } from './agreement';
+import { describeLoss, optOutHint } from './describe';
+import type { Inventory } from './inventory';
+import type { Loss } from './judge';
+import { copiesOf, type Disks } from './places';
+import type { DataPlan } from './plan';
+import { isUnnamed } from './unnamed';
+import { mounts, policyOf } from './volumes/local';
+import { nodesText } from './volumes/location';
+
+/** The attempted change, as a refusal names it. */
+export interface AttemptedChange {
+  /** Such as `stack shop`. */
+  machine: string;
+  /** Such as `deploying it (no service was changed)`. */
+  step: string;
+  /** The command to repeat with the agreement. */
+  command: string;
+  /** Replaces the fixes that ask for an edit of the compose file. Default: none. */
+  withoutEdit?: string;
+}
+
+export interface DescribedLoss extends Cause {
+  /** The volumes and folders that an agreement has to name. */
+  sources: readonly string[];
+}
+
+/** A line for the user. */
+export interface Notice {
+  level: 'info' | 'warn';
+  text: string;
+}
+
+export interface Ruling {
+  /** Absent if the change may go on. */
+  refusal?: FailureParts;
+  notices: Notice[];
+}
+
+/** What was read about the data of a stack, and what a change means for it. */
+export interface StackData {
+  inventory: Inventory;
+  plan: DataPlan;
+  /** The key of each volume in the compose file, by its name on the swarm. Default: unknown. */
+  keys?: ReadonlyMap<string, string>;
+  /** Why a service with data can't get its next image. Default: all can. */
+  pullFailure?: Cause;
+}
+
+/** @param attempted undefined for work that must go on in any case, as a shutdown or a restore */
+export function ruleOnData(data: StackData, attempted: AttemptedChange | undefined, environment: string): Ruling {
+  const { inventory, plan, keys = new Map<string, string>(), pullFailure } = data;
+  const describe = (loss: Loss): DescribedLoss => {
+    const { cause, fix } = describeLoss(loss, inventory, environment, keys);
+    const keeping = loss.reason === 'mount' ? (attempted?.withoutEdit ?? fix) : fix;
+    return { cause, fix: keeping + optOutHint(loss.entry, inventory.record.stack), sources: [loss.entry.source] };
+  };
+  // A volume that is mounted at another path keeps its files.
+  const warnings = plan.losses
+    .filter(({ reason }) => reason === 'target')
+    .map(describe)
+    .map(({ cause, fix }): Notice => ({ level: 'warn', text: withFix(cause, fix) }));
+  if (!attempted) return { notices: warnings };
+  if (pullFailure) return { refusal: { ...attempted, ...pullFailure }, notices: [] };
+  const losses = plan.losses.filter(({ reason }) => reason !== 'target');
+  const ruling = ruleOnLosses(losses.map(describe), attempted, environment);
+  if (ruling.refusal) return ruling;
+  const emptied = losses
+    .filter(({ entry, reason }) => entry.kind === 'volume' && ['missing', 'replaced'].includes(reason))
+    .map(({ entry }): Notice => ({
+      level: 'info',
+      text: `the volume ${entry.source} is new: ${entry.service} starts without its earlier files`,
+    }));
+  return { notices: [...ruling.notices, ...warnings, ...emptied] };
+}
+
+/** Refuses the losses to which the user hasn't agreed. */
+export function ruleOnLosses(
+  losses: readonly DescribedLoss[],
+  { command, machine, step }: AttemptedChange,
+  environment: string,
+): Ruling {
+  if (losses.length === 0) return { notices: [] };
+  const causeOf = (some: readonly Cause[]): string => some.map(({ cause }) => cause).join('; ');
+  const refused = losses.filter(({ sources }) => !sources.every((source) => allowsStartWithout(source, environment)));
+  if (refused.length === 0)
+    return { notices: [{ level: 'warn', text: `continuing as requested: ${causeOf(losses)}` }] };
+  const sources = refused.flatMap((loss) => loss.sources);
+  const fixes = [
+    ...new Set(refused.map(({ fix }) => fix)),
+    `to start empty: ${allowingEmptyVolumes(environment, command, sources)}`,
+  ];
+  return { refusal: { machine, step, cause: causeOf(refused), fix: fixes.join('; ') }, notices: [] };
+}
+
+/** Returns those of a stack's external volumes that none of its services mounts yet, and that may have data. */
+export function newExternalVolumes(external: readonly string[], { services, record }: Inventory): string[] {
+  return [...new Set(external)].filter(
+    (volume) =>
+      policyOf(volume, record.policies) !== 'disposable' && !services.some(({ Spec }) => mounts(Spec, volume)),
+  );
+}
+
+/** Finds the external volumes that no node has. Docker would create them empty. */
+export function missingVolumes(volumes: readonly string[], { nodes }: Inventory, disks: Disks): DescribedLoss[] {
+  // A program without nodes has no login for the workers.
+  if (nodes.some((node) => isReady(node) && !disks.has(node.ID))) return [];
+  const down = nodes.filter((node) => !isReady(node) && !isStaleJoin(node));
+  const known = [...disks.values()]
+    .flatMap((disk) => disk.volumes.map(({ Name }) => Name))
+    .filter((name) => !isUnnamed(name));
+  return volumes
+    .filter((volume) => [...disks.values()].every((disk) => copiesOf(volume, disk).length === 0))
+    .map((volume) => {
+      const causes = [`no node has the external volume ${volume}`];
+      if (down.length > 0) causes.push(`the volumes on ${nodesText(down)} could not be checked`);
+      const meant = nearest(volume, known);
+      if (meant) causes.push(`the nearest name is ${meant}`);
+      const fix = 'correct its name, create it on a node, or remove `external`';
+      return { cause: causes.join('; '), fix, sources: [volume] };
+    });
+}

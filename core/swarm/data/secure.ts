@@ -1,0 +1,83 @@
+/** Decides what a running service looks like once its files have left their unnamed volumes (operations/data/secure.ts). */
+import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
+import { isGlobal } from '../services/mode';
+import type { SwarmSnapshot } from '../snapshot';
+import type { Carry } from './carry';
+import { homesOf, type Inventory } from './inventory';
+import type { Disks, Place } from './places';
+import type { DataPlan } from './plan';
+import { type Pinning, planPinning } from './volumes/hold';
+import { keptMounts, withKeptMounts } from './volumes/kept-mounts';
+import { withNodeLabels } from './volumes/labels';
+import { nodeStorageOf } from './volumes/local';
+import { pinOf, withNodeStorage } from './volumes/marks';
+import type { Copies } from './volumes/plan';
+
+export interface Securing extends Pinning {
+  /** The nodes whose files the service keeps. */
+  nodes: ApiNode[];
+}
+
+export function planSecuring(service: ApiService, carries: readonly Carry[], inventory: Inventory): Securing {
+  const { Spec } = service;
+  const added = new Map(carries.map(({ mount }) => [mount.Target, mount]));
+  const folders = carries.map(({ place }) => folderOf(place)).filter((folder) => folder !== undefined);
+  const mounted = (spec: ServiceSpec): ServiceSpec =>
+    withNodeStorage(withKeptMounts(spec, [...keptMounts(Spec), ...added.values()]), [
+      ...nodeStorageOf(Spec),
+      ...folders,
+    ]);
+  const nodes = pinOf(Spec) ? homesOf(service, inventory) : [...new Set(carries.map(({ node }) => node))];
+  if (isGlobal(Spec.Mode)) return { nodes, labels: new Map(), change: mounted };
+  return { nodes, ...planPinning({ service, nodes }, mounted, inventory) };
+}
+
+/** Returns the swarm as it is after the securing of a plan's services. A swarm in which that is done stays the same. */
+export function swarmAfterSecuring(swarm: SwarmSnapshot, { ending }: DataPlan, inventory: Inventory): SwarmSnapshot {
+  let { services, nodes } = swarm;
+  for (const { service, carries } of ending) {
+    if (carries.length === 0) continue;
+    const { labels, change } = planSecuring(service, carries, inventory);
+    services = services.map((one) => (one.ID === service.ID ? { ...one, Spec: change(one.Spec) } : one));
+    nodes = withNodeLabels(nodes, labels);
+  }
+  return { tasks: swarm.tasks, services, nodes };
+}
+
+/** Adds the volumes that the securing of a plan's services creates. */
+export function copiesAfterSecuring(copies: Copies, { ending }: DataPlan): Copies {
+  const after = new Map(copies);
+  for (const { node, place } of ending.flatMap(({ carries }) => carries)) {
+    const volumes = after.get(node.ID);
+    if (!volumes || place.kind !== 'volume' || volumes.some(({ Name }) => Name === place.source)) continue;
+    after.set(node.ID, [
+      ...volumes,
+      { Name: place.source, Driver: 'local', Mountpoint: '', Options: null, Labels: null },
+    ]);
+  }
+  return after;
+}
+
+/** Marks the folders that get files from the securing of a plan's services. */
+
+export function disksAfterSecuring(disks: Disks, { ending }: DataPlan): Disks {
+  const after = new Map(disks);
+
+  for (const { node, place } of ending.flatMap(({ carries }) => carries)) {
+    const [disk, folder] = [after.get(node.ID), folderOf(place)];
+
+    if (!disk || folder === undefined) continue;
+
+    const paths = new Map(disk.paths).set(folder, { ...disk.paths.get(folder), content: 'files' });
+
+    after.set(node.ID, { ...disk, paths });
+  }
+
+  return after;
+}
+
+/** Returns undefined for a plain volume. */
+
+function folderOf({ kind, source, device }: Place): string | undefined {
+  return kind === 'folder' ? source : device;
+}

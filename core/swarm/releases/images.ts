@@ -1,0 +1,98 @@
+/** Decides which nodes need an image before tasks stop or start, and what it means if they can't get it. */
+import type { ApiNode, ServiceSpec } from '../../docker/types';
+import { isBuiltOnNodes } from '../../registries';
+import { loadIn, rankNodes } from '../data/volumes/choose-nodes';
+import { withNodeLabels } from '../data/volumes/labels';
+import { lacksImage, missingImageLabel } from '../missing-images';
+import { isReady, isStaleJoin } from '../nodes';
+import { serviceNamed, type SwarmSnapshot } from '../snapshot';
+import { imageOf } from '../specs';
+import type { Start } from './starts';
+
+export interface ImageNeeds {
+  starts: readonly Start[];
+  /** Further services whose built images are copied if possible. Default: none. */
+  spare?: readonly ServiceSpec[];
+  /** Any of its Ready nodes may be the source of a copy. */
+  swarm: SwarmSnapshot;
+  /**
+   * For the images of an earlier release, which no resource looks after: ids of the nodes that may lack each. If such a
+   * node doesn't answer, a label keeps the image's tasks off it. Default: no label is changed.
+   */
+  mayLack?: ReadonlyMap<string, readonly string[]>;
+}
+
+/** Whether a node has an image, by the id of the node. Nodes that didn't answer are missing. */
+export type Holdings = ReadonlyMap<string, 'present' | 'absent'>;
+
+/** In a large swarm, only the least busy nodes are likely to get a task. */
+const MOST_FURTHER_NODES = 8;
+
+/** How registries deny that they have an image. Docker Hub answers an unknown name by refusing the login. */
+const NOT_IN_REGISTRY = /(manifest|name) unknown|not found|does not exist|denied|unauthorized|no basic auth/i;
+
+/** True if a node that doesn't answer has to be labelled as lacking a built image. */
+export function mayHaveMissed(node: ApiNode, image: string, { mayLack }: ImageNeeds): boolean {
+  if (isStaleJoin(node)) return false;
+  return lacksImage(node, image) || mayLack?.get(image)?.includes(node.ID) === true;
+}
+
+/** Returns the nodes with the labels that they have once all Ready nodes have got the built images. */
+export function nodesAfterCopies(needs: ImageNeeds): readonly ApiNode[] {
+  const { starts, swarm, mayLack } = needs;
+  if (!mayLack) return swarm.nodes;
+  const down = swarm.nodes.filter((node) => !isReady(node));
+  const images = starts.map(({ spec }) => imageOf(spec)).filter(isBuiltOnNodes);
+  const labels = images.map(
+    (image) => [missingImageLabel(image), down.filter((node) => mayHaveMissed(node, image, needs))] as const,
+  );
+  return withNodeLabels(swarm.nodes, new Map(labels));
+}
+
+/**
+ * True if an image is pulled before the release. That is so for a service that stops first, and for a tag without a
+ * digest: the manager's look-up has failed, but a mirror may have the image, or a node on which it was built by hand.
+ */
+export function isPulledEarly({ spec, stopsOn }: Start): boolean {
+  return stopsOn.length > 0 || !imageOf(spec).includes('@');
+}
+
+/** Lists the nodes that should have a service's image. For a service that doesn't stop first, any one node is enough. */
+export function nodesToPullOn({ spec, nodes, stopsOn }: Start, swarm: SwarmSnapshot, holdings: Holdings): ApiNode[] {
+  const ranked = rankNodes(nodes, spec, loadIn(swarm), [(node) => stopsOn.includes(node)]);
+  if (stopsOn.length > 0) return ranked.slice(0, stopsOn.length + MOST_FURTHER_NODES);
+  return [...holdings.values()].includes('present') ? [] : ranked.slice(0, 1);
+}
+
+/** A pull that has failed on at least one node. */
+export interface FailedPull {
+  /** The nodes that should have the image. */
+  targets: readonly ApiNode[];
+  /** After the pulls. */
+  holdings: Holdings;
+  error: string;
+}
+
+/** `slower`: the service may be away for longer, until swarm finds a node that has its image. */
+export function judgeFailedPull(
+  start: Start,
+  { targets, holdings, error }: FailedPull,
+  swarm: SwarmSnapshot,
+): 'harmless' | 'slower' | 'refused' {
+  const { spec, nodes, stopsOn } = start;
+  const isBlocked = blockingNodes(start, holdings).length > 0;
+  // A registry that doesn't answer may be a service of the same run, and be there in time.
+  if (stopsOn.length === 0) return isBlocked && NOT_IN_REGISTRY.test(error) ? 'refused' : 'harmless';
+  if (!nodes.some((node) => targets.includes(node) && holdings.get(node.ID) === 'absent')) return 'harmless';
+  if (isBlocked) return 'refused';
+  // A registry that is away must not block a restart or a drain.
+  const running = serviceNamed(spec.Name, swarm);
+  return running && imageOf(running.Spec) !== imageOf(spec) ? 'refused' : 'slower';
+}
+
+/** Returns the nodes that lack an image, if the service has no others, or would stop its task on one of them. */
+export function blockingNodes({ nodes, stopsOn }: Pick<Start, 'nodes' | 'stopsOn'>, holdings: Holdings): ApiNode[] {
+  const lacking = nodes.filter(({ ID }) => holdings.get(ID) === 'absent');
+  if (lacking.length === nodes.length) return lacking;
+  return lacking.some((node) => stopsOn.includes(node)) ? lacking : [];
+}

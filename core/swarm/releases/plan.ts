@@ -1,0 +1,155 @@
+/** Decides all that a release does, from one observation: it is refused, or gets a plan that is plain data. */
+import type { ServiceSpec } from '../../docker/types';
+import type { FailureParts } from '../../errors';
+import { HTTPS_STACK } from '../../https/sites';
+import { optOutHint, placeText } from '../data/describe';
+import { describeHalfSetUp, findHalfSetUp, HALF_SET_UP_FIX } from '../data/half-set-up';
+import { placeOfMount } from '../data/image-volumes';
+import { mountedData } from '../data/inventory';
+import { heldWithData } from '../data/plan';
+import {
+  missingVolumes,
+  newExternalVolumes,
+  type Notice,
+  ruleOnData,
+  ruleOnLosses,
+  type Ruling,
+  type StackData,
+} from '../data/refusals';
+import { keptMounts } from '../data/volumes/kept-mounts';
+import { pinOf } from '../data/volumes/marks';
+import { serviceNamed } from '../snapshot';
+import { forceUpdateOf, hasData } from '../specs';
+import { databasesFirst } from './databases-first';
+import { findFirstStarts } from './first-start';
+import type { NewDatabase } from './history';
+import { type ImageNeeds, nodesAfterCopies } from './images';
+import { refusalOfObstacles } from './locate';
+import { placeServices, type StackPlacement } from './placement';
+import { findNewDatabases } from './set-up';
+import { obstaclesOf, type Start, startOf } from './starts';
+import { runningSpecsOf } from './touched';
+import type { Observation, WantedRelease } from './wanted';
+
+export interface ReleasePlan {
+  /** What has to be on the nodes before the first change. */
+  images: ImageNeeds;
+  /** The specs with their pins, and the labels of the nodes for them. */
+  placement: StackPlacement;
+  /** Names of services. Each wave starts when the earlier ones have converged. */
+  waves: (readonly string[])[];
+  /** The new values of `ForceUpdate`, which restarts all tasks, by service name. */
+  forced: Map<string, number>;
+  /** Names of the services that start for the first time. Absent for a release that excuses no crash. */
+  firstStarts?: string[];
+  /** Names of the services whose health checks get time for a set-up or a conversion. */
+  slowStarts: string[];
+  newDatabases: NewDatabase[];
+}
+
+export type Decision =
+  | { kind: 'refused'; refusal: FailureParts; notices: Notice[] }
+  | { kind: 'planned'; plan: ReleasePlan; notices: Notice[] };
+
+export function planRelease(wanted: WantedRelease, seen: Observation): Decision {
+  const { machine, step } = wanted.attempted;
+  const notices: Notice[] = [];
+  const refused = (refusal: FailureParts): Decision => ({ kind: 'refused', refusal, notices });
+
+  for (const ruling of seen.data ? rulingsOnData(wanted, seen, seen.data) : []) {
+    notices.push(...ruling.notices);
+    if (ruling.refusal) return refused(ruling.refusal);
+  }
+
+  const starts = startsOf(wanted, seen);
+  const leaving = [...(wanted.predecessors ?? []), ...wanted.unwanted];
+  const obstacles = obstaclesOf(starts, seen.swarm, leaving, seen.missingPaths);
+  if (obstacles.length > 0) return refused(refusalOfObstacles(obstacles, wanted));
+  if (seen.deadRoute) return refused({ machine, step, ...seen.deadRoute });
+
+  const images = imagesOf(wanted, seen, starts);
+  const placed = placeServices(wanted, { ...seen, swarm: { ...seen.swarm, nodes: nodesAfterCopies(images) } });
+  if (placed.kind === 'refused') {
+    notices.push(...placed.notices);
+    return refused(placed.refusal);
+  }
+  const { placement } = placed;
+  return { kind: 'planned', plan: { images, placement, ...planRollout(wanted, seen, placement.specs) }, notices };
+}
+
+/** Lists the services that start tasks, each with the nodes that may get them. */
+export function startsOf(
+  wanted: WantedRelease,
+  { swarm, touched, data }: Pick<Observation, 'swarm' | 'touched' | 'data'>,
+): Start[] {
+  const starting = (data?.plan.specs ?? wanted.specs).filter(({ Name }) => touched.has(Name));
+  if (!data) return starting.flatMap((spec) => startOf(spec, swarm, false));
+  const held = heldWithData(starting, data.inventory, wanted.environment);
+  return starting.flatMap((spec) => {
+    const running = serviceNamed(spec.Name, data.inventory);
+    const isPinned = running !== undefined && pinOf(running.Spec) !== undefined;
+    const mountsData = mountedData({ spec }, data.inventory.record.policies).length > 0;
+    return startOf(spec, swarm, mountsData && (isPinned || held.includes(spec.Name)));
+  });
+}
+
+/** The first refusal counts. */
+function rulingsOnData(wanted: WantedRelease, { allDisks }: Observation, data: StackData): Ruling[] {
+  const { purpose, attempted, environment } = wanted;
+  const rulings = [ruleOnData(data, attempted, environment)];
+  if (purpose.kind === 'deployment' && allDisks) {
+    const added = newExternalVolumes(purpose.externalVolumes, data.inventory);
+    rulings.push(ruleOnLosses(missingVolumes(added, data.inventory, allDisks), attempted, environment));
+  }
+  if (purpose.kind === 'deployment') rulings.push({ notices: describeAddedMounts(data) });
+  return [...rulings, ruleOnSetUps(wanted, data)];
+}
+
+function describeAddedMounts({ plan, inventory }: StackData): Notice[] {
+  const notices: Notice[] = [];
+  for (const spec of plan.specs.filter(({ Name }) => !serviceNamed(Name, inventory))) {
+    for (const mount of keptMounts(spec)) {
+      const place = placeOfMount(spec, mount);
+      if (!place) continue;
+      const hint = optOutHint({ ...place, service: spec.Name, path: mount.Target }, inventory.record.stack);
+      const text = `${spec.Name} keeps its data at ${mount.Target} in ${placeText(place)}${hint}`;
+      notices.push({ level: 'info', text });
+    }
+  }
+  return notices;
+}
+
+function ruleOnSetUps({ specs, attempted, environment }: WantedRelease, { plan, inventory }: StackData): Ruling {
+  const withMounts = plan.specs.filter(({ Name }) => specs.some((spec) => spec.Name === Name));
+  const found = findHalfSetUp(withMounts, inventory);
+  if (found.length === 0) return { notices: [] };
+  const { cause, fixes } = describeHalfSetUp(found, environment);
+  return { refusal: { ...attempted, cause, details: fixes, fix: HALF_SET_UP_FIX }, notices: [] };
+}
+
+function imagesOf(wanted: WantedRelease, { swarm }: Observation, starts: readonly Start[]): ImageNeeds {
+  const { purpose, specs } = wanted;
+  // The running versions too, as a failed release returns to them.
+  const spare = [...specs, ...runningSpecsOf(wanted, swarm)];
+  return { starts, spare, swarm, mayLack: purpose.kind === 'rollback' ? purpose.mayLack : undefined };
+}
+
+function planRollout(
+  { purpose, stack, waves, restarted }: WantedRelease,
+  { swarm, touched, data, history, time }: Observation,
+  specs: readonly ServiceSpec[],
+): Omit<ReleasePlan, 'images' | 'placement'> {
+  const forced = new Map(restarted.map((name) => [name, forceUpdateOf(serviceNamed(name, swarm)) + 1]));
+  // A service that was deployed by hand keeps its health check. That of the proxies waits by itself.
+  if (!data || stack === HTTPS_STACK) return { waves: [...waves], forced, slowStarts: [], newDatabases: [] };
+  const firstStarts = purpose.kind === 'deployment' ? findFirstStarts(data, history, time) : undefined;
+  const first = specs.filter(({ Name }) => firstStarts?.includes(Name));
+  const starting = specs.filter(({ Name }) => touched.has(Name));
+  return {
+    waves: waves.flatMap((wave) => databasesFirst(wave, starting, data.inventory)),
+    forced,
+    firstStarts,
+    slowStarts: specs.filter((spec) => first.includes(spec) || hasData(spec)).map(({ Name }) => Name),
+    newDatabases: findNewDatabases(first, data.inventory),
+  };
+}

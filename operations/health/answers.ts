@@ -1,0 +1,87 @@
+/** Runs the scripts of a verdict on the machines. They take seconds, so `up` starts them while Pulumi still runs. */
+import { currentRelease, type History } from '../../core/swarm/releases/history';
+import { canonical, isWanted } from '../../core/swarm/services/tasks';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
+import type { SwarmAccess } from '../access/access';
+import type { Investigation } from '../access/on-node';
+import type { DeclaredEnvironment } from './declared';
+import { withMachines } from './machines';
+import { readReachability } from './network/reachability';
+import { readCertificates } from './network/read-certificates';
+import { readRoutes } from './network/routes';
+import { readSiteErrors } from './network/site-errors';
+import { judgeNodes } from './nodes';
+import { readBackupHealth, readFilterProblems } from './read';
+import type { Observations } from './verdict';
+import { readPausedTasks } from './workloads/paused';
+
+export type HealthAccess = SwarmAccess & Investigation;
+
+/** All that the answers depend on. */
+export interface Questions {
+  declared: Pick<
+    DeclaredEnvironment,
+    'nodes' | 'exposures' | 'filteringNodes' | 'isReplacingFilters' | 'backupNodes' | 'https'
+  >;
+  /** By stack. */
+  histories: ReadonlyMap<string, History>;
+  snapshot: SwarmSnapshot;
+}
+
+export type Answers = Required<
+  Pick<
+    Observations,
+    'nodes' | 'paused' | 'reachability' | 'filterProblems' | 'backups' | 'certificates' | 'routes' | 'siteErrors'
+  >
+>;
+
+export type AskMachines = (questions: Questions, access: HealthAccess) => Promise<Answers>;
+
+/** Asks all machines at the same time. */
+export async function askMachines(
+  { declared, histories, snapshot }: Questions,
+  access: HealthAccess,
+): Promise<Answers> {
+  const listed = judgeNodes(snapshot.nodes, declared.nodes);
+  const isDown = (name: string): boolean => listed.some((node) => node.name === name && node.state !== 'ready');
+  // A login on a node that is down would only wait for its timeout.
+  const quick: SwarmAccess = {
+    onManager: access.onManager,
+    signal: access.signal,
+    logIn: (node) => (isDown(node.name) ? Promise.reject(new Error('its node is down')) : access.logIn(node)),
+  };
+  const unusedPorts = [...histories.values()].flatMap((history) => currentRelease(history)?.unusedPorts ?? []);
+  const filtering = declared.filteringNodes.filter(({ name }) => !isDown(name));
+  const [nodes, paused, reachability, filters, backups, certificates, routes, siteErrors] = await Promise.all([
+    withMachines(listed, declared.nodes, access),
+    readPausedTasks(snapshot, access),
+    readReachability(snapshot, declared.exposures, access, unusedPorts),
+    Promise.all(filtering.map((node) => readFilterProblems(node, access, declared.isReplacingFilters))),
+    Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, quick))),
+    readCertificates(declared.https, quick),
+    readRoutes(snapshot, access),
+    readSiteErrors(snapshot, histories, access),
+  ]);
+  return { nodes, paused, reachability, filterProblems: filters.flat(), backups, certificates, routes, siteErrors };
+}
+
+/** True if the same nodes, services and tasks would be asked the same things. */
+export function areSameQuestions(one: Questions, other: Questions): boolean {
+  return describe(one) === describe(other);
+}
+
+function describe({ declared, histories, snapshot: { nodes, services, tasks } }: Questions): string {
+  const releases = [...histories.values()].map(currentRelease);
+  const running = tasks.filter((task) => isWanted(task) && task.Status.State === 'running');
+  const sorted = (values: readonly unknown[]): string[] => values.map(canonical).sort();
+  return canonical({
+    machines: [sorted(declared.nodes), sorted(declared.filteringNodes), sorted(declared.backupNodes)],
+    exposures: sorted(declared.exposures),
+    https: declared.https,
+    unusedPorts: sorted(releases.flatMap((release) => release?.unusedPorts ?? [])),
+    workingUrls: sorted(releases.flatMap((release) => release?.workingUrls ?? [])),
+    nodes: sorted(nodes.map(({ ID, Spec, Status, ManagerStatus }) => [ID, Spec, Status, ManagerStatus])),
+    services: sorted(services.map(({ ID, Spec }) => [ID, Spec])),
+    tasks: sorted(running.map(({ ID }) => ID)),
+  });
+}

@@ -1,0 +1,181 @@
+/** Has the images of services brought to their nodes before tasks stop or start, and finds the services that can't get theirs. */
+import { commandLine } from '../../core/command-line';
+import type { ApiNode } from '../../core/docker/types';
+import { messageOf, StepError } from '../../core/errors';
+import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
+import type { Cause } from '../../core/swarm/cause';
+import { nodesText } from '../../core/swarm/data/volumes/location';
+import { lacksImage, shortImage } from '../../core/swarm/missing-images';
+import { isReady, nameOf } from '../../core/swarm/nodes';
+import {
+  blockingNodes,
+  type Holdings,
+  type ImageNeeds,
+  isPulledEarly,
+  judgeFailedPull,
+  mayHaveMissed,
+  nodesToPullOn,
+} from '../../core/swarm/releases/images';
+import type { Obstacle } from '../../core/swarm/releases/starts';
+import { isJob } from '../../core/swarm/services/mode';
+import { imageOf } from '../../core/swarm/specs';
+import { onNode } from '../access/on-node';
+import type { Logins } from '../access/registry-logins';
+import type { StepContext } from '../context';
+import type { DataAccess } from '../data/reader';
+import { markImageMissing, markImagePresent } from '../images/labels';
+import { stockOf } from '../images/stock';
+import { type ImageSupply, type MachineStock, pullImage, restock } from '../images/supply';
+
+interface ImageSources {
+  logins: Logins;
+  /** Default: no image is built. */
+  supply?: ImageSupply;
+}
+
+/** A node that the swarm reaches, but this computer doesn't, mustn't block a release. */
+const ANSWER_SECONDS = 10;
+
+interface NodeStock extends MachineStock {
+  node: ApiNode;
+}
+
+/** @returns the services that can't get their images */
+export async function provideImages(
+  needs: ImageNeeds,
+  { logins, supply }: ImageSources,
+  access: DataAccess,
+  context: StepContext,
+): Promise<Obstacle[]> {
+  const { starts, spare = [] } = needs;
+  const images = new Set([...starts.map(({ spec }) => imageOf(spec)), ...spare.map(imageOf).filter(isBuiltOnNodes)]);
+  const found = [...images].map((image) => {
+    const own = { ...needs, starts: starts.filter(({ spec }) => imageOf(spec) === image) };
+    if (isBuiltOnNodes(image)) return provideBuilt(image, own, supply, access, context);
+    return pullEarly(image, own, logins, access, context);
+  });
+  const obstacles = (await Promise.all(found)).flat();
+  context.signal.throwIfAborted();
+  return obstacles;
+}
+
+async function provideBuilt(
+  image: string,
+  needs: ImageNeeds,
+  supply: ImageSupply | undefined,
+  access: DataAccess,
+  context: StepContext,
+): Promise<Obstacle[]> {
+  const { starts, spare = [], swarm, mayLack } = needs;
+  // A label keeps the image's tasks off a node that was down when the image was built.
+  const setsLabels = mayLack !== undefined && starts.length > 0;
+  const mayGetTasks = (node: ApiNode): boolean => setsLabels || !lacksImage(node, image);
+  const stocks = await stocksOf(image, swarm.nodes.filter(mayGetTasks), access, context);
+  // A job that has run needs no image until it changes.
+  const isNeeded = starts.length > 0 || spare.some((spec) => imageOf(spec) === image && !isJob(spec.Mode));
+  await restock(image, stocks, isNeeded ? supply : undefined, context);
+
+  const holdings = holdingsIn(stocks);
+  const obstacles: Obstacle[] = [];
+  for (const { spec, nodes, stopsOn } of starts) {
+    const lacking = blockingNodes({ nodes: nodes.filter(mayGetTasks), stopsOn }, holdings);
+    if (lacking.length === 0) continue;
+    const isLost = !stocks.some(({ hasImage }) => hasImage);
+    const cause = isLost
+      ? describeLost(image, needs, access.environment)
+      : describeMissing(image, lacking, access.environment);
+    obstacles.push({ service: spec.Name, ...cause });
+  }
+  if (setsLabels && obstacles.length === 0) await updateLabels(image, holdings, needs, access, context);
+  return obstacles;
+}
+
+function describeLost(image: string, { mayLack }: ImageNeeds, environment: string): Cause {
+  const fix = mayLack
+    ? 'choose another release, or check out its commit and run up, which builds it again'
+    : `build it again first: ${commandLine('up', environment, '--refresh')}`;
+  return { cause: `no node has the built image ${shortImage(image)}`, fix };
+}
+
+function describeMissing(image: string, lacking: readonly ApiNode[], environment: string): Cause {
+  return {
+    cause: `the built image ${shortImage(image)} is missing on ${nodesText(lacking)}`,
+    fix: `copy it again first: ${commandLine('up', environment, '--refresh')}`,
+  };
+}
+
+async function updateLabels(
+  image: string,
+  holdings: Holdings,
+  needs: ImageNeeds,
+  { onManager }: DataAccess,
+  context: StepContext,
+): Promise<void> {
+  for (const node of needs.swarm.nodes) {
+    const holding = holdings.get(node.ID) ?? 'unreachable';
+    if (holding === 'present') await markImagePresent(onManager, node, image, context);
+    if (holding === 'unreachable' && mayHaveMissed(node, image, needs)) {
+      await markImageMissing(onManager, node, image, context);
+      context.warn(`${nameOf(node)} doesn’t answer, and lacks ${shortImage(image)}: its tasks are kept off that node`);
+    }
+  }
+}
+
+async function pullEarly(
+  image: string,
+  { starts, swarm }: ImageNeeds,
+  logins: Logins,
+  access: DataAccess,
+  context: StepContext,
+): Promise<Obstacle[]> {
+  const due = starts.filter(isPulledEarly);
+  const stocks = await stocksOf(image, [...new Set(due.flatMap(({ nodes }) => nodes))], access, context);
+  const targets = due.flatMap((start) => nodesToPullOn(start, swarm, holdingsIn(stocks)));
+  const errors: string[] = [];
+  const pulls = stocks
+    .filter(({ node, hasImage }) => !hasImage && targets.includes(node))
+    .map(async (stock) => {
+      try {
+        await pullImage(stock.machine, image, logins, context);
+        stock.hasImage = true;
+      } catch (error) {
+        errors.push(`${stock.machine.name}: ${error instanceof StepError ? error.parts.cause : messageOf(error)}`);
+      }
+    });
+  await Promise.all(pulls);
+  const error = errors.at(-1);
+  if (error === undefined) return [];
+
+  const obstacles: Obstacle[] = [];
+  for (const start of due) {
+    const service = start.spec.Name;
+    const outcome = judgeFailedPull(start, { targets, holdings: holdingsIn(stocks), error }, swarm);
+    if (outcome === 'refused')
+      obstacles.push({ service, image, ...explainPullFailure(image, error, registryOf(image) in logins) });
+    if (outcome === 'slower')
+      context.warn(`${service} may be away for longer, as not all of its nodes can pull its image: ${error}`);
+  }
+  return obstacles;
+}
+
+function holdingsIn(stocks: readonly NodeStock[]): Holdings {
+  return new Map(stocks.map(({ node, hasImage }) => [node.ID, hasImage ? 'present' : 'absent']));
+}
+
+/** Leaves out the nodes that don't answer. */
+async function stocksOf(
+  image: string,
+  nodes: readonly ApiNode[],
+  { machineOf }: DataAccess,
+  { signal }: StepContext,
+): Promise<NodeStock[]> {
+  const ask = (node: ApiNode): Promise<NodeStock> =>
+    onNode(
+      node,
+      { machineOf, signal },
+      async (machine, limit) => ({ node, machine, ...(await stockOf(machine.ssh, image, limit)) }),
+      ANSWER_SECONDS,
+    );
+  const answers = await Promise.allSettled(nodes.filter(isReady).map(ask));
+  return answers.filter((answer) => answer.status === 'fulfilled').map(({ value }) => value);
+}

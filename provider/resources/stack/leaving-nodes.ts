@@ -1,0 +1,30 @@
+/**
+ * Finds the nodes that were removed from the environment file. Such a node gets no more built images, but accepts tasks
+ * until the end of the run, as Pulumi deletes last. A node that was joined by hand gets no images either.
+ */
+import type { ServiceSpec } from '../../../core/docker/types';
+import { addressOf, hostnameOf, isStaleJoin } from '../../../core/swarm/nodes';
+import type { DeploymentPurpose } from '../../../core/swarm/releases/wanted';
+import { imageOf } from '../../../core/swarm/specs';
+import type { StackView } from '../../../operations/access/services';
+import type { RunParts } from '../../run/run';
+
+/** Returns no node if the stack has no built image. */
+export function findLeavingNodes(
+  specs: readonly ServiceSpec[],
+  { nodes, tasks }: StackView,
+  run: RunParts<'environment' | 'images'>,
+): DeploymentPurpose['leaving'] {
+  const declared = new Set(run.environment.declaration?.machines.map(({ name }) => name.toLowerCase()));
+  const built = [...new Set(specs.map(imageOf))].filter((image) => run.images.declaredSoFar.includes(image));
+  // A program without Preflight doesn't say which machines it has.
+  if (declared.size === 0 || built.length === 0) return { nodeIds: [], images: [] };
+  const leaving = nodes.filter((node) => {
+    const name = run.environment.machineAt(addressOf(node)) ?? hostnameOf(node);
+    return !isStaleJoin(node) && !declared.has(name.toLowerCase());
+  });
+  const running = tasks
+    .filter(({ Status }) => Status.State === 'running')
+    .map(({ Spec }) => imageOf({ TaskTemplate: Spec }));
+  return { nodeIds: leaving.map(({ ID }) => ID), images: built.filter((image) => !running.includes(image)) };
+}

@@ -1,0 +1,150 @@
+/** Turns a compose file into the request for its release. */
+import type { SwarmObject } from '../../../core/compose/objects';
+import { wavesOf } from '../../../core/compose/order';
+import { wishToGoBack } from '../../../core/compose/start-first';
+import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
+import type { ApiNetwork } from '../../../core/docker/types';
+import { servicePorts } from '../../../core/hosts/published-ports';
+import type { InterimPlan } from '../../../core/https/interim';
+import { HTTPS_STACK } from '../../../core/https/sites';
+import { recordsAmong } from '../../../core/swarm/data/record';
+import { pinOf } from '../../../core/swarm/data/volumes/marks';
+import { outlineOf, volumesIn } from '../../../core/swarm/data/volumes/outline';
+import { fingerprintNetwork, isSame } from '../../../core/swarm/releases/fingerprint';
+import { currentRelease, historyOfStack } from '../../../core/swarm/releases/history';
+import { servicesToRebalance, servicesWithData } from '../../../core/swarm/releases/rebalance';
+import { waitingServices } from '../../../core/swarm/releases/refusals';
+import { optionalPorts } from '../../../core/swarm/releases/unused-ports';
+import { hasFailedTask, runningOnce } from '../../../core/swarm/services/jobs';
+import { withKeepalive } from '../../../core/swarm/services/keepalive';
+import { isJob } from '../../../core/swarm/services/mode';
+import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
+import { stackIn } from '../../../core/swarm/snapshot';
+import { nameInStack, stackOf } from '../../../core/swarm/specs';
+import { loginsFor } from '../../../operations/access/registry-logins';
+import type { StackView, SwarmState } from '../../../operations/access/services';
+import type { DataAccess } from '../../../operations/data/reader';
+import type { ReleaseRequest } from '../../../operations/release/request';
+import type { OperationContext } from '../../protocol/resource';
+import type { RunParts } from '../../run/run';
+import { attemptedChange, currentRecord } from './data/guard';
+import type { Deployment } from './deployment';
+import { interimPlanOf } from './hand-over/interim';
+import { findImages, withImage } from './images';
+import { findLeavingNodes } from './leaving-nodes';
+import { logLimiter } from './log-limit';
+import { planObjects } from './objects';
+import { networkKey } from './state/observe';
+
+export type RequestingRun = RunParts<
+  'access' | 'checked' | 'engineLogs' | 'environment' | 'firstContact' | 'images' | 'restored' | 'stacks'
+>;
+
+export interface DeploymentRequest extends ReleaseRequest {
+  interim: InterimPlan;
+  /** All configs and secrets of the compose file, but the external ones. */
+  objects: readonly SwarmObject[];
+}
+
+/** Changes nothing. Asks the registries for digests, and the engines for their log settings. */
+export async function requestOf(
+  deployment: Deployment,
+  swarm: SwarmState,
+  run: RequestingRun,
+  { environment, onManager }: DataAccess,
+  context: OperationContext,
+): Promise<DeploymentRequest> {
+  const { name, model, root, predecessors = [], limits, limitSeconds, startFirst = false } = deployment;
+  const inSwarm = (service: string): string => `${name}_${service}`;
+  const found = stackIn(swarm, name);
+  const history = historyOfStack(name, swarm.configs);
+  const current = currentRelease(history);
+  const logins = await onManager((manager) => loginsFor(manager, deployment.registries, context));
+  const toFind = { ...deployment, logins, services: found.services, restored: [...run.restored.values()].flat() };
+  const [images, limitLogs] = await Promise.all([
+    onManager((manager) => findImages(manager, toFind, context)),
+    logLimiter(model, run, onManager, context),
+  ]);
+  const { objects, newObjects, ids } = planObjects(deployment, swarm);
+  const resolved = Object.entries(serviceSpecs(model, name, ids)).map(([service, declared]) => {
+    const spec = run.environment.allowsKeepalive ? withKeepalive(declared) : declared;
+    return withImage(runningOnce(limitLogs(spec, found)), images.get(service));
+  });
+  const interim = interimPlanOf(resolved, { found, current }, swarm, run);
+  const mounts = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
+  context.reveal?.(mounts.map(({ key }) => key));
+  const external = mounts.filter(({ key }) => model.volumes[key]?.external).map(({ volume }) => volume);
+  const staying = Object.entries(model.services).filter(([, one]) => !wishToGoBack(one, model, startFirst));
+  return {
+    purpose: {
+      kind: 'deployment',
+      policies: deployment.volumes,
+      externalVolumes: withoutThoseOfOtherStacks(external, name, run),
+      replacedNetworks: swarm.networks.filter((network) => isChanged(network, deployment)),
+      stranded: waitingServices(model, name, found),
+      leaving: findLeavingNodes(interim.specs, found, run),
+    },
+    environment,
+    stack: name,
+    attempted: attemptedChange(name, 'deploying it (no service was changed)', environment),
+    specs: interim.specs,
+    waves: wavesOf(model.services).map((wave) => wave.map(inSwarm)),
+    unwanted: found.services
+      .filter(({ Spec }) => !Object.hasOwn(model.services, nameInStack(name, Spec)))
+      .map(({ Spec }) => Spec.Name),
+    restarted: servicesToRestart(found, deployment),
+    predecessors,
+    root,
+    logins,
+    limits,
+    history,
+    record: currentRecord(deployment.data, recordsAmong(swarm.configs), predecessors),
+    volumeKeys: new Map(mounts.map(({ volume, key }) => [volume, key])),
+    newObjects,
+    networks: { ...networksOf(model, name), limitSeconds },
+    spared: interim.services,
+    upgradable: name === HTTPS_STACK ? [] : staying.map(([service]) => inSwarm(service)),
+    routes: run.firstContact.intent && run.firstContact.declaredRoutes,
+    optionalPorts: optionalPorts(servicePorts(name, model), deployment.portRules, current),
+    interim,
+    objects,
+  };
+}
+
+/** Another stack of this run may be about to create an external volume. */
+function withoutThoseOfOtherStacks(volumes: readonly string[], stack: string, run: RunParts<'stacks'>): string[] {
+  const others = Object.entries(run.stacks.outlinesSoFar).filter(([name]) => name !== stack);
+  const elsewhere = others.flatMap(([, outline]) => volumesIn(outline));
+  return volumes.filter((volume) => !elsewhere.includes(volume));
+}
+
+/** True for a network of the stack that was replaced by hand with different settings. */
+function isChanged(network: ApiNetwork, { name, model, deployed }: Deployment): boolean {
+  const isWanted = networksOf(model, name).own.some(({ Name }) => Name === network.Name);
+  const before = deployed[networkKey(network)];
+  if (!isWanted || before === undefined || stackOf(network) !== name) return false;
+  return !isSame(before, fingerprintNetwork(network, before.subnets !== undefined));
+}
+
+/**
+ * Names the services that have to be rebalanced, those for which swarm starts no more tasks, and failed jobs that lack the
+ * default restart policy.
+ */
+function servicesToRestart(
+  { services, tasks, nodes }: StackView,
+  { name, model, rebalance, volumes }: Deployment,
+): string[] {
+  const pinned = services
+    .filter(({ Spec }) => pinOf(Spec)?.kind === 'pinned')
+    .map(({ Spec }) => nameInStack(name, Spec));
+  const staying = [...servicesWithData(name, model, volumes), ...pinned];
+  const toSpread = rebalance ? servicesToRebalance(model).filter((service) => !staying.includes(service)) : [];
+  const looping = services
+    .filter((job) => isJob(job.Spec.Mode) && !job.Spec.TaskTemplate.RestartPolicy && hasFailedTask(job, tasks))
+    .map(({ ID }) => ID);
+  const ended = judgeConvergence(services, tasks, nodes).services.filter(
+    (service) => service.ended || (!service.converged && looping.includes(service.id)),
+  );
+  const due = [...toSpread.map((service) => `${name}_${service}`), ...ended.map((service) => service.name)];
+  return services.map(({ Spec }) => Spec.Name).filter((service) => due.includes(service));
+}
