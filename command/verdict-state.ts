@@ -14,8 +14,7 @@ interface VerdictStateOptions {
   decrypted?: readonly StoredResource[];
 }
 
-/** Returns the state as `pulumi stack export` does; its secrets stay encrypted if the verdict and the summary read none.
- */
+/** Returns the state as `pulumi stack export` does; its secrets stay encrypted if the verdict and the summary read none. */
 export function exportForVerdict(target: NamedEnvironment, options: VerdictStateOptions = {}): ExportedState {
   requireState(target);
   return stateWithoutExport(target, options) ?? decryptedState(target);

@@ -20,7 +20,6 @@ import { RunningEnvironment } from '../open';
 import type { RunEvent } from '../project/pulumi/events';
 import { decryptInBackground, resourcesOf, stateInFile } from '../project/pulumi/state';
 import { actionOf } from '../project/pulumi/steps';
-
 import type { NamedEnvironment } from '../target';
 import { stateWithoutExport } from '../verdict-state';
 

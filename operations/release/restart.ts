@@ -4,15 +4,14 @@ import type { ServiceSpec } from '../../core/docker/types';
 import { currentRelease, historyOfStack } from '../../core/swarm/releases/history';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { withoutUpdateStop } from '../../core/swarm/services/stop-for-update';
+import { stackIn } from '../../core/swarm/snapshot';
 import { type Logins, loginsFor } from '../access/registry-logins';
+import type { SwarmState } from '../access/services';
 import type { StepContext } from '../context';
-
+import { ownRecord } from '../data/record';
+import { execute, planOrRefuse, withSwarmForRelease } from '.';
 import { unpinServices } from './pins';
 import type { ReleaseAccess, ReleaseRequest } from './request';
-import { execute, planOrRefuse, withSwarmForRelease } from '.';
-import type { SwarmState } from '../access/services';
-import { stackIn } from '../../core/swarm/snapshot';
-import { ownRecord } from '../data/record';
 
 export interface Restart extends Pick<ReleaseRequest, 'stack' | 'limits'> {
   /** Names of services of the stack. */

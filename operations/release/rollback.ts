@@ -3,6 +3,7 @@ import { subcommandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { routesAmong } from '../../core/https/route-labels';
 import { HTTPS_STACK } from '../../core/https/sites';
+import { recordsAmong } from '../../core/swarm/data/record';
 import { rollbackWork } from '../../core/swarm/lock';
 import { withoutMissingImageConstraint } from '../../core/swarm/missing-images';
 import { type History, historyOfStack, type Release } from '../../core/swarm/releases/history';
@@ -14,21 +15,18 @@ import {
 } from '../../core/swarm/releases/rollback';
 import { crashingServices } from '../../core/swarm/services/rollout/crash-loops';
 import { stackIn, type SwarmSnapshot } from '../../core/swarm/snapshot';
+import { imageOf } from '../../core/swarm/specs';
 import type { ConnectedMachine } from '../access/access';
 import type { NodeAccess } from '../access/on-node';
 import { type Logins, loginsFor } from '../access/registry-logins';
+import { readSwarmState, type SwarmState } from '../access/services';
 import type { StepContext } from '../context';
 import { blankRecord } from '../data/record';
-
+import { execute, planOrRefuse, withSwarmForRelease } from '.';
 import { findDowngrades } from './downgrades';
 import { markRolledBack } from './history';
-
 import { unpinServices } from './pins';
-import { readSwarmState, type SwarmState } from '../access/services';
 import type { ReleaseAccess, ReleaseRequest } from './request';
-import { execute, planOrRefuse, withSwarmForRelease } from '.';
-import { imageOf } from '../../core/swarm/specs';
-import { recordsAmong } from '../../core/swarm/data/record';
 
 export async function readRunningStack(
   manager: ConnectedMachine,

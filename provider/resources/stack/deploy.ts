@@ -1,37 +1,34 @@
 /** Deploys a stack and waits until its services run. */
 import { diffStacks, isKept } from '../../../core/compose/diff';
 import type { ServiceSpec } from '../../../core/docker/types';
+import { StepError } from '../../../core/errors';
 import { isOpenToAll, portName, servicePorts } from '../../../core/hosts/published-ports';
 import { isInterimService, withoutInterimPorts } from '../../../core/https/interim';
 import { HTTPS_STACK } from '../../../core/https/sites';
+import { lostVolumeFix } from '../../../core/swarm/data/volumes/advice';
+import { reasonToWait } from '../../../core/swarm/data/volumes/location';
 import type { Fingerprint } from '../../../core/swarm/releases/fingerprint';
 import { filesOf } from '../../../core/swarm/releases/history';
 import { nameInStack, stackOf, storageOf } from '../../../core/swarm/specs';
 import type { SwarmTarget } from '../../../operations/access/access';
 import type { DataAccess } from '../../../operations/data/reader';
-
+import { execute, planOrRefuse, withSwarmForRelease } from '../../../operations/release';
 import { endHandovers } from '../../../operations/release/data-images';
 import { recordRelease } from '../../../operations/release/history';
-
+import { unpinStack } from '../../../operations/release/pins';
+import type { Passed } from '../../../operations/release/request';
 import { findUnusedPorts } from '../../../operations/release/unused-ports';
 import type { OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
 import type { RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
 import { reportData } from './data/guard';
-
 import type { Deployment } from './deployment';
 import { beginInterim, Interims } from './hand-over/interim';
 import { removeUnused } from './objects';
 import { removeAbandonedNetworks } from './remove';
-import { observeStack } from './state/observe';
 import { type DeploymentRequest, type RequestingRun, requestOf } from './request';
-import { execute, planOrRefuse, withSwarmForRelease } from '../../../operations/release';
-import type { Passed } from '../../../operations/release/request';
-import { unpinStack } from '../../../operations/release/pins';
-import { StepError } from '../../../core/errors';
-import { reasonToWait } from '../../../core/swarm/data/volumes/location';
-import { lostVolumeFix } from '../../../core/swarm/data/volumes/advice';
+import { observeStack } from './state/observe';
 
 type DeployingRun = RequestingRun & RunParts<'handOver'>;
 

@@ -14,19 +14,18 @@ import {
 import { routesAmong } from '../../../../core/https/route-labels';
 import { HTTPS_STACK } from '../../../../core/https/sites';
 import { type Release } from '../../../../core/swarm/releases/history';
+import { stackIn, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
 import { stackOf } from '../../../../core/swarm/specs';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { changeService, type StackView } from '../../../../operations/access/services';
 import { checkServices } from '../../../../operations/data/guard';
-
+import type { ReleaseAccess } from '../../../../operations/release/request';
 import { restartServices } from '../../../../operations/release/restart';
+import type { PortLender } from '../../../../operations/release/rollout';
 import { pruneServices, removeService } from '../../../../operations/release/services';
 import { readStack } from '../../../../operations/services/view';
 import { type OperationContext } from '../../../protocol/resource';
 import { type RunParts } from '../../../run/run';
-import { stackIn, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
-import type { PortLender } from '../../../../operations/release/rollout';
-import type { ReleaseAccess } from '../../../../operations/release/request';
 
 /** `found` and `current` are the stack and its release before the deployment. */
 export function interimPlanOf(
