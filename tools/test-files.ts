@@ -10,7 +10,7 @@ const SWARM = 'test/e2e/swarm.test.ts';
 /** The tests of `make test` with the real Pulumi: a swarm's life by plain Pulumi, and a killed `up` of the command. */
 const WITH_PULUMI = ['test/provider/plain-pulumi.test.ts', 'test/provider/killed.test.ts'];
 
-/** With the unit tests and {@link SWARM}, these show each guarantee of docs/guarantees.md once. */
+/** With the unit tests and {@link SWARM}, these show each guarantee of test/README.md once. */
 const GUARANTEES = [
   'test/provider/command/restore.test.ts',
   'test/provider/compatibility/released-programs.test.ts',

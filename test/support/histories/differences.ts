@@ -93,7 +93,7 @@ function serverDifferences(name: string, service: Service, stack: Stack, view: V
   ];
 }
 
-/** volumes.md: a service pauses while the node with its data is drained. */
+/** guarantees.md: a service pauses while the node with its data is drained. */
 function replicasOf({ role, replicas }: Service, view: View): number {
   return role === 'db' && isDrained(view, view.dataNode) ? 0 : replicas;
 }

@@ -220,7 +220,7 @@ export const LOSSES: Record<string, (lost: Answer, attempt: Attempt) => boolean>
     { role },
     { now, text },
   ) => isVerdict(text) && !servicesOf(now.files).some((service) => service.role === role),
-  'recovery.md: a run goes on with the changes of nodes that don’t depend on the failure': (
+  'guarantees.md: a run goes on with the changes of nodes that don’t depend on the failure': (
     { role, node, port },
     { after, now },
   ) =>

@@ -30,7 +30,7 @@ export class Rows {
   /** To be called before a command that may start the database empty. @param code the version that the tags have now */
   giveUp(code: string): void {
     if (!this.loss) throw new Violation(6, 'the printed fix gives up rows that still exist');
-    // volumes.md: the agreement moves no pin, so the node counts until the database is seen on another.
+    // data-details.md: the agreement moves no pin, so the node counts until the database is seen on another.
     [this.loss, this.volume, this.stored] = [undefined, undefined, []];
     this.codes.add(code);
   }

@@ -8,9 +8,9 @@ import { filesIn } from '../../support/project-files';
 const all = filesIn('test').filter((file) => file.endsWith('.test.ts'));
 const ofMakeTest = ['unit', 'pulumi', 'swarm'].flatMap(filesOf);
 
-/** Returns the test files that docs/guarantees.md names for each guarantee. */
+/** Returns the test files that test/README.md names for each guarantee. */
 function testsOfGuarantees(): string[][] {
-  const page = readFileSync(path.join(projectRoot, 'docs/guarantees.md'), 'utf8');
+  const page = readFileSync(path.join(projectRoot, 'test/README.md'), 'utf8');
   const tables = [...page.matchAll(/^\| guarantee .*\n.*\n((?:\|.*\n)+)/gm)];
   const rows = tables.flatMap(([, table = '']) => table.trimEnd().split('\n'));
   return rows.map((row) => (row.match(/[\w./-]+\.test\.ts/g) ?? []).map((file) => `test/${file}`));
