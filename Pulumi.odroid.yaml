@@ -1,6 +1,16 @@
 # yaml-language-server: $schema=docs/environment.schema.json
 # Five ODROID-C2 boards that are there already: nothing about the boards themselves is created or destroyed.
 #
+# Write Debian or Ubuntu, with a kernel for containers, to each board's card. `lsblk` shows its name. This erases the card:
+#   xzcat image.img.xz | sudo dd of=/dev/sdX bs=4M conv=fsync status=progress
+# Log in as the image's user, and change the default password.
+#
+# Format and mount the first board's SSD, here sda. This erases the SSD:
+#   sudo mkfs.ext4 /dev/sda
+#   sudo mkdir -p /srv/share
+#   echo "UUID=$(sudo blkid -s UUID -o value /dev/sda) /srv/share ext4 defaults,nofail 0 2" | sudo tee -a /etc/fstab
+#   sudo mount /srv/share
+#
 # Before the first run, a key on this computer that the boards let root in with: ~/.ssh/id_ed25519, or another one named
 # by ssh.privateKeyFile.
 #   ssh-keygen -t ed25519; ssh-copy-id root@192.168.1.100       (and so on for every board)
@@ -21,7 +31,7 @@ config:
       entries: true
       sshKeys: [root, odroid]
       packages: [dnsutils]
-      # The first board shares its SSD, which has to be mounted at /srv/share before the first run (docs/machines.md). Without
+      # The first board shares its SSD, which has to be mounted at /srv/share before the first run (see above). Without
       # an SSD, take out `nfs`: set-up would stop at that board.
       nfs:
         server: c2-swarm-00
