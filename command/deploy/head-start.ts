@@ -1,7 +1,7 @@
 /**
  * Prepares the verdict while `up` only waits. While Pulumi starts, it decrypts the state and logs in. Then, and again while
- * swarm watches new tasks, it asks the machines. Their answers count if they are recent, and no step, node, service or task
- * has changed since. Else the verdict asks again.
+ * swarm watches new tasks, it asks the machines. Their answers count if they are good and recent, and no step, node,
+ * service or task has changed since. Else the verdict asks again.
  */
 import type { ExportedState, StoredResource } from '../../core/state/exported';
 import { typeOf } from '../../core/state/urn';
@@ -10,6 +10,7 @@ import { readSwarm } from '../../operations/access/services';
 import { readDeployments } from '../../operations/health';
 import {
   type Answers,
+  areAllGood,
   areSameQuestions,
   type AskMachines,
   askMachines,
@@ -34,7 +35,7 @@ const RELEASE_TYPES = ['swarm:index:Stack', 'swarm:index:NodeImage'];
 
 interface Inquiry {
   questions: Questions;
-  /** Undefined if the inquiry has failed. `at` is in milliseconds since 1970. */
+  /** Undefined unless all answers are good: a busy moment must not cause a warning. `at` is in milliseconds since 1970. */
   result: Promise<{ answers: Answers; at: number } | undefined>;
 }
 
@@ -133,7 +134,7 @@ async function inquire(running: RunningEnvironment): Promise<Inquiry> {
   ]);
   const questions = { declared, histories, snapshot };
   const result = askMachines(questions, running).then(
-    (answers) => ({ answers, at: Date.now() }),
+    (answers) => (areAllGood(answers) ? { answers, at: Date.now() } : undefined),
     () => undefined,
   );
   return { questions, result };

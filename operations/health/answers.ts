@@ -65,6 +65,19 @@ export async function askMachines(
   return { nodes, paused, reachability, filterProblems: filters.flat(), backups, certificates, routes, siteErrors };
 }
 
+/** True if all machines have answered, and all that they were asked about works. */
+export function areAllGood(answers: Answers): boolean {
+  const { nodes, paused, reachability, filterProblems, backups, certificates, routes, siteErrors } = answers;
+  if (paused.length + filterProblems.length + siteErrors.length > 0) return false;
+  return (
+    nodes.every(({ problem, warning }) => problem === undefined && warning === undefined) &&
+    reachability.every(({ state, isUnused }) => state === 'ok' || isUnused) &&
+    backups.every(({ state }) => state !== 'unknown') &&
+    certificates.every(({ state }) => state === 'valid') &&
+    routes.every(({ state }) => state === 'ok')
+  );
+}
+
 /** True if the same nodes, services and tasks would be asked the same things. */
 export function areSameQuestions(one: Questions, other: Questions): boolean {
   return describe(one) === describe(other);

@@ -15,12 +15,9 @@ export function progressOfWave(
   { specs, created, previousVersions }: Pick<Wave, 'specs' | 'created' | 'previousVersions'>,
   convergence: Convergence,
   oldTasks: readonly ApiTask[],
-  stage: 'early wave' | 'last wave' | 'ended',
+  stage: 'starting' | 'watching' | 'ended',
 ): PartProgress[] {
-  const areAllUp = convergence.services.every(
-    ({ running, desired, isUpdateIdle }) => running >= desired && !isUpdateIdle,
-  );
-  const state = stage === 'last wave' && areAllUp ? 'watching' : 'running';
+  const state = stage === 'watching' ? 'watching' : 'running';
   const reports: PartProgress[] = [];
   for (const service of convergence.services) {
     const { id, name: label, failed } = service;

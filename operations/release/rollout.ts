@@ -288,9 +288,8 @@ export class Rollout {
     const wave = this.waveOf(names);
     const { stack, limitSeconds, previousVersions: touched } = wave;
     const { tasks } = this.begun.prepared.found;
-    const during = names === release.plan.waves.at(-1) ? 'last wave' : 'early wave';
-    const onRead = (state: Convergence, isFinal = false): void => {
-      for (const progress of progressOfWave(wave, successors.withCauses(state), tasks, isFinal ? 'ended' : during))
+    const onRead = (state: Convergence, stage: 'starting' | 'watching' | 'ended'): void => {
+      for (const progress of progressOfWave(wave, successors.withCauses(state), tasks, stage))
         context.report?.(progress);
     };
     return watchingJobs(wave, onManager, context, async () => {
@@ -298,7 +297,7 @@ export class Rollout {
       const convergence = successors.withCauses(
         await waitFor({ stack, services, touched, history, investigation, onRead, ...terms }),
       );
-      onRead(convergence, true);
+      onRead(convergence, 'ended');
       const failing = convergence.services.filter(({ failed }) => failed);
       if (convergence.failed)
         throw new ServicesFailed(await explainFailures(release.request, failing, investigation), failing);

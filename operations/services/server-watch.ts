@@ -45,6 +45,11 @@ export class ServerWatch {
     return this.servers.flatMap(({ task }) => this.tried.get(task.ID) ?? []);
   }
 
+  /** True if every running task has passed, or can't be tried. */
+  get haveAllPassed(): boolean {
+    return this.open.length === 0;
+  }
+
   /**
    * Begins a try if one is due, without waiting for it: a server that hangs must not hide a crash.
    * @param snapshot with only the services of `convergence`

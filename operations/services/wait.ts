@@ -53,8 +53,8 @@ export interface ServicesToWaitFor extends ProgressOptions {
   setUps?: SetUps;
   /** Default: health checks are left to swarm. */
   health?: HealthWatch;
-  /** Gets the state of the services after each read. */
-  onRead?: (convergence: Convergence) => void;
+  /** Gets the state of the services after each read. `watching`: all tasks run and answer, so only time has to pass. */
+  onRead?: (convergence: Convergence, stage: 'starting' | 'watching') => void;
 }
 
 /** Milliseconds between two reads of the tasks, as the Engine API has no events for them. */
@@ -111,7 +111,8 @@ export async function waitForServices(
     const convergence = convergenceOf(await Promise.all(judged));
     if (excused.size > excusedSoFar || setUps?.underWay.length) servers?.restartClock();
     servers?.follow(convergence, { ...view, services: wanted });
-    onRead?.(servers?.withFaults(convergence) ?? convergence);
+    const isWatching = servers?.haveAllPassed === true && convergence.services.every(hasAllNewTasks);
+    onRead?.(servers?.withFaults(convergence) ?? convergence, isWatching ? 'watching' : 'starting');
     const ofTasks = progress.judge(convergence, Date.now(), view.tasks);
     if (!('done' in ofTasks) || ofTasks.done.failed) return ofTasks;
     return servers ? servers.judge(ofTasks.done) : ofTasks;
@@ -119,6 +120,10 @@ export async function waitForServices(
   if (!terms.lasting || outcome.failed) return outcome;
   await Promise.all(outcome.services.map((service) => warnOfCrashes(service, excused, investigation, context)));
   return outcome;
+}
+
+function hasAllNewTasks({ running, desired, isUpdateIdle }: ServiceConvergence): boolean {
+  return running >= desired && !isUpdateIdle;
 }
 
 async function warnOfCrashes(

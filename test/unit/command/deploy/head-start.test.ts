@@ -25,6 +25,17 @@ const [SHOP, BLOG, HOST] = [urnOf('Stack', 'shop'), urnOf('Stack', 'blog'), urnO
 const declared = { nodes: [], exposures: [], filteringNodes: [], backupNodes: [], isReplacingFilters: () => false };
 const histories = new Map();
 const web = aService();
+const GOOD = {
+  number: 0,
+  nodes: [],
+  paused: [],
+  reachability: [],
+  filterProblems: [],
+  backups: [],
+  certificates: [],
+  routes: [],
+  siteErrors: [],
+};
 
 let snapshot: SwarmSnapshot;
 let headStart: HeadStart;
@@ -52,7 +63,7 @@ async function follow(...events: RunEvent[]): Promise<void> {
 /** Returns which inquiry the verdict gets, counted from 1, and whether that was made before. */
 async function verdict(): Promise<string> {
   const before = jest.mocked(answers.askMachines).mock.calls.length;
-  const number = Number(await headStart.askMachines({ declared, histories, snapshot }, {} as never));
+  const { number } = (await headStart.askMachines({ declared, histories, snapshot }, {} as never)) as typeof GOOD;
   return `${number} ${number <= before ? 'early' : 'now'}`;
 }
 
@@ -66,7 +77,7 @@ beforeEach(() => {
   jest.mocked(readDeployments).mockResolvedValue({ histories } as never);
   jest.mocked(readSwarm).mockImplementation(() => Promise.resolve(snapshot));
   jest.mocked(answers.askMachines).mockReset();
-  jest.mocked(answers.askMachines).mockImplementation(() => Promise.resolve(++asked as never));
+  jest.mocked(answers.askMachines).mockImplementation(() => Promise.resolve({ ...GOOD, number: ++asked }));
 });
 
 it('a run without changes has the answers from its start, but a verdict that waits asks again', async () => {
@@ -112,6 +123,15 @@ it('an early failure is left to the verdict', async () => {
   jest.mocked(readSwarm).mockRejectedValueOnce(new Error('no manager answers'));
   await start();
   expect(await verdict()).toBe('1 now');
+});
+
+it('a fault, or a missing answer, is only reported if it is still there in the end', async () => {
+  jest
+    .mocked(answers.askMachines)
+    .mockResolvedValueOnce({ ...GOOD, routes: [{ target: 'shop_web:80', node: 'a', state: 'unknown' }] });
+  await start();
+  await verdict();
+  expect(answers.askMachines).toHaveBeenCalledTimes(2);
 });
 
 it('a large swarm is only asked at the end', async () => {
