@@ -33,14 +33,18 @@ afterAll(() => environment.close());
 
 it('a released state on AWS opens with nothing changed in the account or on the machines', async () => {
   const done = (): unknown =>
-    structuredClone([simulation.record.steps, simulation.machines.map((one) => one.partsSetUp)]);
+    structuredClone([
+      simulation.record.steps,
+      simulation.machines.map((one) => one.partsSetUp),
+      [...simulation.swarm.workload.services.values()],
+    ]);
   const before = done();
   expect(environment.account.existing).toHaveLength(5);
   await environment.account.publishImage();
   const { calls, changes } = await environment.command('up');
   expect(calls).toEqual([]);
-  // The release used Pulumi's default provider, and didn't mark the swarm as the environment's.
-  expect(changes).toEqual(['created swarm swarm', `updated Cluster ${environment.name}`]);
+  // The release used Pulumi's default provider, didn't mark the swarm as the environment's, and didn't look for the stack's data.
+  expect(changes).toEqual(['created swarm swarm', `updated Cluster ${environment.name}`, 'updated Stack home']);
   expect(done()).toEqual(before);
 });
 

@@ -189,7 +189,7 @@ describe('the nodes of a swarm', () => {
     const outcome = await swarm.environment.up();
     expect(outcome.succeeded).toBe(false);
     expect(outcome.text).toMatch(
-      /the machines belong to different swarms: .*\(node2\).* and .*\(node3\)\n\s+fix: decide which/,
+      /the machines belong to different swarms: .*\(node2\).* and .*\(node3\)\n\s+while finding the swarm \(no machine was changed\)\n\s+fix: decide which/,
     );
   });
 
