@@ -74,7 +74,7 @@ async function askSwarm(running: RunningEnvironment, screen: Screen, outcome: Ou
 }
 
 /** Reads the stacks that the run has changed, or has left unfinished. */
-function readStacks(
+async function readStacks(
   running: RunningEnvironment,
   { changed }: Screen,
   { unfinishedSteps }: Outcome,
@@ -93,7 +93,9 @@ function readStacks(
       const differing = plan ? [...plan.specs.map(({ Name }) => Name), ...plan.removed] : [];
       return { name, release, differing, isOld: left.includes(urn), urls: stack ? siteUrls(stack, sites) : [] };
     });
-  return Promise.all([...new Set([...released.map(({ urn }) => urn), ...left])].sort().map(read));
+  const stacks = await Promise.all([...new Set([...released.map(({ urn }) => urn), ...left])].sort().map(read));
+  // During a move without an alias, two resources stand for one stack.
+  return [...new Map(stacks.map((stack) => [stack.name, stack])).values()];
 }
 
 function describeOthers(described: readonly StackNow[], health: Health): string[] {
