@@ -45,6 +45,16 @@ it.each([
   ['a port stays until its site works', '1+0: only-port, up, add-stack, break-start blog memory, only-site, pulumi-up'],
   ['a renamed stack comes back if its successor fails', '1+0: rename-stack shop, break-source deaf, pulumi-up'],
   ['a new parent removes nothing', '1+0: parent agreed, pulumi-up'],
+  ['a move doesn’t take a swarm over without its manager', '1+1: parent agreed, remove-node node1, up'],
+  ['a move doesn’t start on a pruned volume', '1+0: prune-volumes db-stopped, parent agreed, rename-stack shop, up'],
+  [
+    'a stack whose --replace has failed doesn’t start on a pruned volume',
+    '1+0: break-start web memory, replace Stack shop, correct, prune-volumes, up',
+  ],
+  [
+    'the successor of a removed stack starts',
+    '1+0: break-start web memory, replace Stack shop, correct, prune-volumes, rename-stack shop, up',
+  ],
   ['the only manager isn’t replaced', '1+0: replace Node node1'],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');

@@ -23,6 +23,8 @@ import { type Answer, serviceWithRole, SITE_PORT } from './world';
 export const START_EMPTY = 'SWARM_ALLOW_EMPTY_VOLUMES';
 /** The variable by which a user accepts what a takeover changes. */
 export const TAKE_OVER = 'SWARM_ALLOW_TAKEOVER';
+/** Pattern for the start of that fix. It repeats an agreement that the refused run had. */
+export const FIX_TO_START_EMPTY = String.raw`to start empty: (?:${TAKE_OVER}=\S+ )?${START_EMPTY}=`;
 
 /** A run of `up`, with all that the test knows of it. */
 export interface Attempt {
@@ -68,6 +70,12 @@ export function arePortsSwapped(files: Files, view: View): boolean {
   return getsPortOf('web', 'blog') && getsPortOf('blog', 'web');
 }
 
+/** Returns a manager of the swarm if the files declare none of them as a manager. */
+export function undeclaredManager({ nodes }: Files, view: View): string | undefined {
+  const managers = nodesOf(view).flatMap((node) => (node.Spec.Role === 'manager' ? nameOf(node) : []));
+  return nodes.some(({ name, role }) => role === 'manager' && managers.includes(name)) ? undefined : managers[0];
+}
+
 /** Mistakes in the files, for which `up` has to fail. */
 export const MISTAKES: Record<string, (attempt: Attempt) => boolean> = {
   'the release is broken': ({ stacks }) => stacks.some(isBroken),
@@ -86,7 +94,7 @@ export const OBSTACLES: typeof MISTAKES = {
   },
   'no node takes tasks': ({ now }) => hasNoWorkingNode(now),
   'volumes.md: a service whose volume is gone only starts empty if the user agrees': ({ areRowsGone, text }) =>
-    areRowsGone && text.includes(`to start empty: ${START_EMPTY}=`),
+    areRowsGone && new RegExp(FIX_TO_START_EMPTY).test(text),
   'releases.md: up fails at its limit while a service may be converting its data': ({ text }) => isLeftConverting(text),
   'images can’t be pulled': ({ now }) => now.isRegistryAway,
   'recovery.md: up ends with an error while a pinned service waits for a dead node': ({ now, before, stacks, text }) =>
@@ -118,6 +126,8 @@ export const OBSTACLES: typeof MISTAKES = {
     return isMoving && hasCause && !now.agreesToTakeover && text.includes(`${TAKE_OVER}=`);
   },
   'library.md: a move without an alias needs all machines': (attempt) => attempt.isMoving && isAnyOff(attempt),
+  'library.md: a move without an alias takes a run of its own, before all managers change': (attempt) =>
+    attempt.isMoving && undeclaredManager(attempt.now.files, attempt.before) !== undefined,
   'library.md: an unfinished move is taken back with --refresh': ({ isMoving, isRefresh, text }) =>
     isMoving && !isRefresh && text.includes('an unfinished move or rename was taken back'),
   'library.md: --replace is refused for a protected swarm': ({ replaced, text }) =>

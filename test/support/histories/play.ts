@@ -1,7 +1,8 @@
 /** Plays one history: a first `up`, its steps, and in the end the repair of rule 6. */
 import { type Installation } from '../installation';
 import { nameOf, nodesOf } from './differences';
-import { arePortsSwapped, START_EMPTY, TAKE_OVER } from './exceptions';
+import { arePortsSwapped, FIX_TO_START_EMPTY, START_EMPTY, TAKE_OVER, undeclaredManager } from './exceptions';
+import { required } from './files';
 import { type History } from './history';
 import { type CommandResult, ENVIRONMENT, Project, type RunOptions } from './project';
 import { Rules } from './rules';
@@ -92,6 +93,7 @@ class Player {
     now.take('correct');
     if (arePortsSwapped(now.files, rules.view)) now.take('move-port web');
     if (now.take('registry-back')) await world.setRegistry('back');
+    if (rules.isMoving) this.keepOneManager();
     if (dataNode && !now.files.nodes.some(({ name }) => name === dataNode))
       now.files.nodes.push({ name: dataNode, role: 'worker', availability: 'active' });
     const known = [...now.files.nodes.map(({ name }) => name), ...nodesOf(rules.view).map(nameOf)];
@@ -110,6 +112,18 @@ class Player {
       isDeployed ||= command === 'up' && result.status === 0;
       if (result.status === 0) result = await this.status();
     }
+  }
+
+  /** Follows the refusal of a takeover whose files have none of the swarm's managers. Their number stays odd. */
+  private keepOneManager(): void {
+    const { files } = this.now;
+    const name = undeclaredManager(files, this.rules.view);
+    if (name === undefined) return;
+    required(files.nodes.find(({ role }) => role === 'manager')).role = 'worker';
+    files.nodes = [
+      ...files.nodes.filter((node) => node.name !== name),
+      { name, role: 'manager', availability: 'active' },
+    ];
   }
 
   private async changeWorld(kind: string, [subject = '', count]: string[]): Promise<void> {
@@ -251,7 +265,7 @@ const COMMAND = String.raw`npx pulumi-swarm (up \w+(?: --refresh)?|restart \w+ [
 
 /** Returns the command that a text gives for an empty start, as histories have no backups; or for a takeover; or else its first fix. */
 function fixIn(text: string): { words: string[]; startsEmpty: boolean } {
-  const [, empty] = new RegExp(`to start empty: ${START_EMPTY}=${ENVIRONMENT}\\S* ${COMMAND}`).exec(text) ?? [];
+  const [, empty] = new RegExp(`${FIX_TO_START_EMPTY}${ENVIRONMENT}\\S* ${COMMAND}`).exec(text) ?? [];
   const [, first] = new RegExp(`fix: .*?${COMMAND}`).exec(text) ?? [];
   const [, takeover] = new RegExp(`${TAKE_OVER}=${ENVIRONMENT} ${COMMAND}`).exec(text) ?? [];
   const command = empty ?? takeover ?? (text.includes('fix: run `up` with --refresh') ? 'up --refresh' : first);

@@ -45,6 +45,8 @@ export class Rules {
   /** True if the last command has certainly begun a release that has failed. */
   private hasFailedRelease = false;
   private isRolledBack = false;
+  /** The shop's resource, while a failed `--replace` has left it without a database. */
+  private removedShop?: string;
 
   /** @param note gets the name of each exception that is used */
   constructor(
@@ -72,6 +74,7 @@ export class Rules {
 
   /** Takes the observation after a step, and checks rule 4. */
   see(observation: Observation, cause: 'command' | 'world'): void {
+    this.excuseEmptySuccessor(observation);
     this.rows.check(observation, cause);
     this.before = this.view;
     this.view = { ...observation, scaled: this.scaled, dataNode: this.rows.node };
@@ -94,6 +97,8 @@ export class Rules {
       before,
       after,
     };
+    if (serviceWithRole(after, 'db')) this.removedShop = undefined;
+    else if (run.replaced.includes(`Stack::${now.stack('shop').name}`)) this.removedShop ??= this.shopResource;
     this.earlier = [...earlier, structuredClone(now.files)];
     for (const node of now.off) this.missed.add(node);
     this.versions.unshift(...structuredClone(run.stacks));
@@ -158,6 +163,19 @@ export class Rules {
       throw new Violation(2, 'drift fails, but nothing was changed');
   }
 
+  /** Differs after a rename of the stack, and after a move of the environment. */
+  private get shopResource(): string {
+    return `${this.now.files.hasParent ? 'platform' : 'root'} ${this.now.stack('shop').name}`;
+  }
+
+  private excuseEmptySuccessor({ containers }: Observation): void {
+    const database = containers.find(({ role }) => role === 'db');
+    const isSuccessor = this.removedShop !== undefined && this.removedShop !== this.shopResource;
+    if (!database || !isSuccessor || this.rows.loss !== 'pruned') return;
+    this.note('guarantees.md: the volumes of a removed stack are no longer watched');
+    this.rows.giveUp(database.code);
+  }
+
   private faults(): string[] {
     const { view } = this;
     // A run that has failed or was killed may have deployed its files, or one of its stacks.
@@ -203,6 +221,8 @@ export class Rules {
     const { before, after, stacks } = attempt;
     const reasons = applying({ ...MISTAKES, ...OBSTACLES }, attempt);
     if (reasons[0] === undefined) throw new Violation(5, 'a valid release has failed');
+    if (/^ +(?:now: )?(\w+): release \d[^]*^ +\1: release \d/m.test(attempt.text))
+      throw new Violation(6, 'the error says twice what a stack runs');
     this.note(reasons[0]);
     this.isUnfinished = true;
     this.hasFailedRelease = reasons.length === 1 && stacks.some(isBroken);
@@ -259,9 +279,11 @@ export class Rules {
 }
 
 /** Lists the ended containers of stacks that had to be refused. That takes an answer from all nodes and the registry. */
-function needlesslyStopped({ now, stacks, before, after }: Attempt): string[] {
+function needlesslyStopped({ now, stacks, replaced, before, after }: Attempt): string[] {
   if (now.off.size > 0 || now.isRegistryAway || nodeDifferences(now.files, before).length > 0) return [];
-  const refused = stacks.filter(({ services }) => services.some(({ lacks }) => lacks));
+  // library.md: --replace removes a stack before it deploys it again.
+  const kept = stacks.filter(({ name }) => !replaced.includes(`Stack::${name}`));
+  const refused = kept.filter(({ services }) => services.some(({ lacks }) => lacks));
   return before.containers
     .filter(({ service }) => refused.some(({ name }) => service.startsWith(`${name}_`)))
     .filter(({ id }) => !after.containers.some((container) => container.id === id))
