@@ -17,6 +17,7 @@ import { allResourcesOf } from '../project/pulumi/state';
 import { actionOf } from '../project/pulumi/steps';
 import { installAwsPlugin, prepareComputer } from '../project/setup';
 import { hasJournal, upWithJournal } from '../project/state/journal';
+import { isOrderError, sortState } from '../project/state/order';
 import { stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { createStack } from '../project/state/stack';
@@ -164,6 +165,7 @@ async function pulumiUp(
 ): Promise<Pass & OperationExit> {
   const failed: string[] = [];
   const errors = new Map<string, string>();
+  const errorTexts: string[] = [];
   let hasBegun = false;
   const onEvent = (event: RunEvent): void => {
     headStart?.follow(event);
@@ -171,9 +173,12 @@ async function pulumiUp(
     if (event.type === 'end' && event.outcome === 'failed' && event.step.op !== 'refresh') failed.push(event.step.urn);
     if (event.type !== 'message') return;
     const { urn, severity, text } = event.message;
-    if (severity === 'error' && !errors.has(urn)) errors.set(urn, causeIn(text));
+    if (severity !== 'error') return;
+    errorTexts.push(text);
+    if (!errors.has(urn)) errors.set(urn, causeIn(text));
   };
   const exit = await runOperation(target, screen, 'up', [...UP_OPTIONS, ...options], { onEvent, env });
+  if (errorTexts.some(isOrderError)) screen.say(sortState(target));
   return { ...exit, failed, errors, hasBegun };
 }
 
