@@ -117,6 +117,11 @@ export const OBSTACLES: typeof MISTAKES = {
             CLIENTS.some((client) => admits(old, client) && !admits(service, client)),
         ),
     ),
+  // Pulumi doesn't give such a replacement the old rules, so it can't tell what a dead node has.
+  'guarantees.md: --replace of port rules needs the nodes that are down': (attempt) =>
+    isAnyOff(attempt) &&
+    attempt.replaced.some((one) => one.startsWith('PortFilter::')) &&
+    attempt.text.includes('nothing was released'),
   'library.md: a move without an alias only changes the authority or services if the user agrees': (attempt) => {
     const { isMoving, now, earlier, hasDrift, text } = attempt;
     const hasEdits = earlier.some(
