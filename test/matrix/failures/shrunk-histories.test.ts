@@ -55,6 +55,7 @@ it.each([
     'the successor of a removed stack starts',
     '1+0: break-start web memory, replace Stack shop, correct, prune-volumes, rename-stack shop, up',
   ],
+  ['a database may leave a pruned volume for a folder', '1+0: prune-volumes db-stopped, change-mount folder, up'],
   ['the only manager isn’t replaced', '1+0: replace Node node1'],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');

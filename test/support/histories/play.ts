@@ -7,7 +7,7 @@ import { type History } from './history';
 import { type CommandResult, ENVIRONMENT, Project, type RunOptions } from './project';
 import { Rules } from './rules';
 import { KINDS, Situation, type Step } from './steps';
-import { Violation } from './violation';
+import { EarlyEnd, Violation } from './violation';
 import { type Container, serviceWithRole, type World } from './world';
 
 /** One fix may uncover the next problem, but a user shouldn't need more commands than this. */
@@ -45,9 +45,9 @@ export async function play(
     log('== repair');
     await player.repair();
   } catch (error) {
-    if (!(error instanceof Violation)) throw error;
+    if (!(error instanceof Violation || error instanceof EarlyEnd)) throw error;
     log(`== ${error.message}`);
-    outcome.violation = error;
+    if (error instanceof Violation) outcome.violation = error;
   } finally {
     project.remove();
     await world.end();

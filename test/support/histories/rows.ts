@@ -10,10 +10,11 @@ export class Rows {
   loss: 'pruned' | 'recreated' | undefined;
   /** The node on which the database has written the rows. */
   node: string | undefined;
+  /** The volume that has the rows. */
+  volume: string | undefined;
   /** The versions of its image that the database may run. */
   readonly codes = new Set(['push-0']);
   private stored: string[] = [];
-  private volume: string | undefined;
 
   /** Returns a new row, which the caller has to write. */
   add(): string {

@@ -16,11 +16,11 @@ import {
   type View,
 } from './differences';
 import { applying, type Attempt, LOSSES, MISTAKES, OBSTACLES, UNCHECKED } from './exceptions';
-import { type Files, isBroken, type Stack } from './files';
+import { type Files, isBroken, leavesRows, type Stack } from './files';
 import { type CommandResult } from './project';
 import { Rows } from './rows';
 import { type Situation } from './steps';
-import { requireNone, Violation } from './violation';
+import { EarlyEnd, requireNone, Violation } from './violation';
 import { imageOfRole, type Observation, serviceWithRole, variableOf } from './world';
 
 export class Rules {
@@ -74,7 +74,7 @@ export class Rules {
 
   /** Takes the observation after a step, and checks rule 4. */
   see(observation: Observation, cause: 'command' | 'world'): void {
-    this.excuseEmptySuccessor(observation);
+    if (this.rows.loss === 'pruned') this.excuseEmptyStart(observation);
     this.rows.check(observation, cause);
     this.before = this.view;
     this.view = { ...observation, scaled: this.scaled, dataNode: this.rows.node };
@@ -169,12 +169,19 @@ export class Rules {
     return `${this.now.files.hasParent ? 'platform' : 'root'} ${this.now.stack('shop').name}`;
   }
 
-  private excuseEmptySuccessor({ containers }: Observation): void {
+  /** Accepts the two starts after a prune that need no agreement. */
+  private excuseEmptyStart({ containers }: Observation): void {
     const database = containers.find(({ role }) => role === 'db');
-    const isSuccessor = this.removedShop !== undefined && this.removedShop !== this.shopResource;
-    if (!database || !isSuccessor || this.rows.loss !== 'pruned') return;
-    this.note('guarantees.md: the volumes of a removed stack are no longer watched');
-    this.rows.giveUp(database.code);
+    if (!database) return;
+    if (leavesRows(this.now.stack('shop')) && database.data?.volume !== this.rows.volume) {
+      this.note('data-details.md: a changed mount is only refused if the old place has files');
+      // From here on, the step `correct` would take the new rows away.
+      throw new EarlyEnd('the database has a new place');
+    }
+    if (this.removedShop !== undefined && this.removedShop !== this.shopResource) {
+      this.note('guarantees.md: the volumes of a removed stack are no longer watched');
+      this.rows.giveUp(database.code);
+    }
   }
 
   private faults(): string[] {

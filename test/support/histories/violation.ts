@@ -13,3 +13,6 @@ export class Violation extends Error {
 export function requireNone(rule: number, summary: string, details: readonly string[]): void {
   if (details.length > 0) throw new Violation(rule, summary, details);
 }
+
+/** Ends a history without a violation, where its later steps would no longer mean what they say. */
+export class EarlyEnd extends Error {}
