@@ -56,6 +56,7 @@ it.each([
     '1+0: break-start web memory, replace Stack shop, correct, prune-volumes, rename-stack shop, up',
   ],
   ['a database may leave a pruned volume for a folder', '1+0: prune-volumes db-stopped, change-mount folder, up'],
+  ['the successor of a removed service starts', '1+0 unmounted: rename-stack shop, remove-by-hand db, up-refresh'],
   ['the only manager isn’t replaced', '1+0: replace Node node1'],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');

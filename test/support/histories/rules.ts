@@ -45,8 +45,8 @@ export class Rules {
   /** True if the last command has certainly begun a release that has failed. */
   private hasFailedRelease = false;
   private isRolledBack = false;
-  /** The shop's resource, while a failed `--replace` has left it without a database. */
-  private removedShop?: string;
+  /** The name of the database's service, when it was last in the swarm. */
+  private databaseName?: string;
 
   /** @param note gets the name of each exception that is used */
   constructor(
@@ -74,8 +74,14 @@ export class Rules {
 
   /** Takes the observation after a step, and checks rule 4. */
   see(observation: Observation, cause: 'command' | 'world'): void {
-    if (this.rows.loss === 'pruned') this.excuseEmptyStart(observation);
+    const excuse = this.excuseForEmptyStart(observation);
+    if (excuse) {
+      this.note(excuse);
+      // From here on, the step `correct` would take the new rows away.
+      throw new EarlyEnd('the database has started afresh');
+    }
     this.rows.check(observation, cause);
+    this.databaseName = serviceWithRole(observation, 'db')?.Spec.Name ?? this.databaseName;
     this.before = this.view;
     this.view = { ...observation, scaled: this.scaled, dataNode: this.rows.node };
   }
@@ -97,8 +103,6 @@ export class Rules {
       before,
       after,
     };
-    if (serviceWithRole(after, 'db')) this.removedShop = undefined;
-    else if (run.replaced.includes(`Stack::${now.stack('shop').name}`)) this.removedShop ??= this.shopResource;
     this.earlier = [...earlier, structuredClone(now.files)];
     for (const node of now.off) this.missed.add(node);
     this.versions.unshift(...structuredClone(run.stacks));
@@ -164,24 +168,18 @@ export class Rules {
       throw new Violation(2, 'drift fails, but nothing was changed');
   }
 
-  /** Differs after a rename of the stack, and after a move of the environment. */
-  private get shopResource(): string {
-    return `${this.now.files.hasParent ? 'platform' : 'root'} ${this.now.stack('shop').name}`;
-  }
-
-  /** Accepts the two starts after a prune that need no agreement. */
-  private excuseEmptyStart({ containers }: Observation): void {
+  /** Returns the exception by which the database has just started empty, although nobody has agreed. */
+  private excuseForEmptyStart({ containers }: Observation): string | undefined {
     const database = containers.find(({ role }) => role === 'db');
-    if (!database) return;
-    if (leavesRows(this.now.stack('shop')) && database.data?.volume !== this.rows.volume) {
-      this.note('data-details.md: a changed mount is only refused if the old place has files');
-      // From here on, the step `correct` would take the new rows away.
-      throw new EarlyEnd('the database has a new place');
-    }
-    if (this.removedShop !== undefined && this.removedShop !== this.shopResource) {
-      this.note('guarantees.md: the volumes of a removed stack are no longer watched');
-      this.rows.giveUp(database.code);
-    }
+    if (!database?.data || database.data.rows.length > 0 || this.databaseName === undefined) return undefined;
+    const isPruned = this.rows.loss === 'pruned';
+    const hasNewPlace = leavesRows(this.now.stack('shop')) && database.data.volume !== this.rows.volume;
+    if (isPruned && hasNewPlace) return 'data-details.md: a changed mount is only refused if the old place has files';
+    const wasRemoved = this.view.swarm !== undefined && !serviceWithRole(this.view, 'db');
+    const isSuccessor = database.service !== this.databaseName || this.isMoving;
+    if (wasRemoved && isSuccessor && (isPruned || hasNewPlace))
+      return 'guarantees.md: a rename or move may start a service empty that was already removed';
+    return undefined;
   }
 
   private faults(): string[] {
