@@ -23,7 +23,7 @@ import { type Answer, serviceWithRole, SITE_PORT } from './world';
 export const START_EMPTY = 'SWARM_ALLOW_EMPTY_VOLUMES';
 /** The variable by which a user accepts what a takeover changes. */
 export const TAKE_OVER = 'SWARM_ALLOW_TAKEOVER';
-/** Pattern for the start of that fix. It repeats an agreement that the refused run had. */
+/** Pattern for the fix that starts a service empty. The fix repeats an agreement that the refused run had. */
 export const FIX_TO_START_EMPTY = String.raw`to start empty: (?:${TAKE_OVER}=\S+ )?${START_EMPTY}=`;
 
 /** A run of `up`, with all that the test knows of it. */
