@@ -22,7 +22,6 @@ export const DURATIONS: Durations = {
   causes: 900,
   'clone-drift': 100,
   'clone-review': 230,
-  'closed-ports': 250,
   cluster: 470,
   commands: 180,
   compose: 60,

@@ -1,6 +1,6 @@
 /**
  * What a stranger reaches of a project that `init` and `add` have written, with the packed package. Each test goes on from
- * where the one before has left the swarm. The short form: closed-ports.test.ts.
+ * where the one before has left the swarm.
  * @steps
  */
 import { readFileSync } from 'node:fs';
@@ -164,6 +164,22 @@ it('rules that were deleted by hand are drift, which `up --refresh` puts right',
   ]);
   await command('up', '--refresh');
   await expectPorts(2, PUBLIC);
+});
+
+it('rules that are gone fail `status`, and are back before Docker starts', async () => {
+  await machines.run(2, 'iptables -w -t mangle -F; ip6tables -w -t mangle -F');
+  const { status, stdout } = await installation.command(['status']);
+  expect([status, stdout.match(/^.*may be open.*/gm)]).toEqual([
+    1,
+    ['node2: closed ports may be open: their rules were changed or removed'],
+  ]);
+  await machines.run(2, 'systemctl stop docker.socket docker');
+  const found = await stranger.scanDuring(2, async () => {
+    await machines.run(2, 'systemctl start docker');
+    await untilServed(2);
+    await expectPorts(2, PUBLIC);
+  });
+  expect(found).toEqual(PUBLIC);
 });
 
 it('a rule opens a port to its sources only, and a preview calls out what becomes open to all', async () => {
