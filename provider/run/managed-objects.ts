@@ -25,6 +25,7 @@ export class ManagedObjects {
   readonly handled = new SharedSet('resources');
   private readonly objectsByUrn = new Map<string, string>();
   private stored?: Promise<ExportedResource[]>;
+  private storedUrns?: Set<string>;
   /** The resources of the state by type, and then by their object. */
   private readonly storedByObject = new Map<string, Map<string, ExportedResource[]>>();
 
@@ -51,9 +52,19 @@ export class ManagedObjects {
     const stored = await (this.stored ??= this.state.read(urn).catch(() => []));
     const sharing = this.byObject(type, stored).get(object) ?? [];
     const isReplaced = this.objectsByUrn.has(urn);
-    this.handled.add(urn);
+    this.handled.add(this.storedUrnOf(urn, stored, sharing));
     if (this.declared.has(object)) return !isReplaced && isNewest(urn, sharing) ? 'taken back' : 'kept';
     return sharing.every((one) => this.handled.has(one.urn)) ? 'removed' : 'kept';
+  }
+
+  /**
+   * If a parent moves with an alias, Pulumi gives its children new URNs in the state, but deletes them under their old ones.
+   * Only the number of an object's remaining resources counts, so any of them can stand for such a child.
+   */
+  private storedUrnOf(urn: string, stored: ExportedResource[], sharing: ExportedResource[]): string {
+    this.storedUrns ??= new Set(stored.map((one) => one.urn));
+    if (this.storedUrns.has(urn)) return urn;
+    return sharing.find((one) => !this.handled.has(one.urn))?.urn ?? urn;
   }
 
   private byObject(type: ResourceType, stored: ExportedResource[]): Map<string, ExportedResource[]> {

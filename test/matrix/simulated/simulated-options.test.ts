@@ -226,6 +226,16 @@ describe('an environment with an internal authority', () => {
   });
 });
 
+describe('a move with an alias', () => {
+  const swarm = new Reshaped();
+
+  it('removes what leaves the program in the same run', async () => {
+    await swarm.configure({ more: { stacks: {}, backup: undefined } });
+    await swarm.run('up', { ...MOVED, hasAlias: true });
+    expect(swarm.footprint).toMatchObject({ nodes: swarm.first.nodes, services: [], timers: [], backups: [] });
+  });
+});
+
 describe('the first run on a state of eeedd1f2', () => {
   const released = { ...readReleased('eeedd1f2', 'journal'), program: OPTIONS_PROGRAM };
   let machines: ReleasedMachines;

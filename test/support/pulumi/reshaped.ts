@@ -84,7 +84,7 @@ export class Reshaped {
     return footprintOf(this.simulation);
   }
 
-  async configure({ port = 8081, machines = 2, cluster = {} } = {}): Promise<void> {
+  async configure({ port = 8081, machines = 2, cluster = {}, more = {} } = {}): Promise<void> {
     const services = {
       web: { build: 'web', ports: [`${port}:80`], deploy: QUICK },
       db: {
@@ -112,6 +112,7 @@ export class Reshaped {
       },
       stacks: { app: { compose: 'app.yaml', services: { report: { schedule: '0 3 * * *' } } } },
       ...this.settings,
+      ...more,
     });
   }
 

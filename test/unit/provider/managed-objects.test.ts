@@ -44,23 +44,30 @@ it('an object is removed once, if all its resources are deleted, whichever proce
     fate: fc.constantFrom('unchanged', 'deleted', 'no target'),
     process: fc.constantFrom('first', 'second'),
   });
-  const property = fc.asyncProperty(fc.array(resource), fc.array(name, { maxLength: 1 }), async (stored, created) => {
-    const run = begin(stored.map((one) => one.name));
-    for (const name of created) {
-      run.first.check({ name }, contextOf(-1));
-      await run.first.create({ name }, contextOf(-1));
-    }
-    for (const [index, { name, fate, process }] of stored.entries()) {
-      if (fate !== 'unchanged') continue;
-      run[process].check({ name }, contextOf(index));
-      run[process].diff(old(name), { name }, contextOf(index));
-    }
-    for (const [index, { name, fate, process }] of stored.entries())
-      if (fate === 'deleted') await run[process].delete(old(name), contextOf(index));
-    const staying = [...created, ...stored.filter(({ fate }) => fate !== 'deleted').map((one) => one.name)];
-    const all = [...new Set(stored.map((one) => one.name))];
-    expect(run.end()).toEqual(all.filter((one) => !staying.includes(one)).sort());
-  });
+  const property = fc.asyncProperty(
+    fc.array(resource),
+    fc.array(name, { maxLength: 1 }),
+    fc.boolean(),
+    async (stored, created, hasAlias) => {
+      // Under a parent with an alias, the state has other URNs than the deletions.
+      const offset = hasAlias ? stored.length : 0;
+      const run = begin(stored.map((one) => one.name));
+      for (const name of created) {
+        run.first.check({ name }, contextOf(-1));
+        await run.first.create({ name }, contextOf(-1));
+      }
+      for (const [index, { name, fate, process }] of stored.entries()) {
+        if (fate !== 'unchanged') continue;
+        run[process].check({ name }, contextOf(index));
+        run[process].diff(old(name), { name }, contextOf(index));
+      }
+      for (const [index, { name, fate, process }] of stored.entries())
+        if (fate === 'deleted') await run[process].delete(old(name), contextOf(index + offset));
+      const staying = [...created, ...stored.filter(({ fate }) => fate !== 'deleted').map((one) => one.name)];
+      const all = [...new Set(stored.map((one) => one.name))];
+      expect(run.end()).toEqual(all.filter((one) => !staying.includes(one)).sort());
+    },
+  );
   await fc.assert(property, { seed: 1 });
 });
 
