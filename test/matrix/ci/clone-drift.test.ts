@@ -34,7 +34,7 @@ it('deploys, opens an issue about a label that somebody took off a node, and clo
     );
     return result?.output ?? '';
   };
-  expect(await run('github-deploy.yml')).toContain('Environment e2e-drift: 1 node, 0 services');
+  expect(await run('github-deploy.yml')).toContain('e2e-drift: healthy');
   const [member] = simulation.swarm.members;
   if (!member) throw new Error('there is no node');
   const { spec } = member;
