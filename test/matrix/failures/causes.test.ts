@@ -126,7 +126,9 @@ it('a full disk fails status, and is the cause of a failed pull', async () => {
   await machines.run(2, 'fallocate -l 100G /root/fill 2>/dev/null; truncate -s -8M /root/fill; df /');
   expect(await make('status')).toMatch(/^failed\n[^]*the disk of node2 is nearly full: \d+ [kM]B of/);
   declare('loop', { image: labImage('mariadb:1'), entrypoint: ['/bin/sh', '-c', 'read -r line </dev/ptmx'] });
-  expect(await make('up')).toMatch(/node2 has no room for \S+mariadb[^]*free some space on node2/);
+  expect(await make('up')).toMatch(
+    /cannot pull \S+mariadb.*node2: .*no space left on device\n.*no service was changed[^]*fix: free some space/,
+  );
   await machines.run(2, 'rm /root/fill');
   await expectSuccess('up');
 });
