@@ -67,7 +67,10 @@ function fixOf({ name: environment, isOff }: Environment, service: ServiceHealth
   const isChanged = service.changed !== undefined || ['missing', 'stopped', 'unpublished'].includes(state ?? '');
   if (isChanged) return commandLine('up', environment, '--refresh');
   if (drained !== undefined) return `after the maintenance: ${activateCommand(environment, drained)}`;
-  if (missingVolume) return `bring that node back, or ${lostVolumeFix(environment, missingVolume)}`;
+  if (missingVolume) {
+    const fix = lostVolumeFix(environment, missingVolume);
+    return service.waitsFor ? `bring that node back, or ${fix}` : fix;
+  }
   if (!problems.some((problem) => problem.startsWith(PAUSED))) return diagnosis?.fix;
   const finish = `finish the update: ${subcommandLine('restart', environment, name)}`;
   return diagnosis && !isOnlyPaused(service) ? `${diagnosis.fix}; then ${finish}` : finish;

@@ -223,5 +223,11 @@ function volumeProblem({ running, desired }: ServiceConvergence, stateful?: Stat
   const reason = stateful && running < desired ? reasonToWait(stateful.service.Spec, stateful) : undefined;
   if (!stateful || reason === undefined) return {};
   const isMissing = !stateful.nodes.some(isReady);
-  return { problems: [reason], failedTask: undefined, ...(isMissing && { missingVolume: stateful.volumes[0] }) };
+  const health = {
+    problems: [reason],
+    failedTask: undefined,
+    ...(isMissing && { missingVolume: stateful.volumes[0] }),
+  };
+  const hasNodeLeft = stateful.nodes.length === 0;
+  return hasNodeLeft ? { ...health, waitsFor: undefined } : health;
 }

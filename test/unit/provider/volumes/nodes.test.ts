@@ -3,6 +3,7 @@ import { withDefaultLimits } from '../../../../operations/access/limits';
 import { stopServices } from '../../../../operations/services/stop';
 import { drain, fullyReplicatedServices, restoreAvailability } from '../../../../operations/update/drain';
 import { pinTemporarily } from '../../../../operations/data/temporary-pins';
+import { healthOf } from '../../../support/provider/health';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
@@ -97,6 +98,8 @@ describe.each([
     expect(await app.setWorkers({ n5: {} })).toBe('');
     app.services.db = database({}, { image: 'db:2' });
     await expect(app.up(policies)).rejects.toThrow('db waits for its volume app_data on n4, which has left the swarm');
+    expect(await app.status()).toMatch(/which has left the swarm\n +fix: restore its backup/);
+    expect(healthOf(await app.look()).services.flatMap(({ waitsFor }) => waitsFor ?? [])).toEqual([]);
     expect(app.runsOn()).toEqual([]);
     expect([await app.setWorkers({ n4: {}, n5: {} }), app.runsOn()]).toEqual(['', ['n4']]);
   });

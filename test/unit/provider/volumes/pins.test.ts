@@ -48,7 +48,7 @@ describe('a service with a local volume', () => {
     await app.up(PINNED);
     await cutPower('n4');
     expect(await app.status()).toMatch(
-      /app_db: waits for its volume app_data on n4, which is down\n +fix: .*VOLUME=app_data/,
+      /app_db: waits for its volume app_data on n4, which is down\n +fix: bring that node back, .*VOLUME=app_data/,
     );
     app.services.web = { image: 'web:1' };
     await app.up(PINNED);
