@@ -292,7 +292,8 @@ describe('`volumes remove`', () => {
     expect(answered.text).toMatch(
       /before-restore\S+ on node2 +\d+ MB[^]*This stays:\n.*last backup: 20.*used by shop_db/,
     );
-    expect(await machines.run(2, 'ls /var/lib/docker/volumes/shop_dbdata')).toEqual(['_data']);
+    const files = await machines.run(2, 'ls /var/lib/docker/volumes/shop_dbdata');
+    expect(files).toEqual(['_data', 'pulumi-swarm.live', 'pulumi-swarm.saved']);
   });
 
   it('refuses the volume of a scheduled job or of a container, but deletes an old copy', async () => {

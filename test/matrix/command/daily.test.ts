@@ -164,7 +164,9 @@ describe.each(['built-in', 'openssh'])('with the client %s', (client) => {
       (await text(connect(port, '127.0.0.1').end('GET / HTTP/1.0\r\n\r\n'))).split('\r\n\r\n')[1];
     expect(await Promise.all(Array.from({ length: 12 }, page))).toEqual(Array(12).fill('inside\n'));
     const listening = execFileSync('ss', ['-Hltn', `sport = :${port}`], { encoding: 'utf8' });
-    expect(listening.match(/\S+:\d+/g)).toEqual([`127.0.0.1:${port}`]);
+    // Another lab may forward the same port, on loopback addresses of its own.
+    const own = listening.match(/\S+:\d+/g)?.filter((address) => !/^127\.[1-9]/.test(address));
+    expect(own).toEqual([`127.0.0.1:${port}`]);
     expect((await run('restart', 'shop_hidden'))[0]).toBe(0);
     expect(await page()).toBe('inside\n');
     await tunnel.shows(/The tunnel now leads to replica 1 on node2/);
