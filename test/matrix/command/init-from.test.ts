@@ -37,7 +37,7 @@ const contents = (): Promise<string[]> =>
     `docker service ls -q | xargs docker service inspect -f '{{.Spec.Name}} {{.Version.Index}}' | grep -v shop_updated
      docker node ls -q | xargs docker node inspect -f '{{json .Spec}}'
      docker info | grep -E 'Autolock|Retention|Heartbeat Period|Expiry'; docker swarm unlock-key -q | sha256sum
-     docker config ls --format '{{.ID}} {{.Name}}' | grep -v '[.]release[.]'; docker secret ls -q; docker network ls -q -f scope=swarm`,
+     docker config ls --format '{{.ID}} {{.Name}}' | grep -Ev '[.](release|data)[.]'; docker secret ls -q; docker network ls -q -f scope=swarm`,
   );
 const sql = (statement: string): string =>
   `docker exec $(docker ps -qf name=data_db) mariadb --skip-ssl -psesame -N d -e '${statement}'`;
