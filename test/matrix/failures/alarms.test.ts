@@ -62,7 +62,9 @@ describe('a swarm whose nodes report on themselves', () => {
 
   it('has metrics of each node for Prometheus, and no alarm', async () => {
     const metrics = (): Promise<string> => fetchText(`http://${machines.get(1).forward}:8080/metrics`);
-    expect(await until(/disk_free_bytes\{node="node1"[^]*disk_free_bytes\{node="node2"/, metrics)).toEqual([]);
+    // A node's first report may be older than the set-up of its backups.
+    const backups = /backup_timestamp_seconds\{node="node1"[^]*backup_timestamp_seconds\{node="node2"/;
+    expect(await until(backups, metrics)).toEqual([]);
     const text = await metrics();
     for (const node of ['node1', 'node2']) {
       expect(text).toMatch(new RegExp(`^swarm_node_disk_size_bytes{node="${node}",path="/"} [1-9]`, 'm'));
