@@ -60,7 +60,7 @@ describe('a swarm with a private registry and a repository of its own', () => {
     const { succeeded, text } = await environment.up();
     expect(succeeded).toBe(false);
     expect(text).toMatch(
-      /private.* failed[^]*cannot pull registry\.lab:5443\/swarm\/httpd:1 from registry\.lab:5443: .*\n\s+fix: set username and password under registries\.registry\.lab:5443/,
+      /private_web can’t start: cannot pull registry\.lab:5443\/swarm\/httpd:1 from registry\.lab:5443: .*\n.*no service was changed.*\n\s+fix: set username and password under registries\.registry\.lab:5443/,
     );
   });
 
