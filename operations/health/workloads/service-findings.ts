@@ -69,7 +69,7 @@ function fixOf({ name: environment, isOff }: Environment, service: ServiceHealth
   if (drained !== undefined) return `after the maintenance: ${activateCommand(environment, drained)}`;
   if (missingVolume) {
     const fix = lostVolumeFix(environment, missingVolume);
-    return service.waitsFor ? `bring that node back, or ${fix}` : fix;
+    return service.volumeNode === 'down' ? `bring that node back, or ${fix}` : fix;
   }
   if (!problems.some((problem) => problem.startsWith(PAUSED))) return diagnosis?.fix;
   const finish = `finish the update: ${subcommandLine('restart', environment, name)}`;

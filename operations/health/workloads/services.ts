@@ -1,6 +1,11 @@
 /** Judges the services of a swarm, and compares them with the declared ones. */
 import type { ApiService, ApiTask } from '../../../core/docker/types';
-import { reasonToWait, type StatefulService, statefulServices } from '../../../core/swarm/data/volumes/location';
+import {
+  hasNodeLeft,
+  reasonToWait,
+  type StatefulService,
+  statefulServices,
+} from '../../../core/swarm/data/volumes/location';
 import { replicasBeforeStop } from '../../../core/swarm/data/volumes/marks';
 import { compareNames, isReady } from '../../../core/swarm/nodes';
 import { needsDownNode } from '../../../core/swarm/releases/outage';
@@ -50,6 +55,8 @@ export interface ServiceHealth {
   diagnosis?: Diagnosis;
   /** A volume that it waits for, whose node is down or has left the swarm. */
   missingVolume?: string;
+  /** What has become of the node of that volume. */
+  volumeNode?: 'down' | 'left';
 }
 
 export const PAUSED = 'its update is paused';
@@ -222,12 +229,9 @@ function stoppedJobProblem(tasks: readonly ApiTask[]): Pick<ServiceHealth, 'prob
 function volumeProblem({ running, desired }: ServiceConvergence, stateful?: StatefulService): Partial<ServiceHealth> {
   const reason = stateful && running < desired ? reasonToWait(stateful.service.Spec, stateful) : undefined;
   if (!stateful || reason === undefined) return {};
-  const isMissing = !stateful.nodes.some(isReady);
-  const health = {
-    problems: [reason],
-    failedTask: undefined,
-    ...(isMissing && { missingVolume: stateful.volumes[0] }),
-  };
-  const hasNodeLeft = stateful.nodes.length === 0;
-  return hasNodeLeft ? { ...health, waitsFor: undefined } : health;
+  const health = { problems: [reason], failedTask: undefined };
+  const [missingVolume] = stateful.volumes;
+  if (stateful.nodes.some(isReady)) return health;
+  if (hasNodeLeft(stateful)) return { ...health, missingVolume, volumeNode: 'left', waitsFor: undefined };
+  return { ...health, missingVolume, volumeNode: 'down' };
 }

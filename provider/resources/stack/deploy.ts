@@ -6,7 +6,7 @@ import { isOpenToAll, portName, servicePorts } from '../../../core/hosts/publish
 import { isInterimService, withoutInterimPorts } from '../../../core/https/interim';
 import { HTTPS_STACK } from '../../../core/https/sites';
 import { lostVolumeFix } from '../../../core/swarm/data/volumes/advice';
-import { reasonToWait } from '../../../core/swarm/data/volumes/location';
+import { hasNodeLeft, reasonToWait } from '../../../core/swarm/data/volumes/location';
 import type { Fingerprint } from '../../../core/swarm/releases/fingerprint';
 import { filesOf } from '../../../core/swarm/releases/history';
 import { nameInStack, stackOf, storageOf } from '../../../core/swarm/specs';
@@ -116,7 +116,7 @@ async function record(
  * @throws StepError if a service waits for a node that has left the swarm
  */
 function assertNoneLost(stack: string, { pins }: Passed, environment: string): void {
-  const lost = pins.filter(({ nodes }) => nodes.length === 0);
+  const lost = pins.filter(hasNodeLeft);
   const volume = lost[0]?.volumes[0];
   if (volume === undefined) return;
   throw new StepError({

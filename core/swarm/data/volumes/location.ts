@@ -78,6 +78,11 @@ export function servicesWithDataOnlyOn(nodeIds: readonly string[], snapshot: Swa
   });
 }
 
+/** True if no node with the data of a pinned or held service is in the swarm any longer. */
+export function hasNodeLeft({ nodes }: Pick<StatefulService, 'nodes'>): boolean {
+  return nodes.length === 0;
+}
+
 /** Returns why a pinned or held service can run on none of its nodes; undefined if it can. */
 export function reasonToWait(
   spec: ServiceSpec,
