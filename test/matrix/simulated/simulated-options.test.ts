@@ -230,7 +230,7 @@ describe('a move with an alias', () => {
   const swarm = new Reshaped();
 
   it('removes what leaves the program in the same run', async () => {
-    await swarm.configure({ more: { stacks: {}, backup: undefined } });
+    await swarm.configure({ settings: { stacks: {}, backup: undefined } });
     await swarm.run('up', { ...MOVED, hasAlias: true });
     expect(swarm.footprint).toMatchObject({ nodes: swarm.first.nodes, services: [], timers: [], backups: [] });
   });

@@ -59,17 +59,15 @@ export class Reshaped {
   /** The footprint after the first run. */
   first!: ReturnType<typeof footprintOf>;
 
-  constructor(
-    shape: Shape = {},
-    private readonly settings: object = {},
-  ) {
+  /** @param settings of the first run */
+  constructor(shape: Shape = {}, settings: object = {}) {
     beforeAll(async () => {
       this.simulation.addMachines(2);
       await this.machines.lan.connect();
       await this.project.open();
       mkdirSync(this.project.file('web'));
       writeFileSync(this.project.file('web/Dockerfile'), 'FROM scratch\n');
-      await this.configure();
+      await this.configure({ settings });
       await this.run('up', shape);
       this.simulation.containerOf('app_db').write('/data/note', 'buy milk');
       this.first = this.footprint;
@@ -84,7 +82,7 @@ export class Reshaped {
     return footprintOf(this.simulation);
   }
 
-  async configure({ port = 8081, machines = 2, cluster = {}, more = {} } = {}): Promise<void> {
+  async configure({ port = 8081, machines = 2, cluster = {}, settings = {} } = {}): Promise<void> {
     const services = {
       web: { build: 'web', ports: [`${port}:80`], deploy: QUICK },
       db: {
@@ -111,8 +109,7 @@ export class Reshaped {
         volumes: { app_data: {} },
       },
       stacks: { app: { compose: 'app.yaml', services: { report: { schedule: '0 3 * * *' } } } },
-      ...this.settings,
-      ...more,
+      ...settings,
     });
   }
 
