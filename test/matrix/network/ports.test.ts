@@ -182,6 +182,16 @@ it('rules that are gone fail `status`, and are back before Docker starts', async
   expect(found).toEqual(PUBLIC);
 });
 
+it('a port in host mode for `members` answers another node, but no stranger', async () => {
+  const allow = [5000, 8082].map((port) => ({ port, from: ['members'] }));
+  set(['hosts', 'firewall', 'allow'], allow);
+  await command('up');
+  const ask = `timeout 3 bash -c '</dev/tcp/${machines.get(1).address}/8082'; echo $?`;
+  expect(await machines.run(2, ask)).toEqual(['0']);
+  expect(await stranger.scan(1)).toEqual(PUBLIC);
+  expect(await command('status')).toMatch(/^8082\/tcp +shop_web +nodes with a task +members(  |$)/m);
+});
+
 it('a rule opens a port to its sources only, and a preview calls out what becomes open to all', async () => {
   const allow = [
     { port: 5000, from: ['members'] },
