@@ -38,6 +38,10 @@ function writeApplication(worker: object = {}): void {
 const status = (): Promise<Result> => installation.command(['status']);
 const up = (): Promise<Result> => installation.command(['up', '--yes']);
 
+async function untilStatusShows(pattern: RegExp): Promise<void> {
+  while (!pattern.test((await status()).text)) await sleep(1000);
+}
+
 async function expectGreen(): Promise<void> {
   const green = { status: 0, text: expect.stringContaining('production: healthy') as string };
   expect(await up()).toMatchObject(green);
@@ -182,12 +186,15 @@ it('a routing mesh that has lost its rules', async () => {
   await expectRedUntilFixed(/port 8000\/tcp of shop_web can’t be reached on node2: Docker’s iptables rules/);
 });
 
-it('a worker that crashes after 20 s is shown at once, and fails the up that sees it', async () => {
+it('a worker that crashes after 20 s is shown at once, and fails status and up when it keeps crashing', async () => {
   writeApplication({ command: 'sh -c "sleep 20; echo out of disk; exit 1"' });
   const released = await up();
   // The release may be over before the first crash.
   if (released.status === 0) {
-    while (!/shop_worker: .*(restarted|0\/1 running)/.test((await status()).text)) await sleep(1000);
+    await untilStatusShows(/shop_worker: .*(restarted|0\/1 running)/);
+    // `up` hasn't seen that crash, so it watches the next task for only ten seconds, and may end with a warning.
+    expect((await up()).text).toContain('out of disk');
+    await untilStatusShows(/shop_worker: .*has just failed 3 times/);
     expect(await up()).toMatchObject({ status: 1, text: expect.stringContaining('out of disk') as string });
   } else expect(released.text).toMatch(/out of disk[^]*rolled back|rolled back[^]*out of disk/);
   expect(await status()).toMatchObject({ status: 1, text: expect.stringContaining('shop_worker') as string });
