@@ -3,6 +3,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { lasting } from '../../support/reliability';
 import { NODES, ScheduledSwarm, untilSecond } from '../../support/labs/scheduled-swarm';
 
+/** Shows whether a timer or swarm has started a task, and whether a node counted as down. */
+const EVIDENCE = `journalctl --quiet -o short-iso -u swarm-schedules-shop
+  journalctl --quiet -o short-iso -u docker --grep 'heartbeat|session failed|elected leader'
+  docker ps --all --filter name=shop_tick --format "$(hostname) {{.CreatedAt}} {{.Names}}"`;
+
 describe('a job of every minute', () => {
   const swarm = new ScheduledSwarm('everyminute', '10.161.0');
   const { machines } = swarm;
@@ -37,8 +42,11 @@ describe('a job of every minute', () => {
     });
     const late = starts.map((time, index) => time - first - index * 60);
     process.stderr.write(`  seconds late: ${late.join(' ')}\n`);
+    const early = late.filter((seconds) => seconds < 0);
+    if (starts.length !== minutes || early.length > 0)
+      process.stderr.write(`${(await swarm.onAll(EVIDENCE)).join('\n')}\n`);
     expect(starts).toHaveLength(minutes);
-    expect(late.filter((seconds) => seconds < 0)).toEqual([]);
+    expect(early).toEqual([]);
     return late;
   };
 
