@@ -6,6 +6,9 @@
  * when the leader changes, and never lose their old tasks (swarmkit, jobs/replicated/reconciler.go and task_reaper.go).
  * Between runs, it has a constraint that no node meets, so no other change can start it. Unlike scaling to 0, that
  * keeps the logs of the last runs.
+ *
+ * One gap remains, between the end of a run and its record. Swarm compares the spec with the task that has reported last
+ * (swarmkit, UpdatableTasksInSlot). If a node returns then and reports a task of an earlier run, swarm may repeat the run.
  */
 import type { ApiService, ApiTask, ServiceSpec } from '../../docker/types';
 import { forceUpdateOf } from '../specs';

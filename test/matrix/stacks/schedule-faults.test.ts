@@ -93,7 +93,8 @@ describe('a job of every minute', () => {
     await machines.off(killed);
     await untilSecond(8);
     await set('active', otherThan(killed));
-    await pause(45_000);
+    // A boot takes 25 s or more. A node that returns just as the next run ends may repeat it: core/swarm/schedules/marks.ts.
+    await untilSecond(5);
     await bootAgain(killed);
     await delays();
     const journal = await swarm.onAll('journalctl -o cat -u swarm-schedules-shop');
