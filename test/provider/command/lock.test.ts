@@ -5,7 +5,6 @@
 import { cpSync, existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
 import { stringify } from 'yaml';
-import { lockAmong } from '../../../core/swarm/lock';
 import { Installation, type Result } from '../../support/installation';
 import { Refusal } from '../../support/simulation/docker/refusal';
 import { simulatedEnvironment } from '../../support/simulation/environment';
@@ -45,15 +44,12 @@ async function expectEnd(run: Promise<Result>, succeeds: boolean, pattern = ''):
   return text;
 }
 
-/** Suspends a run when it has updated a service, until `meanwhile` has ended. The run has to succeed. */
+/** Holds back the answer to a run's update of a service, until `meanwhile` has ended. The run has to succeed. */
 async function during(start: () => Promise<Result>, meanwhile: () => Promise<void>): Promise<void> {
   let checks: Promise<void> | undefined;
-  const happens = (): void => {
-    const pid = lockAmong([...simulation.swarm.objects.configs.values()])?.holder.pid;
-    if (!pid) return;
-    process.kill(pid, 'SIGSTOP');
+  const happens = async (): Promise<void> => {
     checks = meanwhile();
-    void Promise.allSettled([checks]).then(() => process.kill(pid, 'SIGCONT'));
+    await Promise.allSettled([checks]);
   };
   simulation.faults.add({ request: UPDATE, when: 'after', happens });
   await expectEnd(start(), true);

@@ -86,7 +86,7 @@ export class Workload {
     this.assertPortsFree(spec, id);
     const Endpoint = { Ports: spec.EndpointSpec?.Ports };
     const change = { PreviousSpec: service.Spec, Spec: spec, Version: { Index: version }, Endpoint };
-    Object.assign(service, { ...change, UpdateStatus: undefined });
+    Object.assign(service, { ...change, UpdatedAt: new Date().toISOString(), UpdateStatus: undefined });
     if (service.JobStatus) service.JobStatus = { JobIteration: { Index: runsOf(service) + 1 } };
     if (this.programs && !service.JobStatus)
       this.updates.set(service, new RollingUpdate(service, isRollback, this.stop.bind(this)));
