@@ -31,6 +31,9 @@ import { printError } from './terminal/print';
 /** Time for an election of a leader. There is no wait for machines that are off. */
 const QUORUM_SECONDS = 15;
 
+/** More logins at once would delay the one to the manager. */
+const EARLY_LOGINS = 8;
+
 export interface OpenOptions {
   /** Default: none, so that Ctrl-C ends the process. */
   signal?: AbortSignal;
@@ -118,6 +121,11 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   /** Doesn't ask whose swarm the machine is in. */
   readonly logIn = (machine: MachineEndpoint): Promise<SshConnection> =>
     this.access.ssh(withOneTry(machine), this.quietly);
+
+  /** Begins the logins for a verdict, which asks the nodes after the manager, and reports those that don't answer. */
+  logInEarly(): void {
+    for (const node of this.storedNodes.slice(0, EARLY_LOGINS)) this.logIn(node).catch(() => undefined);
+  }
 
   /** @throws ForeignSwarm */
   readonly connect = async (node: MachineEndpoint): Promise<ConnectedMachine> => {

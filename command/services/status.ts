@@ -91,6 +91,7 @@ function withHealth<T>(
 ): Promise<T> {
   const exported = exportForVerdict(target, { withLogins: true });
   return withEnvironment(target, { signal, resources: resourcesOf(target, exported) }, async (running) => {
+    running.logInEarly();
     const isPending = hasPendingOperations(exported, (time) => hasEndedSince(target, time));
     const declared = declaredIn(running, isPending || hasJournal(target));
     const tables = await neededRecords(running);

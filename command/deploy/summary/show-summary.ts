@@ -22,9 +22,6 @@ import { takeNewAdvice } from './new-advice';
 import { renderSummary, type ServiceRow } from './summary';
 import { describeStackNow } from './what-runs';
 
-/** More logins at once would delay the one to the manager. */
-const EARLY_LOGINS = 8;
-
 /** A run of Pulumi that has ended. */
 export interface Run {
   /** Pulumi's exit status. */
@@ -76,8 +73,7 @@ async function summarize(
   const { environment, storedNodes: nodes } = running;
   const { allNodes = false, only } = options;
   const outputs = only ? outputsOf(only, all, nodes) : all;
-  // The verdict asks the nodes after the manager, and reports those that don't answer.
-  for (const node of nodes.slice(0, EARLY_LOGINS)) running.logIn(node).catch(() => undefined);
+  running.logInEarly();
   const sites = await checkSites(running);
   // A program may deploy stacks to a swarm that it doesn't manage.
   if (nodes.length === 0) {
