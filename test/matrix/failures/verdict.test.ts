@@ -3,13 +3,13 @@
  * fix turns both green. It prints the figures of docs/measurements.md.
  * @steps
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Keys, withValue } from '../../../config/file/edit';
 import { type Health } from '../../../operations/health/verdict';
 import { LabMachines } from '../../support/existing';
 import { Installation, type Result } from '../../support/installation';
 import { labKeyFile } from '../../support/lab';
 import { Load } from '../../support/probes/load';
+import { lasting, missing } from '../../support/reliability';
 import { labImage } from '../../support/labs/stack-trial';
 
 const FILE = 'Pulumi.production.yaml';
@@ -39,7 +39,11 @@ const status = (): Promise<Result> => installation.command(['status']);
 const up = (): Promise<Result> => installation.command(['up', '--yes']);
 
 async function untilStatusShows(pattern: RegExp): Promise<void> {
-  while (!pattern.test((await status()).text)) await sleep(1000);
+  const otherText = async (): Promise<string[]> => {
+    const { text } = await status();
+    return pattern.test(text) ? [] : [text];
+  };
+  expect(await lasting(otherText)).toEqual([]);
 }
 
 async function expectGreen(): Promise<void> {
@@ -172,7 +176,8 @@ it('a removed stack', async () => {
 
 it('a node that has left the swarm', async () => {
   await machines.run(3, 'docker swarm leave');
-  while ((await machines.run(1, 'docker node inspect node3 -f {{.Status.State}}')).join() !== 'down') await sleep(1000);
+  const stateOfNode = (): Promise<string[]> => machines.run(1, 'docker node inspect node3 -f {{.Status.State}}');
+  expect(await lasting(async () => missing(['down'], await stateOfNode()))).toEqual([]);
   await expectRedUntilFixed(/node3: has left the swarm/);
 });
 

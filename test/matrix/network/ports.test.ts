@@ -1,6 +1,6 @@
 /**
- * What a stranger reaches of a project that `init` and `add` have written, with the packed package. Each test goes on from
- * where the one before has left the swarm.
+ * What a stranger reaches of a project that `init` and `add` have written, with the packed package. The tests run in order
+ * on one swarm.
  * @steps
  */
 import { readFileSync } from 'node:fs';
@@ -55,6 +55,11 @@ async function untilServed(number: number): Promise<void> {
   expect(await lasting(() => machines.run(number, ask))).toEqual([]);
 }
 
+/** Returns a command that connects to a port of the first node. It prints 0, or 124 if there is no answer. */
+function askFirstNode(port: number): string {
+  return `timeout 3 bash -c '</dev/tcp/${machines.get(1).address}/${port}'; echo $?`;
+}
+
 beforeAll(async () => {
   await machines.start();
   await Promise.all([machines.boot(1, 2), installation.pack().then(({ file }) => installation.install(file))]);
@@ -95,8 +100,7 @@ it('only SSH, 80 and 443 answer, also during the first `up`, which says so', asy
 it('nodes push to the registry and pull from it, and no node reaches the database of another', async () => {
   await machines.run(1, `docker tag $(docker pull -q ${labImage('httpd:1')}) ${PUSHED}; docker push ${PUSHED}`);
   expect(await machines.run(2, `docker pull --quiet ${PUSHED}`)).toEqual([PUSHED]);
-  const ask = (port: number): string => `timeout 3 bash -c '</dev/tcp/${machines.get(1).address}/${port}'; echo $?`;
-  expect(await machines.run(2, `${ask(5000)}; ${ask(6379)}; ${ask(8081)}`)).toEqual(['0', '124', '124']);
+  expect(await machines.run(2, [5000, 6379, 8081].map(askFirstNode).join('; '))).toEqual(['0', '124', '124']);
 });
 
 it('what one task sends to another can’t be read on the network', async () => {
@@ -186,8 +190,7 @@ it('a port in host mode for `members` answers another node, but no stranger', as
   const allow = [5000, 8082].map((port) => ({ port, from: ['members'] }));
   set(['hosts', 'firewall', 'allow'], allow);
   await command('up');
-  const ask = `timeout 3 bash -c '</dev/tcp/${machines.get(1).address}/8082'; echo $?`;
-  expect(await machines.run(2, ask)).toEqual(['0']);
+  expect(await machines.run(2, askFirstNode(8082))).toEqual(['0']);
   expect(await stranger.scan(1)).toEqual(PUBLIC);
   expect(await command('status')).toMatch(/^8082\/tcp +shop_web +nodes with a task +members(  |$)/m);
 });

@@ -91,9 +91,10 @@ export function reasonToWait(
   const pin = pinOf(spec);
   if (!pin || nodes.some((node) => takesTasks(node) && matchesConstraints(node, ownConstraints(spec))))
     return undefined;
+  const waits = `waits for its ${volumesText(volumes)}`;
+  if (hasNodeLeft({ nodes })) return `${waits} on ${pin.hostnames.join(', ')}, which has left the swarm`;
   const places = nodes.map((node) => `${nameOf(node)}, which ${obstacleOf(node)}`);
-  const gone = `${pin.hostnames.join(', ')}, which has left the swarm`;
-  return `waits for its ${volumesText(volumes)} on ${places.join('; ') || gone}`;
+  return `${waits} on ${places.join('; ')}`;
 }
 
 function obstacleOf(node: ApiNode): string {
