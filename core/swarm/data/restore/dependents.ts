@@ -23,8 +23,7 @@ export function dependentsOf(
   const found = new Set(used);
   // The proxies name every service with a site, and work without them.
   const candidates = specs.filter((spec) => !isAnyJob(spec) && stackOf(spec) !== HTTPS_STACK);
-  for (const needed of found)
-    for (const spec of candidates) if (isDeclaredOn(spec, needed, stacks) || namesHost(spec, needed)) found.add(spec);
+  for (const needed of found) for (const spec of candidates) if (uses(spec, needed, stacks)) found.add(spec);
   return [...found].filter((spec) => !used.includes(spec));
 }
 
@@ -43,6 +42,13 @@ export function servicesAround(volume: string, { services, tasks }: SwarmSnapsho
         !isAnyJob(spec) && users.some((user) => stackOf(user) === stackOf(spec) && hostNames(user, spec).length > 0),
     );
   return [...new Set([...users, ...dependentsOf(users, specs, stacks), ...beside])].map(({ Name }) => Name);
+}
+
+/** What `depends_on` declares counts before a name in the settings: a database is often named after its client. */
+function uses(spec: ServiceSpec, needed: ServiceSpec, stacks: readonly Stack[]): boolean {
+  if (isDeclaredOn(spec, needed, stacks)) return true;
+  if (isDeclaredOn(needed, spec, stacks)) return false;
+  return namesHost(spec, needed);
 }
 
 function isDeclaredOn(spec: ServiceSpec, needed: ServiceSpec, stacks: readonly Stack[]): boolean {

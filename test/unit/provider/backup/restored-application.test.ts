@@ -1,4 +1,5 @@
 /** The services on restored data, and around a backup's pause, on a simulated swarm. */
+import type { StackModel } from '../../../../core/compose/model';
 import { EngineApi } from '../../../../core/docker/engine-api';
 import { servicesAround } from '../../../../core/swarm/data/restore/dependents';
 import { passwordsChangedSince } from '../../../../core/swarm/releases/passwords';
@@ -133,6 +134,19 @@ it('a health check that fails within the pause of its database gets the line tha
       expect.stringMatching(`^warning: app_${name}: .* after 19 s\\n.*retries: 8`),
     ),
   );
+});
+
+it('a database that is named after its client gets no warning of that client’s pause', async () => {
+  const healthcheck = { test: 'check', interval: '5s', timeout: '3s' };
+  await deploy({
+    db: { ...database(), environment: { MARIADB_DATABASE: 'blog' }, healthcheck },
+    blog: { image: 'web:1', depends_on: ['db'], volumes: ['logs:/logs'], healthcheck },
+  });
+  const model = { services: { blog: { depends_on: { db: {} } } } } as unknown as StackModel;
+  const stacks = [{ urn: '', name: 'app', hasFailed: false, model }];
+  const snapshot = await readSwarm(scene.access.onManager);
+  const findings = await readPauseFindings({ stacks, pauses: { app_data: 30, app_logs: 30 } }, snapshot, access());
+  expect(findings.map(findingText)).toEqual([expect.stringMatching(/^warning: app_blog: .* app_data pauses/)]);
 });
 
 it('a password that has changed since a backup is named, without its value', async () => {
