@@ -93,7 +93,7 @@ function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode):
     throw refusal(
       volume,
       cause,
-      `choose another node; or replace the constraint by ${policyLine(volume, 'pinned')}, and run up`,
+      `choose another node; or replace the constraint by ${policyLine(volume, 'pinned')}, run up, and then this command again`,
     );
   }
   if (lacksImageOf(target, Spec)) {
