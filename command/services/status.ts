@@ -37,7 +37,7 @@ export function addStatus(program: Command): void {
     'show nodes, quorum, services, ports, schedules and backups, with the reasons for problems',
   )
     .option('--json', 'print the status as JSON')
-    .option('--watch', 'refresh every two seconds')
+    .option('--watch', 'keep refreshing, with pauses of two seconds')
     .action(async (name: string | undefined, { json, watch }: { json?: true; watch?: true }) => {
       try {
         const target = targetOf(name);
