@@ -3,6 +3,7 @@
  * argument is the number of machines. Prints a line of JSON with their addresses ({@link Announcement}), and another
  * one with statistics for each line on standard input ({@link Account}). Ends when standard input is closed.
  */
+import '../../../tools/scripts-as-text';
 import { createInterface } from 'node:readline';
 import { Lan, type ReachableMachine } from './lan';
 import { Simulation } from './simulation';
