@@ -107,8 +107,8 @@ it('the logs of services have a limit, although the engines have none', async ()
   expect((await status()).text).not.toContain('logs without a limit');
 });
 
-// With two cores, this can fail in the minute after a deployment. Then `status` also sends the scheduler program, which
-// bash reads byte by byte: that takes 280 ms on a lab machine, and 16 ms on a real kernel.
+// With two cores, the ratio is 1.7 to 2.2, so this can fail. The likely cause: in the minute after a deployment, `status` also
+// sends the scheduler program, which bash reads byte by byte. That takes 280 ms on a lab machine, and 16 ms on a real kernel.
 it('status takes less than twice as long as a command on all nodes', async () => {
   const seconds = { status: [] as number[], run: [] as number[] };
   for (let round = 0; round < 5; round++) {

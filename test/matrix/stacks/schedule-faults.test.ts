@@ -93,7 +93,7 @@ describe('a job of every minute', () => {
     await machines.off(killed);
     await untilSecond(8);
     await set('active', otherThan(killed));
-    // A boot takes 25 s or more. A node that returns just as the next run ends may repeat it: core/swarm/schedules/marks.ts.
+    // A node that returns just as the next run ends may repeat it (core/swarm/schedules/marks.ts), so it boots after that run's time.
     await untilSecond(5);
     await bootAgain(killed);
     await delays();
