@@ -36,6 +36,7 @@ describe('a preview', () => {
     ['a5065711', 'index.ts', []],
     ['0f8d9b6f', 'index.ts', []],
     ['eeedd1f2', 'index.ts', []],
+    ['14a0a8a3', 'this version’s program', []],
   ])('keeps every resource of the lab that %s created, with %s', async (release, program, added) => {
     const { config, state } = readDev(release);
     project = createProject('dev', program.endsWith('.ts') ? programOf(release, program) : undefined);

@@ -22,6 +22,8 @@ export const VOLUME = '/var/lib/docker/volumes/shop_database';
  */
 const REPOSITORY = path.join(__dirname, 'backup-repository.json');
 
+export const REPOSITORY_PASSWORD = `it's "secret" $HOME`;
+
 /** A machine with real restic, a repository, and a volume in use. Its network has no route, and nothing but loopback. */
 export class BackupRoot extends MachineRoot {
   readonly ssh: BackupMachine = {
@@ -60,7 +62,7 @@ export class BackupRoot extends MachineRoot {
       connection: { host: 'node1' },
       environment: 'home',
       repository: '/var/lib/repository',
-      password: `it's "secret" $HOME`,
+      password: REPOSITORY_PASSWORD,
       volumes: { shop_database: {} },
       onFailure: 'http://127.0.0.1/failure',
       onSuccess: 'http://127.0.0.1/success',

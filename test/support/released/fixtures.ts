@@ -18,7 +18,7 @@ export const RELEASED = path.join(projectRoot, 'test/released');
 export const RELEASES = foldersIn(RELEASED).filter((name) => /^[0-9a-f]{7,8}$/.test(name));
 
 /** The releases whose aliases are tested for each change. */
-export const OLDEST_AND_NEWEST = ['fda450f', 'eeedd1f2'];
+export const OLDEST_AND_NEWEST = ['fda450f', '14a0a8a3'];
 
 /** The releases before version 0.2.0. */
 export const BEFORE_0_2 = ['fda450f', '1764206', '2900862'];
@@ -47,6 +47,8 @@ export interface ReleasedEnvironment {
   state: ExportedState;
 }
 
+export type ContainerFiles = Record<string, Record<string, string>>;
+
 /** An environment of simulated machines. */
 export interface SimulatedEnvironment extends ReleasedEnvironment {
   swarm: StoredSwarm;
@@ -58,6 +60,8 @@ export interface SimulatedEnvironment extends ReleasedEnvironment {
   files?: Record<string, Record<string, string>>;
   /** What images declare, by their name. Recorded since eeedd1f2. */
   imageConfigs?: Record<string, ImageConfig>;
+  /** What the services have written, by service and path in its container. Recorded since 14a0a8a3. */
+  containerFiles?: ContainerFiles;
   /** Path of the program that wrote the state. Default: the project's own. */
   program?: string;
 }
@@ -73,8 +77,8 @@ export function releasedEnvironments(): [release: string, name: string][] {
 
 export function readReleased(release: string, name: string): SimulatedEnvironment {
   const text = readFileSync(path.join(RELEASED, release, name, 'swarm.json'), 'utf8');
-  const { servers, volumes, files, imageConfigs, program, ...swarm } = JSON.parse(text) as StoredSwarm &
-    Pick<SimulatedEnvironment, 'servers' | 'volumes' | 'files' | 'imageConfigs' | 'program'>;
+  const { servers, volumes, files, imageConfigs, containerFiles, program, ...swarm } = JSON.parse(text) as StoredSwarm &
+    Pick<SimulatedEnvironment, 'servers' | 'volumes' | 'files' | 'imageConfigs' | 'containerFiles' | 'program'>;
   return {
     ...decrypted(release, `${name}/Pulumi.e2e-${name}.yaml`, `${name}/state.json`),
     swarm,
@@ -82,6 +86,7 @@ export function readReleased(release: string, name: string): SimulatedEnvironmen
     volumes,
     files,
     imageConfigs,
+    containerFiles,
     program: program && programOf(release, program),
   };
 }
@@ -94,6 +99,11 @@ export function readDev(release: string): ReleasedEnvironment {
 /** Returns the path of a program that was written against a release. */
 export function programOf(release: string, file: string): string {
   return path.join(RELEASED, release, 'programs', file);
+}
+
+/** Returns the path of an archive with the folder `repository`, to which the release has backed up n1. */
+export function backupArchiveOf(release: string, name: string): string {
+  return path.join(RELEASED, release, name, 'backup.tar.gz');
 }
 
 function decrypted(release: string, environmentFile: string, stateFile: string): ReleasedEnvironment {
@@ -160,10 +170,19 @@ export function loginKeyOf({ deployment }: ExportedState): KeyPair {
   return { private: key, public: `${parsed.type} ${parsed.getPublicSSH().toString('base64')}` };
 }
 
-export function outputsOf({ deployment }: ExportedState, type: string, name: string): Record<string, unknown> {
+export function outputsOf(state: ExportedState, type: string, name: string): Record<string, unknown> {
+  return propertiesOf(state, type, name, 'outputs');
+}
+
+export function propertiesOf(
+  { deployment }: ExportedState,
+  type: string,
+  name: string,
+  side: 'inputs' | 'outputs',
+): Record<string, unknown> {
   const resources = deployment.resources as StoredResource[];
-  const { outputs = {} } = resources.find((one) => one.type === type && one.urn.endsWith(`::${name}`)) ?? {};
-  return Object.fromEntries(Object.entries(outputs).map(([key, value]) => [key, plainValue(value)]));
+  const properties = resources.find((one) => one.type === type && one.urn.endsWith(`::${name}`))?.[side] ?? {};
+  return Object.fromEntries(Object.entries(properties).map(([key, value]) => [key, plainValue(value)]));
 }
 
 /** Returns the plain value. The state contains secrets as JSON texts. */

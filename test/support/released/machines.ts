@@ -4,11 +4,23 @@ import { KeyFile } from '../simulation/environment';
 import { Lan } from '../simulation/lan';
 import { restore } from '../simulation/restore';
 import { Simulation } from '../simulation/simulation';
-import { type EnvironmentConfig, loginKeyOf, scriptsRunOn, type SimulatedEnvironment } from './fixtures';
+import {
+  type ContainerFiles,
+  type EnvironmentConfig,
+  loginKeyOf,
+  scriptsRunOn,
+  type SimulatedEnvironment,
+} from './fixtures';
 import { Project } from './project';
 
 /** Requests to engines, and scripts, that change something other than a config. */
 const CHANGE = /^(POST|DELETE) (?!\/configs\/)|^exec (set-up|end backups|daemon|install|force-new-cluster)$/;
+
+export function writeInContainers(simulation: Simulation, files: ContainerFiles): void {
+  for (const [service, texts] of Object.entries(files)) {
+    for (const [file, text] of Object.entries(texts)) simulation.containerOf(service).write(file, text);
+  }
+}
 
 export class ReleasedMachines {
   readonly simulation = new Simulation();
@@ -35,7 +47,7 @@ export class ReleasedMachines {
 
   /** Starts the machines. @returns the release's state, with the ports and keys of these machines */
   async start(): Promise<SimulatedEnvironment['state']> {
-    const { swarm, servers = {}, volumes = {}, files = {}, imageConfigs = {} } = this.released;
+    const { swarm, servers = {}, volumes = {}, files = {}, imageConfigs = {}, containerFiles = {} } = this.released;
     for (const [image, config] of Object.entries(imageConfigs)) this.simulation.imageConfigs.set(image, config);
     this.simulation.addMachines(Math.max(swarm.machines.length, Object.keys(servers).length));
     await this.lan.connect(Object.fromEntries(Object.entries(servers).map(([name, { hostKey }]) => [name, hostKey])));
@@ -45,6 +57,7 @@ export class ReleasedMachines {
       for (const volume of volumes[machine.name] ?? []) machine.volumes.set(volume.Name, structuredClone(volume));
       for (const [file, text] of Object.entries(files[machine.name] ?? {})) machine.files.write(file, text);
     }
+    writeInContainers(this.simulation, containerFiles);
     this.simulation.faults.add({
       request: CHANGE,
       times: Infinity,

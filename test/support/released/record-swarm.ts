@@ -1,7 +1,8 @@
 /**
- * Records an environment of a release on three simulated machines: its state, its file and its swarm. The folder
- * test/released/<commit>/<name> has a settings.yaml with a stack of the same name. That stack is released three times,
- * with VERSION from 1 to 3, and gets a secret `password`. Its service `database` writes a table.
+ * Records an environment of a release on three simulated machines: its state, its file, its swarm and a backup. The
+ * folder test/released/<commit>/<name> has a settings.yaml with a stack of the same name. That stack is released three times,
+ * with VERSION from 1 to 3, and gets a secret `password`. Its services write what files.yaml says. The workers join
+ * after the first release, so all data is on n1, which no test removes or switches off.
  * Usage: `tools/run node --import tsx test/support/released/record-swarm.ts <commit> <name> <folder with a checkout>`
  */
 import * as fs from 'node:fs';
@@ -9,15 +10,18 @@ import * as path from 'node:path';
 import { parse } from 'yaml';
 import '../../../tools/scripts-as-text';
 import { generateKey } from '../../unit/ssh/server';
-import { PGDATA } from '../simulation/data/scene';
+import { REPOSITORY_PASSWORD } from '../hosts/backup-root';
 import { DOCKER_ROOT } from '../simulation/data/volumes';
 import { simulatedEnvironment, type SimulatedNode } from '../simulation/environment';
 import { Lan } from '../simulation/lan';
-import { type SimulatedMachine } from '../simulation/machines/machine';
+import { DOCKER, type SimulatedMachine } from '../simulation/machines/machine';
 import { stored } from '../simulation/restore';
 import { Simulation } from '../simulation/simulation';
-import { RELEASED } from './fixtures';
+import { POPULAR_IMAGES } from '../stacks/popular-images';
+import { type ContainerFiles, RELEASED } from './fixtures';
+import { writeInContainers } from './machines';
 import { Project } from './project';
+import { recordBackup } from './record-backup';
 
 const NODES = new Map<string, SimulatedNode>([
   ['n1', { role: 'manager' }],
@@ -25,7 +29,14 @@ const NODES = new Map<string, SimulatedNode>([
   ['n3', { role: 'worker' }],
 ]);
 const KEY_FILE = 'id_ed25519';
-const IMAGES = { 'postgres:17': { Volumes: { [PGDATA]: {} }, Env: [`PGDATA=${PGDATA}`] } };
+const IMAGES = Object.fromEntries(
+  POPULAR_IMAGES.map(({ image, volumes, env }) => {
+    return [image, { Volumes: Object.fromEntries(volumes.map((volume) => [volume, {}])), Env: env }];
+  }),
+);
+
+/** A restored container gets a new volume in place of one with such a name. */
+const UNNAMED = /\b[\da-f]{64}\b/;
 
 async function main([release = '', name = '', root = '']: string[]): Promise<void> {
   const folder = path.join(RELEASED, release, name);
@@ -33,9 +44,13 @@ async function main([release = '', name = '', root = '']: string[]): Promise<voi
   const settings = parse(fs.readFileSync(path.join(folder, 'settings.yaml'), 'utf8')) as {
     stacks: Record<string, object>;
   };
+  const containerFiles = parse(fs.readFileSync(path.join(folder, 'files.yaml'), 'utf8')) as ContainerFiles;
   const simulation = new Simulation();
   simulation.addMachines(NODES.size);
   for (const [image, config] of Object.entries(IMAGES)) simulation.imageConfigs.set(image, config);
+  // Simulated machines can't download from Docker's own repository.
+  for (const machine of simulation.machines) machine.installed = DOCKER;
+  simulation.machine('n1').files.makeFolder('/srv/reports');
   const hostKeys = Object.fromEntries([...NODES.keys()].map((node) => [node, generateKey()]));
   const lan = await new Lan(simulation).connect(hostKeys);
 
@@ -46,27 +61,39 @@ async function main([release = '', name = '', root = '']: string[]): Promise<voi
   // The last run changes nothing.
   for (const VERSION of ['1', '2', '3', '3']) {
     const stacks = { [name]: { ...settings.stacks[name], variables: { VERSION } } };
-    const environment = { ...simulatedEnvironment(lan.machines, KEY_FILE, NODES), ...settings, stacks };
-    await project.configure(environment, { [`stacks.${name}.secrets.password`]: 'of a test' });
+    const nodes = VERSION === '1' ? new Map([...NODES].slice(0, 1)) : NODES;
+    const environment = { ...simulatedEnvironment(lan.machines, KEY_FILE, nodes), ...settings, stacks };
+    await project.configure(environment, {
+      [`stacks.${name}.secrets.password`]: 'of a test',
+      'backup.password': REPOSITORY_PASSWORD,
+    });
     await project.run('up');
-    simulation.containerOf(`${name}_database`).write(`${PGDATA}/table`, 'rows');
+    writeInContainers(simulation, containerFiles);
   }
 
   const servers = Object.fromEntries(lan.machines.map(({ name, port }) => [name, { port, hostKey: hostKeys[name] }]));
-  const volumes = Object.fromEntries(simulation.machines.map(({ name, volumes }) => [name, [...volumes.values()]]));
+  const volumes = Object.fromEntries(
+    simulation.machines.map(({ name, volumes }) => [
+      name,
+      [...volumes.values()].filter(({ Name }) => !UNNAMED.test(Name)),
+    ]),
+  );
   const files = Object.fromEntries(simulation.machines.map((machine) => [machine.name, filesOfVolumes(machine)]));
-  const swarm = { servers, volumes, files, imageConfigs: IMAGES, ...stored(simulation) };
+  const pulled = simulation.machine('n1').pulledImages;
+  const imageConfigs = Object.fromEntries(Object.entries(IMAGES).filter(([image]) => pulled.has(image)));
+  const swarm = { servers, volumes, files, imageConfigs, containerFiles, ...stored(simulation) };
   fs.writeFileSync(path.join(folder, 'swarm.json'), `${JSON.stringify(swarm)}\n`);
   fs.writeFileSync(path.join(folder, 'state.json'), await project.pulumi('stack', 'export'));
   const file = `Pulumi.${project.stack}.yaml`;
   fs.copyFileSync(project.file(file), path.join(folder, file));
+  await recordBackup(release, name, root);
   await lan.close();
   project.remove();
 }
 
 /** Returns the content of each file in a machine's volumes, and of the markers beside them, by its path. */
 function filesOfVolumes({ files }: SimulatedMachine): Record<string, string | undefined> {
-  const paths = files.list().filter((file) => file.startsWith(`${DOCKER_ROOT}/volumes/`));
+  const paths = files.list().filter((file) => file.startsWith(`${DOCKER_ROOT}/volumes/`) && !UNNAMED.test(file));
   return Object.fromEntries(paths.map((file) => [file, files.read(file)]));
 }
 

@@ -25,6 +25,8 @@ export interface StoredSwarm {
   configs: ApiSwarmFile[];
   secrets: ApiSwarmFile[];
   services: ApiService[];
+  /** Where the replicas ran. Default: they are placed anew. */
+  tasks?: { service: string; slot: number; node: string }[];
 }
 
 export function stored({ machines, swarm }: Simulation): StoredSwarm {
@@ -41,6 +43,9 @@ export function stored({ machines, swarm }: Simulation): StoredSwarm {
     configs: [...configs.values()],
     secrets: [...secrets.values()],
     services: [...swarm.workload.services.values()],
+    tasks: swarm.workload.list().flatMap(({ ServiceID, Slot, NodeID, DesiredState }) => {
+      return Slot && NodeID && DesiredState === 'running' ? { service: ServiceID, slot: Slot, node: NodeID } : [];
+    }),
   };
 }
 
@@ -50,7 +55,7 @@ export function stored({ machines, swarm }: Simulation): StoredSwarm {
  */
 export function restore(
   simulation: Simulation,
-  { machines, swarm: stored, unlockKey, nodes, ...objects }: StoredSwarm,
+  { machines, swarm: stored, unlockKey, nodes, tasks = [], ...objects }: StoredSwarm,
   scriptsOf: (machine: string) => readonly string[],
 ): void {
   const { ID, Spec, JoinTokens: tokens, DefaultAddrPool, SubnetSize, DataPathPort } = stored;
@@ -73,6 +78,10 @@ export function restore(
   for (const config of objects.configs) swarm.objects.configs.set(config.ID, config);
   for (const secret of objects.secrets) swarm.objects.secrets.set(secret.ID, secret);
   for (const service of objects.services) swarm.workload.services.set(service.ID, service);
+  for (const member of swarm.members) {
+    const own = tasks.filter(({ node }) => node === member.id);
+    for (const { service, slot } of own) swarm.workload.resume(service, slot, member);
+  }
   swarm.version = Math.max(swarm.version, ...objects.services.map(({ Version }) => Version.Index));
   simulation.swarms.push(swarm);
 }

@@ -80,6 +80,13 @@ export class Workload {
     return service;
   }
 
+  /** Starts the task of a slot on a given node, as a stored swarm had it. */
+  resume(id: string, slot: number, member: Member): void {
+    const task = new Task(this.find(id), slot);
+    this.tasks.push(task);
+    task.start(member);
+  }
+
   /** Changes a service. Tasks with an older spec are stopped; a job is run again. */
   update(id: string, spec: ServiceSpec, version: number, isRollback = false): void {
     const service = this.find(id);

@@ -1,0 +1,33 @@
+/** Repositories that the backup program of a released version has written (test/released), with real restic. */
+import { restoreStep } from '../../../../operations/backup/program';
+import { restorationsOf, writersOf } from '../../../../operations/backup/snapshots';
+import { fetchVolume, placeVolume } from '../../../../operations/backup/volume';
+import { BackupRoot } from '../../../support/hosts/backup-root';
+import { backupArchiveOf } from '../../../support/released/fixtures';
+
+const { signal } = new AbortController();
+let root: BackupRoot;
+
+beforeEach(() => {
+  root = new BackupRoot();
+});
+afterEach(() => {
+  root.remove();
+});
+
+it.each([
+  ['guided', 'guided_data', './table:rows', { guided_database: 'postgres:17' }],
+  ['guided', 'guided_queues', './mnesia/rabbit@broker/queue:messages', { guided_broker: 'rabbitmq:4.2' }],
+  ['plain', 'plain_data', './table:rows', { plain_database: 'postgres:17' }],
+])('the backup that 14a0a8a3 made of %s restores the files of %s', async (name, volume, files, writers) => {
+  root.shell(`cd /var/lib; rm -r repository; tar --extract --file=${backupArchiveOf('14a0a8a3', name)}`);
+  root.setUp({ name: 'n1', environment: `e2e-${name}` });
+  const snapshots = root.snapshots();
+  const backup = restorationsOf('n1', snapshots).find((one) => one.name === volume);
+  if (!backup) throw new RangeError(`${volume} has no backup`);
+  expect([backup.usage, writersOf(backup, snapshots)]).toEqual(['in use', writers]);
+  expect(await restoreStep(root.ssh, 'verify', 'today', backup, signal)).toMatch(/^\d/);
+  await fetchVolume(root.ssh, 'today', backup, signal);
+  await placeVolume(root.ssh, 'today', backup, signal);
+  expect(root.shell(`cd /var/lib/docker/volumes/${volume}/_data; grep --recursive '' .`)).toBe(files);
+});
