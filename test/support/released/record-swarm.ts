@@ -79,8 +79,10 @@ async function main([release = '', name = '', root = '']: string[]): Promise<voi
     ]),
   );
   const files = Object.fromEntries(simulation.machines.map((machine) => [machine.name, filesOfVolumes(machine)]));
-  const pulled = simulation.machine('n1').pulledImages;
-  const imageConfigs = Object.fromEntries(Object.entries(IMAGES).filter(([image]) => pulled.has(image)));
+  const compose = fs.readFileSync(path.join(folder, 'compose.yaml'), 'utf8');
+  const imageConfigs = Object.fromEntries(
+    Object.entries(IMAGES).filter(([image]) => compose.includes(`image: ${image}\n`)),
+  );
   const swarm = { servers, volumes, files, imageConfigs, containerFiles, ...stored(simulation) };
   fs.writeFileSync(path.join(folder, 'swarm.json'), `${JSON.stringify(swarm)}\n`);
   fs.writeFileSync(path.join(folder, 'state.json'), await project.pulumi('stack', 'export'));

@@ -1,4 +1,4 @@
-encryptionsalt: v1:IfIPreC6x/4=:v1:Lnrp3JjSTiYaO3Rb:c7+VzfKJeBzuPIe0cTPrv+0kaLZ0sQ==
+encryptionsalt: v1:5AhQYUbs5II=:v1:dAlCNE5J/pUWZ6Ib:LsXXJSCcTJV7Lkobo73+pvf/IasutQ==
 config:
   swarm:environment:
     machines:
@@ -10,20 +10,20 @@ config:
       - name: n1
         address: 10.64.1.1
         host: 127.64.1.1
-        port: 45247
-        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIM0/2R7A9u5ReqwVi5yaskbJ366O5d3tT4yqJO9aiWrc
+        port: 35035
+        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGgM3neN3ED933EfL3pmvY416cVsspxy/pgkZNroBDXU
         role: manager
       - name: n2
         address: 10.64.1.2
         host: 127.64.1.2
-        port: 40967
-        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBYlTLEBTkwhFZT9BX3ibugu5INOmoaNdq/Quyroy9KT
+        port: 42283
+        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIF2psaW3tFvhIzL8vUZZIPgH/K/4XnlkvNq94Cr1Fp/c
         role: worker
       - name: n3
         address: 10.64.1.3
         host: 127.64.1.3
-        port: 40057
-        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHTL9AHKBzMs+dicTaHTY5s09cV0j2QdWsJXMsOhUYfn
+        port: 40413
+        hostKey: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOJk1qRnx5FOUlM+0wXmCbCIvz09MIq6G9/HDigxPSfQ
         role: worker
     stacks:
       plain:
@@ -32,10 +32,10 @@ config:
           VERSION: "3"
         secrets:
           password:
-            secure: v1:fk/wihYfyWB7+SUC:hdihLKH/6H4TGWbqyfBO1B6I6xFq2EZ0bg==
+            secure: v1:lLKnWhPk4UUTAGbW:lwR7TlOC1u7yraZdfDpsbLwHKn56o+dw0A==
     backup:
       repository: s3:https://s3.example.org/backups
       volumes:
         plain_data: {}
       password:
-        secure: v1:1/3mT/eBco9aIhV/:IXnGPyn+AAAl0f/2HxtiEmMz6nfr1rbSo4RDthWpBk5YibM=
+        secure: v1:X9/DBzZnkahm55dJ:aTv+lOmvz81U5m7zoRv+7oY1KwDfO6rXCIo5woT0nbE4+io=
