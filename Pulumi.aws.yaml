@@ -41,8 +41,6 @@ config:
         role: worker
         labels:
           zone: b
-    volumes:
-      default: pinned # a service stays on the node that has its data (docs/volumes.md)
     # One node builds these and the others get a copy, so there is no registry to set up (docs/images.md).
     images:
       httpd:

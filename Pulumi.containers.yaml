@@ -12,8 +12,6 @@ config:
         role: worker
       - name: worker2
         role: worker
-    volumes:
-      default: pinned # a service stays on the node that has its data (docs/volumes.md)
     images:
       httpd:
         context: stacks/home/httpd

@@ -42,8 +42,6 @@ config:
         address: 10.77.0.15
         labels:
           zone: b
-    volumes:
-      default: pinned # a service stays on the node that has its data (docs/volumes.md)
     stacks:
       home:
         compose: stacks/home/compose.yaml

@@ -58,8 +58,6 @@ config:
       - name: c2-swarm-04
         role: worker
         address: 192.168.1.104
-    volumes:
-      default: pinned # a service stays on the node that has its data (docs/volumes.md)
     # One node builds these and the others get a copy, so there is no registry to set up (docs/images.md).
     images:
       httpd:

@@ -90,8 +90,6 @@ config:
         host: docker08.example.org
         labels:
           function: acceptance
-    volumes:
-      default: pinned # a service stays on the node that has its data (docs/volumes.md)
     stacks:
       # The private registry, on the shared storage, as 127.0.0.1:5000 of every node. Stacks with images from it come after
       # it.

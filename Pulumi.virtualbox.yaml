@@ -35,8 +35,6 @@ config:
       - name: vm-worker2
         role: worker
         address: 192.168.56.13
-    volumes:
-      default: pinned # a service stays on the node that has its data (docs/volumes.md)
     stacks:
       dataapp:
         compose: stacks/dataapp/compose.yaml

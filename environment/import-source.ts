@@ -78,7 +78,7 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
           ...(variablesFrom && { variablesFrom: [...variablesFrom] }),
           ...(profiles && { profiles: [...profiles] }),
           ...(envFileFormat && { envFileFormat }),
-          ...(entry.stableHostnames && { stableHostnames: true }),
+          ...(entry.stableHostnames !== undefined && { stableHostnames: entry.stableHostnames }),
           ...(mounts && { mounts }),
           ...(Object.keys(mountedFiles).length > 0 && { mountedFiles }),
           ...(Object.keys(files).length > 0 && { files }),

@@ -24,9 +24,7 @@ export function composeLoader(): LoadCompose {
 /** The compose files of a stack, with its settings and the files that they refer to. */
 export interface StackCompose {
   compose: ComposeFile &
-    Required<
-      Omit<ComposeFile, 'given' | 'profiles' | 'variablesFrom' | 'envFileFormat' | 'stableHostnames' | 'mounts'>
-    >;
+    Required<Omit<ComposeFile, 'given' | 'profiles' | 'variablesFrom' | 'envFileFormat' | 'mounts'>>;
   parsed: ParsedCompose;
   /** Other compose files in the same folders, which are ignored. */
   passedOver: string[];
@@ -53,7 +51,6 @@ export function composeOf(
     variablesFrom: fromCompose(loaded.files.file, entry.variablesFrom),
     profiles: entry.profiles,
     envFileFormat: entry.envFileFormat,
-    stableHostnames: entry.stableHostnames,
     mounts: entry.mounts,
     overridesPlace: overridesPlaceOf(stack),
     stack,

@@ -31,14 +31,7 @@ import { addressFindings, sharedNameWarnings } from './overlay-networks';
 import { declaredPorts } from './ports';
 import { findRegistryDependencies, type RegistryDependency } from './registry-dependencies';
 import { unusedByStack, unusedMounts, unusedProfiles } from './unused';
-import {
-  replicaWarnings,
-  startFirstWarnings,
-  unknownVolumes,
-  unpinnedWarnings,
-  volumePolicies,
-  type VolumeSettings,
-} from './volumes';
+import { startFirstWarnings, unknownVolumes, type VolumeSettings } from './volumes';
 
 /** Findings in the compose files that affect the rest of the environment. */
 export interface ComposeFindings {
@@ -165,12 +158,9 @@ export function inspectStacks(
   const inMesh = all.flatMap(({ published: port, protocol, mode }) =>
     port !== undefined && mode === 'ingress' ? [`${protocol}/${port}`] : [],
   );
-  const policies = volumePolicies(environment);
   const warnings = read.flatMap((stack) => [
     ...placementWarnings(stack, declared),
-    ...unpinnedWarnings(stack, declared, policies),
     ...startFirstWarnings(stack),
-    ...replicaWarnings(stack),
     ...socketWarnings(stack, nodes.length),
   ]);
   warnings.push(...sharedNameWarnings(read), ...addresses.warnings);

@@ -1,26 +1,16 @@
-/** The policies of volumes, and warnings about data that nothing keeps with its service. */
+/** The policies of volumes, and warnings about their names and writers. */
 import { dataVolumeKey, normalPath } from '../../core/compose/mounted';
 import { writtenOnNode } from '../../core/compose/start-first';
-import { mountsOf } from '../../core/compose/swarm-spec/mounts';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
-import { describeSharedFiles } from '../../core/swarm/data/describe';
-import { policyLine } from '../../core/swarm/data/volumes/advice';
-import {
-  declaredMounts,
-  DEFAULT_KEY,
-  isFolder,
-  localNames,
-  policyOf,
-  type VolumePolicies,
-} from '../../core/swarm/data/volumes/local';
+import { declaredMounts, DEFAULT_KEY, isFolder, type VolumePolicies } from '../../core/swarm/data/volumes/local';
 import { nearest } from '../../core/text/suggest';
 import type { EnvironmentFile } from '../schema';
-import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
+import type { ParsedStack } from './checks';
 
 export type VolumeSettings = Pick<EnvironmentFile, 'volumes' | 'backup' | 'stacks'>;
 
-/** Returns the policies of the file. A volume that is backed up, or that stands for a folder with data, is pinned, unless it has a policy of its own. */
+/** Returns the policies of the file. A volume that is backed up, or that stands for a folder with data, stays pinned under `default: disposable`. */
 export function volumePolicies({ volumes, backup, stacks }: VolumeSettings): VolumePolicies | undefined {
   const folders = Object.entries(stacks).flatMap(([stack, { mounts = {} }]) =>
     Object.entries(mounts).flatMap(([path, kind]) => (kind === 'data' ? `${stack}_${dataVolumeKey(path)}` : [])),
@@ -30,33 +20,7 @@ export function volumePolicies({ volumes, backup, stacks }: VolumeSettings): Vol
   return Object.keys(policies).length > 0 ? policies : undefined;
 }
 
-/** Warns of services that write to a local volume without a policy, and fit several nodes. */
-export function unpinnedWarnings(
-  { name: stack, model, root }: ParsedStack,
-  nodes: readonly DeclaredNode[],
-  policies: VolumePolicies | undefined,
-): ComposeProblem[] {
-  return Object.entries(model.services).flatMap(([name, service]) => {
-    const written = localNames(declaredMounts(stack, model, service).filter(({ isWritable }) => isWritable));
-    const isPinned = written.some((volume) => policyOf(volume, policies) === 'pinned');
-    if (written.length === 0 || isPinned || service.deploy.mode.startsWith('global')) return [];
-    const fitting = nodesMatching(service.deploy.placement.constraints, nodes).filter(
-      ({ availability, hasOwnAvailability }) => availability === 'active' || hasOwnAvailability,
-    );
-    if (fitting.length < 2) return [];
-    const unset = written.filter((volume) => policyOf(volume, policies) === undefined);
-    return unset.map((volume) =>
-      root.source.problemAt(
-        ['services', name, 'volumes'],
-        `${stack}_${name} fits ${fitting.length} nodes, and after a move to another node its volume ${volume} would be empty; ` +
-          `in the environment file, keep the service with its data by ${policyLine(volume, 'pinned')}, ` +
-          `or accept the loss of the data by ${policyLine(volume, 'disposable')}`,
-      ),
-    );
-  });
-}
-
-/** Warns of services whose old and new task would write to the same files of a node. */
+/** Warns of services whose old and new task would write to the same files of a node. The provider refuses that for a database. */
 export function startFirstWarnings({ name: stack, model, root }: ParsedStack): ComposeProblem[] {
   return Object.entries(model.services).flatMap(([name, service]) => {
     const { deploy } = service;
@@ -69,22 +33,6 @@ export function startFirstWarnings({ name: stack, model, root }: ParsedStack): C
       `with start-first, the old and the new task of ${stack}_${name} write to ${targets.join(', ')} at the same time, ` +
         'which fails on the lock of a database, or damages its files; set stop-first, unless the program allows that',
     );
-  });
-}
-
-/** Warns of databases whose replicas would write to the same files. */
-export function replicaWarnings({ name: stack, model, root }: ParsedStack): ComposeProblem[] {
-  return Object.entries(model.services).flatMap(([name, { image, deploy, volumes }]) => {
-    const Mounts = mountsOf(volumes, { stack, volumes: model.volumes });
-    const TaskTemplate = {
-      ContainerSpec: { Image: image, Mounts },
-      Placement: { MaxReplicas: deploy.placement.max_replicas_per_node },
-    };
-    const spec = { Name: `${stack}_${name}`, Mode: { Replicated: { Replicas: deploy.replicas } }, TaskTemplate };
-    const shared = deploy.mode === 'replicated' ? describeSharedFiles({ spec }) : undefined;
-    return shared
-      ? root.source.problemAt(['services', name, 'deploy', 'replicas'], `${shared.cause}; ${shared.fix}`)
-      : [];
   });
 }
 
@@ -115,7 +63,7 @@ export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks:
     (name) => name !== DEFAULT_KEY && !(isFolder(name) && folders.includes(name)),
   );
   return [
-    ...unknownAmong(withPolicy, 'volumes', 'so this pins nothing'),
+    ...unknownAmong(withPolicy, 'volumes', 'so this has no effect'),
     ...unknownAmong(Object.keys(backup?.volumes ?? {}), 'backup.volumes', 'and backups fail unless a node has it'),
   ];
 }

@@ -5,7 +5,6 @@ import { type Built, checkUnbuilt } from './check/builds';
 import { checkReferences } from './check/references';
 import { dependentPaths } from './flow';
 import { type Hidden, hiddenValuesOf, readableOf, withHidden } from './hidden-values';
-import { withStableHostnames } from './hostnames';
 import { loadStack } from './load';
 import type { Profiles } from './load/profiles';
 import { type FileReader, Reading, type Referenced } from './load/reading';
@@ -48,8 +47,6 @@ export interface ComposeFile extends ComposeText, Partial<Referenced> {
   variablesFrom?: readonly string[];
   /** `compose` to read the files of `env_file` as docker compose does. Default: `raw`, as docker stack deploy does. */
   envFileFormat?: EnvFileFormat;
-  /** True to name tasks after their services. Default: false. */
-  stableHostnames?: boolean;
   /** What mounted paths stand for. Default: relative paths are files, and absolute ones are on the nodes. */
   mounts?: MountKinds;
   /** The profiles that are on. Default: those in the variable COMPOSE_PROFILES. */
@@ -113,7 +110,7 @@ export function parseCompose(compose: ComposeFile, reader?: FileReader): ParsedC
   const problems = excess ? [excess] : joinRepeated(isUnknown ? [] : sources.flatMap((source) => source.problems));
   return problems.length > 0
     ? { problems: withHidden(problems, [hidden]), ...parsed }
-    : { model: compose.stableHostnames ? withStableHostnames(model) : model, problems: [], ...parsed };
+    : { model, problems: [], ...parsed };
 }
 
 /** Returns the content of the stack. It is empty and has no `profiles` if the stack can't be read as a whole. */

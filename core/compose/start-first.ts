@@ -1,5 +1,6 @@
 /** Decides which services start their new task before the old one stops, and which are unavailable during an update. */
 import { mapValues } from '../records';
+import { isDatabaseFolder } from '../swarm/data/paths';
 import { declaredMounts, localNames } from '../swarm/data/volumes/local';
 import { storageOf } from '../swarm/specs';
 import type { ServiceModel, StackModel, UpdateModel } from './model';
@@ -35,6 +36,7 @@ export function reasonToStopFirst(service: ServiceModel, model: StackModel): str
   if (deploy.update_config?.order === 'stop-first') return 'its update_config says stop-first';
   if (localNames(declaredMounts('', model, service)).length > 0) return 'it has a local volume';
   if (writtenOnNode(service, model).length > 0) return 'it writes to a folder of its node';
+  if (writesAlone(service, model)) return 'it writes to a volume that its old task would still use';
   const isOnHost = Object.keys(networks).some((key) => {
     const network = model.networks[key];
     return network !== undefined && !isUserDefined(networkName('', key, network));
@@ -42,6 +44,17 @@ export function reasonToStopFirst(service: ServiceModel, model: StackModel): str
   if (isOnHost || ports.some(({ mode }) => mode === 'host')) return 'it has a port of its node';
   // The new task would wait for ever for the place of the old one (moby issue 40797).
   return deploy.placement.max_replicas_per_node ? 'it has max_replicas_per_node' : undefined;
+}
+
+/**
+ * True if a task is the only writer of a volume, wherever that is stored: as the only replica, as a database, or as each
+ * replica has its own volume.
+ */
+function writesAlone({ image, deploy, volumes }: ServiceModel, model: StackModel): boolean {
+  const hasOneReplica = deploy.mode === 'replicated' && (deploy.replicas ?? 1) <= 1;
+  return mountsOf(volumes, { stack: '', volumes: model.volumes })
+    .filter((mount) => storageOf({ ContainerSpec: { Image: image, Mounts: [mount] } }).length > 0)
+    .some(({ Source = '', Target }) => hasOneReplica || Source.includes('{{') || isDatabaseFolder(Target, image));
 }
 
 /**

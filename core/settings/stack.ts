@@ -124,9 +124,9 @@ const unchanged = {
   ),
   stableHostnames: setting(
     boolean,
-    'Whether a service without `hostname` gets its name as its host name, with a number for each of several replicas. Its ' +
-      'health check can then use the service’s name. `add` sets it. A change replaces the tasks.',
-    { default: false, example: true },
+    'Whether a service without `hostname` gets a lasting host name: `db.task1` for one replica, `web-1` and `web-2` for ' +
+      'several. With `false`, a task has the id of its container. Default: true, but for services that mount Docker’s socket.',
+    { example: false },
   ),
   mounts: setting(
     map(mountKind),
@@ -167,7 +167,8 @@ export function pickUnchanged<Given extends Partial<Record<UnchangedKey, unknown
 export const startFirst = setting(
   boolean,
   'Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out ' +
-    'are services with a local volume, and those whose `update_config` has an `order`. `init` sets it.',
+    'are databases, services with a local volume, single replicas that write to any volume or folder, and services whose ' +
+    '`update_config` has an `order`. `init` sets it.',
   { default: false, example: true, plain: true },
 );
 

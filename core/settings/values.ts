@@ -703,7 +703,7 @@ export interface StackInputs {
   round?: number;
   /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
   portRules?: PortRules;
-  /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out are services with a local volume, and those whose `update_config` has an `order`. `init` sets it. Default: false. */
+  /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out are databases, services with a local volume, single replicas that write to any volume or folder, and services whose `update_config` has an `order`. `init` sets it. Default: false. */
   startFirst?: boolean;
   /** URLs of the sites that each service is behind, for `startFirst` and for previews. Default: none. */
   sites?: Record<string, string[]>;
@@ -713,7 +713,7 @@ export interface StackInputs {
   profiles?: string[];
   /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables, and leaves a name under `environment` unset if it has no value. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: raw. */
   envFileFormat?: EnvFileFormat;
-  /** Whether a service without `hostname` gets its name as its host name, with a number for each of several replicas. Its health check can then use the service’s name. `add` sets it. A change replaces the tasks. Default: false. */
+  /** Whether a service without `hostname` gets a lasting host name: `db.task1` for one replica, `web-1` and `web-2` for several. With `false`, a task has the id of its container. Default: true, but for services that mount Docker’s socket. */
   stableHostnames?: boolean;
   /** What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the image has the files. A `VOLUME` of an image is named like `web:/app/storage`. Default: a relative path must be a file, which is content; an absolute one is on the nodes. */
   mounts?: Record<string, MountKind>;
@@ -723,7 +723,7 @@ export interface StackInputs {
   answerTimeoutSeconds?: number;
   /** Seconds to wait for a removal. If set, it is also the default of `startTimeoutSeconds` and `answerTimeoutSeconds`. Default: 300. */
   convergeTimeoutSeconds?: number;
-  /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. */
+  /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. Default: all are pinned. */
   volumes?: Record<string, VolumePolicy>;
   /** All managers of the swarm, in any order. */
   managers: ManagerEndpoint[];

@@ -11,6 +11,6 @@ export const volumePolicy = choice(
 export const volumes = setting(
   map(volumePolicy),
   'Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the ' +
-    'node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one.',
-  { example: { default: 'pinned', shop_cache: 'disposable' } },
+    'node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. Default: all are pinned.',
+  { example: { shop_cache: 'disposable' } },
 );

@@ -12,7 +12,6 @@ export const COMPOSE_INPUTS = [
   'variablesFrom',
   'envFiles',
   'envFileFormat',
-  'stableHostnames',
   'mounts',
   'mountedFiles',
 ] as const;
@@ -46,7 +45,6 @@ export function composeOf({
     variablesFrom,
     profiles,
     envFileFormat,
-    stableHostnames: rest.stableHostnames,
     mounts,
     mounted: mapValues(mountedFiles, (listed) => ({ files: listed })),
     files: asRead(files),

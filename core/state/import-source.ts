@@ -12,7 +12,9 @@ export interface ImportSource {
   /** By name. */
   stacks: Record<
     string,
-    Pick<StackInputs, (typeof COMPOSE_INPUTS)[number] | 'file' | 'overrides' | 'overridesPlace'> & { compose: string }
+    Pick<StackInputs, (typeof COMPOSE_INPUTS)[number] | 'file' | 'overrides' | 'overridesPlace' | 'stableHostnames'> & {
+      compose: string;
+    }
   >;
 }
 

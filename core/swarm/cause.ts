@@ -3,3 +3,9 @@ export interface Cause {
   cause: string;
   fix: string;
 }
+
+/** Returns several causes as one, with each fix once. */
+export function joinCauses(causes: readonly Cause[]): Cause {
+  const fixes = new Set(causes.map(({ fix }) => fix));
+  return { cause: causes.map(({ cause }) => cause).join('; '), fix: [...fixes].join('; ') };
+}

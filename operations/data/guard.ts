@@ -11,6 +11,7 @@ import { hasPassedCheck, isLossAgreed } from '../../core/swarm/data/next-record'
 import { type DataPlan, planData, type StackChange } from '../../core/swarm/data/plan';
 import { type DataRecord } from '../../core/swarm/data/record';
 import { type AttemptedChange, ruleOnData, type Ruling, type StackData } from '../../core/swarm/data/refusals';
+import { type InheritedVolume, inheritedVolumes } from '../../core/swarm/data/undecided';
 import { nodesWithDataOf } from '../../core/swarm/data/volumes/location';
 import { keptOwners, withKeptOwners } from '../../core/swarm/data/volumes/owners';
 import { isReady, nameOf } from '../../core/swarm/nodes';
@@ -24,6 +25,7 @@ import { type StepContext, tell } from '../context';
 import { stopped, stopServices } from '../services/stop';
 import { endUpdateStop } from '../services/stop-for-update';
 import { waitForServices } from '../services/wait';
+import { bringsOtherFiles } from './image-files';
 import { findPulledDigests, readNextImage } from './images';
 import { readNextPlaces, takeInventory } from './inventory';
 import { giveVolumesToUser } from './owners';
@@ -53,6 +55,7 @@ export interface GuardedChange extends StackChange {
 export class DataGuard implements StackData {
   /** The stack with its new record, once that is written. */
   recorded?: Inventory;
+  readonly hiddenFiles: InheritedVolume[] = [];
   private readonly rescues: Rescue[] = [];
   private readonly predecessors: DataGuard[] = [];
   /** Names of the volumes that were given to the user of their service. */
@@ -113,6 +116,14 @@ export class DataGuard implements StackData {
       const ContainerSpec = { ...spec.TaskTemplate.ContainerSpec, Image };
       return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
     });
+  }
+
+  /** Finds the kept volumes that would hide files of a new image. */
+  async compareImages(): Promise<void> {
+    const { plan, inventory, context } = this;
+    const sources = { reader: this.access.reader, logins: this.change.logins ?? {} };
+    for (const volume of inheritedVolumes(plan))
+      if (await bringsOtherFiles(volume, inventory, sources, context)) this.hiddenFiles.push(volume);
   }
 
   /** Also guards the services of other stacks that the change removes. */

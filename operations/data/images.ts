@@ -1,18 +1,16 @@
 /** Reads the image that a service is about to get. A registry tells an engine no `VOLUME`, so the image has to be pulled. */
-import { repositoryOf } from '../../core/compose/image';
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
 import { type Cause } from '../../core/swarm/cause';
 import { dataOf, homesOf, type Inventory, mountedData, workloadOf } from '../../core/swarm/data/inventory';
-import { suggestsDatabase } from '../../core/swarm/data/paths';
 import { imageToHold } from '../../core/swarm/data/risks';
-import { loadIn, rankNodes } from '../../core/swarm/data/volumes/choose-nodes';
-import { mayBeRescheduled } from '../../core/swarm/data/volumes/location';
+import { loadIn, rankNodes, replicasOf } from '../../core/swarm/data/volumes/choose-nodes';
 import { ownConstraints } from '../../core/swarm/data/volumes/marks';
 import { folderMounts } from '../../core/swarm/data/volumes/owners';
 import { isReady } from '../../core/swarm/nodes';
 import { matchesConstraints } from '../../core/swarm/services/constraints';
+import { isAnyJob } from '../../core/swarm/services/mode';
 import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { imageOf } from '../../core/swarm/specs';
 import type { Logins } from '../access/registry-logins';
@@ -21,8 +19,8 @@ import { pullImage } from '../images/supply';
 import { type NodeReader } from './reader';
 
 /**
- * Pulls only for a service that may have data, on the node that is likely to run it. Other images are read after their
- * tasks have started.
+ * Pulls on the node that is likely to run the service. For several replicas without data, the image is only read after
+ * their tasks have started, as no `VOLUME` of theirs is kept.
  * @returns why the pull has failed, if the service has data
  */
 export async function readNextImage(
@@ -33,8 +31,8 @@ export async function readNextImage(
 ): Promise<Cause | undefined> {
   const image = imageOf(spec);
   if (image === '' || reader.images.has(image)) return undefined;
-  // For jobs and global services, the image only decides who owns their folders.
-  if (!mayBeRescheduled(spec) && folderMounts(spec).length === 0) return undefined;
+  // For a job, the image only decides who owns its folders.
+  if (isAnyJob(spec) && folderMounts(spec).length === 0) return undefined;
   const running = serviceNamed(spec.Name, inventory);
   const homes = running ? homesOf(running, inventory).filter(isReady) : [];
   if (isBuiltOnNodes(image)) {
@@ -43,10 +41,8 @@ export async function readNextImage(
   }
   const hasData = dataOf(spec.Name, inventory).length > 0;
   const before = running ? imageOf(running.Spec) : '';
-  const isKnownProgram = reader.images.has(before) && repositoryOf(before) === repositoryOf(image);
   const hasMounts = mountedData({ spec }, inventory.record.policies).length > 0;
-  const mayBeNewDatabase = !isKnownProgram && suggestsDatabase(spec);
-  if (!hasData && !hasMounts && !mayBeNewDatabase) return undefined;
+  if (!hasData && !hasMounts && replicasOf(spec) > 1) return undefined;
 
   const nodes = homes.length > 0 ? homes : likelyNodes(spec, swarm);
   // An image without a digest may have been built by hand, on any node.

@@ -18,7 +18,7 @@ import {
 } from '../../core/swarm/data/inventory';
 import { isSamePlace, mountAbove, type Place, placeIn } from '../../core/swarm/data/places';
 import { type DataRecord } from '../../core/swarm/data/record';
-import { nodeStorageOf, policyOf } from '../../core/swarm/data/volumes/local';
+import { nodeStorageOf } from '../../core/swarm/data/volumes/local';
 import { ownConstraints } from '../../core/swarm/data/volumes/marks';
 import { isAnyJob } from '../../core/swarm/services/mode';
 import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
@@ -77,9 +77,7 @@ function keepsItsPlaces(running: ServiceSpec, spec: ServiceSpec, { policies }: D
   const mayChangeNode =
     nodeStorageOf(running).length === 0 || ownConstraints(running).join() !== ownConstraints(spec).join();
   return mountedData({ spec }, policies).every(
-    (place) =>
-      old.some((other) => isSamePlace(place, other)) &&
-      !(isFolder(place) && mayChangeNode && policyOf(place.source, policies) === 'pinned'),
+    (place) => old.some((other) => isSamePlace(place, other)) && !(isFolder(place) && mayChangeNode),
   );
 }
 

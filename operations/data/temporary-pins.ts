@@ -1,6 +1,6 @@
 /**
- * Pins services to the nodes with their volumes during a drain or a stop, even if no setting pins them. The swarm
- * stores such a temporary pin with the kind `held`.
+ * Pins services to the nodes with their volumes during a drain or a stop, even if no deployment has pinned them, as
+ * with services made by hand. The swarm stores such a temporary pin with the kind `held`.
  *
  * Example: shop_db has its volume on node2, which is drained for an update. Swarm would start shop_db on node3, with a
  * new, empty volume. With the pin, the task waits until node2 is back. The pin is removed once the task runs there.
@@ -72,8 +72,7 @@ export async function pin(
 }
 
 /**
- * Unpins the services that run on their nodes again. The others stay pinned, which loses nothing: their next
- * deployment unpins them.
+ * Unpins the services that run on their nodes again. The others stay pinned, which loses nothing.
  * @param waitSeconds time for services to start. Default: none
  * @param awaited ids of services that stay pinned, but get that time too. Default: none
  */

@@ -90,7 +90,10 @@ async function readData(
     access,
     context,
   );
-  if (purpose.kind === 'deployment') await guard.addDigests();
+  if (purpose.kind === 'deployment') {
+    await guard.addDigests();
+    await guard.compareImages();
+  }
   await guard.addPredecessors(predecessors);
   return guard;
 }
@@ -116,7 +119,7 @@ export async function readMissingPaths(starts: readonly Start[], access: NodeAcc
 /** Asks the machines for their volumes, if new pins depend on them: those of a restore or of an earlier swarm have no labels. */
 export async function readCopies(
   request: ReleaseRequest,
-  known: Pick<Observation, 'swarm' | 'networkNames' | 'touched' | 'data'>,
+  known: Pick<Observation, 'swarm' | 'networkNames' | 'data'>,
   { machineOf, signal }: NodeAccess,
 ): Promise<Pick<Observation, 'copies' | 'listingFailure'>> {
   if (!dependsOnCopies(request, known)) return {};

@@ -54,8 +54,8 @@ async function placeAgain(
   { machineOf }: ReleaseAccess,
   context: StepContext,
 ): Promise<StackPlacement> {
-  const { networkNames, touched, data } = seen;
-  const now = { swarm, networkNames, touched, data };
+  const { networkNames, data } = seen;
+  const now = { swarm, networkNames, data };
   const listed = await readCopies(request, now, { machineOf, signal: context.signal });
   const decision = placeServices(request, { ...now, ...listed });
   if (decision.kind === 'placed') return decision.placement;

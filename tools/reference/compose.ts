@@ -87,8 +87,8 @@ stacks:
 An absolute path is a path on the nodes, and must exist there, unless it has such a line too. Giving it one moves no data, so
 \`up\` refuses until you have [copied the files](volumes.md#change-a-mount-or-an-image).
 
-A volume without a name, or a \`VOLUME\` of the image, is [kept if it is known to hold data](volumes.md#volumes-of-images). Decide on any
-other by its service and target, as in \`'web:/app/storage': data\`, or \`source\` to give each task a new one.
+A volume without a name, or a \`VOLUME\` of the image, is [kept for one replica](volumes.md#volumes-of-images). To decide
+yourself, name it by its service and target, as in \`'web:/app/storage': data\`, or \`source\` to give each task a new one.
 
 ## Configs and secrets
 

@@ -124,8 +124,6 @@ function exampleSettings(settings: ProjectSettings): string {
       source: # a machine without Docker gets the newest from Docker's own repository: ${page('docker.md')}
         kind: docker
         keepInstalled: true
-    volumes:
-      default: pinned # a service stays on the node that has its data: ${page('volumes.md')}
     startFirst: true # a release starts the new task of a web service before it stops the old one: ${page('releases.md')}
     ${buildLine()}
     stacks:

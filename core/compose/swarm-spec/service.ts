@@ -116,14 +116,14 @@ function privilegesOf({ no_new_privileges, seccomp, apparmor, label }: SecurityM
   };
 }
 
-function modeOf({ mode, replicas }: DeployModel): ServiceMode {
+export function modeOf({ mode, replicas }: DeployModel): ServiceMode {
   if (mode === 'global') return { Global: {} };
   if (mode === 'global-job') return { GlobalJob: {} };
   if (mode === 'replicated-job') return { ReplicatedJob: { MaxConcurrent: replicas, TotalCompletions: replicas } };
   return { Replicated: { Replicas: replicas } };
 }
 
-function updateOf(update: UpdateModel | undefined): UpdateConfig | undefined {
+export function updateOf(update: UpdateModel | undefined): UpdateConfig | undefined {
   if (update === undefined || Object.keys(update).length === 0) return undefined;
   return {
     Parallelism: update.parallelism ?? 1,

@@ -1,10 +1,10 @@
 /** Finds out from a task's container why it has ended, or doesn't become ready. */
-import { namesHost } from '../../compose/hostnames';
 import type { ApiContainer, ApiTask } from '../../docker/types';
 import { printable } from '../../text/printable';
 import { sizeText } from '../../text/sizes';
 import type { Cause } from '../cause';
 import { aliasesOf, hasHealthCheck } from '../services/tasks';
+import { isOwnName, namesHost } from '../services/hostnames';
 
 /** 128 + SIGKILL. */
 const KILLED = 137;
@@ -89,7 +89,7 @@ export function failingHealthCheck(
 /** Returns the start of a fix if the check has a name of its own service that the container can't resolve. */
 function ownNameFix({ Spec }: ApiTask): string {
   const { Hostname, Hosts = [], Healthcheck } = Spec.ContainerSpec ?? {};
-  const unresolved = aliasesOf(Spec).filter((alias) => alias !== Hostname && !namesHost(Hosts, alias));
+  const unresolved = aliasesOf(Spec).filter((alias) => !isOwnName(alias, Hostname) && !namesHost(Hosts, alias));
   const name = unresolved.find((alias) => namesHost(Healthcheck?.Test ?? [], alias));
   if (name === undefined) return '';
   return `if the check connects to ${name}, write 127.0.0.1 instead, as swarm only resolves that name for a healthy task; otherwise `;

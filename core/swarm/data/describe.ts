@@ -4,14 +4,12 @@ import { dataVolumeKey } from '../../compose/mounted';
 import type { ApiNode } from '../../docker/types';
 import type { Cause } from '../cause';
 import { nameOf } from '../nodes';
-import { isDatabaseAt, type Workload } from './image-volumes';
-import { type Inventory, mountedData, nodesOf } from './inventory';
+import { type Inventory, nodesOf } from './inventory';
 import type { LeftData, Loss } from './judge';
 import { type MissingData } from './missing';
-import { isMarkedOn, isTemplate, nameOfPlace, type Place } from './places';
+import { isMarkedOn, nameOfPlace, type Place } from './places';
 import type { DataEntry } from './record';
 import { moveCommand, namingLine, restoreCommand, sourceLine, useCopyCommand } from './volumes/advice';
-import { nodesNeeded, replicasOf } from './volumes/choose-nodes';
 import { nodesText } from './volumes/location';
 
 /** Returns a text such as `the volume shop_data` or `the folder /srv/data`. */
@@ -126,22 +124,6 @@ function describeLeft(
   return {
     cause: `${service} would start without its data at ${entry.path}, which is in ${old}`,
     fix: `leave its mounts${place ? '' : ' and replicas'} as they were${copying}`,
-  };
-}
-
-/** Returns undefined unless several replicas of a database may get the same files. */
-export function describeSharedFiles(workload: Workload): Cause | undefined {
-  const { spec } = workload;
-  const replicas = replicasOf(spec);
-  const isShared = (entry: Place): boolean => {
-    const copies = entry.isRemote ? 1 : nodesNeeded(spec);
-    return !isTemplate(entry) && replicas > copies;
-  };
-  const path = mountedData(workload).find((entry) => isDatabaseAt(workload, entry.path) && isShared(entry))?.path;
-  if (path === undefined) return undefined;
-  return {
-    cause: `the ${replicas} replicas of ${spec.Name} share the database files in ${path}, which fails on their lock, or damages them`,
-    fix: 'set `replicas: 1`, or give each replica its own volume',
   };
 }
 

@@ -99,10 +99,10 @@ export function mountsKey(spec: Pick<ServiceSpec, 'Name' | 'Labels'>, path: stri
 }
 
 /**
- * - `data`: gets a mount.
+ * - `data`: gets a mount. That is the rule for one replica, and for the one task that a global service has on each node.
  * - `disposable`: each task starts with the files of the image.
- * - `unclear`: the user has to decide.
- * - `unused`: a database seems to have no data there as it is set up, so the user is only asked once it has files.
+ * - `unclear`: several replicas would share the files, so the user has to decide once there are any (undecided.ts).
+ * - `unused`: by its settings, a database stores nothing there. That ends with its first file.
  */
 export type VolumeUse = 'data' | 'disposable' | 'unclear' | 'unused';
 
@@ -117,11 +117,9 @@ export function useOf(workload: Workload, path: string, policies: VolumePolicies
   if (mountsIn(spec).some(({ Target }) => Target === `${path}/wp-content`)) return 'disposable';
   const isDatabase = isDatabaseAt(workload, path);
   if (isDatabase && seemsUnused(workload, path) && !workload.hasWritten?.(path)) return 'unused';
-  if (isGlobal(spec.Mode)) return 'unclear';
-  // Replicas would share the files, which no database allows.
-  if (isDatabase) return (withoutUpdateStop(spec).Mode.Replicated?.Replicas ?? 1) === 1 ? 'data' : 'unclear';
-  if (above) return 'data';
-  return dataPaths(workload).some((other) => isDatabaseAt(workload, other)) ? 'unused' : 'unclear';
+  if ((withoutUpdateStop(spec).Mode.Replicated?.Replicas ?? 1) === 1) return 'data';
+  // Replicas that share the volume above expect to share this part of it too. No database allows that.
+  return above && !isDatabase ? 'data' : 'unclear';
 }
 
 /** True if the settings of a service suggest that it writes nothing to the data folder of its image. */
@@ -186,7 +184,8 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
   const isUnnamed = unnamedPaths(next).includes(path);
   if (!isUnnamed && mountAbove(spec, path)?.Target === path) return undefined;
   if (useOf(next, path, around.policies) === 'disposable') return undefined;
-  if (isDatabaseAt(next, path) && replicasOf(spec) > replicasOf(withoutUpdateStop(before))) return undefined;
+  const getsMoreReplicas = replicasOf(spec) > replicasOf(withoutUpdateStop(before));
+  if (getsMoreReplicas && useOf(next, path, around.policies) !== 'data') return undefined;
   const [place, above] = [placeIn(mount), placeAbove(before, path)];
   const mayBeUnnamed = isUnnamed || !image;
   if (above?.subpath && isSamePlace(above, place)) return mayBeUnnamed ? mountWithin(spec, path) : undefined;
@@ -200,6 +199,8 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
 function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, specs }: Surroundings): ApiMount {
   const above = placeAbove(spec, path);
   const own = ownMount(spec, path);
+  // A node that joins later has no subfolder for a global service.
+  if (isGlobal(spec.Mode)) return own;
   if (!above || above.isRemote || isTemplate(above) || [...disks.values()].some((disk) => !rootsOf(above, disk)))
     return own;
   const isTwin = (other: ServiceSpec): boolean =>

@@ -6,7 +6,16 @@ import { isGlobal } from '../services/mode';
 import { isStoppedForUpdate } from '../services/stop-for-update';
 import { serviceNamed, type SwarmSnapshot } from '../snapshot';
 import { imageOf } from '../specs';
-import { dataPaths, type ImageFacts, ownVolume, placeAt, unnamedPaths, useOf, type Workload } from './image-volumes';
+import {
+  dataPaths,
+  type ImageFacts,
+  isDatabaseAt,
+  ownVolume,
+  placeAt,
+  unnamedPaths,
+  useOf,
+  type Workload,
+} from './image-volumes';
 import { isOfSystem } from './paths';
 import { contentOf, type Disk, type Disks, isSamePlace, mayHaveFiles, mountAbove, type Place } from './places';
 import type { DataEntry, DataRecord } from './record';
@@ -108,7 +117,15 @@ export function unnamedData(service: ApiService, inventory: Inventory): DataEntr
       const { source } = unnamedOf(service, node, inventory).find((volume) => volume.path === path) ?? {};
       // A stop for an update may have deleted the container, after its files were rescued.
       if (source === undefined && inventory.disks.has(node.ID) && !isStoppedForUpdate(Spec)) return [];
-      return [{ kind: 'unnamed', source: source ?? '', ...entryFor(Spec, path, [node]), isOfImage: true }];
+      const entry: DataEntry = {
+        kind: 'unnamed',
+        source: source ?? '',
+        ...entryFor(Spec, path, [node]),
+        isOfImage: true,
+      };
+      // Many images declare a `VOLUME` that nothing writes to. A database may write its first file at any moment.
+      const isIdle = ['empty', 'unchanged'].includes(contentOf(entry, inventory.disks.get(node.ID)));
+      return isIdle && !isDatabaseAt(workload, path) ? [] : [entry];
     });
   });
 }

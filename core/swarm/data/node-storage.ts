@@ -2,11 +2,11 @@
 import type { ApiVolume, ServiceSpec } from '../../docker/types';
 import { serviceNamed } from '../snapshot';
 import { homesOf, type Inventory, mountedData, recordedFor } from './inventory';
-import { isOfSystem, isWithin } from './paths';
+import { isOfSystem } from './paths';
 import { boundFolder, copiesOf, type Disks, isTemplate, type Place } from './places';
 import { replicasOf } from './volumes/choose-nodes';
-import { keptMounts, withoutKeptMounts } from './volumes/kept-mounts';
-import { isLocal, nodeStorageOf, policyOf } from './volumes/local';
+import { withoutKeptMounts } from './volumes/kept-mounts';
+import { isLocal, nodeStorageOf } from './volumes/local';
 import { mayBeRescheduled } from './volumes/location';
 
 /** File systems that several machines mount, as `stat --file-system` names them. GlusterFS and sshfs are `fuse`. */
@@ -36,8 +36,6 @@ export function findNodeStorage(spec: ServiceSpec, inventory: Inventory): string
     }
     const folder = folderBehind(entry, copies[0]);
     if (folder === undefined || isOfSystem(folder) || isTemplate(entry) || !mayBeRescheduled(spec)) return undefined;
-    const hasKeptData = keptMounts(spec).some(({ Target }) => isWithin(Target, entry.path));
-    if (policyOf(source, record.policies) !== 'pinned' && !hasKeptData) return undefined;
     // The server of an NFS share has the folder on its own disk, so one node that mounts it decides.
     if ([...disks.values()].some(({ paths }) => SHARED.test(paths.get(folder)?.fileSystem ?? ''))) return undefined;
     if (before.includes(folder)) return folder;

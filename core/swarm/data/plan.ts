@@ -1,18 +1,12 @@
 /** Plans what a change of a stack means for its data: the mounts to add, the files to move, and the losses to refuse. */
-import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
-import { matchesConstraints } from '../services/constraints';
-import { serviceNamed } from '../snapshot';
-import { allowsEmptyVolumes } from './agreement';
+import type { ApiService, ServiceSpec } from '../../docker/types';
 import { type Carry, planCarries } from './carry';
 import { keepImageVolumes } from './image-volumes';
-import { homesOf, type Inventory, mountedData, nodesThatMayHave, unnamedData, workloadOf } from './inventory';
+import { type Inventory, nodesThatMayHave, unnamedData, workloadOf } from './inventory';
 import { findLosses, type Loss, oncePerSource } from './judge';
 import { findNodeStorage } from './node-storage';
-import { contentOf } from './places';
-import { replicasOf } from './volumes/choose-nodes';
 import { keptMounts, withKeptMounts } from './volumes/kept-mounts';
-import { mounts } from './volumes/local';
-import { ownConstraints, withNodeStorage } from './volumes/marks';
+import { withNodeStorage } from './volumes/marks';
 
 export interface StackChange {
   /** All services of the stack afterwards. */
@@ -62,22 +56,4 @@ export function planData({ specs, touched, nodeId }: StackChange, inventory: Inv
   });
   const isElsewhere = (loss: Loss): boolean => nodeId !== undefined && 'node' in loss && loss.node?.ID !== nodeId;
   return { specs: next, ending, losses: oncePerSource(losses.filter((loss) => !isElsewhere(loss))) };
-}
-
-/** Names the starting services that stay with their data during a release, even without a policy. */
-export function heldWithData(starting: readonly ServiceSpec[], inventory: Inventory, environment: string): string[] {
-  if (allowsEmptyVolumes(environment)) return [];
-  return starting.filter((spec) => mayLeaveItsData(spec, inventory)).map(({ Name }) => Name);
-}
-
-/** True if a service has its files on one node, and swarm could start its only task on another. */
-function mayLeaveItsData(spec: ServiceSpec, inventory: Inventory): boolean {
-  const { nodes, disks, record } = inventory;
-  const running = serviceNamed(spec.Name, inventory);
-  const volumes = mountedData({ spec }, record.policies).filter(({ kind }) => kind === 'volume');
-  const hasFiles = ({ ID }: ApiNode): boolean => volumes.some((volume) => contentOf(volume, disks.get(ID)) === 'files');
-  const isUsed = running && volumes.some(({ source }) => mounts(running.Spec, source));
-  const [home, ...others] = (isUsed ? homesOf(running, inventory) : nodes).filter(hasFiles);
-  if (!home || others.length > 0 || replicasOf(spec) > 1) return false;
-  return nodes.some((node) => node !== home && matchesConstraints(node, ownConstraints(spec)));
 }

@@ -1,7 +1,7 @@
 /** Decides whether a change may go on, given what it means for the data of its services. */
 import { type FailureParts, withFix } from '../../errors';
 import { nearest } from '../../text/suggest';
-import type { Cause } from '../cause';
+import { type Cause, joinCauses } from '../cause';
 import { isReady, isStaleJoin } from '../nodes';
 import { allowingEmptyVolumes, allowsStartWithout } from './agreement';
 import { describeLoss, optOutHint } from './describe';
@@ -9,6 +9,7 @@ import type { Inventory } from './inventory';
 import type { Loss } from './judge';
 import { copiesOf, type Disks } from './places';
 import type { DataPlan } from './plan';
+import type { InheritedVolume } from './undecided';
 import { isUnnamed } from './unnamed';
 import { mounts, policyOf } from './volumes/local';
 import { nodesText } from './volumes/location';
@@ -50,6 +51,8 @@ export interface StackData {
   keys?: ReadonlyMap<string, string>;
   /** Why a service with data can't get its next image. Default: all can. */
   pullFailure?: Cause;
+  /** The kept volumes that would hide files of a new image. Default: none. */
+  hiddenFiles?: readonly InheritedVolume[];
 }
 
 /** @param attempted undefined for work that must go on in any case, as a shutdown or a restore */
@@ -86,16 +89,13 @@ export function ruleOnLosses(
   environment: string,
 ): Ruling {
   if (losses.length === 0) return { notices: [] };
-  const causeOf = (some: readonly Cause[]): string => some.map(({ cause }) => cause).join('; ');
   const refused = losses.filter(({ sources }) => !sources.every((source) => allowsStartWithout(source, environment)));
   if (refused.length === 0)
-    return { notices: [{ level: 'warn', text: `continuing as requested: ${causeOf(losses)}` }] };
+    return { notices: [{ level: 'warn', text: `continuing as requested: ${joinCauses(losses).cause}` }] };
   const sources = refused.flatMap((loss) => loss.sources);
-  const fixes = [
-    ...new Set(refused.map(({ fix }) => fix)),
-    `to start empty: ${allowingEmptyVolumes(environment, command, sources)}`,
-  ];
-  return { refusal: { machine, step, cause: causeOf(refused), fix: fixes.join('; ') }, notices: [] };
+  const { cause, fix } = joinCauses(refused);
+  const agreement = `to start empty: ${allowingEmptyVolumes(environment, command, sources)}`;
+  return { refusal: { machine, step, cause, fix: `${fix}; ${agreement}` }, notices: [] };
 }
 
 /** Returns those of a stack's external volumes that none of its services mounts yet, and that may have data. */

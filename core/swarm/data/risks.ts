@@ -1,15 +1,48 @@
-/** Finds the settings with which a service keeps its data through a reboot under docker compose, but not in a swarm. */
+/** Finds the settings with which a service keeps its data under docker compose, but loses or damages it in a swarm. */
 import { repositoryOf, withDigest } from '../../compose/image';
 import { isBuiltOnNodes } from '../../registries';
 import type { Cause } from '../cause';
+import { hostnameOf } from '../services/hostnames';
+import { isAnyJob, isGlobal } from '../services/mode';
 import { commandOf } from '../services/tasks';
 import { serviceNamed } from '../snapshot';
 import { hasData, imageOf } from '../specs';
-import { mountsKey, postgresFolder, unnamedAbove, useOf, type Workload } from './image-volumes';
-import { type Inventory, mountedData } from './inventory';
-import { isWithin, runsClient } from './paths';
-import { mountAbove } from './places';
+import { isDatabaseAt, mountsKey, postgresFolder, unnamedAbove, useOf, type Workload } from './image-volumes';
+import { dataOf, type Inventory, mountedData, workloadOf } from './inventory';
+import { isWithin, runsClient, savesNothing } from './paths';
+import { isTemplate, mountAbove } from './places';
+import type { DataEntry } from './record';
 import { sourceLine } from './volumes/advice';
+import { nodesNeeded, replicasOf } from './volumes/choose-nodes';
+import type { VolumePolicies } from './volumes/local';
+
+/** Returns undefined unless two servers of a database may get the same files: as replicas, or during an update. */
+export function describeSecondWriter(workload: Workload, policies: VolumePolicies | undefined): Cause | undefined {
+  const { spec } = workload;
+  const folders = databaseFolders(workload, policies);
+  const replicas = replicasOf(spec);
+  const shared = folders.find((one) => !isTemplate(one) && replicas > (one.isRemote ? 1 : nodesNeeded(spec)));
+  if (shared) {
+    return {
+      cause: `the ${replicas} replicas of ${spec.Name} share the database files in ${shared.path}, which fails on their lock, or damages them`,
+      fix: 'set `replicas: 1`, or give each replica its own volume',
+    };
+  }
+  const [folder] = folders;
+  const startsFirst = [spec.UpdateConfig, spec.RollbackConfig].some((config) => config?.Order === 'start-first');
+  if (!folder || !startsFirst) return undefined;
+  return {
+    cause: `with start-first, the old and the new task of ${spec.Name} share the database files in ${folder.path}, which fails on their lock, or damages them`,
+    fix: 'take `order: start-first` out of its update_config and rollback_config, and run up',
+  };
+}
+
+/** Lists the mounted folders in which a service runs a database server. */
+function databaseFolders(workload: Workload, policies: VolumePolicies | undefined): DataEntry[] {
+  const command = commandOf(workload.spec.TaskTemplate);
+  if (isAnyJob(workload.spec) || runsClient(command) || savesNothing(command)) return [];
+  return mountedData(workload, policies).filter(({ path }) => isDatabaseAt(workload, path));
+}
 
 /** Returns undefined unless PostgreSQL has its rows in the container itself. */
 export function describeUnmountedRows(workload: Workload, { record }: Inventory): Cause | undefined {
@@ -19,29 +52,48 @@ export function describeUnmountedRows(workload: Workload, { record }: Inventory)
   if (runsClient(commandOf(spec.TaskTemplate)) || useOf(workload, folder, record.policies) === 'disposable')
     return undefined;
   return {
-    cause: `its PGDATA, ${folder}, is outside all mounts, so its next release, crash or reboot deletes its rows`,
+    cause: `the PGDATA of ${spec.Name}, ${folder}, is outside all mounts, so each release, crash or reboot deletes its rows`,
     fix: `save a dump if it has rows, then mount a volume at ${folder}; if it needs none, set ${sourceLine(record.stack, mountsKey(spec, folder))}`,
   };
 }
 
-/** Returns undefined unless RabbitMQ names its folder after a host name that the next task won't have. */
-export function describeChangingHostname(workload: Workload, inventory: Inventory): Cause | undefined {
-  const { spec, image } = workload;
-  const { Hostname, Env = [] } = spec.TaskTemplate.ContainerSpec ?? {};
-  const hasNodeName = [...Env, ...(image?.variables ?? [])].some((variable) => /^RABBITMQ_NODENAME=.*@/.test(variable));
-  const hasQueues = mountedData(workload, inventory.record.policies).some(({ path }) =>
-    isWithin(path, '/var/lib/rabbitmq'),
-  );
-  if (Hostname || hasNodeName || !hasQueues) return undefined;
-  const service = serviceNamed(spec.Name, inventory);
-  const task = inventory.tasks.find(({ ServiceID, Status }) => ServiceID === service?.ID && Status.State === 'running');
-  const present = task?.Status.ContainerStatus?.ContainerID?.slice(0, 12);
+/**
+ * Returns undefined unless a running RabbitMQ has its queues in a folder that is named after a host name, which its next
+ * task won't have.
+ * @param next the host name of the next task; undefined for the id of its container
+ */
+export function describeChangingHostname(
+  name: string,
+  next: string | undefined,
+  inventory: Inventory,
+): Cause | undefined {
+  const service = serviceNamed(name, inventory);
+  if (!service || !dataOf(name, inventory).some(({ path }) => isWithin(path, '/var/lib/rabbitmq'))) return undefined;
+  const { spec, image } = workloadOf(service.Spec, inventory);
+  const variables = [...(spec.TaskTemplate.ContainerSpec?.Env ?? []), ...(image?.variables ?? [])];
+  if (variables.some((variable) => /^RABBITMQ_NODENAME=.*@/.test(variable))) return undefined;
+
+  const present = hostnameOf(spec) ?? onlyContainerOf(name, inventory);
   if (present === undefined) return undefined;
+  // RabbitMQ cuts the host name at its first dot, unless it is told to use long names (rabbit_env.erl).
+  const usesLongName = variables.includes('RABBITMQ_USE_LONGNAME=true');
+  const folderFor = (hostname = ''): string => (usesLongName ? hostname : hostname.replace(/\..*/, ''));
+  if (folderFor(present) === folderFor(next)) return undefined;
   return {
-    cause:
-      'RabbitMQ names its folder after the host name, which is new for each task, so it starts empty after a release, crash or reboot',
-    fix: `to keep its queues, give it \`hostname: '${present}'\` in the compose file; if it has none yet, set \`stableHostnames: true\` for the stack`,
+    cause: `${name} starts without its queues in its next task, as RabbitMQ names its folder after the host name, which changes`,
+    fix: `to keep them, give it \`hostname: '${present}'\` in the compose file; with any other \`hostname\`, it starts empty once`,
   };
+}
+
+/** Returns the short id of a service's running container; undefined if it has none, or may have several. */
+function onlyContainerOf(name: string, inventory: Inventory): string | undefined {
+  const service = serviceNamed(name, inventory);
+  if (!service || isGlobal(service.Spec.Mode) || replicasOf(service.Spec) > 1) return undefined;
+  const task = inventory.tasks.find(
+    ({ ServiceID, DesiredState, Status }) =>
+      ServiceID === service.ID && DesiredState === 'running' && Status.State === 'running',
+  );
+  return task?.Status.ContainerStatus?.ContainerID?.slice(0, 12);
 }
 
 /**

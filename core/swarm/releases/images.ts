@@ -37,12 +37,12 @@ export function mayHaveMissed(node: ApiNode, image: string, { mayLack }: ImageNe
   return lacksImage(node, image) || mayLack?.get(image)?.includes(node.ID) === true;
 }
 
-/** Returns the nodes with the labels that they have once all Ready nodes have got the built images. */
-export function nodesAfterCopies(needs: ImageNeeds): readonly ApiNode[] {
-  const { starts, swarm, mayLack } = needs;
+/** Returns the nodes with the labels that they have once all Ready nodes have got the built images of these services. */
+export function nodesAfterCopies(specs: readonly ServiceSpec[], needs: ImageNeeds): readonly ApiNode[] {
+  const { swarm, mayLack } = needs;
   if (!mayLack) return swarm.nodes;
   const down = swarm.nodes.filter((node) => !isReady(node));
-  const images = starts.map(({ spec }) => imageOf(spec)).filter(isBuiltOnNodes);
+  const images = specs.map(imageOf).filter(isBuiltOnNodes);
   const labels = images.map(
     (image) => [missingImageLabel(image), down.filter((node) => mayHaveMissed(node, image, needs))] as const,
   );

@@ -1,8 +1,8 @@
 /** Decides where the services of a release may run: with their data, and not on nodes that lack their images. */
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import type { FailureParts } from '../../errors';
+import { joinCauses } from '../cause';
 import { isTemplate } from '../data/places';
-import { heldWithData } from '../data/plan';
 import type { Notice, StackData } from '../data/refusals';
 import { copiesAfterSecuring, disksAfterSecuring, swarmAfterSecuring } from '../data/secure';
 import { pinLabelsOf, servicesNeedingPins, withTemporaryPin } from '../data/volumes/hold';
@@ -11,7 +11,7 @@ import { type LabelledNodes, labelsOfPlacements, withNodeLabels } from '../data/
 import { isFolder, localNames, volumeMounts, volumesText } from '../data/volumes/local';
 import { nodesText, reasonToWait, type StatefulService, statefulServices } from '../data/volumes/location';
 import { pinOf, placedLike } from '../data/volumes/marks';
-import { describePinRefusal } from '../data/volumes/pin-refusals';
+import { describeContradictions, describePinRefusal } from '../data/volumes/pin-refusals';
 import {
   type Copies,
   needsCopies,
@@ -48,7 +48,7 @@ export interface StackPlacement {
 export type PlacementDecision =
   { kind: 'refused'; refusal: FailureParts; notices: Notice[] } | { kind: 'placed'; placement: StackPlacement };
 
-type Seen = Pick<Observation, 'swarm' | 'networkNames' | 'touched' | 'data' | 'copies' | 'listingFailure'>;
+type Seen = Pick<Observation, 'swarm' | 'networkNames' | 'data' | 'copies' | 'listingFailure'>;
 
 /** Counts on the mounts and pins that services get for their unnamed volumes, whether or not they have them yet. */
 export function placeServices(wanted: WantedRelease, seen: Seen): PlacementDecision {
@@ -66,7 +66,7 @@ export function placeServices(wanted: WantedRelease, seen: Seen): PlacementDecis
 /** True if the placement depends on the volumes that the machines have. */
 export function dependsOnCopies(wanted: WantedRelease, seen: Seen): boolean {
   if (wanted.purpose.kind !== 'deployment' || !seen.data) return false;
-  return needsCopies(stackToPin(wanted, seen.touched, seen.data), secured(seen));
+  return needsCopies(stackToPin(wanted, seen.data), secured(seen));
 }
 
 /** True if a node has come, gone, or got other labels since a placement was decided. */
@@ -83,12 +83,10 @@ function secured({ swarm, data }: Seen): SwarmSnapshot {
   return data ? swarmAfterSecuring(swarm, data.plan, data.inventory) : swarm;
 }
 
-function stackToPin(wanted: WantedRelease, touched: ReadonlySet<string>, { plan, inventory }: StackData): StackToPin {
-  const { purpose, stack: name = '', predecessors, environment } = wanted;
+function stackToPin(wanted: WantedRelease, { plan, inventory }: StackData): StackToPin {
+  const { purpose, stack: name = '', predecessors } = wanted;
   const policies = purpose.kind === 'deployment' ? purpose.policies : undefined;
-  const starting = plan.specs.filter(({ Name }) => touched.has(Name));
-  const held = heldWithData(starting, inventory, environment);
-  return { name, specs: plan.specs, policies, predecessors, held, disks: disksAfterSecuring(inventory.disks, plan) };
+  return { name, specs: plan.specs, policies, predecessors, disks: disksAfterSecuring(inventory.disks, plan) };
 }
 
 function placeDeployment(
@@ -106,6 +104,11 @@ function placeDeployment(
   if (refusals[0]) {
     return { kind: 'refused', refusal: { machine, step, ...describePinRefusal(refusals[0], environment) }, notices };
   }
+  const added = pins.filter(({ running }) => !running || !pinOf(running.Spec));
+  const { inventory } = seen.data ?? {};
+  const contradictions = inventory ? added.flatMap((pin) => describeContradictions(pin, inventory, environment)) : [];
+  if (contradictions.length > 0)
+    return { kind: 'refused', refusal: { machine, step, ...joinCauses(contradictions) }, notices };
   const labels = labelsOfPlacements(specs, pins);
 
   let nodes = withNodeLabels(swarm.nodes, labels);
@@ -115,7 +118,6 @@ function placeDeployment(
   const blocking = shortages.filter(({ isRefused }) => isRefused);
   if (blocking.length > 0) return { kind: 'refused', refusal: refusalOfShortages(blocking, specs, wanted), notices };
 
-  const added = pins.filter(({ running }) => !running || !pinOf(running.Spec));
   const reasons = reasonsToWait(stack, shortages, stranded, pins);
   for (const pin of added) notices.push({ level: 'info', text: describeNewPin(pin, copies) });
   for (const [service, reason] of reasons) notices.push({ level: 'warn', text: `${service}: ${reason}` });
@@ -137,14 +139,14 @@ function placeDeployment(
 
 function choosePins(
   wanted: WantedRelease,
-  { data, touched, copies: listed = new Map() }: Seen,
+  { data, copies: listed = new Map() }: Seen,
   swarm: SwarmSnapshot,
 ): PinPlan & { copies: Copies } {
   const specs = [...(data?.plan.specs ?? wanted.specs)];
   const hasVolumes = localNames(specs.flatMap(volumeMounts)).length > 0;
   if (!data || !hasVolumes) return { specs, placements: [], refusals: [], copies: listed };
   const copies = copiesAfterSecuring(listed, data.plan);
-  return { ...planPins(stackToPin(wanted, touched, data), swarm, copies), copies };
+  return { ...planPins(stackToPin(wanted, data), swarm, copies), copies };
 }
 
 function describeUnlisted({ swarm, copies }: Seen): Notice[] {

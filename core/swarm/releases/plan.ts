@@ -5,8 +5,6 @@ import { HTTPS_STACK } from '../../https/sites';
 import { optOutHint, placeText } from '../data/describe';
 import { describeHalfSetUp, findHalfSetUp, HALF_SET_UP_FIX } from '../data/half-set-up';
 import { placeOfMount } from '../data/image-volumes';
-import { mountedData } from '../data/inventory';
-import { heldWithData } from '../data/plan';
 import {
   missingVolumes,
   newExternalVolumes,
@@ -17,7 +15,8 @@ import {
   type StackData,
 } from '../data/refusals';
 import { keptMounts } from '../data/volumes/kept-mounts';
-import { pinOf } from '../data/volumes/marks';
+import { policyOf } from '../data/volumes/local';
+import { dataVolumes } from '../data/volumes/location';
 import { serviceNamed } from '../snapshot';
 import { forceUpdateOf, hasData } from '../specs';
 import { databasesFirst } from './databases-first';
@@ -26,6 +25,7 @@ import type { NewDatabase } from './history';
 import { type ImageNeeds, nodesAfterCopies } from './images';
 import { refusalOfObstacles } from './locate';
 import { placeServices, type StackPlacement } from './placement';
+import { ruleOnRisks } from './risks';
 import { findNewDatabases } from './set-up';
 import { obstaclesOf, type Start, startOf } from './starts';
 import { runningSpecsOf } from './touched';
@@ -68,7 +68,10 @@ export function planRelease(wanted: WantedRelease, seen: Observation): Decision 
   if (seen.deadRoute) return refused({ machine, step, ...seen.deadRoute });
 
   const images = imagesOf(wanted, seen, starts);
-  const placed = placeServices(wanted, { ...seen, swarm: { ...seen.swarm, nodes: nodesAfterCopies(images) } });
+  const placed = placeServices(wanted, {
+    ...seen,
+    swarm: { ...seen.swarm, nodes: nodesAfterCopies(wanted.specs, images) },
+  });
   if (placed.kind === 'refused') {
     notices.push(...placed.notices);
     return refused(placed.refusal);
@@ -83,20 +86,17 @@ export function startsOf(
   { swarm, touched, data }: Pick<Observation, 'swarm' | 'touched' | 'data'>,
 ): Start[] {
   const starting = (data?.plan.specs ?? wanted.specs).filter(({ Name }) => touched.has(Name));
-  if (!data) return starting.flatMap((spec) => startOf(spec, swarm, false));
-  const held = heldWithData(starting, data.inventory, wanted.environment);
-  return starting.flatMap((spec) => {
-    const running = serviceNamed(spec.Name, data.inventory);
-    const isPinned = running !== undefined && pinOf(running.Spec) !== undefined;
-    const mountsData = mountedData({ spec }, data.inventory.record.policies).length > 0;
-    return startOf(spec, swarm, mountsData && (isPinned || held.includes(spec.Name)));
-  });
+  const all = [...(data?.plan.specs ?? []), ...swarm.services.map(({ Spec }) => Spec)];
+  const staysWithData = (spec: ServiceSpec): boolean =>
+    data !== undefined &&
+    dataVolumes(spec, all).some((name) => policyOf(name, data.inventory.record.policies) === 'pinned');
+  return starting.flatMap((spec) => startOf(spec, swarm, staysWithData(spec)));
 }
 
 /** The first refusal counts. */
-function rulingsOnData(wanted: WantedRelease, { allDisks }: Observation, data: StackData): Ruling[] {
+function rulingsOnData(wanted: WantedRelease, { allDisks, touched }: Observation, data: StackData): Ruling[] {
   const { purpose, attempted, environment } = wanted;
-  const rulings = [ruleOnData(data, attempted, environment)];
+  const rulings = [ruleOnRisks(wanted, touched, data), ruleOnData(data, attempted, environment)];
   if (purpose.kind === 'deployment' && allDisks) {
     const added = newExternalVolumes(purpose.externalVolumes, data.inventory);
     rulings.push(ruleOnLosses(missingVolumes(added, data.inventory, allDisks), attempted, environment));

@@ -25,6 +25,7 @@ import { isDetached } from './detach';
 import { changesImageOnData, keepsImageNotice } from './downgrades';
 import { withFileIds, idOf } from './file-ids';
 import { fingerprintService } from './fingerprint';
+import { stopsFirst } from './slow-stop';
 import { currentRelease, filesOf, type History, type Release } from './history';
 import { urlOf } from './servers';
 
@@ -194,9 +195,13 @@ function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): s
   ];
 }
 
-/** Keeps the current start-first order, so that returning to a release from before `startFirst` causes no downtime. */
+/**
+ * Keeps the current order of an update. Returning to a release from before `startFirst` then causes no downtime, and a
+ * service with data that stops first gets no second writer.
+ */
 function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   const { UpdateConfig, RollbackConfig } = now;
+  if (hasData(spec) && stopsFirst(now) && !stopsFirst(spec)) return { ...spec, UpdateConfig, RollbackConfig };
   const mustRunAlone = hasData(spec) || Boolean(spec.TaskTemplate.Placement?.MaxReplicas);
   const isTaken = UpdateConfig?.Order === 'start-first' && !spec.UpdateConfig && !mustRunAlone;
   if (!isTaken) return spec;

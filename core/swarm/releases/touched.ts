@@ -44,11 +44,22 @@ function touchesTasks(
   networkNames: Readonly<Record<string, string>>,
   snapshot: SwarmSnapshot,
 ): boolean {
-  const next = updateFor(running, withKeptMounts(spec, keptMounts(running.Spec)), networkNames);
   const isUp = snapshot.tasks.some(({ ServiceID, Status }) => ServiceID === running.ID && Status.State === 'running');
   if (!isUp)
     return !isAnyJob(spec) || changeOf({ ...running, Spec: withoutMarks(running.Spec) }, spec, networkNames) !== 'keep';
   return (
-    running.Spec.Mode.Replicated?.Replicas !== spec.Mode.Replicated?.Replicas || replacesTasks(running, next, snapshot)
+    running.Spec.Mode.Replicated?.Replicas !== spec.Mode.Replicated?.Replicas ||
+    getsNewTasks(running, spec, networkNames, snapshot)
   );
+}
+
+/** True if a change to the declared `spec` replaces a task that runs. */
+export function getsNewTasks(
+  running: ApiService,
+  spec: ServiceSpec,
+  networkNames: Readonly<Record<string, string>>,
+  snapshot: SwarmSnapshot,
+): boolean {
+  const next = updateFor(running, withKeptMounts(spec, keptMounts(running.Spec)), networkNames);
+  return replacesTasks(running, next, snapshot);
 }

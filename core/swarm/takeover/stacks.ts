@@ -13,6 +13,7 @@ import { changeOf } from '../releases/change';
 import { fingerprintService } from '../releases/fingerprint';
 import type { SwarmContents } from '../releases/refusals';
 import { matchesConstraints } from '../services/constraints';
+import { withHostnameOf } from '../services/hostnames';
 import { isJob } from '../services/mode';
 import { isWanted } from '../services/tasks';
 import type { SwarmSnapshot } from '../snapshot';
@@ -75,7 +76,11 @@ function compare(stack: DeclaredStack, service: ApiService, swarm: RunningSwarm)
   const [key, declared] =
     Object.entries(serviceSpecs(model, name, ids)).find(([, { Name }]) => Name === now.Name) ?? [];
   if (key === undefined || !declared) return undefined;
-  const wanted = withSameImage(declared, now, stack.built?.includes(model.services[key]?.image ?? '') === true);
+  const wanted = withSameImage(
+    withHostnameOf(now, declared),
+    now,
+    stack.built?.includes(model.services[key]?.image ?? '') === true,
+  );
   const networkNames = Object.fromEntries(swarm.networks.map(({ Id, Name }) => [Id, Name]));
   if (changeOf({ ...service, Spec: now }, wanted, networkNames) === 'keep') return { key, now, wanted, changes: [] };
   const [before, after] = [fingerprintService(now, networkNames), fingerprintService(wanted, networkNames)];

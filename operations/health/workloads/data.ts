@@ -3,8 +3,8 @@ import { commandLine, subcommandLine } from '../../../core/command-line';
 import { type ApiService } from '../../../core/docker/types';
 import { allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
 import { writtenAt } from '../../../core/swarm/data/carry';
-import { describeMissing, describeSharedFiles, optOutHint, placeText } from '../../../core/swarm/data/describe';
-import { mountsKey, unnamedPaths, useOf } from '../../../core/swarm/data/image-volumes';
+import { describeMissing, optOutHint, placeText } from '../../../core/swarm/data/describe';
+import { unnamedPaths, useOf } from '../../../core/swarm/data/image-volumes';
 import {
   homesOf,
   type Inventory,
@@ -16,10 +16,17 @@ import {
 import { oncePerSource } from '../../../core/swarm/data/judge';
 import { missingData } from '../../../core/swarm/data/missing';
 import { contentOf } from '../../../core/swarm/data/places';
-import { describeChangingHostname, describeUnmountedRows, imageToHold } from '../../../core/swarm/data/risks';
+import {
+  describeChangingHostname,
+  describeSecondWriter,
+  describeUnmountedRows,
+  imageToHold,
+} from '../../../core/swarm/data/risks';
+import { mountLine } from '../../../core/swarm/data/undecided';
 import { isUp } from '../../../core/swarm/data/unnamed';
 import { nodesText } from '../../../core/swarm/data/volumes/location';
 import { compareNames, takesTasks } from '../../../core/swarm/nodes';
+import { hostnameOf } from '../../../core/swarm/services/hostnames';
 import { isAnyJob } from '../../../core/swarm/services/mode';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import type { Investigation } from '../../access/on-node';
@@ -51,7 +58,6 @@ export function dataFindings(environment: string, inventory: Inventory): Finding
     const parts = [
       ...(lost.length > 0 ? lost : dataAtRisk(service, inventory, restart)),
       ...unclearPaths(service, inventory),
-      ...sharedFiles(service, inventory),
       ...riskySettings(service, inventory),
       ...movingTag(service, inventory),
     ];
@@ -102,8 +108,7 @@ function unclearPaths(service: ApiService, inventory: Inventory): Part[] {
   return unnamedPaths(workload).flatMap((path): Part[] => {
     const use = useOf(workload, path, record.policies);
     if (use === 'data' || use === 'disposable') return [];
-    const line = (kind: string): string => `\`'${mountsKey(Spec, path)}': ${kind}\``;
-    const fix = `under stacks.${record.stack}.mounts, keep the files with ${line('data')}, or give them up with ${line('source')}`;
+    const fix = `under stacks.${record.stack}.mounts, keep the files with ${mountLine(Spec, path, 'data')}, or give them up with ${mountLine(Spec, path, 'source')}`;
     const saved = rescuePlace(Spec, path);
     const nodes = inventory.nodes.filter(({ ID }) => contentOf(saved, disks.get(ID)) === 'files');
     if (nodes.length + writtenAt(path, service, inventory).length > 0) {
@@ -121,16 +126,16 @@ function unclearPaths(service: ApiService, inventory: Inventory): Part[] {
   });
 }
 
-function sharedFiles({ Spec }: ApiService, inventory: Inventory): Part[] {
-  const shared = describeSharedFiles(workloadOf(Spec, inventory));
-  return shared ? [{ severity: 'warning', message: shared.cause, fix: shared.fix }] : [];
-}
-
 function riskySettings({ Spec }: ApiService, inventory: Inventory): Part[] {
   const workload = workloadOf(Spec, inventory);
-  return [describeUnmountedRows(workload, inventory), describeChangingHostname(workload, inventory)]
+  const risks = [
+    describeSecondWriter(workload, inventory.record.policies),
+    describeUnmountedRows(workload, inventory),
+    describeChangingHostname(Spec.Name, hostnameOf(Spec), inventory),
+  ];
+  return risks
     .filter((risk) => risk !== undefined)
-    .map(({ cause, fix }) => ({ severity: 'warning', message: `${Spec.Name}: ${cause}`, fix }));
+    .map(({ cause, fix }) => ({ severity: 'warning', message: cause, fix }));
 }
 
 function movingTag({ Spec }: ApiService, inventory: Inventory): Part[] {

@@ -17,6 +17,7 @@ import { declaredMounts, localNames, policyOf } from '../../../core/swarm/data/v
 import { type Fingerprint } from '../../../core/swarm/releases/fingerprint';
 import { isForeignKey } from '../../../core/swarm/specs';
 import { isProxyCorrection } from '../../old-formats/proxy-configuration';
+import { storedModel, upgradeNotes } from '../../old-formats/stack-defaults';
 import { type Existing, type PreviewInputs, type PropertyChange, type Diff } from '../../protocol/resource';
 import { changedBy } from '../../run/drift';
 import { deepDiff, isResolved } from '../../run/inputs';
@@ -31,14 +32,15 @@ type ExistingStack = Existing<StackInputs, StackOutputs>;
 
 /** Returns the changes of the model, contents and logins, and drift, which a deployment reverts. */
 export function stackChanges(
-  { inputs, outputs }: ExistingStack,
+  old: ExistingStack,
   news: PreviewInputs<StackInputs>,
   secretPaths: ReadonlySet<PropertyPath>,
 ): Record<PropertyPath, PropertyChange> {
+  const { inputs, outputs } = old;
   const { model = UNKNOWN } = news;
   const secret = secretPlaces(secretPaths);
   const declared =
-    model === UNKNOWN ? [{ keys: [], kind: 'update' as const }] : collapseBelow(modelChanges(inputs, model), secret);
+    model === UNKNOWN ? [{ keys: [], kind: 'update' as const }] : collapseBelow(modelChanges(old, model), secret);
   const drift = diffTrees(outputs.observed ?? outputs.deployed, outputs.deployed, (keys) => keys.length === 1);
   const propertiesOf = (property: string, changes: readonly { keys: readonly string[] }[], more: object) =>
     Object.fromEntries(
@@ -57,9 +59,9 @@ export function stackChanges(
   } as Record<PropertyPath, PropertyChange>;
 }
 
-function modelChanges(old: StackInputs, model: object): StackChange[] {
-  const changes = diffStacks(old.model ?? {}, model);
-  return changes.every((change) => isProxyCorrection(old.name, change)) ? [] : changes;
+export function modelChanges(old: ExistingStack, model: object): StackChange[] {
+  const changes = diffStacks(storedModel(old) ?? {}, model);
+  return changes.every((change) => isProxyCorrection(old.inputs.name, change)) ? [] : changes;
 }
 
 /** Returns a change at the path of the value in the state that contains it. */
@@ -90,7 +92,7 @@ export function describeStack(
   const { inputs, outputs } = old;
   const isSecret = (keys: readonly string[]): boolean => secret.some((place) => overlap(keys, place));
   const telling: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
-  const changes = collapseBelow(modelChanges(inputs, model), secret);
+  const changes = collapseBelow(modelChanges(old, model), secret);
   const hasFailed = Object.keys(outputs.deployed).length === 0;
   const { rolledBackTo } = outputs;
   // The state doesn't know which values of an earlier release were secret.
@@ -118,7 +120,8 @@ export function describeStack(
     ...rebalanceLines(old, news),
     ...tagLines(old, news, isSecret),
     ...volumeLines(old, news),
-    ...(outputs.data === undefined && !hasFailed ? ['recording where its data is (restarts no task)'] : []),
+    ...hostnameLines(old, news),
+    ...(hasFailed ? [] : upgradeNotes(old)),
   ];
   return limited([...new Set(lines)]);
 }
@@ -170,6 +173,17 @@ function loginLines(before: StackInputs['registries'], after: PreviewInputs<Stac
   return [...hosts].map(([host, kind]) => `registries.${host}: ${descriptions[kind]}`);
 }
 
+/** Compares `stableHostnames`. Only `false` needs a deployment, as default host names wait for new tasks. */
+export function hostnameChanges(old: ExistingStack, news: PreviewInputs<StackInputs>): Diff['changes'] {
+  if (hostnameLines(old, news).length === 0) return {};
+  return { stableHostnames: { kind: old.inputs.stableHostnames === undefined ? 'add' : 'update' } };
+}
+
+function hostnameLines({ inputs }: ExistingStack, { stableHostnames }: PreviewInputs<StackInputs>): string[] {
+  const isTurnedOff = stableHostnames === false && inputs.stableHostnames !== false;
+  return isTurnedOff ? ['stableHostnames: false (tasks with a default host name are replaced)'] : [];
+}
+
 /** Compares the policies of a stack's volumes. */
 export function volumeChanges(old: ExistingStack, news: PreviewInputs<StackInputs>): Diff['changes'] {
   if (volumeLines(old, news).length === 0) return {};
@@ -187,7 +201,7 @@ function volumeLines(stack: ExistingStack, news: PreviewInputs<StackInputs>): st
   if (!model) return [];
   const declared = Object.entries(model.services).flatMap(([key, service]) =>
     localNames(declaredMounts(name, model, service)).flatMap((volume) => {
-      const [before = 'not pinned', after = 'not pinned'] = [policyOf(volume, old), policyOf(volume, wanted)];
+      const [before, after] = [policyOf(volume, old), policyOf(volume, wanted)];
       return before === after ? [] : [`services.${key}.volumes: ${before} => ${after} (restarts no task)`];
     }),
   );

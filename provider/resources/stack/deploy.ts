@@ -15,7 +15,6 @@ import type { DataAccess } from '../../../operations/data/reader';
 import { execute, planOrRefuse, withSwarmForRelease } from '../../../operations/release';
 import { endHandovers } from '../../../operations/release/data-images';
 import { recordRelease } from '../../../operations/release/history';
-import { unpinStack } from '../../../operations/release/pins';
 import type { Passed } from '../../../operations/release/request';
 import { findUnusedPorts } from '../../../operations/release/unused-ports';
 import type { OperationContext } from '../../protocol/resource';
@@ -98,7 +97,6 @@ async function record(
     return { ...history, deployed: await observeStack(manager.api, deployment, signal, { asDeclared: true }) };
   });
   if (inventory) reportData(inventory, context);
-  await unpinStack(name, passed, onManager, context);
   await removeAbandonedNetworks(name, before.services, run, onManager, context);
   if (kept.length > 1)
     await cleanUpNodes(

@@ -47,6 +47,8 @@ export interface Deployment {
   limits?: StackLimits;
   /** Default: false. */
   startFirst?: boolean;
+  /** Default: see `withStableHostname`. */
+  stableHostnames?: boolean;
   /** Default: all ports are open to all. */
   portRules?: PortRules;
 }

@@ -3,7 +3,7 @@ import { type PropertyPath, UNKNOWN } from '../../../core/state/values';
 import type { Diff, Existing, PreviewInputs } from '../../protocol/resource';
 import { getResolved, valueDiff } from '../../run/inputs';
 import { uncheckedDiff } from '../../run/outages/unchecked';
-import { stackChanges, volumeChanges } from './changes';
+import { hostnameChanges, stackChanges, volumeChanges } from './changes';
 import { rebalanceChanges } from './rebalance';
 import type { StackInputs, StackOutputs } from './state/properties';
 import { withReplicaDrift } from './state/replicas';
@@ -23,6 +23,7 @@ export function ownChanges(
     ...rebalanceChanges(old, news),
     ...pullChanges(old, news),
     ...volumeChanges(old, news),
+    ...hostnameChanges(old, news),
     ...uncheckedDiff(old.outputs),
     ...valueDiff('rolledBackTo', old.outputs.rolledBackTo, undefined, { input: false }),
     // A failed deployment is repeated even without any change.

@@ -3,7 +3,7 @@ import type { SwarmObject } from '../../../core/compose/objects';
 import { wavesOf } from '../../../core/compose/order';
 import { wishToGoBack } from '../../../core/compose/start-first';
 import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
-import type { ApiNetwork } from '../../../core/docker/types';
+import type { ApiNetwork, ServiceSpec } from '../../../core/docker/types';
 import { servicePorts } from '../../../core/hosts/published-ports';
 import type { InterimPlan } from '../../../core/https/interim';
 import { HTTPS_STACK } from '../../../core/https/sites';
@@ -14,12 +14,14 @@ import { fingerprintNetwork, isSame } from '../../../core/swarm/releases/fingerp
 import { currentRelease, historyOfStack } from '../../../core/swarm/releases/history';
 import { servicesToRebalance, servicesWithData } from '../../../core/swarm/releases/rebalance';
 import { waitingServices } from '../../../core/swarm/releases/refusals';
+import { getsNewTasks } from '../../../core/swarm/releases/touched';
 import { optionalPorts } from '../../../core/swarm/releases/unused-ports';
+import { withHostnameOf, withStableHostname } from '../../../core/swarm/services/hostnames';
 import { hasFailedTask, runningOnce } from '../../../core/swarm/services/jobs';
 import { withKeepalive } from '../../../core/swarm/services/keepalive';
 import { isJob } from '../../../core/swarm/services/mode';
 import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
-import { stackIn } from '../../../core/swarm/snapshot';
+import { serviceNamed, stackIn } from '../../../core/swarm/snapshot';
 import { nameInStack, stackOf } from '../../../core/swarm/specs';
 import { loginsFor } from '../../../operations/access/registry-logins';
 import type { StackView, SwarmState } from '../../../operations/access/services';
@@ -68,7 +70,8 @@ export async function requestOf(
   const { objects, newObjects, ids } = planObjects(deployment, swarm);
   const resolved = Object.entries(serviceSpecs(model, name, ids)).map(([service, declared]) => {
     const spec = run.environment.allowsKeepalive ? withKeepalive(declared) : declared;
-    return withImage(runningOnce(limitLogs(spec, found)), images.get(service));
+    const complete = withImage(runningOnce(limitLogs(spec, found)), images.get(service));
+    return withHostname(complete, deployment.stableHostnames, swarm);
   });
   const interim = interimPlanOf(resolved, { found, current }, swarm, run);
   const mounts = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
@@ -109,6 +112,15 @@ export async function requestOf(
     interim,
     objects,
   };
+}
+
+/** No task is replaced only to get the default host name. */
+function withHostname(spec: ServiceSpec, isWanted: boolean | undefined, swarm: SwarmState): ServiceSpec {
+  const running = serviceNamed(spec.Name, swarm);
+  const named = withStableHostname(spec, isWanted);
+  if (!running || isWanted === false) return named;
+  const asBefore = withHostnameOf(running.Spec, spec);
+  return getsNewTasks(running, asBefore, swarm.networkNames, swarm) ? named : asBefore;
 }
 
 /** Another stack of this run may be about to create an external volume. */

@@ -14,6 +14,7 @@ import { nameInStack } from '../../../core/swarm/specs';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { readHistory } from '../../../operations/release/history';
 import { ServicesFailed } from '../../../operations/release/rollout';
+import { assertQueuesKept, hasOldDefaults, STACK_FORMAT } from '../../old-formats/stack-defaults';
 import {
   IncompleteError,
   type CheckContext,
@@ -45,6 +46,7 @@ import { secureBeforeRemoval } from './data/guard';
 import { RenameGuard } from './data/renames';
 import { idleServicesToAccept, recordChanges, storedEntries, storedRecord } from './data/stored-record';
 import { surveyData } from './data/survey';
+import { assertOneWriter } from './data/writers';
 import { deploy } from './deploy';
 import { ownChanges } from './diff';
 import { assertFilterDeclared, exposureLines, exposureOf, newLoopbackPorts, portClashes } from './ports';
@@ -165,7 +167,17 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const services = summarize(news.model ?? UNKNOWN);
     const nameKey = old?.outputs.nameKey ?? UNKNOWN;
     const rebalanced = news.rebalance ?? {};
-    return { clusterId, name, file, services, deployed: UNKNOWN, rebalanced, nameKey, data: UNKNOWN };
+    return {
+      clusterId,
+      name,
+      file,
+      services,
+      deployed: UNKNOWN,
+      rebalanced,
+      nameKey,
+      data: UNKNOWN,
+      format: STACK_FORMAT,
+    };
   }
 
   warnInPreview(
@@ -174,6 +186,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     context: OperationContext,
   ): Promise<void> {
     assertFilterDeclared(String(getResolved(news.name)), newLoopbackPorts(old?.inputs, news), this.run);
+    assertOneWriter(news, old);
     return this.renames.warn(news, old?.inputs, context);
   }
 
@@ -195,9 +208,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const isOnlyRecord =
       !isEmpty(recordChanges(old, context.urn)) && isEmpty(this.changesToDeploy(old, inputs, new Set()));
     return this.run.handOver.track(inputs.name, async () => {
+      const access = dataAccess(this.run, inputs, context);
+      if (hasOldDefaults(old)) await assertQueuesKept(inputs, storedRecord(inputs, old), access, context);
       if (!isOnlyRecord) return this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old);
       // A deployment would also end a rollback, and undo changes made by hand.
-      const access = dataAccess(this.run, inputs, context);
       const accepted = idleServicesToAccept(old, context.urn);
       const { entries } = await surveyData(
         storedRecord(inputs, old),
@@ -206,7 +220,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
         inputs.registries ?? {},
         context,
       );
-      return { ...old.outputs, data: JSON.stringify(entries) };
+      return { ...old.outputs, data: JSON.stringify(entries), format: STACK_FORMAT };
     });
   }
 
@@ -231,7 +245,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     if (Object.keys(running).length === 0) return withoutServices();
     const isImported = outputs.nameKey === undefined && outputs.deployed === undefined;
     const before = isImported
-      ? { ...asFound(found.inputs, running), nameKey: newNameKey(), data: '[]' }
+      ? { ...asFound(found.inputs, running), nameKey: newNameKey(), data: '[]', format: STACK_FORMAT }
       : (outputs as StackOutputs);
     const observed = withoutNewPins(running, before.deployed);
     const isAsDeployed = isDeepStrictEqual(observed, before.deployed);
@@ -309,7 +323,14 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   ): Promise<StackOutputs> {
     const { clusterId, name, file, model, rebalance: reasons = {} } = inputs;
     if (!model) throw new Error(`stack ${name}: the compose file has not been checked`);
-    const outputs = { clusterId, name, file, services: summarize(model) as StackOutputs['services'], nameKey };
+    const outputs = {
+      clusterId,
+      name,
+      file,
+      services: summarize(model) as StackOutputs['services'],
+      nameKey,
+      format: STACK_FORMAT,
+    };
     const stored = storedRecord(inputs, old, this.deleted);
     const lost = await this.renames.lostVolumes(inputs, [...new Set(this.run.handOver.replacedBy(name))], context);
     let data: DataRecord = { ...stored, entries: [...stored.entries, ...lost] };
@@ -347,6 +368,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
           limitSeconds,
           limits: inputs,
           startFirst: inputs.startFirst,
+          stableHostnames: inputs.stableHostnames,
           portRules: inputs.portRules,
           tagsToLookUp: old && tagsToLookUp(old, { model, pull: inputs.pull }),
           isPull: old && isPullAsked(old, inputs),

@@ -15,7 +15,14 @@ describe('the diff of a stack names', () => {
       (await plugin.check('swarm:index:Stack', { ...stack, compose })).inputs.value;
     const old = {
       inputs: await checked(COMPOSE),
-      outputs: { clusterId: 'cluster', name: 'home', data: '[]', deployed: { web: {} }, observed: { web: {} } },
+      outputs: {
+        clusterId: 'cluster',
+        name: 'home',
+        data: '[]',
+        format: 8,
+        deployed: { web: {} },
+        observed: { web: {} },
+      },
     };
     const scaled = await plugin.diff('swarm:index:Stack', old, await checked(COMPOSE.replace('3', '5')));
     expect(scaled.changes).toEqual({ 'model.services.web.deploy.replicas': 'UPDATE' });
@@ -28,7 +35,14 @@ describe('the diff of a stack names', () => {
       (await plugin.check('swarm:index:Stack', { ...stack, ...more })).inputs.value;
     const old = {
       inputs: await checked({}),
-      outputs: { clusterId: 'cluster', name: 'home', data: '[]', deployed: { web: {} }, observed: { web: {} } },
+      outputs: {
+        clusterId: 'cluster',
+        name: 'home',
+        data: '[]',
+        format: 8,
+        deployed: { web: {} },
+        observed: { web: {} },
+      },
     };
     const changes = async (more: PropertyMap) =>
       (await plugin.diff('swarm:index:Stack', old, await checked(more))).changes;
@@ -48,7 +62,7 @@ describe('the diff of a stack names', () => {
     const observed = { web: { replicas: 5, tty: 'true' }, extra: {} };
     const old = {
       inputs: inputs.value,
-      outputs: { clusterId: 'cluster', name: 'home', data: '[]', deployed, observed },
+      outputs: { clusterId: 'cluster', name: 'home', data: '[]', format: 8, deployed, observed },
     };
     expect((await plugin.diff('swarm:index:Stack', old, inputs.value)).changes).toEqual({
       ...{ 'observed.web.replicas': 'UPDATE', 'observed.web.user': 'ADD', 'observed.web.tty': 'DELETE' },
@@ -60,7 +74,7 @@ describe('the diff of a stack names', () => {
     const { inputs } = await plugin.check('swarm:index:Stack', stack);
     const old = {
       inputs: inputs.value,
-      outputs: { clusterId: 'cluster', name: 'home', data: '[]', deployed: {}, observed: {} },
+      outputs: { clusterId: 'cluster', name: 'home', data: '[]', format: 8, deployed: {}, observed: {} },
     };
     expect((await plugin.diff('swarm:index:Stack', old, inputs.value)).changes).toEqual({ deployed: 'UPDATE' });
   });
@@ -73,6 +87,7 @@ describe('the diff of a stack names', () => {
       name: 'home',
       nameKey: 'k',
       data: '[]',
+      format: 8,
       deployed: { web: {} },
       observed: { web: {} },
     };

@@ -154,7 +154,6 @@ function environmentOf(files: Files, world: World): object {
     ...world.settings.environment,
     nodes: files.nodes.map((node) => ({ ...world.login(node.name), ...node })),
     hosts: { firewall: { publishedPorts: 'closed', allow } },
-    volumes: { default: 'pinned' },
     startFirst: true,
     build: {},
     https:

@@ -102,7 +102,6 @@ export class Reshaped {
         .map(({ hostKey: _hostKey, ...machine }, index) => ({ ...machine, role: index === 0 ? 'manager' : 'worker' })),
       cluster,
       hosts: { sshKeys: ['root'], firewall: { publishedPorts: 'closed', allow: [{ port }] } },
-      volumes: { default: 'pinned' },
       backup: {
         repository: 's3:https://s3.example.org/backups',
         password: 'of the backups',

@@ -54,6 +54,17 @@ export class StackRun {
     return Object.keys(this.resource.diff(this.state, news, context).changes);
   }
 
+  /** Runs the checks that only a preview makes. */
+  async checkInPreview(compose: string): Promise<void> {
+    await this.resource.warnInPreview?.(this.check(compose, {}), this.state, this.scene.context);
+  }
+
+  /** Changes the outputs in the state, as if an earlier version had written them. */
+  rewriteOutputs(change: (outputs: PropertyMap) => PropertyMap): void {
+    if (!this.state) throw new Error('it is not deployed');
+    this.state = { ...this.state, outputs: change(this.state.outputs) };
+  }
+
   async down(): Promise<void> {
     if (!this.state) throw new Error('it is not deployed');
     await this.resource.delete(this.state, { ...this.scene.context, urn: this.urn });

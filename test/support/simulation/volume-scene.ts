@@ -1,19 +1,22 @@
 /** A stack with volumes on a simulated swarm. Each task creates its volumes, so a second copy shows a start without data. */
 import { type ApiTask } from '../../../core/docker/types';
+import { mapValues } from '../../../core/records';
 import { type PropertyMap } from '../../../core/state/values';
 import { type VolumePolicies } from '../../../core/swarm/data/volumes/local';
+import { isVolumeLabel, withDisposable, withoutPin } from '../../../core/swarm/data/volumes/marks';
 import { type RunOnManager } from '../../../operations/access/access';
 import { readSwarm } from '../../../operations/access/services';
+import { labelNodes } from '../../../operations/data/labels';
 import { healthText } from '../../../operations/health/text';
 import { VolumeSwarm } from '../../../operations/volumes/swarm';
 import { healthOf } from '../provider/health';
 import { type SimulatedNode } from './environment';
 import { Scene } from './scene';
-import { StackRun } from './stack-run';
+import { changeByHand, StackRun } from './stack-run';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 
 export const APP_URN = 'urn:pulumi:test::swarm::swarm:index:Stack::app';
-export const PINNED: VolumePolicies = { default: 'pinned' };
+export const DISPOSABLE: VolumePolicies = { default: 'disposable' };
 
 /** Returns a service on the workers n4 and n5 with the volume `data`. */
 export function database(deploy: object = {}, more: object = {}): object {
@@ -51,6 +54,19 @@ export class VolumeScene {
 
   up(volumes?: VolumePolicies, more: PropertyMap = {}): Promise<string[]> {
     return this.run.up(JSON.stringify({ services: this.services, volumes: this.volumes }), { volumes, ...more });
+  }
+
+  /** Leaves the stack as 0.5.0 has deployed it without a policy: with neither pins nor their labels. */
+  async unpin(): Promise<void> {
+    const { services, nodes } = await this.look();
+    for (const { Spec } of services)
+      changeByHand(this.scene, Spec.Name, (spec) => Object.assign(spec, withDisposable(withoutPin(spec), [])));
+    const labels = nodes.flatMap(({ Spec }) => Object.keys(Spec.Labels ?? {})).filter(isVolumeLabel);
+    await labelNodes(this.onManager, new Map(labels.map((label) => [label, []])), this.scene.context);
+    this.run.rewriteOutputs(({ format: _format, deployed, ...outputs }) => ({
+      ...outputs,
+      deployed: mapValues(deployed as Record<string, PropertyMap>, ({ pinned: _pinned, ...print }) => print),
+    }));
   }
 
   /** Deploys the three managers and these workers. @returns the errors */

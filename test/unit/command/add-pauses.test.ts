@@ -29,11 +29,15 @@ it.each([
 });
 
 it.each([
-  ['has no volume', { volumes: [] }, {}],
-  ['has the setting that add suggests', { deploy: { update_config: { order: 'start-first' } } }, {}],
-  ['has two replicas', { deploy: { replicas: 2 } }, {}],
-  ['would stop first without the volume too', { ports: [{ target: 80, published: 80, mode: 'host' }] }, {}],
-  ['has its volume on NFS', {}, { driver_opts: { type: 'nfs', o: 'addr=192.0.2.9', device: ':/uploads' } }],
-])('add blames no volume if the service %s', async (_, web, uploads) => {
-  expect(await add(web, uploads)).not.toContain('pause');
+  ['has no volume', { volumes: [] }],
+  ['has the setting that add suggests', { deploy: { update_config: { order: 'start-first' } } }],
+  ['has two replicas', { deploy: { replicas: 2 } }],
+  ['would stop first without the volume too', { ports: [{ target: 80, published: 80, mode: 'host' }] }],
+])('add blames no volume if the service %s', async (_, web) => {
+  expect(await add(web)).not.toContain('pause');
+});
+
+it('add names a volume on NFS too', async () => {
+  const nfs = { driver_opts: { type: 'nfs', o: 'addr=192.0.2.9', device: ':/uploads' } };
+  expect(await add({}, nfs)).toMatch(/each release.*\n {2}shop_web: \/uploads\n/);
 });

@@ -6,7 +6,7 @@ import { withDefaultLimits } from '../../../operations/access/limits';
 import { changeService } from '../../../operations/access/services';
 import { drain, fullyReplicatedServices } from '../../../operations/update/drain';
 import type * as simulatedTime from '../../support/simulated-time';
-import { on, PINNED, VolumeScene } from '../../support/simulation/volume-scene';
+import { on, VolumeScene } from '../../support/simulation/volume-scene';
 import { Workload } from '../../support/simulation/docker/workload';
 
 jest.mock('node:timers/promises', () =>
@@ -31,7 +31,7 @@ function worker(image: string, deploy: object = {}, more: object = {}): object {
 
 function up(service: object, others: object = {}, more = {}): Promise<string[]> {
   app.services = { worker: service, ...others };
-  return app.up(PINNED, more);
+  return app.up(undefined, more);
 }
 
 const spec = (): ServiceSpec => app.scene.service('app_worker').Spec;

@@ -106,7 +106,6 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ...(hasVariables && { variablesFrom: encrypted ? [] : inProject('.env') }),
     ...(Object.keys(allVariables).length > 0 && { variables: allVariables }),
     envFileFormat: 'compose',
-    stableHostnames: true,
     ...(Object.keys(mounts).length > 0 && { mounts }),
   };
   const needingBuildKey =

@@ -9,8 +9,8 @@ import {
   type ClusterSettings,
   clusterSpecFromApi,
 } from '../../../../core/swarm/cluster-settings';
-import { localNames, volumeMounts, type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
-import { disposableOf, pinOf } from '../../../../core/swarm/data/volumes/marks';
+import { type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
+import { disposableOf } from '../../../../core/swarm/data/volumes/marks';
 import { encryptsNetworks } from '../../../../core/swarm/encryption';
 import { checkLabels, userLabels } from '../../../../core/swarm/membership/labels';
 import { swarmMtu } from '../../../../core/swarm/mtu';
@@ -113,9 +113,5 @@ function settingsOf({ swarm, networks }: FoundSwarm): Plan['cluster'] {
 
 function policiesOf({ services }: FoundSwarm): VolumePolicies {
   const specs = services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) !== undefined);
-  const pinned = localNames(specs.filter((spec) => pinOf(spec)?.kind === 'pinned').flatMap(volumeMounts));
-  return Object.fromEntries([
-    ...pinned.map((volume) => [volume, 'pinned'] as const),
-    ...specs.flatMap(disposableOf).map((volume) => [volume, 'disposable'] as const),
-  ]);
+  return Object.fromEntries(specs.flatMap(disposableOf).map((volume) => [volume, 'disposable']));
 }

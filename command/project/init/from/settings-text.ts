@@ -25,7 +25,7 @@ export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMa
     '# Only nodes reach the swarm’s own ports, and services only answer on the ports under allow:',
     `# ${page('security.md')}`,
     ...commented(firewallLines(plan.ports)),
-    ...volumeLines(plan),
+    ...section('volumes', entries(plan.volumes)),
     ...(plan.stacks.some(isTakenOver) ? section('stacks', stacks) : withoutStacks(stacks)),
     // No comment may come last: Pulumi would add its `encryptionsalt` above it, and so cut it off from the settings.
     buildLine(),
@@ -56,14 +56,6 @@ function firewallLines(ports: readonly ServicePort[]): string[] {
       `- { port: ${numbers}${protocol === 'tcp' ? '' : `, protocol: ${protocol}`} }`,
   );
   return section('hosts', section('firewall', ['publishedPorts: closed', ...section('allow', rules)]));
-}
-
-function volumeLines({ volumes }: Plan): string[] {
-  const advice = `default: pinned # a service stays on the node that has its data: ${page('volumes.md')}`;
-  const lines = entries(volumes);
-  return lines.length === 0
-    ? commented(section('volumes', [advice]))
-    : section('volumes', [...commented([advice]), ...lines]);
 }
 
 function stackLines(stack: FoundStack, folder: string): string[] {

@@ -90,11 +90,7 @@ function assertCanFollow({ Spec }: ApiService, volume: string, target: ApiNode):
   const unmet = ownConstraints(Spec).filter((constraint) => !matchesConstraints(target, [constraint]));
   if (unmet.length > 0) {
     const cause = `${nameOf(target)} does not meet a constraint of ${Spec.Name}: ${unmet.join(' and ')}`;
-    throw refusal(
-      volume,
-      cause,
-      `choose another node; or replace the constraint by ${policyLine(volume, 'pinned')}, run up, and then this command again`,
-    );
+    throw refusal(volume, cause, 'choose another node; or remove the constraint, run up, and then this command again');
   }
   if (lacksImageOf(target, Spec)) {
     throw refusal(

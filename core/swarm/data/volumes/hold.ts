@@ -1,4 +1,4 @@
-/** Decides how services stay with their volumes for a while, even if no setting pins them (operations/data/temporary-pins.ts). */
+/** Decides how services stay with their volumes for a while, even if no deployment has pinned them (operations/data/temporary-pins.ts). */
 import type { ApiNode, ServiceSpec } from '../../../docker/types';
 import { nameOf } from '../../nodes';
 import { isScaledToZeroForUpdate } from '../../services/stop-for-update';

@@ -26,11 +26,9 @@ export function labelsOfPlacements(specs: readonly ServiceSpec[], placements: re
   const labels = new Map<string, readonly ApiNode[]>();
   for (const { spec, volumes, nodes } of placements)
     for (const volume of volumes) labels.set(pinLabel(spec.Name, volume), nodes);
-  // If the deployment fails before an heir exists, only the label tells the next one where the data is.
-  const lasting = placements.filter(({ kind, isHeir }) => kind === 'pinned' || isHeir === true);
   const written = localNames(specs.flatMap(volumeMounts).filter(({ isWritable }) => isWritable));
   for (const volume of written.filter((name) => !isFolder(name))) {
-    const writers = lasting.filter(({ spec, volumes }) => volumes.includes(volume) && writesTo(spec, volume));
+    const writers = placements.filter(({ spec, volumes }) => volumes.includes(volume) && writesTo(spec, volume));
     labels.set(
       liveLabel(volume),
       writers.flatMap(({ nodes }) => nodes),

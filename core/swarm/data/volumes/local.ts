@@ -11,8 +11,8 @@ export type VolumePolicies = Readonly<Record<string, VolumePolicy>>;
 /** Key of the policy for all volumes that have none of their own. */
 export const DEFAULT_KEY = 'default';
 
-export function policyOf(volume: string, policies: VolumePolicies = {}): VolumePolicy | undefined {
-  return ownValue(policies, volume) ?? policies[DEFAULT_KEY];
+export function policyOf(volume: string, policies: VolumePolicies = {}): VolumePolicy {
+  return ownValue(policies, volume) ?? policies[DEFAULT_KEY] ?? 'pinned';
 }
 
 /** True for a folder that Docker manages. With a `device`, the driver `local` mounts something else, such as NFS. */

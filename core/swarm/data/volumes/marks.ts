@@ -48,7 +48,7 @@ const LABELS = {
 };
 
 export interface Pin {
-  /** `pinned`: by the setting. `held`: only until the service runs again after a drain or a stop. */
+  /** `pinned`: by a deployment. `held`: a service made by hand, only until it runs again after a drain or a stop. */
   kind: 'pinned' | 'held';
   /** Host names of its nodes, for the time after they have left the swarm with their labels. */
   hostnames: readonly string[];

@@ -1,9 +1,13 @@
 /** Says why a service can't be pinned, and what the user can do. */
+import type { ApiNode } from '../../../docker/types';
 import type { Cause } from '../../cause';
+import { nameOf } from '../../nodes';
+import { allowingEmptyVolumes, allowsStartWithout, upCommand } from '../agreement';
+import { homesOf, type Inventory, nodesOf, nodesThatMayHave, recordedFor } from '../inventory';
 import { moveCommand, policyLine, useCopyCommand } from './advice';
 import { isFolder, volumesText } from './local';
 import { nodesText } from './location';
-import type { PinRefusal } from './plan';
+import type { PinRefusal, Placement } from './plan';
 
 export function describePinRefusal({ reason, service, volume, nodes }: PinRefusal, environment: string): Cause {
   if (reason === 'ambiguous') {
@@ -19,4 +23,39 @@ export function describePinRefusal({ reason, service, volume, nodes }: PinRefusa
     cause: `the ${volumesText([volume])} is on ${nodesText(nodes)}, but the constraints or other volumes of ${service} don’t let the service run there`,
     fix: `${move}; or give up its data with ${policyLine(volume, 'disposable')}`,
   };
+}
+
+/**
+ * Describes each volume or folder that a new pin would tie a running service to, although the record of data has its files
+ * on another node. For example, node2 has lost power, and swarm has started an unpinned database empty on node1.
+ */
+export function describeContradictions(
+  { spec, volumes, nodes, running }: Placement,
+  inventory: Inventory,
+  environment: string,
+): Cause[] {
+  const isPinnedTo = ({ ID }: ApiNode): boolean => nodes.some((node) => node.ID === ID);
+  const [used] = running ? homesOf(running, inventory).filter(isPinnedTo) : [];
+  if (!used) return [];
+  const causes = new Map<string, Cause>();
+  for (const entry of recordedFor(spec.Name, inventory)) {
+    const { source } = entry;
+    const recorded = nodesOf(entry, inventory);
+    if (!volumes.includes(source) || allowsStartWithout(source, environment)) continue;
+    if (recorded.length === 0 || recorded.some(isPinnedTo)) continue;
+    const [home] = nodesThatMayHave(entry, inventory);
+    if (!home) continue;
+    const [old, next] = [nameOf(home), nameOf(used)];
+    const [back, stay] = isFolder(source)
+      ? [
+          `give it the constraint node.hostname == ${old}`,
+          allowingEmptyVolumes(environment, upCommand(environment), [source]),
+        ]
+      : [moveCommand(environment, source, old, old), moveCommand(environment, source, next, next)];
+    causes.set(source, {
+      cause: `${spec.Name} has its data in the ${volumesText([source])} on ${old}, but swarm has moved it to another copy on ${next}`,
+      fix: `to return to the copy on ${old}: ${back}; to go on with the copy on ${next}: ${stay}`,
+    });
+  }
+  return [...causes.values()];
 }

@@ -9,7 +9,6 @@ import { mountedData } from '../inventory';
 import { nodesWithFolder } from '../node-storage';
 import { type Disks } from '../places';
 import { type Load, loadIn, nodesNeeded, rankNodes, replicasOf } from './choose-nodes';
-import { keptMounts } from './kept-mounts';
 import {
   connected,
   isFolder,
@@ -30,12 +29,9 @@ export type Copies = ReadonlyMap<string, readonly ApiVolume[]>;
 /** A service that has to stay with its volumes. */
 interface Demand {
   spec: ServiceSpec;
-  kind: Pin['kind'];
   volumes: string[];
   /** The service as it is now. */
   running?: ApiService;
-  /** True if it gets a volume that has data, and that no service keeps on a node any more. */
-  isHeir?: boolean;
 }
 
 export interface Placement extends Demand {
@@ -64,8 +60,6 @@ export interface StackToPin {
   policies?: VolumePolicies;
   /** Names of other stacks' services that are removed, as this stack gets their volumes. Default: none. */
   predecessors?: readonly string[];
-  /** Names of the services that stay with their data during this deployment, even without a policy. Default: none. */
-  held?: readonly string[];
   /** What the nodes have in the folders that pin services. Default: unknown. */
   disks?: Disks;
 }
@@ -99,14 +93,13 @@ class Planner {
   private readonly disks: Disks;
 
   constructor(
-    { name, specs, policies, predecessors = [], held = [], disks = new Map() }: StackToPin,
+    { name, specs, policies, predecessors = [], disks = new Map() }: StackToPin,
     private readonly snapshot: SwarmSnapshot,
     private readonly copies: Copies,
   ) {
     this.disks = disks;
     const isFree = (volume: string): boolean =>
       !isFolder(volume) && (policyOf(volume, policies) === 'disposable' || this.isShared(volume));
-    const isPinned = (volume: string): boolean => isFolder(volume) || policyOf(volume, policies) === 'pinned';
     this.specs = specs.map((spec) => withDisposable(spec, localNames(volumeMounts(spec)).filter(isFree)));
     const stays = (spec: ServiceSpec): boolean => stackOf(spec) !== name && !predecessors.includes(spec.Name);
     this.future = [...this.specs, ...snapshot.services.map(({ Spec }) => Spec).filter(stays)];
@@ -114,14 +107,7 @@ class Planner {
       const volumes = dataVolumes(spec, this.future);
       if (volumes.length === 0 || isGlobal(spec.Mode)) return [];
       const running = snapshot.services.find(({ Spec }) => Spec.Name === spec.Name);
-      const demand = { spec, volumes, running };
-      if (volumes.some(isPinned) || keptMounts(spec).length > 0) return [{ ...demand, kind: 'pinned' }];
-      const added = volumes.filter((volume) => !running || !mounts(running.Spec, volume));
-      const isHeir = added.some((volume) => this.losesWriter(volume));
-      // Swarm would start it on any node, where Docker creates the volume again.
-      if (isHeir && !isAnyJob(spec)) return [{ ...demand, kind: 'held', isHeir }];
-      const isHeld = held.includes(spec.Name) || (running !== undefined && pinOf(running.Spec) !== undefined);
-      return isHeld && !isAnyJob(spec) ? [{ ...demand, kind: 'held' }] : [];
+      return [{ spec, volumes, running }];
     });
   }
 
@@ -135,20 +121,12 @@ class Planner {
       if ('reason' in nodes) {
         refusals.push(nodes);
       } else if (lost || nodes.length > 0) {
-        const pin = { kind: demand.kind, hostnames: lost?.hostnames ?? nodes.map(nameOf) };
+        const pin: Pin = { kind: 'pinned', hostnames: lost?.hostnames ?? nodes.map(nameOf) };
         this.placements.push({ ...demand, nodes, spec: withPin(demand.spec, pin, demand.volumes) });
       }
     }
     const pinned = new Map(this.placements.map(({ spec }) => [spec.Name, spec]));
     return { specs: this.specs.map((spec) => pinned.get(spec.Name) ?? spec), placements: this.placements, refusals };
-  }
-
-  /** True for a volume in a known place whose service has been removed, or is about to be. */
-  private losesWriter(volume: string): boolean {
-    const writers = this.snapshot.services.filter(({ Spec }) => writesTo(Spec, volume) && !isAnyJob(Spec));
-    const goes = ({ Spec }: ApiService): boolean =>
-      !this.future.some((next) => next.Name === Spec.Name && writesTo(next, volume));
-    return (writers.length === 0 || writers.some(goes)) && liveNodes(volume, this.snapshot).length > 0;
   }
 
   /** Returns the pin to nodes that have left the swarm with the service's data. Other copies are older. */

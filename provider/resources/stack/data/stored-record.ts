@@ -6,6 +6,7 @@ import { isOfSystem } from '../../../../core/swarm/data/paths';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
 import { policyOf, type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
 import { outlineOf, sourcesIn } from '../../../../core/swarm/data/volumes/outline';
+import { hasOldDefaults } from '../../../old-formats/stack-defaults';
 import { type Diff, type Existing } from '../../../protocol/resource';
 import { type StackInputs, type StackOutputs } from '../state/properties';
 
@@ -53,9 +54,9 @@ export function storedEntries({
   });
 }
 
-/** A stack is updated for its record alone if it has none yet, or if the user gives up data that may be missing. */
+/** A stack is updated for its record alone if an earlier version has written it, or if the user gives up data that may be missing. */
 export function recordChanges(old: ExistingStack, urn: string): Diff['changes'] {
-  if (old.outputs.data === undefined) return { data: { kind: 'add', input: false } };
+  if (hasOldDefaults(old)) return { format: { kind: 'add', input: false } };
   return idleServicesToAccept(old, urn).length > 0 ? { data: { kind: 'update', input: false } } : {};
 }
 

@@ -1,4 +1,6 @@
-/** Records the data of a stack that doesn't change, as after an upgrade from 0.3.0. Restarts no task. */
+/** Records the data of a stack that doesn't change, and pins its services to it, as after an upgrade. Restarts no task. */
+import { ChangeRefusal } from '../../../../core/errors';
+import { joinCauses } from '../../../../core/swarm/cause';
 import { describeMissing } from '../../../../core/swarm/data/describe';
 import { homesOf, type Inventory } from '../../../../core/swarm/data/inventory';
 import { oncePerSource } from '../../../../core/swarm/data/judge';
@@ -6,17 +8,21 @@ import { missingData } from '../../../../core/swarm/data/missing';
 import { isLossAgreed } from '../../../../core/swarm/data/next-record';
 import { findNodeStorage } from '../../../../core/swarm/data/node-storage';
 import { type DataRecord } from '../../../../core/swarm/data/record';
-import { planPinning } from '../../../../core/swarm/data/volumes/hold';
-import { isFolder, nodeStorageOf, policyOf, volumesText } from '../../../../core/swarm/data/volumes/local';
+import { labelsOfPlacements } from '../../../../core/swarm/data/volumes/labels';
+import { nodeStorageOf, volumesText } from '../../../../core/swarm/data/volumes/local';
 import { mayBeRescheduled, nodesText } from '../../../../core/swarm/data/volumes/location';
-import { withNodeStorage } from '../../../../core/swarm/data/volumes/marks';
+import { type Pin, pinConstraints, pinOf, withNodeStorage, withPin } from '../../../../core/swarm/data/volumes/marks';
+import { describeContradictions } from '../../../../core/swarm/data/volumes/pin-refusals';
+import { type Placement, planPins } from '../../../../core/swarm/data/volumes/plan';
+import { nameOf } from '../../../../core/swarm/nodes';
+import type { SwarmSnapshot } from '../../../../core/swarm/snapshot';
 import { type Logins } from '../../../../operations/access/registry-logins';
-import { viewStack } from '../../../../operations/access/services';
+import { changeService, readSwarm } from '../../../../operations/access/services';
 import { readNextPlaces, takeInventory } from '../../../../operations/data/inventory';
+import { labelNodes } from '../../../../operations/data/labels';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { readRecords, recordData } from '../../../../operations/data/record';
 import { createSubfolders } from '../../../../operations/data/secure';
-import { pin } from '../../../../operations/data/temporary-pins';
 import { type OperationContext } from '../../../protocol/resource';
 import { currentRecord, reportData } from './guard';
 
@@ -31,15 +37,12 @@ export async function surveyData(
   const { environment, onManager, machineOf } = access;
   const { signal } = context;
   const reader = new NodeReader(machineOf, signal);
-  const [records, snapshot] = await Promise.all([
-    readRecords(onManager, signal),
-    onManager(({ api }) => viewStack(api, stored.stack, signal)),
-  ]);
+  const [records, snapshot] = await Promise.all([readRecords(onManager, signal), readSwarm(onManager, context)]);
   const record = currentRecord(stored, records);
   const inventory = await takeInventory(record, snapshot, reader);
   const specs = inventory.services.map(({ Spec }) => Spec);
   await readNextPlaces(specs, inventory, reader);
-  await pinToNodeStorage(inventory, access, context);
+  await pinInPlace(inventory, snapshot, access, context);
   const accepted = idle.filter((name) => isLossAgreed(name, inventory, environment));
   for (const missing of oncePerSource(accepted.flatMap((name) => missingData(name, inventory))))
     context.warn(`continuing as requested: ${describeMissing(missing, inventory, environment).cause}`);
@@ -51,19 +54,43 @@ export async function surveyData(
   return recorded.record;
 }
 
-async function pinToNodeStorage(
+/**
+ * Pins the services that lack a pin to the nodes on which they have run. Jobs get theirs with their next change.
+ * @throws ChangeRefusal if the record has a service's data on another node
+ */
+async function pinInPlace(
   inventory: Inventory,
-  { onManager }: DataAccess,
+  swarm: SwarmSnapshot,
+  { environment, onManager }: DataAccess,
   context: OperationContext,
 ): Promise<void> {
-  const isPinned = (name: string): boolean => isFolder(name) || policyOf(name, inventory.record.policies) === 'pinned';
-  for (const service of inventory.services.filter(({ Spec }) => mayBeRescheduled(Spec))) {
-    const storage = findNodeStorage(service.Spec, inventory);
-    const added = storage.filter((name) => isPinned(name) && !nodeStorageOf(service.Spec).includes(name));
-    const nodes = homesOf(service, inventory);
-    if (added.length === 0 || nodes.length === 0) continue;
-    context.info(`${service.Spec.Name} stays on ${nodesText(nodes)}, with its ${volumesText(added)}`);
-    const pinning = planPinning({ service, nodes }, (spec) => withNodeStorage(spec, storage), inventory);
-    await pin(onManager, service, pinning, context);
+  const { services, disks, record } = inventory;
+  const specs = services.map(({ Spec }) => withNodeStorage(Spec, findNodeStorage(Spec, inventory)));
+  const copies = new Map([...disks].map(([id, { volumes }]) => [id, volumes]));
+  const { placements } = planPins({ name: record.stack, specs, policies: record.policies, disks }, swarm, copies);
+  const due = placements.filter((placement) => isDue(placement, inventory));
+  const contradictions = due.flatMap((placement) => describeContradictions(placement, inventory, environment));
+  if (contradictions.length > 0) {
+    const work = { machine: `stack ${record.stack}`, step: 'pinning its services (no service was changed)' };
+    throw new ChangeRefusal({ ...work, ...joinCauses(contradictions) });
   }
+  const labels = [...labelsOfPlacements(specs, due)].filter(([, nodes]) => nodes.length > 0);
+  await labelNodes(onManager, new Map(labels), context);
+  for (const { spec, volumes, nodes, running } of due) {
+    context.info(`${spec.Name} stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
+    const pin: Pin = { kind: 'pinned', hostnames: nodes.map(nameOf) };
+    await changeService(onManager, running.ID, context, (now) =>
+      withPin(withNodeStorage(now, nodeStorageOf(spec)), pin, volumes),
+    );
+  }
+}
+
+/** True if a pin is new, and leads to all the nodes on which its service has run, so that no task has to move. */
+function isDue(placement: Placement, inventory: Inventory): placement is Required<Placement> {
+  const { spec, nodes, running } = placement;
+  if (!running || !mayBeRescheduled(spec)) return false;
+  const isPinned = pinOf(running.Spec)?.kind === 'pinned';
+  if (isPinned && pinConstraints(running.Spec).join() === pinConstraints(spec).join()) return false;
+  const homes = homesOf(running, inventory);
+  return homes.length > 0 && homes.every((node) => nodes.includes(node));
 }

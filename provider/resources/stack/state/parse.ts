@@ -44,7 +44,7 @@ const OVERRIDES = Object.keys(PLACEHOLDERS) as (keyof ServiceOverride)[];
 /** Parses inputs that may contain unknown values. @param secretPaths paths of the secrets in the inputs */
 export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: ReadonlySet<PropertyPath>): ParsedStack {
   const { compose, layers, overrides, variables, variablesFrom, profiles, files, envFiles = {} } = declared;
-  const { envFileFormat, stableHostnames, mounts, mountedFiles } = declared;
+  const { envFileFormat, mounts, mountedFiles } = declared;
   const isSecret = [...secretPaths].some(
     (path) => path === 'compose' || ['layers', 'files'].includes(String(pathSegments(path)[0])),
   );
@@ -54,7 +54,6 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
     isResolved(variablesFrom) &&
     isResolved(profiles) &&
     isResolved(envFileFormat) &&
-    isResolved(stableHostnames) &&
     isResolved(mounts);
   if (compose === UNKNOWN || overrides === UNKNOWN || variables === UNKNOWN || !areSettingsKnown)
     return { model: UNKNOWN, problems: [], warnings: [], secretPaths: whole };
@@ -83,7 +82,6 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
     variablesFrom,
     profiles,
     envFileFormat,
-    stableHostnames,
     mounts,
     mountedFiles: getResolved(mountedFiles),
     files: getResolved(files),

@@ -38,6 +38,8 @@ export interface StackOutputs extends Checked {
   rolledBackTo?: number;
   /** Triggers for rebalancing that were already applied. */
   rebalanced?: Triggers;
+  /** Number of the state's format. Absent in states of 0.5.0 and earlier. */
+  format?: number;
   /** The entries of the record of its data, as JSON. Absent in states of 0.3.0 and earlier. */
   data?: string;
   /** True if a refresh has found that its swarm is gone. The stack stays in the state for the sake of `data`. */

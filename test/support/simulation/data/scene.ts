@@ -9,7 +9,7 @@ import { POPULAR_IMAGES } from '../../stacks/popular-images';
 import { type SimulatedMachine } from '../machines/machine';
 import { refusalOf } from '../scene';
 import { changeByHand } from '../stack-run';
-import { APP_URN, on, PINNED, VolumeScene } from '../volume-scene';
+import { APP_URN, on, VolumeScene } from '../volume-scene';
 import type { Investigation } from '../../../../operations/access/on-node';
 
 export const PGDATA = '/var/lib/postgresql/data';
@@ -18,7 +18,7 @@ export class DataScene {
   /** Settings of the service `db`, which runs on the workers n4 and n5. */
   db: object = {};
   others: Record<string, object> = {};
-  policies: VolumePolicies | undefined = PINNED;
+  policies?: VolumePolicies;
   /** Further inputs of the stack. */
   inputs: PropertyMap = {};
   private version = 0;

@@ -44,6 +44,7 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
     folder.owner = user;
     return [user];
   },
+  digest: (files, path) => existing(files, path).list().sort(),
   take,
   seed: (files, from, base, subpath) =>
     files.folder(`${base}/${subpath}`)?.hasFiles() ? [] : take(files, from, base, subpath),

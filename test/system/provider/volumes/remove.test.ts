@@ -11,7 +11,7 @@ import { planRemoval, removeCopies, type RemovalRequest } from '../../../../oper
 import { VolumeSwarm } from '../../../../operations/volumes/swarm';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/data/volumes';
-import { PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -36,7 +36,7 @@ let containers: ApiListedContainer[];
 
 beforeEach(async () => {
   app = await VolumeScene.start();
-  await app.up(PINNED);
+  await app.up();
   const { run, context, simulation } = app.scene;
   const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
   swarm = new VolumeSwarm(run.access, machines, app.scene.swarm.managers, context, 'test');
@@ -86,7 +86,7 @@ it('the kept files of a volume in use are named with their size, and go alone', 
 
 it('an unused volume goes with its labels and ended tasks, once no other container has it', async () => {
   app.services = { web: { image: 'web:1' } };
-  await app.up(PINNED);
+  await app.up();
   const labels = async (): Promise<string> => JSON.stringify((await app.look()).nodes.map(({ Spec }) => Spec.Labels));
   expect(await labels()).toContain(volume);
   const made = { Image: '', ImageID: '', Created: 0, State: 'exited' };
@@ -101,7 +101,7 @@ it('an unused volume goes with its labels and ended tasks, once no other contain
 
 it.each([true, false])('the record of the image only ends with the last copy; another stays: %s', async (stays) => {
   app.services = { web: { image: 'web:1' } };
-  await app.up(PINNED);
+  await app.up();
   const [node = ''] = app.copies();
   if (stays) app.scene.simulation.machine(node === 'n1' ? 'n2' : 'n1').volumes.set(volume, volumeNamed(volume));
   const { name, data, labels } = handoverConfig([{ image: 'db@sha256:1', storage: [`volume ${volume}`] }]);

@@ -12,9 +12,8 @@ services:
 volumes: { database: {}, uploads: { driver_opts: { type: nfs, device: ':/srv' } } }
 `,
     'replicas.yaml': `services:
-  queue: { image: 'redis:7', volumes: ['queue:/data'], deploy: { replicas: 2 } }
   web: { image: 'web:1', volumes: ['uploads:/data', '/srv/cache:/cache'], deploy: { replicas: 2 } }
-volumes: { queue: {}, uploads: {} }
+volumes: { uploads: {} }
 `,
     'shop.yaml': `services:
   db: { image: 'db:1', volumes: ['database:/data'] }
@@ -35,16 +34,8 @@ const read = (more: Keys = {}) =>
   readYaml(lab({ nodes, stacks: '{ shop: { compose: HOME/shop.yaml } }', ...more }), home);
 const backup = (volume: string): string => `{ repository: /mnt/backups, password: x, volumes: { ${volume}: {} } }`;
 
-it('warns of a service that could leave its volume, with both lines that settle it', () => {
-  expect(read().warnings).toEqual([
-    expect.stringMatching(
-      /shop.yaml:2: services.db.volumes: shop_db fits 2 nodes.*`volumes: { shop_database: pinned }`.*`volumes: { shop_database: disposable }`$/,
-    ),
-  ]);
-});
-
-it.each(['{ default: pinned }', '{ shop_database: pinned }', '{ shop_database: disposable }'])(
-  'does not warn with %s',
+it.each(['{}', '{ default: pinned }', '{ shop_database: disposable }'])(
+  'has no warning with the policies %s',
   (volumes) => {
     expect(read({ volumes }).warnings).toEqual([]);
   },
@@ -60,7 +51,7 @@ it.each([
   ['logs', 'shop_logs'],
   ['shop-databse', 'shop_database'],
 ])('warns that no stack has the volume %s, and names %s', (name, nearest) => {
-  expect(read({ backup: backup(name), volumes: `{ default: pinned, ${name}: disposable }` }).warnings).toEqual([
+  expect(read({ backup: backup(name), volumes: `{ ${name}: disposable }` }).warnings).toEqual([
     expect.stringMatching(`environment.volumes.${name}: no stack has this volume.*${nearest}$`),
     expect.stringMatching(`backup.volumes.${name}: no stack has this volume.*${nearest}$`),
   ]);
@@ -71,7 +62,7 @@ it('refuses another policy', () => {
 });
 
 it('warns of start-first where two tasks would write to the same files of a node', () => {
-  expect(read({ stacks: '{ shop: { compose: HOME/first.yaml } }', volumes: '{ default: pinned }' }).warnings).toEqual([
+  expect(read({ stacks: '{ shop: { compose: HOME/first.yaml } }' }).warnings).toEqual([
     expect.stringMatching(
       /services.db.deploy.update_config.order: .* of shop_db write to \/data at .*; set stop-first/,
     ),
@@ -79,12 +70,9 @@ it('warns of start-first where two tasks would write to the same files of a node
   ]);
 });
 
-it('warns of replicas on the files of a database, and of no setting for a folder or an image’s VOLUME', () => {
+it('warns of no setting for a folder or an image’s VOLUME', () => {
   const stacks =
     "{ shop: { compose: HOME/replicas.yaml, mounts: { 'web:/a': data, 'web:/b': source, 'wb:/c': data } } }";
-  const volumes = '{ default: pinned, /srv/cache: disposable, shop_folder-web-d: disposable }';
-  expect(read({ stacks, volumes }).warnings.toSorted()).toEqual([
-    expect.stringContaining('the 2 replicas of shop_queue share the database files in /data'),
-    expect.stringContaining('wb:/c has no effect'),
-  ]);
+  const volumes = '{ /srv/cache: disposable, shop_folder-web-d: disposable }';
+  expect(read({ stacks, volumes }).warnings.toSorted()).toEqual([expect.stringContaining('wb:/c has no effect')]);
 });

@@ -113,6 +113,8 @@ describe('encryptNetworks', () => {
   it('encrypts the ingress network of a new swarm, which keeps its MTU, and the networks of its stacks', async () => {
     const trial = new Trial(new Scene());
     for (const machine of trial.scene.simulation.addMachines(3)) machine.prepare();
+    for (const { name, address } of trial.scene.simulation.machines)
+      trial.scene.run.checked.addNode(address, { name, connection: { host: name, privateKey: 'a key' } });
     await trial.up({ ...ON, pathMtu: 1400 });
     await trial.scene.deploy(APP);
     expect(trial.encrypted).toEqual(ALL);

@@ -3,7 +3,7 @@ import { BASES_LABEL } from '../../../../core/swarm/releases/downgrades';
 import { planRollback, releaseBefore } from '../../../../core/swarm/releases/rollback';
 import { limitDowngrades, readRunningStack } from '../../../../operations/release/rollback';
 import { required } from '../../../support/histories/files';
-import { database, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { database, VolumeScene } from '../../../support/simulation/volume-scene';
 import type * as simulatedTime from '../../../support/simulated-time';
 
 jest.mock('node:timers/promises', () =>
@@ -29,7 +29,7 @@ function built(version: number, base?: string, Env: string[] = []): string {
 
 function up(db: string, web: string): Promise<string[]> {
   app.services = { db: database({}, { image: db }), web: { image: web } };
-  return app.up(PINNED);
+  return app.up();
 }
 
 async function limitsFor(number: number) {

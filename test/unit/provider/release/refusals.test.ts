@@ -3,7 +3,7 @@ import { ImageApi } from '../../../../core/docker/image-api';
 import { startOf } from '../../../../core/swarm/releases/starts';
 import { provideImages } from '../../../../operations/release/images';
 import { refusalOf } from '../../../support/simulation/scene';
-import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { database, on, VolumeScene } from '../../../support/simulation/volume-scene';
 import type * as simulatedTime from '../../../support/simulated-time';
 
 jest.mock('node:timers/promises', () =>
@@ -20,7 +20,7 @@ const reserving = (memory: string, more = {}) => ({ resources: { reservations: {
 
 function up(services: Record<string, object>): Promise<string[]> {
   app.services = services;
-  return app.up(PINNED);
+  return app.up();
 }
 
 async function refusal(services: Record<string, object>): Promise<string> {
@@ -39,7 +39,7 @@ it('a refused release creates none of its configs and networks', async () => {
   const before = await objects();
   const services = { db: { ...database(reserving('4G')), configs: ['settings'], networks: ['back'] } };
   const file = { services, volumes: { data: {} }, configs: { settings: { content: 'x' } }, networks: { back: {} } };
-  expect(await refusalOf(app.run.up(JSON.stringify(file), { volumes: PINNED }))).toContain('reserves 4096M');
+  expect(await refusalOf(app.run.up(JSON.stringify(file)))).toContain('reserves 4096M');
   expect(await objects()).toEqual(before);
 });
 
@@ -139,7 +139,7 @@ describe('an image', () => {
   it('has the user’s time limit for its pull', async () => {
     const pull = jest.spyOn(ImageApi.prototype, 'imagePull');
     app.services = { db: database(), web: web('web:2') };
-    await app.up(PINNED, { limits: { installSeconds: 3000 } });
+    await app.up(undefined, { limits: { installSeconds: 3000 } });
     expect(pull.mock.calls.map(([, , options]) => options?.timeoutSeconds)).toEqual([3000, 3000]);
     pull.mockRestore();
   });

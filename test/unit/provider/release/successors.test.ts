@@ -3,7 +3,7 @@ import { EngineApi } from '../../../../core/docker/engine-api';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { outcomeOf } from '../../../support/simulation/data/set-up-scene';
 import type { Workload } from '../../../support/simulation/docker/workload';
-import { PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -34,7 +34,7 @@ function server(version: number, { interval = '5s', deploy = {}, update = {} } =
 
 function up(services: Record<string, object>): Promise<string> {
   app.services = services;
-  return outcomeOf(app.up(PINNED));
+  return outcomeOf(app.up());
 }
 
 const serving = (): string[] =>

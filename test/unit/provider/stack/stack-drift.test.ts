@@ -16,7 +16,7 @@ const FILE = `
       command: [run]
       environment: {A: "1"}
       networks: {front: {aliases: [www]}}
-      volumes: ["data:/d"]
+      volumes: ["data:/d:ro"]
       configs: [site]
       healthcheck: {test: [CMD, "true"]}
       deploy: {replicas: 2}

@@ -9,7 +9,11 @@ const SITES = { web: ['https://shop.example.org/'] };
 function checked(services: object, more: object = {}): Declared & { model: StackModel } {
   const compose = JSON.stringify({
     services,
-    volumes: { data: {}, nfs: { driver_opts: { device: ':/a' } } },
+    volumes: {
+      data: {},
+      nfs: { driver_opts: { device: ':/a' } },
+      each: { name: 'a-{{.Task.Slot}}', driver: 'rexray' },
+    },
     secrets: { key: {} },
   });
   const declared = { name: 'shop', file: '', compose, startFirst: true, sites: SITES, ...more };
@@ -25,7 +29,8 @@ describe('with startFirst, the order of', () => {
   it.each([
     ['a service behind a site', {}, {}],
     ['a service with a mesh port', { ports: ['80:80'] }, { sites: {} }],
-    ['a service with shared files', { volumes: ['nfs:/a', '/etc/ssl:/ssl:ro', '/run/docker.sock:/d.sock'] }, {}],
+    ['replicas with shared files', { volumes: ['nfs:/a'], deploy: { replicas: 2 } }, {}],
+    ['a service that only reads', { volumes: ['nfs:/a:ro', '/etc/ssl:/ssl:ro', '/run/docker.sock:/d.sock'] }, {}],
     ['a service with other settings of updates', { deploy: { update_config: { delay: '5s' } } }, {}],
   ])('%s is start-first', (_what, service, more) => {
     expect(orderOf(service, more)).toBe('start-first');
@@ -34,6 +39,9 @@ describe('with startFirst, the order of', () => {
   it.each([
     ['a worker', {}, { sites: {} }],
     ['a service with a local volume', { volumes: ['data:/a'] }, {}],
+    ['one replica that writes to NFS', { volumes: ['nfs:/a'] }, {}],
+    ['a database on NFS, in any mode', { volumes: ['nfs:/var/lib/mysql'], deploy: { mode: 'global' } }, {}],
+    ['replicas with a volume each', { volumes: ['each:/a'], deploy: { replicas: 2 } }, {}],
     ['a service that writes to a folder', { volumes: ['/srv:/a'] }, {}],
     ['a service with a port of its node', { ports: [{ target: 80, published: 80, mode: 'host' }] }, {}],
     ['a service with one place on each node', { deploy: { placement: { max_replicas_per_node: 1 } } }, {}],
@@ -47,7 +55,7 @@ describe('with startFirst, the order of', () => {
 describe('a preview', () => {
   type Version = [services: object, more?: object];
   function linesOf(before: Version, after: Version): string[] {
-    const old = { inputs: checked(...before), outputs: { name: 'shop', data: '[]', deployed: { web: {} } } };
+    const old = { inputs: checked(...before), outputs: { name: 'shop', data: '[]', format: 8, deployed: { web: {} } } };
     return describeStack(checked(...after) as never, old as never, new Set());
   }
   const pausesOf = (web: object, more?: object): string[] =>

@@ -22,13 +22,13 @@ it.each([
   ['valkey/valkey:8.0', "valkey-server --save '' --appendonly no", false],
   ['redis:7', `sh -c 'redis-server --save ""'`, false],
   ['redis:7', "sh -c 'while true; do date; sleep 60; done'", false],
-  ['mongo:8.0', "sh -c 'echo {} | mongoimport --host db'", false],
+  ['postgres:17', "sh -c 'echo select | psql --host db'", false],
   ['mariadb:11.8', 'mariadb -u root -h db', false],
   ['redis:7', "redis-server --save '' --appendonly yes", true],
   ['redis:7', "redis-server /etc/redis.conf --save ''", true],
   ['redis:7', 'redis-server --appendonly no', true],
-  ['mongo:8.0', "sh -c 'mongod & mongoimport; wait'", true],
-  ['mongo:8.0', '/start.sh', true],
+  ['mysql:8.4', "sh -c 'mysqld & mysqlimport; wait'", true],
+  ['mysql:8.4', '/start.sh', true],
 ])('%s with `%s` gets a volume and a pin: %s', async (image, command, isKept) => {
   await data.up({ image, command });
   const { Spec } = data.app.scene.service('app_db');

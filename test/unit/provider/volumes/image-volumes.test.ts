@@ -5,6 +5,7 @@ import { pinOf } from '../../../../core/swarm/data/volumes/marks';
 import { secureAndStop } from '../../../../operations/data/guard';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
+import { Refusal } from '../../../support/simulation/docker/refusal';
 import { on } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
@@ -28,7 +29,6 @@ const LAYOUTS: [string, string[], string][] = [
 describe.each(LAYOUTS)('the data of PostgreSQL 17 %s', (_, volumes, folder) => {
   beforeEach(async () => {
     for (const name of ['n4', 'n5']) data.machine(name).files.makeFolder('/srv/pg');
-    data.policies = undefined;
     await data.release({ image: 'postgres:17', volumes });
     data.write(PGDATA);
   });
@@ -49,7 +49,7 @@ describe.each(LAYOUTS)('the data of PostgreSQL 17 %s', (_, volumes, folder) => {
       `app_db would look for its data in /var/lib/postgresql/18/docker and start empty, while its data is at ${PGDATA}`,
     );
     expect(await data.refusal(() => data.up({ image: 'postgres:17', deploy: { replicas: 2 } }))).toContain(
-      'without its data',
+      'set `replicas: 1`, or give each replica its own volume',
     );
   });
 });
@@ -209,14 +209,103 @@ describe.each(LAYOUTS.slice(0, 3))('a database that already has an unnamed volum
   });
 });
 
-describe('the VOLUMEs of a web service', () => {
+describe('the VOLUMEs of any program with one replica', () => {
+  const VOLUMES = ['/tmp', '/var/log/shop', '/srv/code', '/srv/storage'];
+  const code = (): string | undefined => data.app.scene.simulation.containerOf('app_db').read('/srv/code/new');
+
+  beforeEach(async () => {
+    data.addImage('shop:1', VOLUMES, { files: ['/srv/code/index'] });
+    data.addImage('shop:2', VOLUMES, { files: ['/srv/code/index'] });
+    data.addImage('shop:3', VOLUMES, { files: ['/srv/code/index', '/srv/code/new'] });
+    data.inputs = { startFirst: true };
+    await data.release({ image: 'shop:1', ports: ['80:80'] });
+    for (const path of ['/tmp', '/srv/storage']) data.write(path);
+  });
+
+  it('outlast a crash, a release, a new image and a rollback, but for temporary files', async () => {
+    for (const step of [
+      () => data.crash(),
+      () => data.release(),
+      () => data.up({ image: 'shop:2' }),
+      () => data.rollBack(1),
+    ]) {
+      await step();
+      expect([data.rows('/srv/storage'), data.rows('/tmp')]).toEqual(['rows', undefined]);
+    }
+    expect([pinOf(spec())?.kind, spec().UpdateConfig?.Order]).toEqual(['pinned', 'stop-first']);
+    expect([await data.status(), data.app.scene.warnings]).toEqual(['', []]);
+  });
+
+  it.each([
+    ['source', ''],
+    ['data', undefined],
+  ])('hide no files of a new image before the user has said `%s`', async (kind, expected) => {
+    expect(await data.refusal(() => data.up({ image: 'shop:3' }))).toMatch(
+      /new image of app_db has other files in its VOLUME \/srv\/code, .*\n.*`'db:\/srv\/code': source`.*`'db:\/srv\/code': data`$/,
+    );
+    data.inputs = { mounts: { 'db:/srv/code': kind } };
+    await data.up();
+    expect([code(), data.rows('/srv/storage'), await data.status()]).toEqual([expected, 'rows', '']);
+  });
+
+  it('are not left behind for a second replica before the user has decided', async () => {
+    expect(await data.refusal(() => data.up({ deploy: { replicas: 2 } }))).toContain(
+      'app_db has files in its VOLUME /srv/storage, and with several replicas each new task starts without them',
+    );
+    data.inputs = { mounts: { 'db:/srv/code': 'source', 'db:/srv/storage': 'data' } };
+    await data.up();
+    expect([data.app.tasks().length, data.rows('/srv/storage')]).toEqual([2, 'rows']);
+  });
+});
+
+it('the VOLUME of a global service outlasts its task on each node', async () => {
+  data.addImage('agent:1', ['/var/lib/agent']);
+  await data.release({ image: 'agent:1', deploy: { mode: 'global', ...on('node.role == worker') } });
+  data.write('/var/lib/agent');
+  await data.release();
+  expect([data.app.copies('app_folder-db-var-lib-agent'), data.rowsOnDisks, await data.status()]).toEqual([
+    ['n4', 'n5'],
+    ['rows'],
+    '',
+  ]);
+});
+
+describe('a task that an earlier version has started with unnamed volumes', () => {
+  beforeEach(async () => {
+    data.addImage('shop:1', []);
+    await data.release({ image: 'shop:1' });
+    data.addImage('shop:1', ['/srv/code', '/srv/storage'], { files: ['/srv/code/index'] });
+    await data.crash();
+    await data.app.unpin();
+  });
+
+  it('is not named while it has written nothing', async () => {
+    await data.up();
+    expect([await data.status(), data.app.scene.warnings]).toEqual(['', []]);
+  });
+
+  it('stays in the upgrade, and passes its files on to the next release', async () => {
+    data.write('/srv/storage');
+    const tasks = data.app.tasks();
+    await data.up();
+    expect(data.app.tasks()).toEqual(tasks);
+    expect(await data.status()).toMatch(
+      /^warning: app_db: its data at \/srv\/storage is in the unnamed volume .*\n.*restart test app_db$/,
+    );
+    await data.release();
+    await data.crash();
+    expect([data.rows('/srv/storage'), await data.status()]).toEqual(['rows', '']);
+  });
+});
+
+describe('the VOLUMEs of several replicas', () => {
   beforeEach(async () => {
     data.addImage('shop:1', ['/tmp', '/var/log/shop', '/srv/code', '/srv/storage'], { files: ['/srv/code/index'] });
     data.inputs = { startFirst: true };
-    await data.release({ image: 'shop:1', ports: ['80:80'] });
+    await data.release({ image: 'shop:1', ports: ['80:80'], deploy: { ...on('node.hostname == n4'), replicas: 2 } });
   });
 
-  it('neither pin nor pause it, and only the unclear one is named', async () => {
+  it('neither pin, pause nor block them while nothing is written there', async () => {
     for (const path of ['/tmp', '/var/log/shop']) data.write(path);
     await data.release();
     expect([pinOf(spec()), spec().UpdateConfig?.Order, data.app.scene.warnings]).toEqual([
@@ -227,10 +316,17 @@ describe('the VOLUMEs of a web service', () => {
     expect(await data.status()).toMatch(/^note: .* at \/srv\/storage, .*\n.*`'db:\/srv\/storage': data`.*$/);
   });
 
-  it('lose no written file to releases, or to the removal of the stack', async () => {
+  it('stop a release once they have files', async () => {
+    data.write('/srv/storage');
+    expect(await data.refusal(() => data.release())).toMatch(
+      /has files in its VOLUME \/srv\/storage, .*\n.*`'db:\/srv\/storage': source`.*`'db:\/srv\/storage': data` there$/,
+    );
+  });
+
+  it('lose no written file to restarts, or to the removal of the stack', async () => {
     const written = ['a', 'b', 'c', 'd', 'e'];
     for (const rows of written) {
-      await data.release();
+      await data.restart();
       data.write('/srv/storage', rows);
     }
     expect(await data.status()).toMatch(/^warning: app_db: writes to the unnamed volume at \/srv\/storage/);
@@ -238,42 +334,28 @@ describe('the VOLUMEs of a web service', () => {
     expect(data.rowsOnDisks).toEqual(written);
   });
 
-  it.each([false, true])('keep their files by the line `data`; after another release: %s', async (isLate) => {
+  it.each([false, true])('keep their files by the line `data`; after a restart: %s', async (isLate) => {
     data.write('/srv/storage');
-    if (isLate) await data.release({ deploy: on(`node.hostname != ${data.machine().name}`) });
+    if (isLate) await data.restart();
     expect(await data.status()).toMatch(
       isLate ? /^warning: .* are saved in the volume app_folder-db-srv-storage on n4/ : /^warning: /,
     );
     data.inputs = { mounts: { 'db:/srv/storage': 'data' } };
-    await data.up({ deploy: {} });
+    await data.up();
     expect([data.rows('/srv/storage'), await data.status()]).toEqual(['rows', '']);
     await data.release();
     await data.rollBack(1);
     expect(data.rows('/srv/storage')).toBe('rows');
   });
 
-  const failBeforeIt = async (): Promise<void> => {
-    data.others = { queue: { image: 'queue:1' } };
-    await expect(data.release({ depends_on: { queue: { condition: 'service_healthy' } } })).rejects.toThrow(
-      'app_queue',
-    );
-  };
-
-  it('are warned of once in a release', async () => {
-    data.write('/srv/storage');
-    await data.release();
-    expect(data.app.scene.warnings).toEqual([expect.stringContaining('earlier ones are saved in the volume')]);
-  });
-
-  it.each<[string, () => Promise<unknown>]>([
-    ['a failed release', failBeforeIt],
-    ['a further replica', () => data.up({ deploy: { ...on('node.role == worker'), replicas: 2 } })],
-  ])('stay with the task that outlasts %s', async (_, step) => {
+  it('stay with the task that outlasts a failed restart', async () => {
     const { simulation } = data.app.scene;
     const container = simulation.containerOf('app_db');
-    simulation.swarm.workload.brokenImages.add('queue:1');
     data.write('/srv/storage');
-    await step();
+    jest.spyOn(simulation.swarm.workload, 'update').mockImplementation(() => {
+      throw new Refusal(400, 'not now');
+    });
+    await expect(data.restart()).rejects.toThrow('not now');
     expect([container.read('/srv/storage/table'), data.rowsOnDisks]).toEqual(['rows', ['rows']]);
     expect(data.app.copies('app_folder-db-srv-storage')).toEqual([]);
   });
@@ -288,7 +370,6 @@ describe('the VOLUMEs of a web service', () => {
 });
 
 it('drains one of the nodes on which a service has data in unnamed volumes', async () => {
-  data.policies = undefined;
   data.addImage('files:1', []);
   const placement = { constraints: ['node.role == worker'], max_replicas_per_node: 1 };
   await data.up({ image: 'files:1', volumes: ['data:/srv'], deploy: { replicas: 2, placement } });
@@ -296,18 +377,27 @@ it('drains one of the nodes on which a service has data in unnamed volumes', asy
   await data.crash();
   await setTimeout(60_000);
   data.app.scene.simulation.swarm.settle();
-  data.write('/srv/files');
+  for (const name of ['n4', 'n5'])
+    [...data.machine(name).containersById.values()]
+      .find(({ state }) => state === 'running')
+      ?.write('/srv/files/table', name);
   expect(await data.status()).toMatch(/unnamed volume \w+ on n4[^]*unnamed volume \w+ on n5/);
   expect(await data.app.setWorkers({ n4: { availability: 'drain' }, n5: {} })).toBe('');
-  expect([data.rowsOnDisks, await data.status()]).toEqual([['rows'], '']);
+  expect([data.rowsOnDisks, await data.status()]).toEqual([['n4', 'n5'], '']);
 });
 
-it('releases a service without data without a pull, a list of volumes or a script', async () => {
-  data.addImage('shop', ['/tmp']);
-  data.app.scene.simulation.digests.set('shop:2', `sha256:${'2'.repeat(64)}`);
-  await data.up({ image: 'shop:1', deploy: { update_config: { order: 'start-first' } } });
-  const requests = jest.spyOn(data.app.scene.simulation.faults, 'before');
-  await data.up({ image: 'shop:2' });
-  const made = requests.mock.calls.map(([, request]) => request);
-  expect(made.filter((request) => /images\/create|\/volumes|^exec (?!logins)/.test(request))).toEqual([]);
-});
+it.each([
+  [1, ['POST /images/create']],
+  [2, []],
+])(
+  'releases %i replicas without data with no list of volumes, no script, and the pulls %j',
+  async (replicas, pulls) => {
+    data.addImage('shop', ['/tmp']);
+    data.app.scene.simulation.digests.set('shop:2', `sha256:${'2'.repeat(64)}`);
+    await data.up({ image: 'shop:1', deploy: { replicas, update_config: { order: 'start-first' } } });
+    const requests = jest.spyOn(data.app.scene.simulation.faults, 'before');
+    await data.up({ image: 'shop:2' });
+    const made = requests.mock.calls.map(([, request]) => request);
+    expect(made.filter((request) => /images\/create|\/volumes|^exec (?!logins)/.test(request))).toEqual(pulls);
+  },
+);

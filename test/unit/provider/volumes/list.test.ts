@@ -3,7 +3,7 @@ import { type Snapshot } from '../../../../operations/backup/snapshots';
 import { lastBackupText, listVolumes } from '../../../../operations/volumes/list';
 import { VolumeSwarm } from '../../../../operations/volumes/swarm';
 import type * as simulatedTime from '../../../support/simulated-time';
-import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { database, on, VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -32,7 +32,7 @@ it.each<[string, Snapshot[], string]>([
 ])('the last backup of a volume in use is %s', async (_, snapshots, expected) => {
   const app = await VolumeScene.start();
   app.services = { db: database(on('node.hostname == n4')) };
-  await app.up(PINNED);
+  await app.up();
   const copies = await list(app, snapshots);
   expect(copies.map(lastBackupText)).toEqual([expected]);
 });
@@ -42,7 +42,7 @@ it('lists each folder that pins a service once, with the backup of a folder abov
   for (const folder of ['/srv/files', '/mnt/data']) app.scene.simulation.machine('n4').files.makeFolder(folder);
   app.services = { db: database({}, { volumes: ['data:/data', '/srv/files:/files'] }) };
   app.volumes = { data: { driver_opts: { type: 'none', o: 'bind', device: '/mnt/data' } } };
-  await app.up(PINNED);
+  await app.up();
   expect(await list(app, [{ ...backup('n4', 1), tags: ['folder:/srv'] }])).toMatchObject([
     { volume: '/srv/files', node: 'n4', state: 'pinned', lastBackup: time(1) },
     { volume: 'app_data', node: 'n4', state: 'pinned', lastBackup: 'never' },

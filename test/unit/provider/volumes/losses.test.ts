@@ -6,7 +6,7 @@ import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { volumeNamed } from '../../../support/simulation/data/volumes';
 import { changeByHand, StackRun } from '../../../support/simulation/stack-run';
-import { on, PINNED } from '../../../support/simulation/volume-scene';
+import { on, DISPOSABLE } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -119,9 +119,9 @@ describe('a service with rows in a volume', () => {
   it('gets a new name together with a folder, once that has the files', async () => {
     makeFolders();
     data.app.services = { renamed: { image: 'store:1', volumes: ['/srv/data:/data'] } };
-    expect(await data.refusal(() => data.app.up(PINNED))).toContain('would start on an empty folder, /srv/data');
+    expect(await data.refusal(() => data.app.up())).toContain('would start on an empty folder, /srv/data');
     data.machine('n5').files.write('/srv/data/table', 'copied');
-    await data.app.up(PINNED);
+    await data.app.up();
     expect(data.rows('/data', 'app_renamed')).toBe('copied');
   });
 
@@ -252,14 +252,14 @@ describe.each([
   it.each([
     [1, true],
     [2, false],
-  ])('with %i replicas on as many nodes is pinned by the setting: %s', async (replicas, expected) => {
+  ])('with %i replicas on as many nodes is pinned once it is no longer disposable: %s', async (replicas, expected) => {
     makeFolders();
-    data.policies = undefined;
+    data.policies = DISPOSABLE;
     await data.up({ deploy: { ...on('node.role == worker'), replicas } });
     const taskIds = () => data.app.tasks().map(({ ID }) => ID);
     const tasks = taskIds();
     expect(isPinned()).toBe(false);
-    data.policies = { default: 'pinned' };
+    data.policies = undefined;
     await data.up();
     expect([isPinned(), taskIds()]).toEqual([expected, tasks]);
   });
@@ -271,7 +271,7 @@ it('compares the folders of a renamed service', async () => {
   data.write('/data');
   const rename = (volumes: string[]): Promise<unknown> => {
     data.app.services = { renamed: { image: 'store:1', volumes } };
-    return data.app.up(PINNED);
+    return data.app.up();
   };
   for (const volumes of [[], ['data:/data'], ['/srv/other:/data']])
     expect(await data.refusal(() => rename(volumes))).toContain('give app_renamed the folder /srv/data at /data');
@@ -303,7 +303,6 @@ it('pins no service to a read-only folder, a socket, a single file or the nodeâ€
 });
 
 it('refuses an external volume that no node has, and starts on the node that has the right one', async () => {
-  data.policies = undefined;
   await data.up({ image: 'store:1' });
   data.machine('n5').volumes.set('legacy_data', volumeNamed('legacy_data'));
   data.machine('n5').files.write('/var/lib/docker/volumes/legacy_data/_data/table', 'rows');
@@ -314,13 +313,6 @@ it('refuses an external volume that no node has, and starts on the node that has
   data.app.volumes = { data: { external: true, name: 'legacy_data' } };
   await data.up();
   expect(data.rows('/data')).toBe('rows');
-});
-
-it('warns of replicas on the same database files, but not on a copy each', async () => {
-  await data.up({ image: 'redis:7', volumes: ['data:/data'], deploy: { replicas: 2 } });
-  expect(await data.status()).toMatch(/^warning: the 2 replicas of app_db share the database files in \/data/);
-  await data.up({ deploy: { replicas: 2, placement: { max_replicas_per_node: 1 } } });
-  expect(await data.status()).toBe('');
 });
 
 it('a database whose image has named no folder is refused an image that looks in an empty one', async () => {

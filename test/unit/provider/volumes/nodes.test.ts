@@ -6,7 +6,7 @@ import { pinTemporarily } from '../../../../operations/data/temporary-pins';
 import { healthOf } from '../../../support/provider/health';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
-import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { database, DISPOSABLE, on, VolumeScene } from '../../../support/simulation/volume-scene';
 import { servicesNeedingPins } from '../../../../core/swarm/data/volumes/hold';
 
 jest.mock('node:timers/promises', () =>
@@ -39,11 +39,16 @@ async function specs(): Promise<object[]> {
 }
 
 describe.each([
-  ['pinned', PINNED],
-  ['not pinned', undefined],
-])('the node of a volume that is %s', (_, policies) => {
+  ['pinned', true],
+  ['not pinned, as after a deployment by hand', false],
+])('the node of a volume that is %s', (_, isPinned) => {
+  async function deploy(): Promise<void> {
+    await app.up();
+    if (!isPinned) await app.unpin();
+  }
+
   it('is drained with notice, and gets its service back as it was', async () => {
-    await app.up(policies);
+    await deploy();
     const before = await specs();
     expect(await drainAndReturn('n4')).toEqual([]);
     expect(app.scene.warnings).toEqual(['app_db pauses until this node is back: it stays with its volume app_data']);
@@ -52,37 +57,37 @@ describe.each([
 
   it('gets its own replica back if others run elsewhere', async () => {
     app.services.db = database({ replicas: 2 });
-    await app.up();
-    await app.up(policies);
+    await app.up(DISPOSABLE);
+    await deploy();
     const before = await specs();
     expect(await drainAndReturn('n4')).toEqual(['n5']);
     expect([app.runsOn(), await specs()]).toEqual([['n4', 'n5'], before]);
   });
 
   it('is drained by the environment file, while its stack changes', async () => {
-    await app.up(policies);
+    await deploy();
     expect(await app.setWorkers({ n4: { availability: 'drain', labels: { a: 'b' } }, n5: {} })).toBe('');
     app.services.db = database({}, { image: 'db:2' });
-    await app.up(policies);
+    await app.up();
     expect(await app.status()).toContain('app_data on n4, which is drained');
     expect(await app.setWorkers({ n4: {}, n5: {} })).toBe('');
     expect([app.runsOn().at(-1), app.copies()]).toEqual(['n4', ['n4']]);
   });
 
   it('gets its service back after off and on, although another node has fewer tasks', async () => {
-    await app.up(policies);
+    await deploy();
     app.services.web = { image: 'web:1', deploy: on('node.hostname == n4') };
-    await app.up(policies);
+    await deploy();
     const before = await specs();
     await pinTemporarily(app.onManager, servicesNeedingPins(await app.look()), app.scene.context);
     await stopServices(app.onManager, ['app_db'], app.scene.context);
     await app.run.refresh();
-    await app.up(policies);
+    await deploy();
     expect([app.runsOn(), app.copies(), await specs()]).toEqual([['n4'], ['n4'], before]);
   });
 
   it('is not removed, unless the volume is disposable', async () => {
-    await app.up(policies);
+    await deploy();
     expect(await app.setWorkers({ n5: {} })).toMatch(
       /n4 has the only copy of the volume app_data, which app_db uses\n.*MOVE=app_data.*app_data: disposable.*SWARM_ALLOW_VOLUME_LOSS=test/,
     );
@@ -92,12 +97,12 @@ describe.each([
   });
 
   it('is removed on request; its service takes no old copy, and runs again when the machine returns', async () => {
-    await app.up(policies);
+    await deploy();
     app.scene.simulation.machine('n5').volumes.set('app_data', volumeNamed('app_data'));
     process.env.SWARM_ALLOW_VOLUME_LOSS = 'test';
     expect(await app.setWorkers({ n5: {} })).toBe('');
     app.services.db = database({}, { image: 'db:2' });
-    await expect(app.up(policies)).rejects.toThrow('db waits for its volume app_data on n4, which has left the swarm');
+    await expect(app.up()).rejects.toThrow('db waits for its volume app_data on n4, which has left the swarm');
     expect(await app.status()).toMatch(/which has left the swarm\n +fix: restore its backup/);
     expect(healthOf(await app.look()).services.flatMap(({ waitsFor }) => waitsFor ?? [])).toEqual([]);
     expect(app.runsOn()).toEqual([]);
@@ -106,7 +111,7 @@ describe.each([
 
   it('has joined again only once its service runs', async () => {
     app.services.db = database({}, { healthcheck: { test: ['CMD', 'ready'] } });
-    await app.up(policies);
+    await deploy();
     process.env.SWARM_ALLOW_VOLUME_LOSS = 'test';
     expect(await app.setWorkers({ n5: {} })).toBe('');
     app.scene.simulation.swarm.workload.setUpTimes.set('db:1', 20_000);
@@ -115,7 +120,7 @@ describe.each([
 
   it('is not replaced by a reinstalled machine of its name; on request, its service waits', async () => {
     app.services.db = database(on('node.hostname == n4'));
-    await app.up(policies);
+    await deploy();
     const machine = app.scene.simulation.machine('n4');
     machine.reimage();
     machine.prepare();
@@ -134,7 +139,7 @@ it('drains the node of a disposable volume without a pause', async () => {
 
 it('removes a node whose global service also runs elsewhere', async () => {
   app.services.db = database({ mode: 'global' });
-  await app.up(PINNED);
+  await app.up();
   expect(await app.setWorkers({ n5: {} })).toBe('');
 });
 
@@ -148,6 +153,6 @@ it('does not drain a paused node, to which its service could not return', async 
 it('does not remove the node of one pinned replica', async () => {
   app.services.db = database({ replicas: 2 });
   await app.up();
-  await app.up(PINNED);
+  await app.up();
   expect(await app.setWorkers({ n5: {} })).toContain('failed: n4 has the only copy');
 });

@@ -3,7 +3,6 @@ import { outlineOf } from '../../../../core/swarm/data/volumes/outline';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { DataScene, PGDATA } from '../../../support/simulation/data/scene';
 import { StackRun } from '../../../support/simulation/stack-run';
-import { PINNED } from '../../../support/simulation/volume-scene';
 import { modelOf } from '../../core/compose/fixtures/read';
 
 jest.mock('node:timers/promises', () =>
@@ -25,10 +24,9 @@ describe.each(['data', '/srv/data'])('a database on %s that goes to another stac
     data.app.services = { web: { image: 'web:1' } };
     return text;
   };
-  const deploy = (text: string): Promise<unknown> =>
-    new StackRun(data.app.scene, 'other').up(text, { volumes: PINNED });
+  const deploy = (text: string): Promise<unknown> => new StackRun(data.app.scene, 'other').up(text);
   const expectRefusals = async (text: string, cause: string): Promise<void> => {
-    for (const step of [() => data.app.run.down(), () => data.app.up(PINNED)])
+    for (const step of [() => data.app.run.down(), () => data.app.up()])
       expect(await data.refusal(step)).toContain(cause);
     await expect(deploy(text)).rejects.toThrow(cause);
     expect(data.app.scene.services.map(({ Spec }) => Spec.Name)).toEqual(['app_db']);

@@ -5,7 +5,7 @@ import { moveVolume } from '../../../../operations/volumes/move';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { changeByHand } from '../../../support/simulation/stack-run';
-import { database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { database, DISPOSABLE, on, VolumeScene } from '../../../support/simulation/volume-scene';
 
 jest.mock('node:timers/promises', () =>
   jest.requireActual<typeof simulatedTime>('../../../support/simulated-time').simulatedTimers(),
@@ -30,63 +30,50 @@ function useCopyOn(node: string, volume = 'app_data'): Promise<void> {
 }
 
 describe('a service with a local volume', () => {
-  it('starts on an empty one after a power cut if it is not pinned, and can be taken back', async () => {
+  it('waits for its node without any setting, and status says why', async () => {
     await app.up();
-    await cutPower('n4');
-    expect([app.runsOn(), app.copies()]).toEqual([['n5'], ['n4', 'n5']]);
-    await expect(useCopyOn('n4')).rejects.toThrow('n4 takes no tasks');
-    app.scene.simulation.machine('n4').setPower('on');
-    await expect(useCopyOn('n4', 'data')).rejects.toThrow('the nearest name is app_data');
-    const warn = jest.spyOn(app.scene.context, 'warn');
-    await useCopyOn('n4');
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('old copy on n4, which lacks what was written on n5'));
-    await app.run.refresh();
-    expect([app.runsOn(), await app.up()]).toEqual([['n4'], []]);
-  });
-
-  it('waits for its node if it is pinned, and status says why', async () => {
-    await app.up(PINNED);
     await cutPower('n4');
     expect(await app.status()).toMatch(
       /app_db: waits for its volume app_data on n4, which is down\n +fix: bring that node back, .*VOLUME=app_data/,
     );
     app.services.web = { image: 'web:1' };
-    await app.up(PINNED);
+    await app.up();
     expect(app.scene.warnings).toContain('db: waits for its volume app_data on n4, which is down');
     app.scene.simulation.machine('n4').setPower('on');
     expect([app.runsOn(), app.copies()]).toEqual([['n4'], ['n4']]);
   });
 
-  it('keeps its task, and a job does not run again, when the setting is turned on and off', async () => {
+  it('keeps its task, and a job does not run again, when its volume is no longer disposable, or is again', async () => {
     app.services.job = database({ mode: 'replicated-job' });
-    await app.up();
+    await app.up(DISPOSABLE);
     const [tasks, job, { Spec }] = structuredClone([
       app.tasks(),
       app.scene.service('app_job'),
       app.scene.service('app_db'),
     ] as const);
-    expect(await app.up({ app_data: 'pinned' })).toEqual(['volumes']);
-    expect(app.run.lines).toContain('services.db.volumes: not pinned => pinned (restarts no task)');
+    expect(await app.up({ ...DISPOSABLE, app_data: 'pinned' })).toEqual(['volumes']);
+    expect(app.run.lines).toContain('services.db.volumes: disposable => pinned (restarts no task)');
     await app.run.refresh();
-    expect(await app.up({ app_data: 'pinned', other_data: 'disposable' })).toEqual([]);
-    await app.up();
+    expect(await app.up({ other_data: 'disposable' })).toEqual([]);
+    await app.up(DISPOSABLE);
     expect([app.tasks(), app.scene.service('app_job'), app.scene.service('app_db').Spec]).toEqual([tasks, job, Spec]);
   });
 
   it('stays after a failed update in the run that pins it', async () => {
     await app.up();
+    await app.unpin();
     app.scene.simulation.swarm.workload.brokenImages.add('db:2');
     app.services.db = database({}, { image: 'db:2' });
-    await expect(app.up(PINNED)).rejects.toThrow('rolled back');
+    await expect(app.up()).rejects.toThrow('rolled back');
     await cutPower('n4');
     expect(app.copies()).toEqual(['n4']);
   });
 
   it('is pinned again after its pin was removed by hand', async () => {
-    await app.up(PINNED);
+    await app.up();
     changeByHand(app.scene, 'app_db', (spec) => Object.assign(spec, withoutPin(spec)));
     await app.run.refresh();
-    expect(await app.up(PINNED)).toEqual(['observed.db.pinned']);
+    expect(await app.up()).toEqual(['observed.db.pinned']);
     await cutPower('n4');
     expect(app.copies()).toEqual(['n4']);
   });
@@ -97,23 +84,23 @@ describe('a service with a local volume', () => {
       db: database({ replicas: 2 }),
       job: database({ mode: 'replicated-job', ...on('node.hostname == n5') }),
     };
-    await app.up(PINNED);
+    await app.up();
     expect([app.runsOn('admin'), app.runsOn(), app.copies()]).toEqual([['n5'], ['n5', 'n5'], ['n5']]);
   });
 
   it('gets as many nodes as max_replicas_per_node needs', async () => {
     const scale = (replicas: number): object => database({ replicas, placement: { max_replicas_per_node: 1 } });
     app.services.db = scale(2);
-    await app.up(PINNED);
+    await app.up();
     app.services.db = scale(3);
-    await app.up(PINNED);
+    await app.up();
     expect(app.copies()).toEqual(['n1', 'n2', 'n3']);
   });
 
   it('never starts on the copy of another service', async () => {
     app.services.dump = database();
+    await app.up(DISPOSABLE);
     await app.up();
-    await app.up(PINNED);
     const [own = ''] = app.runsOn();
     expect(app.copies()).toEqual(['n4', 'n5']);
     await cutPower(own);
@@ -122,35 +109,35 @@ describe('a service with a local volume', () => {
 
   it('finds the volume of a restore or an earlier swarm', async () => {
     plant('n5');
-    await app.up(PINNED);
+    await app.up();
     expect([app.runsOn(), app.copies()]).toEqual([['n5'], ['n5']]);
   });
 
   it('finds the live copy among several after it was removed and renamed', async () => {
     plant('n5');
-    await app.up(PINNED);
+    await app.up();
     plant('n4');
     await app.run.down();
     app.services = { store: database() };
-    await app.up(PINNED);
+    await app.up();
     expect(app.runsOn('store')).toEqual(['n5']);
   });
 
   it('is refused if any of several copies may be the live one, until one is chosen', async () => {
     for (const machine of ['n4', 'n5']) plant(machine);
-    await expect(app.up(PINNED)).rejects.toThrow(/n4, n5 each have a volume app_data.*\n.*FROM=<node> TO=<node>/);
+    await expect(app.up()).rejects.toThrow(/n4, n5 each have a volume app_data.*\n.*FROM=<node> TO=<node>/);
     expect(app.scene.services).toEqual([]);
     await useCopyOn('n5');
-    await app.up(PINNED);
+    await app.up();
     expect(app.runsOn()).toEqual(['n5']);
   });
 
   it('is refused a constraint that leads away from its data, unless that is disposable', async () => {
-    await app.up(PINNED);
+    await app.up();
     app.services.db = database(on('node.hostname == n5'), { image: 'db:2' });
-    await expect(app.up(PINNED)).rejects.toThrow(/app_data is on n4, but the constraints.*\n.*MOVE=app_data/);
+    await expect(app.up()).rejects.toThrow(/app_data is on n4, but the constraints.*\n.*MOVE=app_data/);
     expect(app.copies()).toEqual(['n4']);
-    await app.up({ ...PINNED, app_data: 'disposable' });
+    await app.up({ app_data: 'disposable' });
     expect(app.runsOn()).toContain('n5');
   });
 
@@ -167,13 +154,67 @@ describe('a service with a local volume', () => {
   });
 });
 
+describe('a service that 0.5.0 has not pinned', () => {
+  beforeEach(async () => {
+    await app.up();
+    await app.unpin();
+  });
+
+  it('is pinned by the first up, which replaces no task, and leaves nothing to do', async () => {
+    const tasks = app.tasks().map(({ ID }) => ID);
+    expect(await app.up()).toEqual(['format']);
+    await app.run.refresh();
+    expect([app.tasks().map(({ ID }) => ID), await app.up()]).toEqual([tasks, []]);
+    await cutPower('n4');
+    expect([app.runsOn(), app.copies()]).toEqual([[], ['n4']]);
+  });
+
+  describe.each([
+    ['alone', {}],
+    ['beside a new service', { web: { image: 'web:1' } }],
+  ])('and that swarm has started on an empty volume, %s,', (_, others) => {
+    const BOTH =
+      /app_db has its data in the volume app_data on n4, but swarm has moved it to another copy on n5\n.*FROM=n4 TO=n4.*FROM=n5 TO=n5/;
+
+    beforeEach(async () => {
+      await cutPower('n4');
+      expect([app.runsOn(), app.copies()]).toEqual([['n5'], ['n4', 'n5']]);
+      Object.assign(app.services, others);
+    });
+
+    it('is refused its pin until it has returned to its data', async () => {
+      await expect(useCopyOn('n4')).rejects.toThrow('n4 takes no tasks');
+      app.scene.simulation.machine('n4').setPower('on');
+      const before = app.scene.everything;
+      await expect(app.up()).rejects.toThrow(BOTH);
+      expect(app.scene.everything).toEqual(before);
+      await expect(useCopyOn('n4', 'data')).rejects.toThrow('the nearest name is app_data');
+      await useCopyOn('n4');
+      expect(app.scene.warnings.join()).toContain('old copy on n4, which lacks what was written on n5');
+      await app.up();
+      await cutPower('n4');
+      expect(app.runsOn()).toEqual([]);
+    });
+
+    it('can go on with the new copy while the old node is down', async () => {
+      await expect(app.up()).rejects.toThrow(BOTH);
+      await useCopyOn('n5');
+      await app.up();
+      app.scene.simulation.machine('n4').setPower('on');
+      expect(app.runsOn()).toEqual(['n5']);
+      await cutPower('n5');
+      expect(app.runsOn()).toEqual([]);
+    });
+  });
+});
+
 describe('a service with a volume on NFS', () => {
   const nfs = { type: 'nfs', device: ':/srv' };
 
   it.each([{ driver_opts: nfs }, { external: true, name: 'app_data' }])('is not pinned: %j', async (data) => {
     app.volumes = { data };
     for (const machine of ['n4', 'n5']) plant(machine, volumeNamed('app_data', nfs));
-    await app.up(PINNED);
+    await app.up();
     await cutPower('n4');
     expect(app.runsOn()).toEqual(['n5']);
   });

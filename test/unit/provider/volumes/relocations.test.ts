@@ -12,7 +12,7 @@ import { VolumeSwarm } from '../../../../operations/volumes/swarm';
 import { volumeNamed } from '../../../support/simulation/data/volumes';
 import { type Workload } from '../../../support/simulation/docker/workload';
 import { type SimulatedMachine } from '../../../support/simulation/machines/machine';
-import { APP_URN, database, on, PINNED, VolumeScene } from '../../../support/simulation/volume-scene';
+import { APP_URN, database, on, VolumeScene } from '../../../support/simulation/volume-scene';
 import type * as simulatedTime from '../../../support/simulated-time';
 
 jest.mock('node:timers/promises', () =>
@@ -41,7 +41,7 @@ const errorOf = (work: Promise<unknown>): Promise<string> => work.then(() => '',
 /** The service runs on n4. */
 async function deploy(service: object, volumes: string[] = []): Promise<void> {
   app.services = { db: database({}, { ports: ['80:80'], volumes, ...service }) };
-  await app.up(PINNED);
+  await app.up();
 }
 
 function pruneExcept(...names: string[]): void {
@@ -117,7 +117,7 @@ describe.each<[string, () => Promise<string>, string[], RegExp]>([
 it('drains a node although a server fails while its database waits for that node', async () => {
   await app.setWorkers({ n4: {}, n5: DRAINED });
   app.services.web = { image: 'web:1', ports: ['80:80'], deploy: on('node.role == worker') };
-  await app.up(PINNED);
+  await app.up();
   workload().servers.set('web:1', 'deaf');
   expect(await drain()).toBe('');
 });

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import type { ServiceSpec } from '../../../../../core/docker/types';
 import {
@@ -9,7 +8,6 @@ import {
   type Workload,
 } from '../../../../../core/swarm/data/image-volumes';
 import { type Inventory, mountedData } from '../../../../../core/swarm/data/inventory';
-import { suggestsDatabase } from '../../../../../core/swarm/data/paths';
 import { isSamePlace, nameOfPlace, pathsToInspect, type PathState } from '../../../../../core/swarm/data/places';
 import { planData } from '../../../../../core/swarm/data/plan';
 import { fingerprintService } from '../../../../../core/swarm/releases/fingerprint';
@@ -46,36 +44,26 @@ const placesOf = (one: Workload): string[] =>
     .flatMap(({ Target }) => placeAt(one, Target) ?? [])
     .map(nameOfPlace);
 
-describe('popular images', () => {
-  it('are treated as the manual lists them', () => {
-    const page = readFileSync('docs/stack-details.md', 'utf8').replaceAll(/ +/g, ' ');
-    const rows = POPULAR_IMAGES.filter(({ volumes }) => volumes.length > 0).map(({ image, volumes }) => {
-      const cells = ['data', 'disposable', 'unclear unused'].map((uses) => {
-        const paths = volumes.filter((path) => uses.includes(useOf(workload(image), path)));
-        return paths.map((path) => `\`${path}\``).join(', ') || '-';
-      });
-      return `| \`${image}\` | ${cells.join(' | ')} |`;
-    });
-    expect(page).toContain(rows.join('\n'));
-  });
+it('keeps every VOLUME of popular images, but those for temporary files, caches and logs', () => {
+  const dropped = POPULAR_IMAGES.flatMap(({ image }) => unnamedPaths(kept(workload(image))));
+  expect([...new Set(dropped)].sort()).toEqual([
+    '/cache',
+    '/logs',
+    '/mosquitto/log',
+    '/run',
+    '/sys/fs/cgroup',
+    '/tmp',
+    '/var/cache/nginx',
+    '/var/log/nginx',
+  ]);
+});
 
-  it.each(POPULAR_IMAGES)(
-    '$image with its usual mounts gets no further volume and no question',
-    ({ image, usualMounts }) => {
-      const one = workload(
-        image,
-        usualMounts.map((path, index) => `v${index}:${path}`),
-      );
-      expect(unnamedPaths(one).filter((path) => ['data', 'unclear'].includes(useOf(one, path)))).toEqual([]);
-    },
+it.each(POPULAR_IMAGES)('$image with its usual mounts raises no question', ({ image, usualMounts }) => {
+  const one = workload(
+    image,
+    usualMounts.map((path, index) => `v${index}:${path}`),
   );
-
-  it('are pulled beforehand if they are databases', () => {
-    const databases = POPULAR_IMAGES.map(({ image }) => kept(workload(image))).filter(
-      (one) => placesOf(one).length > 0,
-    );
-    expect(databases.filter(({ spec }) => !suggestsDatabase(spec))).toEqual([]);
-  });
+  expect(unnamedPaths(kept(one)).filter((path) => useOf(one, path) !== 'disposable')).toEqual([]);
 });
 
 it('keeps both VOLUMEs of mongo in the volume above them', () => {

@@ -128,7 +128,6 @@ describe('a node that has missed an image', () => {
 describe('a release that needs the node', () => {
   const ON_N5 = { placement: { constraints: ['node.hostname == n5'] } };
   const SPREAD = { replicas: 5, placement: { max_replicas_per_node: 1 } };
-  const PINNED = { volumes: { default: 'pinned' } };
 
   async function refusalFor(before: object, after: object, more = {}): Promise<string> {
     await run.up(compose({ other: { image: 'other:1' }, web: before }), more);
@@ -151,7 +150,7 @@ describe('a release that needs the node', () => {
 
   it('is refused for a service whose data is there, with the command that restores it elsewhere', async () => {
     const web = (version: number): object => ({ image: built(version), volumes: ['data:/data'] });
-    expect(await refusalFor(web(1), web(2), PINNED)).toMatch(/which is down .*\n.* restore .*VOLUME=app_data/);
+    expect(await refusalFor(web(1), web(2))).toMatch(/which is down .*\n.* restore .*VOLUME=app_data/);
   });
 
   it.each([
