@@ -23,9 +23,6 @@ export const OLDEST_AND_NEWEST = ['fda450f', '14a0a8a3'];
 /** The releases before version 0.2.0. */
 export const BEFORE_0_2 = ['fda450f', '1764206', '2900862'];
 
-/** The releases before version 0.4.0. */
-const BEFORE_0_4 = [...BEFORE_0_2, 'a5065711', '0f8d9b6f'];
-
 /** The parts of `swarm:environment` that tests change. */
 export interface EnvironmentConfig {
   nodes: { name: string; role: string; address: string; port: number; hostKey?: string; dockerDisk?: string }[];
@@ -142,12 +139,11 @@ export function hostConversion({ deployment }: ExportedState): string[] {
 }
 
 /**
- * Returns all changes of the first run on a released state. Before 0.4.0, each stack gets the record of its data, and
+ * Returns all changes of the first run on a released state. Each stack gets its pins and the record of its data, and
  * each backup its new program.
  * Before 0.2.0, its hosts are converted too, and its swarm gets the owner's mark.
  */
 export function upgradeChanges(release: string, state: ExportedState): string[] {
-  if (!BEFORE_0_4.includes(release)) return [];
   const updates = state.deployment.resources
     .filter(({ type }) => type === 'swarm:index:Stack' || type === 'swarm:index:Backup')
     .map(({ type, urn }) => `update ${type} ${urn.replace(/.*::/, '')}`)
