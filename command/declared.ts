@@ -22,7 +22,7 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
     exposures: exposuresOf(stacks),
     localPorts: localPortsAmong(resources),
     backupNodes,
-    backedUpVolumes: backupNodes.flatMap(({ backup }) => Object.keys({ ...backup.volumes, ...backup.folders })),
+    backedUpFolders: backupNodes.flatMap(({ backup }) => Object.keys(backup.folders ?? {})),
     isRestoring: readRestoreRecord(running) !== undefined,
     pauses: pausesOf(backupNodes),
     filteringNodes: filteringNodesAmong(resources),

@@ -1,6 +1,7 @@
 /** The backups that an environment file declares. */
 import type { BackupSettings } from '../components/backups';
 import { isDeferred } from '../components/deferred';
+import type { VolumeBackup } from '../components/resources';
 import { checkBackup } from '../core/hosts/backup-rules';
 import type { Problem } from '../core/problem';
 import { restoreRequest } from '../core/restore-request';
@@ -19,7 +20,9 @@ export function backupProblems({ backup, nodes }: EnvironmentFile, environment: 
     return wanted.filter((name) => !names.has(name)).map((name) => ({ path, name }));
   });
   // The provider checks the others once they are known.
-  const known = Object.fromEntries(Object.entries(backup).filter(([, value]) => !isDeferred(value)));
+  const known = Object.fromEntries(
+    Object.entries({ ...backup, volumes: listedVolumes(backup) }).filter(([, value]) => !isDeferred(value)),
+  );
   return [
     ...checkBackup(known, 'backup.'),
     ...unknown.map(({ path, name }) => ({
@@ -31,5 +34,19 @@ export function backupProblems({ backup, nodes }: EnvironmentFile, environment: 
 
 /** @param environment name of the environment */
 export function backupSettings({ backup }: EnvironmentFile, environment: string): BackupSettings | undefined {
-  return backup && { ...backup, environment };
+  if (!backup) return undefined;
+  const excludedVolumes = Object.keys(backup.volumes).filter((name) => backup.volumes[name] === false);
+  return {
+    ...backup,
+    environment,
+    volumes: listedVolumes(backup),
+    ...(excludedVolumes.length > 0 && { excludedVolumes: excludedVolumes.sort() }),
+  };
+}
+
+/** Returns the options under `backup.volumes`, without the volumes that are left out. */
+export function listedVolumes(backup: EnvironmentFile['backup']): Record<string, VolumeBackup> {
+  const listed: Record<string, VolumeBackup> = {};
+  for (const [name, options] of Object.entries(backup?.volumes ?? {})) if (options !== false) listed[name] = options;
+  return listed;
 }

@@ -8,12 +8,13 @@ import { unfinishedRestore } from '../../core/swarm/data/restore/loss';
 import { type SwarmAccess } from '../../operations/access/access';
 import { listSnapshots } from '../../operations/backup/program';
 import { type Snapshot } from '../../operations/backup/snapshots';
+import { type BackupPauses } from '../../operations/health/declared';
 import { type RunningEnvironment } from '../open';
 import { machinesAmong, type StoredNode } from '../stored';
 import { readRestoreRecord } from './restore-record';
 
 export interface BackupNode extends StoredNode {
-  backup: Pick<BackupInputs, 'repository' | 'volumes' | 'folders' | 'pauseSeconds'>;
+  backup: Pick<BackupInputs, 'repository' | 'volumes' | 'excludedVolumes' | 'folders' | 'pauseSeconds'>;
 }
 
 /** Returns the nodes with their settings; none if the environment has no backups. */
@@ -27,12 +28,13 @@ export function backupNodesAmong(resources: readonly StoredResource[]): BackupNo
   });
 }
 
-/** Returns the longest pause in seconds for each volume that is saved with one. */
-export function pausesOf(nodes: readonly BackupNode[]): Record<string, number> {
-  const pauses = nodes.flatMap(({ backup: { volumes = {}, pauseSeconds = definition.inputs.pauseSeconds.default } }) =>
-    Object.entries(volumes).flatMap(([name, { pause = true }]) => (pause ? [[name, pauseSeconds] as const] : [])),
-  );
-  return Object.fromEntries(pauses);
+/** Returns undefined without backups. All nodes have the same settings for volumes. */
+export function pausesOf([node]: readonly BackupNode[]): BackupPauses | undefined {
+  if (!node) return undefined;
+  const { volumes = {}, excludedVolumes = [], pauseSeconds = definition.inputs.pauseSeconds.default } = node.backup;
+  const listed = Object.keys(volumes);
+  const unpaused = listed.filter((name) => volumes[name]?.pause === false);
+  return { seconds: pauseSeconds, listed, exempt: [...unpaused, ...excludedVolumes] };
 }
 
 /** @throws Error with the settings to add, if the environment has no backups */
@@ -48,7 +50,7 @@ export function nodesWithBackups(running: RunningEnvironment): BackupNode[] {
     withFix(
       `${environment} has no backups yet`,
       `add a backup section like this to Pulumi.${environment}.yaml, then run: ${commandLine('up', environment)}\n` +
-        '    backup:\n      repository: sftp:backup@nas.lan:/srv/backups\n      password: …\n      volumes: { shop_database: {} }\n' +
+        '    backup:\n      repository: sftp:backup@nas.lan:/srv/backups\n      password: …\n' +
         `    see ${page('backups.md')}`,
     ),
   );

@@ -1,16 +1,29 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, Option } from 'commander';
-import { page } from '../../core/command-line';
+import { commandLine, page } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';
 import { scriptCall } from '../../core/ssh/script';
+import { requiredVolumes } from '../../core/swarm/data/backup-notes';
+import { type DataRecord } from '../../core/swarm/data/record';
+import { type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { sizeText } from '../../core/text/sizes';
+import { readSwarm } from '../../operations/access/services';
 import { backupList } from '../../operations/backup/list';
 import { BACKUP_PROGRAM, restoreStep } from '../../operations/backup/program';
-import { type BackupResult, parseResult, unmentionedVolumes, warningsIn } from '../../operations/backup/result';
+import {
+  type BackupResult,
+  mentions,
+  parseResult,
+  unmentionedVolumes,
+  warningsIn,
+} from '../../operations/backup/result';
 import { formatTime, restorationsOf } from '../../operations/backup/snapshots';
 import startScript from '../../operations/backup/start.sh';
+import { replaceBackupNotes } from '../../operations/data/backup-notes';
+import { NodeReader } from '../../operations/data/reader';
+import { readRecords } from '../../operations/data/record';
 import { textOf, runOnNode } from '../nodes/run-on';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import type { Project } from '../project/project';
@@ -28,6 +41,15 @@ interface Fleet {
   nodes: readonly BackupNode[];
   running: RunningEnvironment;
 }
+
+/** What the swarm knows of the volumes of its stacks, whichever program has deployed them. */
+interface StackData {
+  records: DataRecord[];
+  snapshot: SwarmSnapshot;
+}
+
+/** In the order of the nodes; undefined for a node that has given no result. */
+type Results = readonly (BackupResult | undefined)[];
 
 export function addBackup(program: Command): void {
   environmentCommand(program, 'backup', 'back up volumes, folders, the state of the swarm and this project now')
@@ -49,9 +71,13 @@ export function addBackup(program: Command): void {
 
 async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
   const screen = await createScreen(fleet.running, 'backing up');
-  let failed = await screen.during('saving the data', () => backUpNodes(fleet, screen));
+  const data = await screen.during('listing the volumes', () => updateNotes(fleet, screen));
+  const results = await screen.during('saving the data', () =>
+    Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node, screen))),
+  );
+  let failed = reportFailures(fleet, results, data, screen);
   failed += await screen.during('saving the project', () => storeProject(fleet, screen));
-  if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, screen));
+  if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, results, screen));
   screen.endSteps();
   if (failed > 0) throw new Error(withFix(`${failed} of the steps failed, see above`, page('backups.md')));
   print(`${fleet.running.environment}: backed up (${screen.elapsed})`);
@@ -70,32 +96,55 @@ function printLine(screen: Screen, node: string, line: string): void {
   else screen.say(`${node}: ${line}`);
 }
 
-async function listBackups(fleet: Fleet): Promise<void> {
-  console.log(
-    backupList(
-      await readSnapshots(fleet.nodes, fleet.running),
-      [...new Set(fleet.nodes.flatMap(declaredOn))],
-      new Date(),
-    ),
-  );
+async function listBackups({ nodes, running }: Fleet): Promise<void> {
+  const [snapshots, data] = await Promise.all([
+    readSnapshots(nodes, running),
+    // Without the swarm, the list only lacks the volumes that have no backup.
+    readStackData(running).catch(() => undefined),
+  ]);
+  const volumes = expectedVolumes(nodes, data).map((name) => `volume ${name}`);
+  const folders = nodes.flatMap(({ backup }) => Object.keys(backup.folders ?? {})).map((path) => `folder ${path}`);
+  console.log(backupList(snapshots, [...volumes, ...new Set(folders)], new Date()));
 }
 
-/** Returns `volume <name>` and `folder <path>` of everything that a node backs up if it has it. */
-function declaredOn({ backup: { volumes = {}, folders = {} } }: BackupNode): string[] {
-  return [
-    ...Object.keys(volumes).map((name) => `volume ${name}`),
-    ...Object.keys(folders).map((name) => `folder ${name}`),
-  ];
+async function readStackData(running: RunningEnvironment): Promise<StackData> {
+  const { onManager, signal } = running;
+  const [records, snapshot] = await Promise.all([readRecords(onManager, signal), readSwarm(onManager, running)]);
+  return { records: [...records.values()], snapshot };
 }
 
-/** Backs up all nodes side by side. @returns the number of nodes where something failed, or else of missing volumes */
-async function backUpNodes(fleet: Fleet, screen: Screen): Promise<number> {
-  const results = await Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node, screen)));
+/** Tells the nodes of the deployments that they have missed. A swarm without quorum needs its backup all the more. */
+async function updateNotes({ running }: Fleet, screen: Screen): Promise<StackData | undefined> {
+  try {
+    const data = await readStackData(running);
+    await replaceBackupNotes(data.records, data.snapshot, new NodeReader(running.machineOf, running.signal));
+    return data;
+  } catch (error) {
+    warn(screen, `the nodes save the volumes that they know of, as the swarm can't be asked: ${messageOf(error)}`);
+    return undefined;
+  }
+}
+
+/** Lists the volumes that some node has to save. */
+function expectedVolumes(nodes: readonly BackupNode[], data: StackData | undefined): string[] {
+  const listed = nodes.flatMap(({ backup }) => Object.keys(backup.volumes ?? {}));
+  const excluded = nodes.flatMap(({ backup }) => backup.excludedVolumes ?? []);
+  const required = data?.records.flatMap((record) => requiredVolumes(record, data.snapshot)) ?? [];
+  return [...new Set([...listed, ...required])].filter((name) => !excluded.includes(name));
+}
+
+/** @returns the number of nodes where something failed, or else of the volumes that no node has saved */
+function reportFailures(
+  { nodes, running }: Fleet,
+  results: Results,
+  data: StackData | undefined,
+  screen: Screen,
+): number {
   const complete = results.flatMap((result) => (result?.succeeded ? [result] : []));
   if (complete.length < results.length) return results.length - complete.length;
-  const volumes = new Set(fleet.nodes.flatMap(({ backup }) => Object.keys(backup.volumes ?? {})));
-  const missing = unmentionedVolumes([...volumes], complete);
-  for (const name of missing) screen.printResult('failed', `volume ${name}: no node has it, or has it mounted`);
+  const missing = unmentionedVolumes(expectedVolumes(nodes, data), complete);
+  const fix = `check that a node has it, and run: ${commandLine('up', running.environment)}`;
+  for (const name of missing) screen.printResult('failed', withFix(`volume ${name}: no node has saved it`, fix));
   return missing.length;
 }
 
@@ -168,8 +217,8 @@ function archiveOf(project: Project, environment: string, state: string): Buffer
   }
 }
 
-/** Restores the newest backups of each node on the next one, if that has the same repository. @returns how many could not be restored */
-async function verifyBackups(fleet: Fleet, screen: Screen): Promise<number> {
+/** Restores the backups that each node has just made on the next one, if that has the same repository. @returns how many could not be restored */
+async function verifyBackups(fleet: Fleet, results: Results, screen: Screen): Promise<number> {
   const { nodes } = fleet;
   const { logIn, signal } = fleet.running;
   const snapshots = await readSnapshots(fleet.nodes, fleet.running);
@@ -181,11 +230,12 @@ async function verifyBackups(fleet: Fleet, screen: Screen): Promise<number> {
       const shared = mayDiffer ? await readSnapshots([next], fleet.running).catch(() => []) : snapshots;
       for (const backup of restorationsOf(node.name, snapshots)) {
         const item = `${backup.kind} ${backup.name}`;
-        if (!declaredOn(node).includes(item)) continue;
+        if (!mentions(results[index], item)) continue;
         const other = shared.some(({ id }) => id === backup.snapshot) ? next : node;
         try {
           const size = await restoreStep(await logIn(other), 'verify', 'verify', backup, signal);
-          const isUseless = size === 'no files' && backup.usage === 'in use';
+          const isListed = Object.hasOwn(node.backup.volumes ?? {}, backup.name);
+          const isUseless = size === 'no files' && backup.usage === 'in use' && isListed;
           const [subject, time] = [`${node.name}: ${item}, on ${other.name}`, formatTime(backup.time)];
           if (isUseless) warn(screen, `${subject}: it is in use, but its backup has no files (${time})`);
           else screen.printResult('done', `${subject}: ${size} restored and compared (${time})`);

@@ -508,8 +508,10 @@ export interface BackupArgs {
   pauseSeconds?: pulumi.Input<number>;
   /** Time limit of each command under `before` and `after`. Default: 3600. */
   hookSeconds?: pulumi.Input<number>;
-  /** Volumes to back up, by name. The backup fails if no machine has a listed volume. */
+  /** Options of volumes, by name. The volumes of stacks are saved without being listed, unless they are disposable. A listed volume is always saved, and the backup fails if no machine has it. */
   volumes?: pulumi.Input<Record<string, pulumi.Input<VolumeBackup>> | undefined>;
+  /** Names of volumes that are neither saved, nor restored with the environment. */
+  excludedVolumes?: pulumi.Input<pulumi.Input<string>[]>;
   /** Folders to back up, by path. */
   folders?: pulumi.Input<Record<string, pulumi.Input<FolderBackup>> | undefined>;
   /** URL that gets a POST request with the reason when a backup has failed. */

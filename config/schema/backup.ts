@@ -42,7 +42,13 @@ export const backup = z.strictObject({
     .meta(about(inputs.keep)),
   pauseSeconds: seconds.meta(about(inputs.pauseSeconds)),
   hookSeconds: seconds.meta(about(inputs.hookSeconds)),
-  volumes: z.record(textLike(volumeName), volume).default({}).meta(about(inputs.volumes)),
+  volumes: z
+    .record(
+      textLike(volumeName),
+      z.union([z.literal(false), volume], { error: 'must be a mapping, such as {}, or false' }),
+    )
+    .default({})
+    .meta({ description: `${inputs.volumes.description} \`false\` leaves a volume out.` }),
   folders: z.record(textLike(folderRule), folder).default({}).meta(about(inputs.folders)),
   onFailure: input(text).optional().meta(about(inputs.onFailure)),
   onSuccess: input(text).optional().meta(about(inputs.onSuccess)),

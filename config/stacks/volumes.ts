@@ -5,6 +5,7 @@ import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
 import { declaredMounts, DEFAULT_KEY, isFolder, type VolumePolicies } from '../../core/swarm/data/volumes/local';
 import { nearest } from '../../core/text/suggest';
+import { listedVolumes } from '../backup';
 import type { EnvironmentFile } from '../schema';
 import type { ParsedStack } from './checks';
 
@@ -15,7 +16,7 @@ export function volumePolicies({ volumes, backup, stacks }: VolumeSettings): Vol
   const folders = Object.entries(stacks).flatMap(([stack, { mounts = {} }]) =>
     Object.entries(mounts).flatMap(([path, kind]) => (kind === 'data' ? `${stack}_${dataVolumeKey(path)}` : [])),
   );
-  const pinned = [...Object.keys(backup?.volumes ?? {}), ...folders].map((name) => [name, 'pinned'] as const);
+  const pinned = [...Object.keys(listedVolumes(backup)), ...folders].map((name) => [name, 'pinned'] as const);
   const policies = { ...Object.fromEntries(pinned), ...volumes };
   return Object.keys(policies).length > 0 ? policies : undefined;
 }
@@ -62,8 +63,17 @@ export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks:
   const withPolicy = Object.keys(volumes).filter(
     (name) => name !== DEFAULT_KEY && !(isFolder(name) && folders.includes(name)),
   );
+  // A name that begins with another stack's may be that of a `ComposeStack`'s volume.
+  const isMeantForStacks = (name: string): boolean =>
+    !name.includes('_') ||
+    stacks.some((stack) => name.startsWith(`${stack.name}_`)) ||
+    known.some((volume) => volume.endsWith(`_${name}`));
+  const inBackup = Object.keys(backup?.volumes ?? {}).filter(isMeantForStacks);
+  const listed = inBackup.filter((name) => backup?.volumes[name] !== false);
+  const excluded = inBackup.filter((name) => backup?.volumes[name] === false);
   return [
     ...unknownAmong(withPolicy, 'volumes', 'so this has no effect'),
-    ...unknownAmong(Object.keys(backup?.volumes ?? {}), 'backup.volumes', 'and backups fail unless a node has it'),
+    ...unknownAmong(listed, 'backup.volumes', 'and backups fail unless a node has it'),
+    ...unknownAmong(excluded, 'backup.volumes', 'so this leaves nothing out'),
   ];
 }

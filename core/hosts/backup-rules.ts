@@ -27,7 +27,7 @@ const url: Rule = { isGood: (text) => /^https?:\/\/[^\s"\\]+$/.test(text), error
 
 /** Returns the broken rules. Values are not quoted, as most are secret. @param at path of the settings */
 export function checkBackup(settings: Partial<BackupInputs>, at: string): Problem[] {
-  const { credentials = {}, volumes = {}, folders = {}, keep = {} } = settings;
+  const { credentials = {}, volumes = {}, excludedVolumes = [], folders = {}, keep = {} } = settings;
   const tried: [string, string | undefined, Rule][] = [
     ['repository', settings.repository, oneLine],
     ['password', settings.password, oneLine],
@@ -37,6 +37,7 @@ export function checkBackup(settings: Partial<BackupInputs>, at: string): Proble
     ['onSuccess', settings.onSuccess, url],
     ...Object.keys(credentials).map((name): [string, string, Rule] => [`credentials.${name}`, name, variableName]),
     ...Object.keys(volumes).map((name): [string, string, Rule] => [`volumes.${name}`, name, volumeName]),
+    ...excludedVolumes.map((name): [string, string, Rule] => ['excludedVolumes', name, volumeName]),
     ...Object.keys(folders).map((path): [string, string, Rule] => [`folders["${path}"]`, path, folder]),
   ];
   const broken = tried.filter(([, value, rule]) => value !== undefined && !rule.isGood(value));

@@ -1,6 +1,6 @@
 /** Backups of a machine's volumes and folders, made by restic. */
 import { managers, ownConnection } from './connection';
-import { boolean, integer, map, object, type ResourceDefinition, setting, text } from './definition';
+import { boolean, integer, list, map, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
 
 const before = setting(
@@ -111,8 +111,10 @@ export const backup = {
     }),
     volumes: setting(
       map(volumeBackup),
-      'Volumes to back up, by name. The backup fails if no machine has a listed volume.',
+      'Options of volumes, by name. The volumes of stacks are saved without being listed, unless they are disposable. A listed ' +
+        'volume is always saved, and the backup fails if no machine has it.',
     ),
+    excludedVolumes: setting(list(text), 'Names of volumes that are neither saved, nor restored with the environment.'),
     folders: setting(map(folderBackup), 'Folders to back up, by path.'),
     onFailure: setting(text, 'URL that gets a POST request with the reason when a backup has failed.', {
       secret: true,

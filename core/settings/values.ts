@@ -543,8 +543,10 @@ export interface BackupInputs {
   pauseSeconds?: number;
   /** Time limit of each command under `before` and `after`. Default: 3600. */
   hookSeconds?: number;
-  /** Volumes to back up, by name. The backup fails if no machine has a listed volume. */
+  /** Options of volumes, by name. The volumes of stacks are saved without being listed, unless they are disposable. A listed volume is always saved, and the backup fails if no machine has it. */
   volumes?: Record<string, VolumeBackup>;
+  /** Names of volumes that are neither saved, nor restored with the environment. */
+  excludedVolumes?: string[];
   /** Folders to back up, by path. */
   folders?: Record<string, FolderBackup>;
   /** URL that gets a POST request with the reason when a backup has failed. */

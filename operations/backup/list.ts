@@ -8,7 +8,7 @@ import { dataVolumes } from '../../core/swarm/data/volumes/location';
 import { align } from '../../core/text/columns';
 import { sizeText } from '../../core/text/sizes';
 import { liveBackupsOf } from './live-copies';
-import { formatAge, formatTime, oldestFirst, restorationOf, type Snapshot, tagValues } from './snapshots';
+import { formatAge, formatTime, isRetirement, oldestFirst, restorationOf, type Snapshot, tagValues } from './snapshots';
 
 /**
  * Returns a table by name and time. It marks the backups of volumes that a restore would use.
@@ -19,7 +19,7 @@ export function backupList(snapshots: readonly Snapshot[], declared: readonly st
   const chosen = new Set(
     [...volumes].flatMap((name) => liveBackupsOf(snapshots, name)).map(({ snapshot }) => snapshot),
   );
-  const rows = oldestFirst(snapshots).map((snapshot) => {
+  const rows = oldestFirst(snapshots.filter((snapshot) => !isRetirement(snapshot))).map((snapshot) => {
     const { id, hostname, tags, bytes } = snapshot;
     const time = new Date(snapshot.time);
     const item = restorationOf(snapshot);
@@ -70,7 +70,7 @@ export function restoreResult(
       const warning = `warning: volume ${name} has started empty`;
       if (!machines.some(({ unlisted }) => unlisted.includes(name))) return `${warning}, as it has no backup`;
       const fix = `to restore an earlier backup of it: ${subcommandLine('restore', environment, '--volume', name)}`;
-      return withFix(`${warning}, as it is not in backup.volumes`, fix);
+      return withFix(`${warning}, as it is no longer backed up`, fix);
     });
   return [...restored.sort(), ...empty.sort()];
 }

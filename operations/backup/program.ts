@@ -11,6 +11,7 @@ import repository from './program/repository.sh';
 import restore from './program/restore.sh';
 import run from './program/run.sh';
 import save from './program/save.sh';
+import selection from './program/selection.sh';
 import tags from './program/tags.sh';
 import volumes from './program/volumes.sh';
 import { warningsIn } from './result';
@@ -19,7 +20,7 @@ import { parseSnapshots, type Restoration, type Snapshot } from './snapshots';
 /** Path of the installed program. On Red Hat's systems, this folder isn't in sudo's PATH. */
 export const BACKUP_PROGRAM = '/usr/local/sbin/swarm-backup';
 
-export const PROGRAM_TEXT = [common, repository, definition, volumes, tags, hooks, save, run, restore, main]
+export const PROGRAM_TEXT = [common, repository, definition, volumes, selection, tags, hooks, save, run, restore, main]
   .join('\n')
   .trimEnd();
 

@@ -18,8 +18,12 @@ export function parseResult(text: string): BackupResult | undefined {
 
 /** Returns the volumes that no result mentions. Machines can't find that out if each has a repository of its own. */
 export function unmentionedVolumes(volumes: readonly string[], results: readonly BackupResult[]): string[] {
-  const lines = results.flatMap((result) => result.lines);
-  return volumes.filter((name) => !lines.some((line) => line.startsWith(`volume ${name}: `)));
+  return volumes.filter((name) => !results.some((result) => mentions(result, `volume ${name}`)));
+}
+
+/** @param item `volume <name>` or `folder <path>` */
+export function mentions(result: BackupResult | undefined, item: string): boolean {
+  return result?.lines.some((line) => line.startsWith(`${item}: `)) ?? false;
 }
 
 const WARNING = /^((?:(?!: failed: ).)*?): warning: (.*); fix: (.*)\n?/gm;

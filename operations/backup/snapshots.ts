@@ -27,6 +27,8 @@ export interface Restoration {
   time: Date;
   /** Whether a container ran on the volume. Unknown for folders, and for backups of earlier releases. */
   usage: 'in use' | 'not in use' | 'unknown';
+  /** Set if its files have no content. */
+  isEmpty?: true;
 }
 
 /** The snapshot of a volume has its definition in this folder, beside its files. */
@@ -94,6 +96,7 @@ export function restorationOf(snapshot: Snapshot): Restoration | undefined {
     machine: snapshot.hostname,
     time: new Date(snapshot.time),
     usage,
+    ...(snapshot.bytes === 0 && { isEmpty: true }),
   };
 }
 
@@ -103,6 +106,21 @@ export function restorationsOf(machine: string, snapshots: readonly Snapshot[]):
   const found = own.flatMap((snapshot) => restorationOf(snapshot) ?? []);
   // Later entries replace earlier ones with the same key.
   return [...new Map(found.map((one) => [`${one.kind}:${one.name}`, one])).values()];
+}
+
+/** True for the note that stacks have given up volumes (`retire_volumes` in program/selection.sh). It has no data. */
+export function isRetirement(snapshot: Snapshot): boolean {
+  return tagValues(snapshot, 'retires').length > 0;
+}
+
+/** Lists the volumes that have a backup, except for those that their stacks have given up since. */
+export function currentVolumes(snapshots: readonly Snapshot[]): string[] {
+  const current = new Set<string>();
+  for (const snapshot of oldestFirst(snapshots)) {
+    for (const name of tagValues(snapshot, 'volume')) current.add(name);
+    for (const name of tagValues(snapshot, 'retires')) current.delete(name);
+  }
+  return [...current].sort();
 }
 
 /** Returns the image of each service that had last written the files of a backup, which may have been made while none ran. */

@@ -106,6 +106,32 @@ mark() {
   sync -- "$@" "${@%/*}"
 }
 
+# write_notes FOLDER NAME TEXT ...: replaces a file for each pair, at once, as a backup may be reading it. An empty TEXT
+# removes the file.
+write_notes() {
+  local folder=$1
+  shift
+  while [ $# -gt 0 ]; do
+    if [ -n "$2" ]; then
+      mkdir --parents -- "$folder"
+      printf '%s\n' "$2" >"$folder/.$1.$$"
+      sync -- "$folder/.$1.$$"
+      mv -T -- "$folder/.$1.$$" "$folder/$1"
+    else
+      rm -f -- "$folder/$1"
+    fi
+    shift 2
+  done
+}
+
+# replace_notes FOLDER NAME TEXT ...: as `write_notes`, and removes all other files.
+replace_notes() {
+  local index others=()
+  write_notes "$@"
+  for ((index = 2; index < $#; index += 2)); do others+=(! -name "${!index}"); done
+  [ ! -d "$1" ] || find "$1" -type f ! -name '.*' "${others[@]}" -delete
+}
+
 # mark_within ROOT FILE: as `mark`, for a file whose folder a container can replace by a link. Enters the folder before
 # it checks it, so that a later link changes nothing.
 mark_within() {

@@ -32,6 +32,8 @@ const STEPS = {
   place: 'putting the copy in place',
   inspect: 'looking for files in its volumes and folders',
   mark: 'marking its volumes',
+  write_notes: 'noting which volumes it backs up',
+  replace_notes: 'noting which volumes it backs up',
   mark_within: 'marking files as half set up',
   set_aside: 'keeping the files of an unnamed volume',
   take: 'moving the files of an unnamed volume',

@@ -12,6 +12,7 @@ import { type DataPlan, planData, type StackChange } from '../../core/swarm/data
 import { type DataRecord } from '../../core/swarm/data/record';
 import { type AttemptedChange, ruleOnData, type Ruling, type StackData } from '../../core/swarm/data/refusals';
 import { type InheritedVolume, inheritedVolumes } from '../../core/swarm/data/undecided';
+import { volumeMounts } from '../../core/swarm/data/volumes/local';
 import { nodesWithDataOf } from '../../core/swarm/data/volumes/location';
 import { keptOwners, withKeptOwners } from '../../core/swarm/data/volumes/owners';
 import { isReady, nameOf } from '../../core/swarm/nodes';
@@ -231,6 +232,9 @@ export class DataGuard implements StackData {
   private async isWithoutData(): Promise<boolean> {
     const { inventory, plan, access } = this;
     if (inventory.record.entries.length > 0) return false;
+    // The nodes have to learn of disposable volumes too, or they would back them up.
+    const specs = [...inventory.services.map(({ Spec }) => Spec), ...plan.specs];
+    if (specs.some((spec) => volumeMounts(spec).length > 0)) return false;
     const answers = plan.specs.map(async (spec) => {
       const running = serviceNamed(spec.Name, inventory);
       const homes = running ? homesOf(running, inventory) : [];

@@ -94,7 +94,7 @@ export class NodeReader {
   }
 
   /** After another failure than that of the connection, as without root's rights, only this answer is missing. */
-  private async ask(node: ApiNode, read: (machine: ConnectedMachine) => Promise<void>): Promise<void> {
+  async ask(node: ApiNode, read: (machine: ConnectedMachine) => Promise<void>): Promise<void> {
     if (!isReady(node) || this.unreachable.has(node.ID)) return;
     try {
       await read(await this.connect(node));

@@ -20,6 +20,7 @@ import { serviceNamed, type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { stackOf } from '../../core/swarm/specs';
 import { type RunOnManager } from '../access/access';
 import { ignoreNotFound, viewStack } from '../access/services';
+import { updateBackupNotes } from './backup-notes';
 import { runOnFiles } from './files';
 import { takeInventory } from './inventory';
 import { type NodeReader } from './reader';
@@ -55,7 +56,7 @@ interface Changes {
 }
 
 /**
- * Records where the services of a stack have their data now, and marks their volumes.
+ * Records where the services of a stack have their data now, marks their volumes, and tells the nodes which to back up.
  * @returns the stack with its new record
  */
 export async function recordData(
@@ -66,7 +67,11 @@ export async function recordData(
 ): Promise<Inventory> {
   const { signal } = reader;
   reader.forgetDisks();
-  const inventory = await takeInventory(old, await onManager(({ api }) => viewStack(api, old.stack, signal)), reader);
+  const [snapshot, records] = await Promise.all([
+    onManager(({ api }) => viewStack(api, old.stack, signal)),
+    readRecords(onManager, signal),
+  ]);
+  const inventory = await takeInventory(old, snapshot, reader);
   const { services } = inventory;
   const accepted = new Set(services.map(({ Spec }) => Spec.Name).filter((name) => isAccepted?.(name, inventory)));
   const current = (): DataEntry[] =>
@@ -87,8 +92,36 @@ export async function recordData(
   await anchorUnnamed({ ...inventory, record }, reader);
   // Commands learn from the record which unnamed volumes the user calls disposable.
   const hasUnnamed = services.some(({ Spec }) => hasLastingVolumes(workloadOf(Spec, inventory)));
-  await storeRecord(old.stack, record.entries.length > 0 || hasUnnamed ? record : undefined, onManager, signal);
+  const backupNotes = await updateBackupNotes(record, records.get(old.stack)?.backupNotes, inventory, reader);
+  const isNeeded = record.entries.length > 0 || hasUnnamed || backupNotes !== undefined;
+  await storeRecord(old.stack, isNeeded ? { ...record, backupNotes } : undefined, onManager, signal);
   return { ...inventory, record };
+}
+
+/** Tells the nodes which copies to back up after pins have changed. A volume may have users in several stacks. */
+export async function renewBackupNotes(
+  snapshot: SwarmSnapshot,
+  onManager: RunOnManager,
+  reader: NodeReader,
+): Promise<void> {
+  for (const [stack, record] of await readRecords(onManager, reader.signal)) {
+    const backupNotes = await updateBackupNotes(record, record.backupNotes, snapshot, reader);
+    if (canonical(backupNotes) === canonical(record.backupNotes)) continue;
+    await storeRecord(stack, { ...record, backupNotes }, onManager, reader.signal);
+  }
+}
+
+/** Removes the record of a stack that is being removed, and ends the backups of its volumes. */
+export async function removeRecord(
+  stack: string,
+  { nodes }: Pick<SwarmSnapshot, 'nodes'>,
+  onManager: RunOnManager,
+  reader: NodeReader,
+): Promise<void> {
+  const record = (await readRecords(onManager, reader.signal)).get(stack);
+  if (!record) return;
+  await updateBackupNotes(record, record.backupNotes, { nodes, services: [], tasks: [] }, reader);
+  await storeRecord(stack, undefined, onManager, reader.signal);
 }
 
 async function mark(entries: readonly DataEntry[], inventory: Inventory, reader: NodeReader): Promise<void> {

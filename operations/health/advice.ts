@@ -17,7 +17,11 @@ const RECEIVER = /^VISUALIZER_(NTFY_URL|WEBHOOK_URL|MAIL_TO)(_FILE)?=./;
 
 /** @param specs of the declared services, as they run @param logDefaults of the engines that have answered */
 export function adviceOn(
-  { name: environment, backedUpVolumes }: Pick<DeclaredEnvironment, 'name' | 'backedUpVolumes'>,
+  {
+    name: environment,
+    backupNodes,
+    backedUpFolders,
+  }: Pick<DeclaredEnvironment, 'name' | 'backupNodes' | 'backedUpFolders'>,
   specs: readonly ServiceSpec[],
   logDefaults: readonly LogDefault[],
 ): Finding[] {
@@ -25,8 +29,9 @@ export function adviceOn(
   const onNodes = specs.flatMap((spec) => dataVolumes(spec, specs));
   // A volume may stand for a folder of its node.
   const bound = specs.flatMap((spec) => mountedData({ spec })).filter(({ device = '' }) => onNodes.includes(device));
+  // With backups, a volume lacks one only if the user has left it out.
   const hasBackup = (name: string): boolean =>
-    backedUpVolumes.some((saved) => (isFolder(saved) ? isWithin(name, normalPath(saved)) : name === saved));
+    isFolder(name) ? backedUpFolders.some((saved) => isWithin(name, normalPath(saved))) : backupNodes.length > 0;
   const unsaved = onNodes.flatMap((name) => {
     const { source = name } = bound.find(({ device }) => device === name) ?? {};
     return [name, source].some(hasBackup) ? [] : source;
@@ -34,7 +39,8 @@ export function adviceOn(
   for (const [key, names] of grouped([...new Set(unsaved)].sort(), (name) =>
     isFolder(name) ? 'folders' : 'volumes',
   )) {
-    const fix = `list each under backup.${key}, or mark it as disposable; see ${page('backups.md')}`;
+    const remedy = key === 'folders' ? 'list each under backup.folders' : 'add a backup section';
+    const fix = `${remedy}, or mark each as disposable; see ${page('backups.md')}`;
     findings.push({ severity: 'advice', kind: 'backup', message: `${key} without a backup: ${names.join(', ')}`, fix });
   }
   // The log of a job ends with its run.

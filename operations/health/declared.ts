@@ -27,6 +27,16 @@ export interface DeclaredStack extends StackLimits {
   hasFailed: boolean;
 }
 
+/** How backups pause the containers of volumes. */
+export interface BackupPauses {
+  /** The longest pause. */
+  seconds: number;
+  /** Names of the volumes that are saved even if no stack has data there. */
+  listed: readonly string[];
+  /** Names of the volumes that are saved without a pause, or not at all. */
+  exempt: readonly string[];
+}
+
 export interface DeclaredEnvironment {
   name: string;
   nodes: readonly DeclaredNode[];
@@ -36,12 +46,12 @@ export interface DeclaredEnvironment {
   localPorts?: ReadonlyMap<number, number>;
   /** The nodes that make backups. */
   backupNodes: readonly MachineEndpoint[];
-  /** Names of the volumes, and paths of the folders, that have backups. */
-  backedUpVolumes: readonly string[];
+  /** Paths of the folders that have backups. */
+  backedUpFolders: readonly string[];
   /** True if a restore of this checkout isn't finished. Default: false. */
   isRestoring?: boolean;
-  /** The longest pause in seconds, by the name of each volume whose backup pauses its containers. Default: none. */
-  pauses?: Readonly<Record<string, number>>;
+  /** Absent without backups. */
+  pauses?: BackupPauses;
   /** The nodes that have rules for published ports. */
   filteringNodes: readonly MachineEndpoint[];
   https?: DeployedHttps;

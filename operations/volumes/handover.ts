@@ -28,7 +28,7 @@ import { runOnFiles } from '../data/files';
 import { guardServices } from '../data/guard';
 import { labelNodes } from '../data/labels';
 import { NodeReader } from '../data/reader';
-import { readRecords, recordData } from '../data/record';
+import { readRecords, recordData, renewBackupNotes } from '../data/record';
 import { pinTemporarily, removeTemporaryPins, type Selection } from '../data/temporary-pins';
 import { changeUnfinishedDeployment } from '../release/unfinished';
 import { NOWHERE, stopped, stopServices } from '../services/stop';
@@ -91,6 +91,8 @@ export async function switchCopies(
   const labels = [...live].map(([volume, nodes]) => [liveLabel(volume), staysThere ? nodes : []] as const);
   await labelNodes(onManager, new Map([...pinLabelsOf(moving), ...labels]), context);
   await pinTemporarily(onManager, moving, context);
+  // Not only once the services run: they may fail to start, and a job isn't started at all.
+  await renewBackupNotes(await swarm.snapshot(), onManager, new NodeReader(swarm.machineOf, context.signal));
   await changeUnfinishedDeployment({ onManager, signal: context.signal }, (stored) => withDataBack(stored, volumes));
 }
 

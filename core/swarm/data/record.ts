@@ -34,6 +34,8 @@ export interface DataRecord {
   /** As of the last deployment. A path that `mounts` calls `source` is here as a disposable volume. */
   policies?: VolumePolicies;
   entries: DataEntry[];
+  /** By node id, the digest of the note that the node has got (backup-notes.ts). Only in the swarm's copy. */
+  backupNotes?: Readonly<Record<string, string>>;
 }
 
 /** The config lacks the stack's label, so that it stays after a `docker stack rm`, like the volumes. */

@@ -10,6 +10,8 @@ umask 077
 # `up` tries new settings in another folder before it installs them.
 etc=${SWARM_BACKUP_SETTINGS:-/etc/pulumi-swarm/backup}
 state=/var/lib/pulumi-swarm/backup
+# See selection.sh.
+NOTES=/var/lib/pulumi-swarm/stack-volumes
 export LC_ALL=C HOME=/root RESTIC_CACHE_DIR=$state/cache
 
 # Days between two runs of `restic prune`, which reads much of the repository.
@@ -56,6 +58,13 @@ last_lines() {
 
 # field NAME: prints the values of a field in restic's JSON on standard input. Only for numbers, times and ids.
 field() { grep -o "\"$1\":\"\?[^\",}]*" | sed 's/^[^:]*:"\?//'; }
+
+# is_among WORD OTHER...
+is_among() {
+  local other
+  for other in "${@:2}"; do [ "$other" != "$1" ] || return 0; done
+  return 1
+}
 
 # is_timeout STATUS: true for the exit statuses of `timeout` when it has ended its command.
 is_timeout() { [ "$1" = 124 ] || [ "$1" = 137 ]; }

@@ -132,12 +132,16 @@ disk_of() {
 
 # check_disk: prints a warning if the repository is on the same disk as something that it should protect.
 check_disk() {
-  local disk index path paths=()
+  local disk index name path paths=()
   [[ $RESTIC_REPOSITORY == /* ]] && disk=$(disk_of "$RESTIC_REPOSITORY") && ! is_shared "$RESTIC_REPOSITORY" || return 0
-  for ((index = 0; index < ${#VOLUMES[@]}; index += 4)); do
-    paths+=("$(volume_folder "${VOLUMES[index]}" 2>/dev/null || docker info --format '{{.DockerRootDir}}')")
-  done
+  read_notes
+  while read -r name; do
+    is_among "$name" "${EXCLUDED[@]}" ||
+      paths+=("$(volume_folder "$name" 2>/dev/null || docker info --format '{{.DockerRootDir}}')")
+  done < <(listed_names && noted_names save)
   for ((index = 0; index < ${#FOLDERS[@]}; index += 3)); do paths+=("${FOLDERS[index]}"); done
+  # Before the first stack is deployed.
+  [ ${#paths[@]} -gt 0 ] || paths=("$(docker info --format '{{.DockerRootDir}}')")
   for path in "${paths[@]}"; do
     [ "$(disk_of "$path")" = "$disk" ] || continue
     echo 'backup.repository: warning: it is on the same disk as the data, so both would be lost together;' \

@@ -40,7 +40,7 @@ download() {
   reconnecting restic restore "$1" --no-lock --quiet --verify "${holes[@]}" --target "$3" >/dev/null ||
     stop 'the backup could not be read'
   if [ -L "$3$2" ] || [ ! -d "$3$2" ]; then
-    stop "the backup has no files of $2, at most a link to them" 'to restore the rest, take it out of the section backup'
+    stop "the backup has no files of $2, at most a link to them" 'to restore the rest, take it out of backup.folders, or set it to false under backup.volumes'
   fi
 }
 
@@ -155,7 +155,7 @@ place_volume() {
     case $(volume_kind "$name") in
       plugin)
         stop "only a container can mount a volume of the driver $(volume_field "$name" Driver)" \
-          "copy $stage$3 into it with a container; to restore the rest, take it out of backup.volumes"
+          "copy $stage$3 into it with a container; to restore the rest, set $name: false under backup.volumes"
         ;;
       mount) mount_volume "$name" "$mounted" && target=$mounted ;;
       *) target=$(volume_folder "$name") && make_parents "$target" "$stage" && mkdir -p "$target" ;;

@@ -54,53 +54,77 @@ plan() {
   if [ -n "$next" ]; then date --date="$next" +%s >"$state/due"; else rm -f "$state/due"; fi
 }
 
-# save_volumes: saves the volumes that this machine has, and adds the others to `elsewhere`.
+# save_volumes: saves the volumes that this machine has. Sets `mounted` and `unmounted` (see select_volumes).
 save_volumes() {
-  local index name own=()
-  for ((index = 0; index < ${#VOLUMES[@]}; index += 4)); do
-    name=${VOLUMES[index]}
-    if volume_folder "$name" >/dev/null 2>&1; then own[index]=$name; else elsewhere+=("$name"); fi
-  done
-  step 'listing its volumes' publish_inventory "${own[@]}"
-  for index in "${!own[@]}"; do attempt "volume ${own[index]}" save_volume "${VOLUMES[@]:index:4}"; done
+  local word name old=()
+  read_notes
+  step 'listing its volumes' select_volumes || return
+  while read -r word name; do
+    case $word in
+      mounted) mounted+=("$name") ;;
+      unmounted) unmounted+=("$name") ;;
+      old) old+=("$name") ;;
+    esac
+  done <"$scratch/output"
+  step 'noting the volumes that stacks have given up' retire_volumes "${mounted[@]}"
+  if [ -n "${mounted[*]}${unmounted[*]}${notes[*]}${VOLUMES[*]}" ]; then
+    step 'listing its volumes' publish_inventory "${mounted[@]/#/has:}" "${unmounted[@]/#/unmounted:}"
+  fi
+  for name in "${mounted[@]}" "${old[@]}"; do attempt "volume $name" save_volume "$name"; done
 }
 
-# require_elsewhere START NAME...: adds a failure for each volume that no other machine backs up either.
-require_elsewhere() {
+# settle_others START NAME...: deals with the volumes that no machine has claimed, among these and those in `unmounted`.
+settle_others() {
+  local name claims=("${unmounted[@]/#/has:}") unclaimed=("${unmounted[@]}")
+  for name in "${@:2}"; do
+    is_among "$name" "${mounted[@]}" "${unmounted[@]}" || claims+=("(has|unmounted):$name")
+  done
+  if [ ${#claims[@]} -gt 0 ] && sees_all_inventories; then
+    await_claims "$1" "${claims[@]}" || return
+    mapfile -t unclaimed <"$scratch/output"
+  fi
+  for name in "${unclaimed[@]}"; do
+    if is_among "$name" "${unmounted[@]}"; then
+      attempt "volume $name" save_unmounted "$name"
+    elif is_listed "$name"; then
+      add_failure "volume $name" 'no node has it; fix: start its node and service, or correct backup.volumes (<stack>_<volume>)'
+    else
+      add_failure "volume $name" 'no node has saved it; fix: start its node, or restore the volume'
+    fi
+  done
+}
+
+# await_claims START CLAIM...: waits for the other machines' inventories. Leaves the unclaimed volumes in $scratch/output.
+await_claims() {
   # Machines in other time zones have started earlier, but after this machine's previous backup.
-  local since=$(($1 - INTERVAL_SECONDS + 300)) end=$((SECONDS + INVENTORY_SECONDS)) tries=0 name
+  local since=$(($1 - INTERVAL_SECONDS + 300)) end=$((SECONDS + INVENTORY_SECONDS)) tries=0
   while :; do
     step 'looking for the volumes of other nodes' unclaimed_volumes "$since" "${@:2}" || return
-    if [ ! -s "$scratch/output" ] || [ "$SECONDS" -ge "$end" ]; then break; fi
+    if [ ! -s "$scratch/output" ] || [ "$SECONDS" -ge "$end" ] || is_only_node; then return 0; fi
     [ "$((tries += 1))" != 2 ] || progress "waiting for a node that has $(xargs <"$scratch/output")"
     sleep "$((tries * 3))"
   done
-  while read -r name; do
-    if has_volume "$name"; then
-      add_failure "volume $name" 'it is not mounted on any node; fix: start a service that uses it'
-    else
-      add_failure "volume $name" 'no node has it; fix: start its node and service, or correct backup.volumes (<stack>_<volume>)'
-    fi
-  done <"$scratch/output"
 }
 
 save_everything() {
-  local start index first='' elsewhere=()
+  local start index first='' mounted=() unmounted=() expected=()
   start=$(date +%s)
   # Other machines can't tell for half an hour that a lock of this one is stale.
   restic_within "$ANSWER_SECONDS" unlock >/dev/null 2>&1
   step 'marking incomplete snapshots' reject_incomplete
   if docker info >/dev/null 2>&1; then
-    [ ${#VOLUMES[@]} = 0 ] || save_volumes
     if is_first; then first=yes; fi
+    if save_volumes; then
+      mapfile -t expected < <({ listed_names && if [ -n "$first" ]; then required_volumes; fi; } | sort --unique)
+    fi
     if [ -n "$first" ] && [ -n "$(docker info --format '{{.Swarm.NodeID}}')" ]; then attempt 'state of the swarm' save_swarm; fi
-  elif [ ${#VOLUMES[@]} -gt 0 ]; then
+  else
     add_failure volumes 'Docker does not run'
   fi
   for ((index = 0; index < ${#FOLDERS[@]}; index += 3)); do
     attempt "folder ${FOLDERS[index]}" save_folder "${FOLDERS[@]:index:3}"
   done
-  if [ ${#elsewhere[@]} -gt 0 ] && sees_all_inventories; then require_elsewhere "$start" "${elsewhere[@]}"; fi
+  settle_others "$start" "${expected[@]}"
   [ -z "$first" ] || step 'deleting old backups' tidy
 }
 

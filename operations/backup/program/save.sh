@@ -1,6 +1,9 @@
 # shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
 # Saves one volume, one folder, the state of the swarm or the project. Each prints what it has saved.
 
+# Where save_unmounted mounts volumes.
+SHARES=/run/swarm-backup-shares
+
 # snapshot SECONDS TAGS PATH...: one try to store paths, with a time limit unless SECONDS is 0.
 snapshot() {
   local status=0
@@ -59,31 +62,47 @@ paused_snapshot() {
   return "$status"
 }
 
-# save_volume NAME BEFORE AFTER PAUSE
+# save_volume NAME [FOLDER]: FOLDER is where this program has mounted the volume.
 save_volume() {
-  local folder
-  folder=$(volume_folder "$1")
+  local folder=${2:-$(volume_folder "$1")} options
   [ -d "$folder" ] || stop 'its files are not mounted'
   require_storage "$folder"
-  with_hooks "$1" "$2" "$3" read_volume "$1" "$folder" "$4"
+  read_options "$1"
+  with_hooks "$1" "${options[@]:0:2}" read_volume "$1" "$folder" "${options[2]}"
+}
+
+# save_unmounted NAME: saves a share that no container has mounted, as that of a job or of a stopped service. A disk isn't
+# mounted, as another machine may be about to use it.
+save_unmounted() {
+  local folder=$SHARES/$1 status=0
+  [[ $(volume_kind "$1") == mount && $(volume_option "$1" type) =~ ^(nfs|cifs) ]] ||
+    stop 'it is not mounted on any node' "start a service that uses it, or set $1: false under backup.volumes"
+  mount_volume "$1" "$folder"
+  (save_volume "$1" "$folder") || status=$?
+  umount "$folder" && rmdir "$folder"
+  return "$status"
 }
 
 # read_volume NAME FOLDER PAUSE
 read_volume() {
-  local definition=$state/definitions/$1 own_files=1 tags size take=(snapshot 0)
-  mkdir -p "${definition%/*}" && volume_definition "$1" >"$definition" || return
+  local definition=$state/definitions/$1 unused=$state/saved-unused/$1 own_files=1 tags size take=(snapshot 0)
+  mkdir -p "${definition%/*}" "${unused%/*}" && volume_definition "$1" >"$definition" || return
   tags=volume:$1$(usage_tags "$1" "$2")$(size_tags "$2")$(image_tags "$1")
   tags+=$(lineage_tags "$1" "$2") || return
-  [ "$3" = no ] || [ -z "$(containers_of "$1")" ] || take=(paused_snapshot "$1")
+  if [ "$3" = yes ] && [ -n "$(containers_of "$1")" ] && [ -n "$(find "$2" -type f -print -quit)" ]; then
+    take=(paused_snapshot "$1")
+  fi
   size=$(save "${take[@]}" "$tags" "$2" "$definition") || return
-  if ! volume_folder "$1" >/dev/null; then
+  if [[ $2 != "$SHARES"/* ]] && ! is_mounted "$1"; then
     field snapshot_id <"$scratch/summary" >>"$state/incomplete" && reject_incomplete
     stop 'it was unmounted during the backup'
   fi
   [[ $tags == *,recreated* ]] || note_lineage "$2" || return
-  [[ $tags == *,live:* ]] || size+=', not in use'
-  [ "$size" != 'no files' ] || warn 'it is in use, but has no files' \
-    'check that it is mounted where its service keeps its data'
+  if [[ $tags == *,live:* ]]; then rm -f "$unused"; else : >"$unused" && size+=', not in use'; fi
+  # Many images have a VOLUME that they never write to, but whoever lists a volume expects data there.
+  if [ "$size" = 'no files' ] && is_listed "$1"; then
+    warn 'it is in use, but has no files' 'check that it is mounted where its service keeps its data'
+  fi
   echo "$size"
 }
 

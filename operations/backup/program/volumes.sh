@@ -35,6 +35,8 @@ volume_folder() {
   readlink --canonicalize-missing "$folder"
 }
 
+is_mounted() { volume_folder "$1" >/dev/null 2>&1; }
+
 # mount_volume NAME FOLDER: mounts a volume as Docker's driver `local` does: without helper programs, and with the address
 # of its server. The options go through a file, as they may contain a password.
 mount_volume() {
@@ -72,27 +74,27 @@ usage_tags() {
   fi
 }
 
-# publish_inventory NAME...: tells the other machines which volumes this one backs up. Docker knows only its own volumes,
-# and the repository is all that the machines share.
+# publish_inventory CLAIM...: tells the other machines which volumes this one backs up (has:NAME), and which it would if
+# no other one does (unmounted:NAME). Docker knows only its own volumes, and the repository is all that the machines share.
 publish_inventory() {
-  local name tags=inventory:$ENVIRONMENT
-  for name; do tags+=,has:$name; done
+  local claim tags=inventory:$ENVIRONMENT
+  for claim; do tags+=,$claim; done
   leave_note "$tags"
 }
 
-# sees_all_inventories: false if each machine of a swarm has a repository on its own disk.
-sees_all_inventories() {
-  [[ $RESTIC_REPOSITORY != /* ]] || is_shared "$RESTIC_REPOSITORY" ||
-    [[ $(docker info --format '{{.Swarm.NodeID}}:{{.Swarm.Nodes}}') =~ ^:|:1$ ]]
-}
+# is_only_node: also true outside a swarm.
+is_only_node() { [[ $(docker info --format '{{.Swarm.NodeID}}:{{.Swarm.Nodes}}') =~ ^:|:1$ ]]; }
 
-# unclaimed_volumes SINCE NAME...: prints the volumes that are in no machine's last inventory. Inventories before the time
-# SINCE don't count, as their machines may be gone.
+# sees_all_inventories: false if each machine of a swarm has a repository on its own disk.
+sees_all_inventories() { [[ $RESTIC_REPOSITORY != /* ]] || is_shared "$RESTIC_REPOSITORY" || is_only_node; }
+
+# unclaimed_volumes SINCE CLAIM...: prints the volumes whose claim, a regular expression, is in no machine's last inventory.
+# Inventories before the time SINCE don't count, as their machines may be gone.
 unclaimed_volumes() {
-  local list line current='' name
+  local list line current='' claim
   list=$(repository snapshots --json --latest 1 --tag "inventory:$ENVIRONMENT" --group-by host) || return
   while read -r line; do
-    [[ $line != *'"has:'* ]] || [ "$(date --date="$(field time <<<"$line")" +%s)" -lt "$1" ] || current+=$line
+    [[ $line != *'"inventory:'* ]] || [ "$(date --date="$(field time <<<"$line")" +%s)" -lt "$1" ] || current+=$line
   done <<<"${list//'"time"'/$'\n"time"'}"
-  for name in "${@:2}"; do [[ $current == *"\"has:$name\""* ]] || echo "$name"; done
+  for claim in "${@:2}"; do grep -qE "\"${claim//./\\.}\"" <<<"$current" || echo "${claim#*:}"; done
 }

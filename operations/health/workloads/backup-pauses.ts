@@ -5,6 +5,7 @@ import { mounts } from '../../../core/swarm/data/volumes/local';
 import { isAnyJob } from '../../../core/swarm/services/mode';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import type { Investigation } from '../../access/on-node';
+import { readRecords } from '../../data/record';
 import { containerOf } from '../../services/diagnose';
 import { type DeclaredEnvironment } from '../declared';
 import { type Finding } from '../findings';
@@ -14,10 +15,18 @@ export async function readPauseFindings(
   { services, tasks }: SwarmSnapshot,
   access: Investigation,
 ): Promise<Finding[]> {
+  if (!pauses) return [];
+  const { seconds, listed, exempt } = pauses;
   const specs = services.map(({ Spec }) => Spec);
-  const risks = Object.entries(pauses ?? {}).flatMap(([volume, seconds]) => {
+  const records = await readRecords(access.onManager, access.signal);
+  // An empty volume is saved without a pause. The record doesn't know what is on a share.
+  const withFiles = [...records.values()]
+    .flatMap(({ entries }) => entries)
+    .filter(({ kind, hadFiles, isRemote }) => kind === 'volume' && (hadFiles ?? isRemote));
+  const volumes = [...listed, ...withFiles.map(({ source }) => source)].filter((name) => !exempt.includes(name));
+  const risks = [...new Set(volumes)].flatMap((volume) => {
     const paused = specs.filter((spec) => mounts(spec, volume) && !isAnyJob(spec));
-    return dependentsOf(paused, specs, stacks).map((spec) => ({ spec, volume, seconds }));
+    return dependentsOf(paused, specs, stacks).map((spec) => ({ spec, volume }));
   });
   const findings = services.map(async ({ ID, Spec }): Promise<Finding[]> => {
     const risk = risks.find(({ spec }) => spec === Spec);
@@ -26,9 +35,9 @@ export async function readPauseFindings(
     // The container also has the settings of its image.
     const check =
       (await containerOf(task, access))?.Config?.Healthcheck ?? Spec.TaskTemplate.ContainerSpec?.Healthcheck;
-    const failure = failureInPause(check, risk.seconds);
+    const failure = failureInPause(check, seconds);
     if (!failure) return [];
-    const message = `${Spec.Name}: a backup may restart it: the service of ${risk.volume} pauses for up to ${risk.seconds} s, and a health check that asks it fails after ${failure.seconds} s`;
+    const message = `${Spec.Name}: a backup may restart it: the service of ${risk.volume} pauses for up to ${seconds} s, and a health check that asks it fails after ${failure.seconds} s`;
     const fix = `set \`retries: ${failure.retries}\` under healthcheck of ${Spec.Name}, or see ${page('backups.md#pauses')}`;
     return [{ severity: 'warning', kind: 'backup', message, fix }];
   });

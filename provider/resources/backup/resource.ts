@@ -66,7 +66,7 @@ const VALUES = [
   'onSuccess',
 ];
 /** Inputs of which each key is compared. */
-const GROUPS = ['credentials', 'keep', 'volumes', 'folders'];
+const GROUPS = ['credentials', 'keep', 'volumes', 'excludedVolumes', 'folders'];
 
 /** Time for restic to find or create its repository, in seconds. Storage in a cloud answers within a few. */
 const REPOSITORY_SECONDS = 120;

@@ -1,9 +1,25 @@
 /** Decides what the restore of a whole environment puts on which machine. */
 import { liveBackupsOf, recreationWarning } from '../../../operations/backup/live-copies';
-import { formatTime, type Restoration, restorationsOf, type Snapshot } from '../../../operations/backup/snapshots';
+import { type BackupInputs } from '../../../core/settings/values';
+import {
+  currentVolumes,
+  formatTime,
+  type Restoration,
+  restorationsOf,
+  type Snapshot,
+} from '../../../operations/backup/snapshots';
 
-/** The volumes and folders that a machine backs up, by kind and name. */
-export type Declared = Record<Restoration['kind'], object>;
+/** The names of the volumes, and the paths of a machine's folders, that a restore brings back. */
+export type Wanted = Record<Restoration['kind'], readonly string[]>;
+
+/** The stacks aren't deployed yet, and some may be those of other programs, so the backups say which volumes there were. */
+export function wantedOf(
+  { volumes = {}, excludedVolumes = [], folders = {} }: Pick<BackupInputs, 'volumes' | 'excludedVolumes' | 'folders'>,
+  snapshots: readonly Snapshot[],
+): Wanted {
+  const names = new Set([...Object.keys(volumes), ...currentVolumes(snapshots)]);
+  return { volume: [...names].filter((name) => !excludedVolumes.includes(name)), folder: Object.keys(folders) };
+}
 
 /**
  * Returns why a restore would leave data behind without notice; undefined if it wouldn't. Backups are found by the names of
@@ -13,13 +29,15 @@ export type Declared = Record<Restoration['kind'], object>;
 export function mismatchOf(
   snapshots: readonly Snapshot[],
   machines: ReadonlySet<string>,
-  declared: Declared,
+  wanted: Wanted,
 ): { cause: string; fix: string } | undefined {
   const strangers = (names: readonly string[]): string =>
     names.some((name) => machines.has(name)) ? '' : [...new Set(names)].sort().join(', ');
   const ownersOf = (kind: string, name: string): string[] =>
     kind === 'volume'
-      ? liveBackupsOf(snapshots, name).map(({ machine }) => machine)
+      ? liveBackupsOf(snapshots, name)
+          .filter(({ isEmpty }) => !isEmpty)
+          .map(({ machine }) => machine)
       : snapshots.filter(({ tags }) => tags.includes(`folder:${name}`)).map(({ hostname }) => hostname);
   const others = strangers(snapshots.filter(({ tags }) => !tags.includes('project')).map(({ hostname }) => hostname));
   if (others) {
@@ -28,13 +46,15 @@ export function mismatchOf(
       fix: 'correct backup.repository, or give the nodes these names',
     };
   }
-  for (const [kind, items] of Object.entries(declared)) {
-    for (const name of Object.keys(items)) {
+  for (const [kind, names] of Object.entries(wanted)) {
+    for (const name of names) {
       const owners = strangers(ownersOf(kind, name));
       if (!owners) continue;
+      const leaveOut =
+        kind === 'volume' ? `set ${name}: false under backup.volumes` : 'take the folder out of backup.folders';
       return {
         cause: `the ${kind} ${name} was backed up on ${owners}, but the environment has no such node`,
-        fix: `give a node that name, or take the ${kind} out of backup.${kind}s`,
+        fix: `give a node that name, or ${leaveOut}`,
       };
     }
   }
@@ -58,19 +78,19 @@ export function planRestore(
   machine: string,
   snapshots: readonly Snapshot[],
   machines: ReadonlySet<string> | undefined,
-  declared: Declared,
+  wanted: Wanted,
   before?: Date,
 ): RestorePlan {
   const own = restorationsOf(machine, snapshots);
   const isFirst = !machines || [...machines].sort()[0] === machine;
   const { restorations, warnings }: RestorePlan = { restorations: [], warnings: [] };
   // Parents first, and folders before the volumes that may be inside them: each replaces all that is below it.
-  for (const name of Object.keys(declared.folder).sort()) {
+  for (const name of wanted.folder.toSorted()) {
     const backup = own.find((one) => one.kind === 'folder' && one.name === name);
     if (backup) restorations.push(backup);
     else warnings.push(`folder ${name}: not restored, as it has no backup from ${machine}`);
   }
-  for (const name of Object.keys(declared.volume)) {
+  for (const name of wanted.volume) {
     const warn = (text: string): number => warnings.push(`volume ${name}: ${text}`);
     const live = liveBackupsOf(snapshots, name, before);
     const owners = live.map((one) => one.machine).join(', ');
@@ -79,7 +99,7 @@ export function planRestore(
     if (backup) restorations.push(backup);
     const recreation = backup && recreationWarning(backup, snapshots);
     if (recreation) warn(recreation);
-    if (unused) warn(`left out ${describeCopy(unused)}, as the live copy was on ${owners}`);
+    if (unused && !unused.isEmpty) warn(`left out ${describeCopy(unused)}, as the live copy was on ${owners}`);
     if (backup?.usage === 'unknown') {
       const copies = live.length > 1 ? `, nor which of the copies on ${owners} was live` : '';
       warn(
@@ -88,7 +108,7 @@ export function planRestore(
     }
     if (!isFirst) continue;
     if (live.length === 0) warn('not restored, as it has no backup');
-    for (const lost of live.filter((one) => machines?.has(one.machine) === false)) {
+    for (const lost of live.filter((one) => !one.isEmpty && machines?.has(one.machine) === false)) {
       warn(`left out ${describeCopy(lost)}, as the environment has no such node`);
     }
   }

@@ -8,21 +8,22 @@ import { type RestoredData } from '../../../core/swarm/data/restore/restored';
 import { type BackupMachine, listSnapshots, restoreStep } from '../../../operations/backup/program';
 import { formatTime, snapshotsUntil, restorationsOf, writersOf } from '../../../operations/backup/snapshots';
 import { type OperationContext } from '../../protocol/resource';
-import { mismatchOf, planRestore } from './restore-plan';
+import { mismatchOf, planRestore, wantedOf } from './restore-plan';
 
 /**
- * Restores what is declared, from the last backup of the machine with this name. Leaves out unused copies of volumes.
+ * Restores volumes and folders from the last backup of the machine with this name. Leaves out unused copies of volumes.
  * @param machines names of all machines of the environment; undefined if they aren't known
  * @throws StepError if something can't be restored, the repository has no backups of this swarm, or the machine is in a
  * swarm already
  */
 export async function restoreMachine(
   ssh: BackupMachine,
-  { environment, volumes = {}, folders = {} }: Pick<BackupInputs, 'environment' | 'volumes' | 'folders'>,
+  settings: Pick<BackupInputs, 'environment' | 'volumes' | 'excludedVolumes' | 'folders'>,
   { id, before }: RestoreRequest,
   machines: ReadonlySet<string> | undefined,
   { signal, status, info, warn }: Pick<OperationContext, 'signal' | 'status' | 'info' | 'warn'>,
 ): Promise<RestoredData> {
+  const { environment } = settings;
   const step = 'looking for its backups';
   status(step);
   const snapshots = snapshotsUntil(await listSnapshots(ssh, signal), before);
@@ -36,10 +37,10 @@ export async function restoreMachine(
       fix: `correct backup.repository${before ? ', or choose a later time' : ''}; to start empty: ${emptyStartCommand(environment)}`,
     });
   }
-  const declared = { volume: volumes, folder: folders };
-  const mismatch = machines && mismatchOf(snapshots, machines, declared);
+  const wanted = wantedOf(settings, snapshots);
+  const mismatch = machines && mismatchOf(snapshots, machines, wanted);
   if (mismatch) throw new StepError({ machine: ssh.machine, step, ...mismatch });
-  const { restorations, warnings } = planRestore(ssh.machine, snapshots, machines, declared, before);
+  const { restorations, warnings } = planRestore(ssh.machine, snapshots, machines, wanted, before);
   for (const warning of warnings) warn(warning);
   for (const restoration of restorations) {
     const { kind, name, time } = restoration;
@@ -52,11 +53,11 @@ export async function restoreMachine(
   }
   return {
     backups: restorations.map((one) => {
-      const { kind, name, machine, time } = one;
-      return { kind, name, machine, time: formatTime(time), writers: writersOf(one, snapshots) };
+      const { kind, name, machine, time, isEmpty } = one;
+      return { kind, name, machine, time: formatTime(time), writers: writersOf(one, snapshots), isEmpty };
     }),
     unlisted: restorationsOf(ssh.machine, snapshots).flatMap(({ kind, name }) =>
-      kind === 'volume' && !Object.hasOwn(volumes, name) ? name : [],
+      kind === 'volume' && !wanted.volume.includes(name) ? name : [],
     ),
   };
 }

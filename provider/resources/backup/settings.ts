@@ -94,7 +94,7 @@ export const noBackup: HostScript = { script: paths + removeScript };
 
 /** Returns the settings as assignments in bash. */
 function settingsFile({ name, environment, repository, password, ...inputs }: BackupInputs, schedule: string): string {
-  const { credentials = {}, volumes = {}, folders = {}, onFailure = '', onSuccess = '' } = inputs;
+  const { credentials = {}, volumes = {}, excludedVolumes = [], folders = {}, onFailure = '', onSuccess = '' } = inputs;
   const exported = { ...credentials, RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: password };
   const volumeWords = sorted(volumes).flatMap(([volume, { before = '', after = '', pause = true }]) => {
     return [volume, before, after, pause ? 'yes' : 'no'];
@@ -111,6 +111,7 @@ function settingsFile({ name, environment, repository, password, ...inputs }: Ba
     `HOOK_SECONDS=${inputs.hookSeconds ?? backup.inputs.hookSeconds.default}`,
     `KEEP=(${keepOptions(inputs.keep)})`,
     `VOLUMES=(${volumeWords.map(quote).join(' ')})`,
+    `EXCLUDED=(${excludedVolumes.toSorted().map(quote).join(' ')})`,
     `FOLDERS=(${folderWords.map(quote).join(' ')})`,
     `ON_FAILURE=${quote(onFailure)}`,
     `ON_SUCCESS=${quote(onSuccess)}`,

@@ -1,6 +1,8 @@
 /** Backups of a running swarm with local, NFS and bind volumes: what fails, what `status` says, and single restores. */
 import { readFileSync } from 'node:fs';
 import { ConnectionPool } from '../../../core/ssh/pool';
+import { type SshConnection } from '../../../core/ssh/session';
+import { currentVolumes } from '../../../operations/backup/snapshots';
 import { fetchVolume, listSnapshots, liveBackupsOf, placeVolume } from '../../../operations/backup/volume';
 import { Environment, succeed } from '../../support/environment';
 import { existingEnvironment, LabMachines } from '../../support/existing';
@@ -16,7 +18,7 @@ describe('backups of a running swarm', () => {
   const pool = new ConnectionPool();
   let environment: Environment;
 
-  const configuration = (password: string): object =>
+  const configuration = (password: string, stacks: object = {}): object =>
     existingEnvironment([machines.node(1, 'manager'), machines.node(2, 'worker')], {
       hosts: {
         nfs: {
@@ -33,15 +35,27 @@ describe('backups of a running swarm', () => {
         volumes: {
           files_bound: { pause: false, before: '[ ! -e /tmp/broken ] || sleep 987' },
           files_plain: { before: '[ ! -e /tmp/broken ] || cat /no/dump | cat', after: ': >/tmp/after' },
-          files_shared: { pause: false },
+          more_big: false,
         },
       },
-      stacks: { files: { compose: 'test/matrix/data/backup-volumes.compose.yaml' } },
+      volumes: { default: 'pinned', more_cache: 'disposable' },
+      stacks: { files: { compose: 'test/matrix/data/backup-volumes.compose.yaml' }, ...stacks },
     });
+  const logIn = (number: number): Promise<SshConnection> => {
+    const { name, forward: host, hostKey } = machines.get(number);
+    return pool.get(name, { host, hostKey, privateKey: readFileSync(labKeyFile, 'utf8') });
+  };
+  /** Makes a backup as the timers do. @returns its lines about the stack `more`, and those of warnings and failures */
+  const nightly = async (): Promise<string[]> => {
+    const results = await Promise.all([1, 2].map((number) => machines.run(number, BACK_UP)));
+    return results
+      .flatMap((lines, index) => lines.map((line) => `node${index + 1}: ${line}`))
+      .filter((line) => /volume more_|warning|failed/.test(line))
+      .map((line) => line.replace(/ in \d+ s/, ''));
+  };
   /** Restores volumes on a node. @returns the folders with the replaced files */
   const restore = async (number: number, volumes: readonly string[]): Promise<(string | undefined)[]> => {
-    const { name, forward: host, hostKey } = machines.get(number);
-    const ssh = await pool.get(name, { host, hostKey, privateKey: readFileSync(labKeyFile, 'utf8') });
+    const ssh = await logIn(number);
     const snapshots = await listSnapshots(ssh, signal);
     const kept = [];
     for (const backup of volumes.flatMap((volume) => liveBackupsOf(snapshots, volume))) {
@@ -81,6 +95,35 @@ describe('backups of a running swarm', () => {
     expect(await environment.make('status')).toMatch(/^node2 +\d+ min ago +complete$/m);
   });
 
+  it('save the volumes of a stack that nobody has listed, until it is removed', async () => {
+    const more = { compose: 'test/matrix/data/backup-unlisted.compose.yaml' };
+    environment.configure(configuration('of a test', { more }));
+    await environment.make('up');
+    const [home = ''] = await machines.run(1, "docker service ps --format '{{.Node}}' more_notes");
+    const other = home === 'node1' ? 'node2' : 'node1';
+    await machines.run(Number(home.slice(-1)), 'echo note >/var/lib/docker/volumes/more_notes/_data/file');
+    await machines.run(2, 'echo slot | tee /var/lib/docker/volumes/more_{slot-1,cache,big}/_data/file');
+    const first = await nightly();
+    expect(first.map((line) => line.replace(/\d+B/, 'files')).sort()).toEqual(
+      [
+        `${home}: volume more_notes: saved (files)`,
+        'node2: volume more_folder-queue-data: saved (no files)',
+        'node2: volume more_reports: saved (files, not in use)',
+        'node2: volume more_slot-1: saved (files)',
+      ].sort(),
+    );
+    await environment.make('volumes', 'MOVE=more_notes', `TO=${other}`);
+    const notes = async (): Promise<string[]> => (await nightly()).filter((line) => !/reports|slot|queue/.test(line));
+    const live = expect.stringMatching(`^${other}: volume more_notes: saved \\(\\d+B\\)$`) as string;
+    const last = expect.stringMatching(`^${home}: volume more_notes: saved .*not in use`) as string;
+    expect(await notes()).toEqual(expect.arrayContaining([live, last]));
+    expect(await notes()).toEqual([live]);
+    environment.configure(configuration('of a test'));
+    succeed(await environment.up());
+    expect(await nightly()).toEqual([]);
+    expect(currentVolumes(await listSnapshots(await logIn(1), signal))).toEqual(VOLUMES);
+  });
+
   it('restore a volume on NFS by one command', async () => {
     await machines.run(1, 'echo damaged >/srv/share/file');
     expect(await environment.make('restore', 'VOLUME=files_shared')).toContain('files_app runs on node2');
@@ -108,12 +151,13 @@ describe('backups of a running swarm', () => {
     ]);
   });
 
-  it('fail on every node while no node has an NFS volume mounted', async () => {
+  it('save an NFS volume that no container has mounted', async () => {
     const impatient = `echo INVENTORY_SECONDS=0 >>/etc/pulumi-swarm/backup/settings; ${BACK_UP}`;
-    const failures = async (number: number): Promise<string[]> =>
-      (await machines.run(number, impatient)).filter((line) => line.includes('failed'));
-    expect(await failures(2)).toEqual([expect.stringContaining('files_shared: failed: it is not mounted')]);
-    expect(await failures(1)).toEqual([expect.stringContaining('files_shared: failed: no node has it')]);
+    await machines.run(1, 'echo stopped >/srv/share/file');
+    expect(await machines.run(2, impatient)).toContainEqual(expect.stringMatching(/files_shared: saved .*not in use/));
+    expect(await machines.run(2, 'grep -c swarm-backup /proc/mounts; true')).toEqual(['0']);
+    expect((await machines.run(1, impatient)).filter((line) => line.includes('failed'))).toEqual([]);
+    await machines.run(1, 'echo damaged >/srv/share/file');
   });
 
   it('bring the volumes of a lost node to another one, with driver, options and labels', async () => {
@@ -124,7 +168,7 @@ describe('backups of a running swarm', () => {
     const [, , kept] = await restore(1, VOLUMES);
     expect(await machines.run(1, definitions)).toEqual(original);
     const folders = `{/srv/team/bound,/var/lib/docker/volumes/files_plain/_data,/srv/share,${String(kept)}}`;
-    expect(await machines.run(1, `cat ${folders}/file`)).toEqual(['bound', 'plain', 'shared', 'damaged']);
+    expect(await machines.run(1, `cat ${folders}/file`)).toEqual(['bound', 'plain', 'stopped', 'damaged']);
     expect(await machines.run(1, 'ls -A /srv/share; stat -c %a /srv/team')).toEqual(['file', '755']);
   });
 });

@@ -38,9 +38,9 @@ describe('a swarm that is backed up and lost', () => {
           password: 'of a test',
           privateKey: readFileSync(labKeyFile, 'utf8'),
           hostKey: storage.hostKey,
-          volumes: { shop_data: {} },
           folders: { '/srv/photos': { nodes: ['node5'], before: `[ ! -p ${HOLD} ] || { cat ${HOLD}; sleep 600; }` } },
         },
+        volumes: { default: 'pinned' },
         stacks: { shop: { compose: 'test/matrix/data/backup.compose.yaml' } },
       },
     );

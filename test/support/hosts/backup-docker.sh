@@ -1,10 +1,11 @@
 # shellcheck shell=sh
 # Plays Docker for the backup program. A volume is a folder in /var/lib/docker/volumes: `_data`, a file for each option, and
-# `user` with the name of its container. test/matrix/data/backup.test.ts has the real one.
+# `user` with the name of its container, `stack` with its label. test/matrix/data/backup.test.ts has the real one.
 volumes=/var/lib/docker/volumes
 case "$*" in
   'info --format {{.DockerRootDir}}'*) echo "/var/lib/docker${3#*\}\}}" ;;
   'volume create'*) mkdir -p "$volumes/$3/_data" ;;
+  'volume ls'*) for name in "$volumes"/*; do [ ! -d "$name" ] || echo "${name##*/} $(cat "$name/stack" 2>/dev/null)"; done ;;
   'volume inspect'*)
     cd "$volumes/$3" || exit
     case ${5:-} in
@@ -15,6 +16,10 @@ case "$*" in
     esac
     ;;
   info*Swarm.Nodes*) echo :0 ;;
+  'ps --all'*) echo task ;;
+  'container inspect --format {{range'*) cat /var/lib/docker/task-volumes 2>/dev/null || true ;;
+  'service ls'*) echo service ;;
+  'service inspect'*) cat /var/lib/docker/service-volumes 2>/dev/null || true ;;
   ps*label=*) [ ! -e /var/lib/docker/mounts ] || echo task ;;
   'container inspect'*) cat /var/lib/docker/mounts ;;
   ps*) cat "$volumes/$(echo "$*" | sed 's/.*volume=\([^ ]*\).*/\1/')/user" 2>/dev/null || true ;;

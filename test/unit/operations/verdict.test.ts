@@ -313,26 +313,27 @@ it.each([
 
 describe('advice', () => {
   const db = using('app_db', ['app_data', 'app_uploads']).Spec;
-  const messages = (backedUpVolumes: string[], Env: string[]): string[] => {
+  const messages = (hasBackups: boolean, Env: string[]): string[] => {
     const visualizer = { ...aService().Spec, TaskTemplate: { ContainerSpec: { Image: 'visualizer', Env } } };
-    return adviceOn({ name: 'home', backedUpVolumes }, [db, visualizer], []).map(findingText);
+    const backupNodes = hasBackups ? [{ name: 'n1', connection: { host: 'n1' } }] : [];
+    return adviceOn({ name: 'home', backupNodes, backedUpFolders: [] }, [db, visualizer], []).map(findingText);
   };
 
   it('names the volumes without a backup, and the command that sets up alarms', () => {
-    expect(messages(['app_data'], ['VISUALIZER_NTFY_URL='])).toEqual([
-      expect.stringMatching(/^note: volumes without a backup: app_uploads\n/),
+    expect(messages(false, ['VISUALIZER_NTFY_URL='])).toEqual([
+      expect.stringMatching(/^note: volumes without a backup: app_data, app_uploads\n.*add a backup section/),
       expect.stringMatching(/^note: no alarms .*\n {2}fix: .* add visualizer home --alarms ntfy$/),
     ]);
   });
 
   it('names a folder that pins a service, unless a backup includes it', () => {
     const spec = withNodeStorage(aService().Spec, ['/srv/pg', '/opt/shop/files']);
-    expect(adviceOn({ name: 'home', backedUpVolumes: ['/opt/shop'] }, [spec], []).map(findingText)[0]).toMatch(
-      /^note: folders without a backup: \/srv\/pg\n.*backup\.folders/,
-    );
+    expect(
+      adviceOn({ name: 'home', backupNodes: [], backedUpFolders: ['/opt/shop'] }, [spec], []).map(findingText)[0],
+    ).toMatch(/^note: folders without a backup: \/srv\/pg\n.*backup\.folders/);
   });
 
   it('ends when it was followed', () => {
-    expect(messages(['app_data', 'app_uploads'], ['VISUALIZER_NTFY_URL_FILE=/run/secrets/ntfy-url'])).toEqual([]);
+    expect(messages(true, ['VISUALIZER_NTFY_URL_FILE=/run/secrets/ntfy-url'])).toEqual([]);
   });
 });

@@ -99,13 +99,13 @@ const OF_SYSTEM = [
 export function dataNotes(settings: unknown, stack: string, model: StackModel): string[] {
   const services = Object.values(model.services);
   const written = services.flatMap((service) => declaredMounts(stack, model, service)).filter((one) => one.isWritable);
-  const unsaved = localNames(written).filter((name) => valueAt(settings, ['backup', 'volumes', name]) === undefined);
+  const unsaved = valueAt(settings, ['backup']) === undefined ? localNames(written) : [];
   const binds = services.flatMap(({ volumes }) => volumes.filter(({ type }) => type === 'bind'));
   const onNodes = [...new Set(binds.map(({ source = '' }) => source))].filter(
     (source) => !OF_SYSTEM.some((pattern) => pattern.test(source)),
   );
   return [
-    ...section(`Volumes without a backup; name them under backup.volumes (${page('backups.md')}):`, unsaved),
+    ...section(`Volumes without a backup; a backup section saves them (${page('backups.md')}):`, unsaved),
     ...section(
       'Paths that must exist on the nodes, as swarm doesn’t create them. They have no backup unless backup.folders names them.\n' +
         'To send files from this computer, put them beside the compose file, and mount them as ./<folder>:<path>:ro.\n' +

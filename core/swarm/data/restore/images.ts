@@ -38,6 +38,7 @@ export function backupsOf({ name, storage }: DeclaredWriter, restored: readonly 
   const isMounted = (backup: RestoredBackup): boolean =>
     storage.includes(`volume ${backup.name}`) || folders.some((folder) => isWithin(folder, backup.name));
   return restored
+    .filter(({ isEmpty }) => !isEmpty)
     .filter((backup) => Object.hasOwn(backup.writers, name) || isMounted(backup))
     .sort((one, other) => other.time.localeCompare(one.time));
 }

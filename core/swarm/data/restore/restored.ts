@@ -9,11 +9,13 @@ export interface RestoredBackup {
   time: string;
   /** The image of each service that wrote the files. Empty for backups up to 0.3.0. */
   writers: Record<string, string>;
+  /** Set if its files have no content, so that any image can start on them. */
+  isEmpty?: true;
 }
 
 export interface RestoredData {
   backups: RestoredBackup[];
-  /** Names of the volumes that have a backup from the machine, but are no longer listed. */
+  /** Names of the volumes that have a backup from the machine, but were left out, or given up by their stacks. */
   unlisted: string[];
 }
 

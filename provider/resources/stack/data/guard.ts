@@ -7,8 +7,8 @@ import type { DataRecord } from '../../../../core/swarm/data/record';
 import type { AttemptedChange } from '../../../../core/swarm/data/refusals';
 import { viewStack } from '../../../../operations/access/services';
 import { DataGuard } from '../../../../operations/data/guard';
-import type { DataAccess } from '../../../../operations/data/reader';
-import { readRecords, storeRecord } from '../../../../operations/data/record';
+import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
+import { readRecords, removeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
 import type { OperationContext } from '../../../protocol/resource';
 
@@ -60,5 +60,5 @@ export async function secureBeforeRemoval(
   const attempted = isDestroy ? undefined : attemptedChange(stack, 'removing it (it keeps running)', environment);
   const guard = await DataGuard.check({ record, snapshot, specs: [], touched, attempted }, access, context);
   if (await guard.secure({ leavesStopped: true })) await guard.writeRecord();
-  await storeRecord(stack, undefined, onManager, signal);
+  await removeRecord(stack, snapshot, onManager, new NodeReader(access.machineOf, signal));
 }

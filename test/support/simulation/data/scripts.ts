@@ -29,6 +29,11 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
     for (const path of paths) existing(files, posix.dirname(path)).write(posix.basename(path));
     return [];
   },
+  write_notes: writeNotes,
+  replace_notes: (files, folder, ...pairs) => {
+    files.remove(folder);
+    return writeNotes(files, folder, ...pairs);
+  },
   mark_within: (files, _root, path) => {
     existing(files, posix.dirname(path)).write(posix.basename(path));
     return [];
@@ -60,8 +65,17 @@ export const FILE_SCRIPTS = Object.entries(FUNCTIONS).map(([name, run]) => ({
 }));
 
 export function parametersIn(script: string): string[] {
-  const words = /^set -- (.*)/m.exec(script)?.[1]?.match(/(?:'[^']*'|\\.)+/g) ?? [];
+  const words = /^set -- ((?:'[^']*'|\\.| )*)/m.exec(script)?.[1]?.match(/(?:'[^']*'|\\.)+/g) ?? [];
   return words.map((word) => word.replaceAll(/'([^']*)'|\\(.)/g, '$1$2'));
+}
+
+function writeNotes(files: Folder, folder: string, ...pairs: string[]): string[] {
+  for (let index = 0; index < pairs.length; index += 2) {
+    const [name = '', text = ''] = pairs.slice(index);
+    if (text === '') files.remove(`${folder}/${name}`);
+    else files.makeFolder(folder).write(name, text);
+  }
+  return [];
 }
 
 function inspect(files: Folder, path: string, reference: string): string {

@@ -56,8 +56,8 @@ describe('a backup', () => {
       ${inventory},has:elsewhere --host node2
       ${inventory},has:lost --host node3 --time "$(date -d yesterday '+%F %T')"`);
     expect(failedRun().match(/^[^;\n]+/gm)).toEqual([
-      'volume lost: failed: no node has it',
       'volume shop_database: failed: it is not mounted on any node',
+      'volume lost: failed: no node has it',
       'volume typo: failed: no node has it',
     ]);
     expect(root.snapshots()).toEqual([]);

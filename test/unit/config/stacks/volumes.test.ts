@@ -32,7 +32,8 @@ afterAll(() => {
 const nodes = '[{ name: a, role: manager, address: 10.77.0.11 }, { name: b, role: worker, address: 10.77.0.12 }]';
 const read = (more: Keys = {}) =>
   readYaml(lab({ nodes, stacks: '{ shop: { compose: HOME/shop.yaml } }', ...more }), home);
-const backup = (volume: string): string => `{ repository: /mnt/backups, password: x, volumes: { ${volume}: {} } }`;
+const backup = (volume: string, options = '{}'): string =>
+  `{ repository: /mnt/backups, password: x, volumes: { ${volume}: ${options} } }`;
 
 it.each(['{}', '{ default: pinned }', '{ shop_database: disposable }'])(
   'has no warning with the policies %s',
@@ -55,6 +56,24 @@ it.each([
     expect.stringMatching(`environment.volumes.${name}: no stack has this volume.*${nearest}$`),
     expect.stringMatching(`backup.volumes.${name}: no stack has this volume.*${nearest}$`),
   ]);
+});
+
+it('takes options for the backup of a volume whose stack is not in the file', () => {
+  expect(read({ backup: backup('blog_database'), volumes: '{ default: pinned }' }).warnings).toEqual([]);
+});
+
+it('leaves a volume out of the backups by false, which pins nothing', () => {
+  const environment = read({ backup: backup('shop_database', 'false'), volumes: '{ default: disposable }' });
+  expect(environment.volumes).toEqual({ default: 'disposable' });
+  expect([environment.backup?.volumes, environment.backup?.excludedVolumes]).toEqual([{}, ['shop_database']]);
+});
+
+it.each([
+  ['{ pase: false }', /shop_database.*pase.*pause/],
+  ['{ pause: 1 }', /shop_database.pause: /],
+  ['true', /shop_database: .*false/],
+])('refuses %s as the options of a backup', (options, message) => {
+  expect(() => read({ backup: backup('shop_database', options) })).toThrow(message);
 });
 
 it('refuses another policy', () => {

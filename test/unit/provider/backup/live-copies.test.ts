@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { backupList } from '../../../../operations/backup/list';
 import { liveBackupsOf } from '../../../../operations/backup/live-copies';
 import { formatTime, type Snapshot } from '../../../../operations/backup/snapshots';
-import { mismatchOf, planRestore } from '../../../../provider/resources/backup/restore-plan';
+import { mismatchOf, planRestore, wantedOf } from '../../../../provider/resources/backup/restore-plan';
 
 const day = (number: number): Date => new Date(Date.UTC(2026, 0, number));
 /** @param id a letter for the machine, then the day */
@@ -86,7 +86,7 @@ describe('the live copy of a volume', () => {
 });
 
 describe('the restore of an environment', () => {
-  const declared = { volume: { db: {}, typo: {} }, folder: {} };
+  const declared = { volume: ['db', 'typo'], folder: [] };
 
   it('creates a volume only where it was live, and says what it leaves out', () => {
     const machines = new Set(['a', 'b']);
@@ -101,6 +101,19 @@ describe('the restore of an environment', () => {
         'volume typo: not restored, as it has no backup',
       ],
     });
+  });
+
+  it('takes the unlisted volumes of a backup, also of an earlier release, unless they are left out', () => {
+    expect(wantedOf({}, [saved('a1')]).volume).toEqual(['db']);
+    expect(wantedOf({ excludedVolumes: ['db'] }, [saved('a1')]).volume).toEqual([]);
+  });
+
+  it('is not refused for the missing node of a volume that was empty, or whose stack was removed', () => {
+    const retirement = { ...saved('a5'), tags: ['home', 'retires:db'] };
+    const causeOf = (snapshots: Snapshot[]) => mismatchOf(snapshots, new Set(['a']), wantedOf({}, snapshots))?.cause;
+    expect(causeOf([...MOVED, retirement])).toBeUndefined();
+    expect(causeOf([live('a1'), { ...live('b2'), bytes: 0 }])).toBeUndefined();
+    expect(causeOf([...MOVED, retirement, live('b6')])).toContain('the volume db was backed up on b');
   });
 
   it('is refused if only the node of an old copy is left', () => {

@@ -125,7 +125,7 @@ it('a health check that fails within the pause of its database gets the line tha
     unrelated: { image: 'web:1', healthcheck },
   });
   const findings = await readPauseFindings(
-    { stacks: [], pauses: { app_data: 30 } },
+    { stacks: [], pauses: { seconds: 30, listed: [], exempt: [] } },
     await readSwarm(scene.access.onManager),
     access(),
   );
@@ -145,8 +145,11 @@ it('a database that is named after its client gets no warning of that client’s
   const model = { services: { blog: { depends_on: { db: {} } } } } as unknown as StackModel;
   const stacks = [{ urn: '', name: 'app', hasFailed: false, model }];
   const snapshot = await readSwarm(scene.access.onManager);
-  const findings = await readPauseFindings({ stacks, pauses: { app_data: 30, app_logs: 30 } }, snapshot, access());
+  const pauses = { seconds: 30, listed: ['app_data', 'app_logs'], exempt: [] };
+  const findings = await readPauseFindings({ stacks, pauses }, snapshot, access());
   expect(findings.map(findingText)).toEqual([expect.stringMatching(/^warning: app_blog: .* app_data pauses/)]);
+  const unpaused = { ...pauses, exempt: ['app_data'] };
+  expect(await readPauseFindings({ stacks, pauses: unpaused }, snapshot, access())).toEqual([]);
 });
 
 it('a password that has changed since a backup is named, without its value', async () => {

@@ -47,7 +47,7 @@ describe('snapshots to restore', () => {
 });
 
 describe('backups that no machine would restore', () => {
-  const declared = { volume: { shop_db: {}, unused: {} }, folder: { '/srv/photos': {} } };
+  const declared = { volume: ['shop_db', 'unused'], folder: ['/srv/photos'] };
   const causeWith = (...machines: string[]) => mismatchOf(SNAPSHOTS, new Set(machines), declared)?.cause;
 
   it('are refused if they are of another swarm', () => {

@@ -1,0 +1,87 @@
+/**
+ * Says which volumes of a stack a node backs up. A worker can't ask the swarm at night, so each node has a note for each
+ * stack, which operations/backup/program/selection.sh reads. A line of it has a word and the name of a volume:
+ * - `save`: the node saves the volume if it has it. `*` stands for a template.
+ * - `old`: the volume's services are pinned to other nodes, so a copy on this node is an old one.
+ * - `skip`: the volume has no data of the stack.
+ * - `require`: the volume is known to exist, so a backup fails if no node saves it.
+ */
+import { createHash } from 'node:crypto';
+import type { ApiMount, ApiNode, ApiService } from '../../docker/types';
+import { grouped } from '../../records';
+import type { SwarmSnapshot } from '../snapshot';
+import { stackOf } from '../specs';
+import { isDisposable } from './inventory';
+import { isOfSystem } from './paths';
+import { isTemplate, type Place, placeIn } from './places';
+import type { DataEntry, DataRecord } from './record';
+import { mountsIn } from './volumes/local';
+import { nodesWithDataOf } from './volumes/location';
+import { pinOf } from './volumes/marks';
+
+/** A service's mount of a named volume. */
+interface Use {
+  service: ApiService;
+  mount: ApiMount;
+  place: Place;
+}
+
+/** Returns an empty text for a stack without named volumes. */
+export function backupNote(record: DataRecord, node: ApiNode, snapshot: SwarmSnapshot): string {
+  const services = snapshot.services.filter(({ Spec }) => stackOf(Spec) === record.stack);
+  const required = requiredVolumes(record, snapshot);
+  const lines: string[] = [];
+  for (const [name, uses] of grouped(services.flatMap(usesOf), nameOnNodes)) {
+    if (!uses.some((use) => holdsData(use, record))) {
+      lines.push(`skip ${name}`);
+      continue;
+    }
+    const isOld = uses.every(({ service }) => isPinnedElsewhere(service, node, snapshot));
+    lines.push(`${isOld ? 'old' : 'save'} ${name}`);
+    if (required.includes(name)) lines.push(`require ${name}`);
+  }
+  return lines.sort().join('\n');
+}
+
+/** Returns a short text that changes with the note; undefined for an empty note, which is no file. */
+export function digestOfNote(note: string): string | undefined {
+  return note === '' ? undefined : createHash('sha256').update(note).digest('hex').slice(0, 12);
+}
+
+/** Lists the volumes with data that a stack is known to have. Others may not exist, as that of a job that has never run. */
+export function requiredVolumes(record: DataRecord, snapshot: SwarmSnapshot): string[] {
+  const uses = snapshot.services.flatMap(usesOf).filter((use) => holdsData(use, record));
+  const isInUse = (entry: DataEntry): boolean =>
+    uses.some(({ service, place }) => service.Spec.Name === entry.service && place.source === entry.source);
+  const entries = record.entries.filter((entry) => !isTemplate(entry) && isInUse(entry));
+  return [...new Set(entries.map(({ source }) => source))];
+}
+
+function usesOf(service: ApiService): Use[] {
+  const uses: Use[] = [];
+  for (const mount of mountsIn(service.Spec)) {
+    const place = placeIn(mount);
+    if (place?.kind === 'volume') uses.push({ service, mount, place });
+  }
+  return uses;
+}
+
+function nameOnNodes({ service, place }: Use): string {
+  return place.source.replaceAll(/\{\{\s*\.Service\.Name\s*\}\}/g, service.Spec.Name).replaceAll(/\{\{.*?\}\}/g, '*');
+}
+
+function holdsData({ mount, place }: Use, { policies }: DataRecord): boolean {
+  if (isDisposable(place, policies)) return false;
+  if (mount.VolumeOptions?.DriverConfig?.Options?.type === 'tmpfs') return false;
+  if (place.device !== undefined && isOfSystem(place.device)) return false;
+  // A share or a folder that the stack only reads is somebody else's, and a restore must not replace it.
+  const isOtherStorage = place.isRemote === true || place.device !== undefined;
+  return !(isOtherStorage && mount.ReadOnly);
+}
+
+/** Swarm may start a service without a pin on any node, so none of its copies is known to be old. */
+function isPinnedElsewhere(service: ApiService, node: ApiNode, snapshot: SwarmSnapshot): boolean {
+  if (pinOf(service.Spec)?.kind !== 'pinned') return false;
+  const homes = nodesWithDataOf(service, snapshot);
+  return homes.length > 0 && !homes.some(({ ID }) => ID === node.ID);
+}
