@@ -1,8 +1,8 @@
 /** Checks whether the addresses of machines collide with the overlay networks of the swarm. */
 import { knownText } from '../components/deferred';
-import { formatNetwork, type Network, overlap, parseNetwork } from '../core/ip-addresses';
+import { type Network, parseNetwork } from '../core/ip-addresses';
 import type { Problem } from '../core/problem';
-import { firstOverlayNetworks } from '../core/swarm/cluster-settings';
+import { rangeHiding } from '../core/swarm/address-pools';
 import type { EnvironmentFile, NodeEntry } from './schema';
 
 interface DeclaredAddress {
@@ -23,22 +23,21 @@ export function addressesOf(machines: readonly Pick<NodeEntry, 'name' | 'address
 }
 
 /**
- * Warns of machines whose addresses lie in the range of the overlay networks. Tasks on an overlay network, including
+ * Warns of machines whose addresses lie in a declared address pool. Tasks on an overlay network, including
  * all that publish a port, look for such an address in the overlay network and never reach the LAN. This is no error
  * because the range of an existing swarm can only be changed by rebuilding it.
  */
 export function addressWarnings({ cluster, nodes }: Pick<EnvironmentFile, 'cluster' | 'nodes'>): Problem[] {
-  const overlayNetworks = firstOverlayNetworks(cluster);
-  const hidden = addressesOf(nodes).flatMap(({ name, text, network }) => {
-    const hiding = overlayNetworks.find((one) => overlap(one, network));
-    return hiding ? [{ machine: `${name} (${text})`, range: formatNetwork(hiding) }] : [];
+  const hidden = addressesOf(nodes).flatMap(({ name, text }) => {
+    const range = rangeHiding(text, cluster.defaultAddressPools ?? []);
+    return range === undefined ? [] : [{ machine: `${name} (${text})`, range }];
   });
   if (hidden.length === 0) return [];
   const machines = hidden.map(({ machine }) => machine).join(', ');
   const ranges = [...new Set(hidden.map(({ range }) => range))].join(' and ');
   const message =
     `the swarm's overlay networks use ${ranges}, so tasks can't reach machines of your LAN in that range, such as ` +
-    `${machines}; set a free range before the swarm is created, such as [10.120.0.0/16] (changing it later rebuilds ` +
+    `${machines}; remove the key before the swarm is created, and it takes a free range (changing it later rebuilds ` +
     'the swarm)';
   return [{ path: 'cluster.defaultAddressPools', message }];
 }

@@ -12,6 +12,7 @@ import { isBuiltOnNodes } from '../core/registries';
 import { restoreRequest } from '../core/restore-request';
 import type { EnvironmentAccess } from './access';
 import type { EnvironmentArgs } from './args';
+import { checkEdit } from './check-edit';
 import { FORMER_PROVIDERS, withFormerNames } from './former-names';
 import { serveHttps } from './https';
 import { declareIntent } from './intent';
@@ -81,9 +82,10 @@ export class Environment extends pulumi.ComponentResource {
     const provider = new Provider(resourceName('swarm', { namePrefix }), { login }, { parent: this, aliases });
     const child = { ...withFormerNames(this, namePrefix), provider };
 
-    const factory = new MachineFactory(child);
+    const checked = checkEdit(environment, this, provider);
+    const factory = new MachineFactory({ ...child, dependsOn: checked });
     const declared = environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) }));
-    const afterIntent = { ...child, dependsOn: declareIntent(environment, provider) };
+    const afterIntent = { ...child, dependsOn: checked.then(() => declareIntent(environment, provider)) };
     const { preflight, machines } = runPreflight(name, declared, { ...environment.preflight, volumes }, afterIntent);
     const managers = managerEndpoints(machines);
     const files = factory.access.sharedFiles;

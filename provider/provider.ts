@@ -5,6 +5,7 @@ import { withConnectionLines } from '../core/state/connection-encoding';
 import { type ReadSource } from '../core/state/import-source';
 import { type PropertyMap } from '../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../core/swarm/endpoints';
+import { CHECK_EDIT, type Edit } from '../core/state/edit';
 import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
 import { WaitAbandoned } from '../operations/failures';
 import { holderFor } from '../operations/lock/holder';
@@ -32,6 +33,7 @@ import { SchedulerResource } from './resources/scheduler/resource';
 import { ScriptResource } from './resources/script/resource';
 import { StackResource } from './resources/stack/resource';
 import { StaticAddressResource } from './resources/static-address/resource';
+import { checkEdit } from './run/check-edit';
 import { FailureRecord } from './run/changes/failure-record';
 import { withSwarmLock } from './run/changes/lock';
 import { withTakeoverGuard } from './run/changes/takeover-guard';
@@ -98,6 +100,12 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     functions: {
       [DECLARE_INTENT]: ({ intent }) => {
         run.firstContact.intent = JSON.parse(intent as string) as Intent;
+      },
+      [CHECK_EDIT]: async (args) => {
+        const edit = args as unknown as Edit;
+        // A state that can't be read shows nothing to refuse.
+        const state = await run.state.read(edit.environment).catch(() => []);
+        return { ...checkEdit(edit, state) };
       },
       'swarm:index:tellMachines': (args) => {
         const { machines, found } = args as unknown as DeclaredMachines;

@@ -1,4 +1,4 @@
-/** Asks before `up` or `down` removes something, or `up` undoes a commit, in environments with `confirm`. */
+/** Asks before `up` or `down` removes something, or `up` undoes a commit. */
 import { restoreRequest } from '../../core/restore-request';
 import { type StoredResource } from '../../core/state/exported';
 import type { CheckoutStatus } from '../project/checkout';
@@ -14,17 +14,17 @@ import { agreeFix, confirm } from '../terminal/question';
 import { keepsEverything } from './keeps-everything';
 import { describeRemovals, removalsIn } from './removals';
 
-/** True if the environment has `confirm`, and no option agrees beforehand. */
+/** True unless the environment has `confirm: false`, or an option agrees beforehand. */
 export function mustAsk({ confirm: isWanted }: CommandSettings, options: readonly string[]): boolean {
   return isWanted && !options.includes('--yes') && !options.includes('-y');
 }
 
-/** True if the environment has `confirm` or a deploy job runs `up`, and no option agrees beforehand. */
+/** Like {@link mustAsk}, but a deploy job ignores `confirm: false`. */
 export function mustAskBeforeUp(settings: CommandSettings, options: readonly string[]): boolean {
   return mustAsk({ ...settings, confirm: settings.confirm || isDeployJob() }, options);
 }
 
-/** The jobs of `init --ci` set the variable, so that they remove nothing unasked in environments without `confirm` either. */
+/** The jobs of `init --ci` set the variable, so that they remove nothing unasked in environments with `confirm: false` either. */
 function isDeployJob(): boolean {
   return process.env.SWARM_CONFIRM === '1';
 }
@@ -93,6 +93,6 @@ async function previewRemovals(target: Target, screen: Screen, operation: 'up' |
   const status = 'checking whether nodes or stacks would be removed';
   const planned = await screen.during(status, () => previewRun(target, screen.tell, operation));
   if (planned) return planned;
-  screen.printFailure(['nothing was changed, as the preview for confirm has failed']);
+  screen.printFailure(['nothing was changed, as the preview has failed']);
   throw new ProgramFailure(1);
 }

@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
+import { isSharedFiles, withDeletableFiles } from '../../core/state/shared-files';
 import { REMOVAL_WORK } from '../../core/swarm/lock';
 import { stackOf } from '../../core/swarm/specs';
 import { foreignContents } from '../../core/swarm/takeover/stacks';
@@ -18,7 +20,7 @@ import { labSharer, removeLab } from '../project/lab';
 import { UsageError } from '../project/project';
 import { runOperation } from '../project/pulumi/operation';
 import { backendOf, hasOwnBackend } from '../project/pulumi/settings';
-import { allResourcesOf } from '../project/pulumi/state';
+import { allResourcesOf, exportState, importState } from '../project/pulumi/state';
 import { installAwsPlugin } from '../project/setup';
 import { requireCompleteState } from '../project/state/journal';
 import { requireState, stackExists } from '../project/state/presence';
@@ -87,10 +89,11 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
     const resources = deletesMachines ? [] : (ofOneSwarm(all, environment) ?? []);
     return withEnvironment(target, { resources }, async (running) => {
       await requireOnlyOwnWork(running, all);
-      if (asks) await confirmDeletion(target, all);
+      if (asks) await confirmDeletion(target, withDeletableFiles(all));
       await running.withLock(REMOVAL_WORK, async () => {
         process.env[RUN_VARIABLE] = running.access.lock.holder.run;
         await secureData(running);
+        if (settings.kind === 'aws' || all.some(isSharedFiles)) releaseSharedFiles(target);
         await deleteEnvironment(target, screen, settings, ownsLab);
       });
       if (deletesMachines) print(MACHINES_DELETED);
@@ -132,6 +135,15 @@ async function secureData(running: RunningEnvironment): Promise<void> {
   const stacks = stacksAmong(resources).map(({ name }) => name);
   const context = { signal, status: () => undefined, info: print, warn: printError };
   await guardServices(({ Spec }) => stacks.includes(stackOf(Spec) ?? ''), running, context);
+}
+
+/** Lets Pulumi delete the shared files on AWS, which it retains in every other run. */
+function releaseSharedFiles(target: Target): void {
+  const { deployment, ...state } = exportState(target);
+  const stored = deployment?.resources ?? [];
+  const resources = withDeletableFiles(stored);
+  if (!isDeepStrictEqual(resources, stored))
+    importState(target, { ...state, deployment: { ...deployment, resources } });
 }
 
 /** Lab machines are removed even if `pulumi destroy` fails, unless another run has the swarm's lock. */

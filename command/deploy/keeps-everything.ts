@@ -1,7 +1,10 @@
 /** Tells without a preview that `up` removes no node and no stack, which is true of nearly every release. */
+import { isDeepStrictEqual } from 'node:util';
+import { umlMachines } from '../../config/schema/machines';
 import { HTTPS_STACK } from '../../core/https/sites';
 import { isRecord } from '../../core/records';
 import { type StoredResource } from '../../core/state/exported';
+import { subjectOf } from '../../core/state/subject';
 import { nameOf } from '../../core/state/urn';
 
 /** The types in the URNs that the package's program gives to the resources that `confirm` asks about. */
@@ -12,7 +15,10 @@ const TYPES = {
 };
 
 /** Types that are no machine and no file system. */
-const HARMLESS = /^(swarm:(?!machines:(Aws|Container|Uml|VirtualBox))|pulumi:|docker:|command:remote:)/;
+const HARMLESS = /^(swarm:|pulumi:|docker:|command:remote:)/;
+
+/** The kinds of machines whose replacement the file shows. For the others, only a preview can tell. */
+const PREDICTABLE_KINDS: readonly unknown[] = ['existing', 'containers', 'uml'];
 
 /**
  * Returns true only if it is certain that the package's program, without a refresh, deletes or replaces no node, stack or
@@ -24,7 +30,7 @@ const HARMLESS = /^(swarm:(?!machines:(Aws|Container|Uml|VirtualBox))|pulumi:|do
 export function keepsEverything(environment: unknown, resources: readonly StoredResource[]): boolean {
   const { machines, cluster, nodes, stacks, https } = fieldsOf(environment);
   const { protect = true } = fieldsOf(cluster);
-  if (fieldsOf(machines).kind !== 'existing' || protect !== true || !Array.isArray(nodes)) return false;
+  if (!PREDICTABLE_KINDS.includes(fieldsOf(machines).kind) || protect !== true || !Array.isArray(nodes)) return false;
   const declared = new Map(nodes.map(fieldsOf).map((node) => [node.name, node]));
   const hasSites = Object.keys(fieldsOf(fieldsOf(https).sites)).length > 0;
   const names = new Set([...Object.keys(fieldsOf(stacks)), ...(hasSites ? [HTTPS_STACK] : [])]);
@@ -33,17 +39,41 @@ export function keepsEverything(environment: unknown, resources: readonly Stored
   const { clusterId, subnetSize } = outputsOf('swarm:index:Cluster');
   const { found } = outputsOf('swarm:index:Preflight');
   if (typeof clusterId !== 'string' || subnetSize === 0) return false;
-  return resources.every(({ urn, type, outputs, delete: isOld }) => {
+  return resources.every((resource) => {
+    const { urn, type, inputs, outputs, delete: isOld } = resource;
+    if (type === 'command:local:Command') return keepsCommand(resource, fieldsOf(machines), declared);
     if (!Object.hasOwn(TYPES, type)) return HARMLESS.test(type);
     const [name, stored] = [nameOf(urn), fieldsOf(outputs)];
     if (isOld || urn.split('::')[2] !== TYPES[type as keyof typeof TYPES] || stored.clusterId !== clusterId)
       return false;
     if (type === 'swarm:index:Stack') return names.has(name) && stored.name === name;
     if (type === 'swarm:index:Cluster') return true;
+    // Created machines in place of existing ones may get other addresses.
+    if (fieldsOf(machines).kind !== 'existing' && fieldsOf(inputs).isMade !== true) return false;
     const node = declared.get(name);
     const address = node && (node.address ?? fieldsOf(fieldsOf(found)[name]).address);
     return typeof address === 'string' && address === stored.address;
   });
+}
+
+/**
+ * True if a command on this computer deletes no machine. A container is never replaced, and a lab machine only for another
+ * lab or address.
+ */
+function keepsCommand(
+  { urn, inputs, delete: isOld }: StoredResource,
+  machines: Record<string, unknown>,
+  nodes: ReadonlyMap<unknown, Record<string, unknown>>,
+): boolean {
+  const { kind, name } = subjectOf(urn);
+  if (kind === 'network' || kind === 'forwarded ports') return true;
+  const node = nodes.get(name);
+  if (!node || isOld) return false;
+  const isBelow = (component: string): boolean =>
+    urn.includes(`::swarm:index:Environment$swarm:machines:${component}$`);
+  if (machines.kind === 'containers') return isBelow('Container');
+  const triggers = [umlMachines.shape.lab.safeParse(machines.lab).data, node.address];
+  return machines.kind === 'uml' && isBelow('Uml') && isDeepStrictEqual(fieldsOf(inputs).triggers, triggers);
 }
 
 function fieldsOf(value: unknown): Record<string, unknown> {

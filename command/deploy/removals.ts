@@ -1,5 +1,6 @@
 /** Finds the stacks, nodes and machines that a run of Pulumi removes, and describes what happens to their data. */
 import { type StoredResource, HIDDEN } from '../../core/state/exported';
+import { isSharedFiles } from '../../core/state/shared-files';
 import { subjectOf } from '../../core/state/subject';
 import { nameOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
@@ -15,7 +16,6 @@ export type RemovalsByUrn = ReadonlyMap<string, 'remove' | 'replace'>;
 
 const STACK = 'swarm:index:Stack';
 const NODE = 'swarm:index:Node';
-const SHARED_FILES = 'aws:efs/fileSystem:FileSystem';
 
 export function removalsIn(planned: readonly Planned[]): RemovalsByUrn {
   const joining = new Set(
@@ -83,7 +83,11 @@ function cellsOf(resource: StoredResource): string[] | undefined {
   if (stack) return [`stack ${stack.name}`, `services: ${Object.keys(stack.model?.services ?? {}).join(', ')}`];
   const [node] = nodesAmong([resource]);
   if (node) return [`node ${node.name}`, `${node.role} at ${node.address}`];
-  if (resource.type === SHARED_FILES) return ['shared files', 'deleted with all data in them'];
+  if (isSharedFiles(resource))
+    return [
+      'shared files',
+      resource.retainOnDelete ? `stay in AWS as ${resource.id}` : 'deleted with all data in them',
+    ];
   const machine = machineOf(resource);
   return machine === undefined ? undefined : [`machine ${machine}`, 'deleted with its disks and all volumes on them'];
 }

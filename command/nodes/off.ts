@@ -55,12 +55,12 @@ export function addOff(program: Command): void {
 function mustAsk({ project, environment }: Target): boolean {
   const file = environmentFile(project, environment);
   const read = readText(file);
-  if ('failure' in read) return false;
+  if ('failure' in read) return true;
   try {
     return wantsConfirmation(mergedSettingsIn(read.text, file).value);
   } catch {
     // A shutdown needs only the state, and must work in an emergency while the file is being edited.
-    return /\b(confirm|extends)\b/.test(read.text);
+    return !/^[^#\n]*\bconfirm: *false\b/m.test(read.text);
   }
 }
 

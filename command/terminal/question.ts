@@ -6,7 +6,7 @@ import { withFix } from '../../core/errors';
 import { printError } from './print';
 
 export function yesOption(): Option {
-  return new Option('-y, --yes', 'do not ask, even if the environment has confirm: true');
+  return new Option('-y, --yes', 'agree beforehand, as a script has to');
 }
 
 /** Returns what a user adds to a command to skip the question. */
@@ -28,7 +28,7 @@ export function agreeFix(): string {
 export async function confirm(
   environment: string,
   consequences: string,
-  reason = `${environment} has confirm: true`,
+  reason = 'this needs your agreement',
   fixes: [string, ...string[]] = [agreeFix()],
 ): Promise<void> {
   printError(`${consequences}\n`);

@@ -130,8 +130,8 @@ function offsetOf(at: unknown, keys: readonly (string | number)[], yaml: ParsedY
 /**
  * Returns true if commands ask before they remove or stop something. `down` and `off` don't validate the file, so a
  * mistyped value counts as true.
- * @param environment the value of `swarm:environment`
+ * @param environment the value of `swarm:environment`; undefined if a program has the settings
  */
 export function wantsConfirmation(environment: unknown): boolean {
-  return isRecord(environment) && environment.confirm !== undefined && environment.confirm !== false;
+  return !isRecord(environment) || environment.confirm !== false;
 }

@@ -10,6 +10,7 @@ import {
   publishedPorts,
 } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
+import type { ProxyChoice } from '../../core/state/edit';
 import { compareNames } from '../../core/swarm/nodes';
 import { hintAt } from '../../core/text/suggest';
 import type { EnvironmentFile } from '../schema';
@@ -33,6 +34,8 @@ import { readSites } from './sites';
 export interface HttpsSettings extends Pick<HttpsEntry, 'addresses'> {
   /** Names of their nodes. */
   nodes: string[];
+  /** Set if there is no `https.nodes`, and more nodes could run a proxy than get one. */
+  defaultChoice?: ProxyChoice;
   /** True if a site uses the internal authority. */
   hasAuthority: boolean;
   /** True if a site uses Let's Encrypt. */
@@ -73,7 +76,7 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
   const { directory = LETS_ENCRYPT, certificateAuthority: given } = https.acme;
   const certificateAuthority = given && certificatesIn(given)?.join('');
   const acme = { directory, email: https.email, certificateAuthority };
-  const nodes = proxyNodes(file, https);
+  const { chosen: nodes, passedOver } = proxyNodes(file, https);
   const proxies: Proxies = {
     image: https.image,
     areSeveral: nodes.length > 1,
@@ -113,6 +116,7 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
       hasAuthority,
       usesLetsEncrypt: usesLetsEncrypt(proxies),
       nodes,
+      ...(passedOver.length > 0 && { defaultChoice: { chosen: nodes, passedOver } }),
       addresses: https.addresses,
       ports: publishedPorts(proxies),
       clientPort,
@@ -145,13 +149,11 @@ function hasUnknownNetworks({ compose: { given = [] }, parsed }: StackCompose): 
 }
 
 /** DNS points at these nodes, so the default depends on neither roles nor a node's own, passing availability. */
-function proxyNodes(file: EnvironmentFile, { nodes }: HttpsEntry): string[] {
-  if (nodes) return [...new Set(nodes)].sort(compareNames);
+function proxyNodes(file: EnvironmentFile, { nodes }: HttpsEntry): ProxyChoice {
+  if (nodes) return { chosen: [...new Set(nodes)].sort(compareNames), passedOver: [] };
   const usable = file.nodes.filter((node) => node.availability === 'active' || !isDrainedManager(file, node));
-  return usable
-    .map(({ name }) => name)
-    .sort(compareNames)
-    .slice(0, DEFAULT_PROXIES);
+  const names = usable.map(({ name }) => name).sort(compareNames);
+  return { chosen: names.slice(0, DEFAULT_PROXIES), passedOver: names.slice(DEFAULT_PROXIES) };
 }
 
 function isDrainedManager(file: EnvironmentFile, node: EnvironmentFile['nodes'][number]): boolean {

@@ -1,12 +1,11 @@
 /** Declares the VPC of AWS machines, and checks its settings. */
 import type { AwsNetworkArgs } from '../../components/machines/aws';
 import type { Problem } from '../../core/problem';
-import { firstOverlayNetworks } from '../../core/swarm/cluster-settings';
+import { firstOverlayNetworks } from '../../core/swarm/address-pools';
 import { formatNetwork, type Network, overlap, parseNetwork } from '../../core/ip-addresses';
 import type { EnvironmentFile } from '../schema';
 import type { AwsMachines } from '../schema';
 
-/** Outside the first 51,200 overlay networks, which Docker allocates from 10.0.0.0/8 upwards. */
 const DEFAULT_CIDR = '10.200.0.0/16';
 
 /** Largest size of a VPC, and the smallest that can still be divided into subnets. Source: Amazon VPC User Guide. */
@@ -29,7 +28,7 @@ export function vpcProblems(
       ...(Object.keys(securityGroups).length > 0
         ? [problem('securityGroups', 'only works with an existing VPC; set vpc.id to that of the groups')]
         : []),
-      ...cidrProblems(vpc.cidr ?? DEFAULT_CIDR, firstOverlayNetworks(cluster)),
+      ...cidrProblems(vpc.cidr ?? DEFAULT_CIDR, firstOverlayNetworks(cluster.defaultAddressPools ?? [])),
       ...(publicAddresses
         ? []
         : [problem('publicAddresses', 'must be true for a new VPC, which has no other access to the internet')]),

@@ -66,8 +66,8 @@ export const environmentSchema = z.strictObject({
       description:
         'Whether `down`, `off`, and an `up` that removes or replaces nodes or stacks list these removals and ask first. ' +
         'So does an `up` from a checkout that lacks the deployed commit. ' +
-        'Scripts agree with `--yes`. `init` sets it. Default: false.',
-      examples: [true],
+        'Scripts agree with `--yes`. Default: true.',
+      examples: [false],
     }),
   startFirst: z.boolean().optional().meta(about(startFirst)),
   cluster: cluster.default({}).meta({ description: 'Settings of the swarm.' }),

@@ -46,7 +46,7 @@ export const cluster = {
     ),
     defaultAddressPools: setting(
       list(text),
-      `Networks in CIDR form from which overlay networks get their subnets. ${REBUILDS}`,
+      `Networks in CIDR form from which overlay networks get their subnets. ${REBUILDS} If a node is in the default, a new swarm takes a part of it without any node.`,
       { default: ['10.0.0.0/8'], example: ['10.30.0.0/16'] },
     ),
     subnetSize: setting(integer, `Prefix length of the subnet of each overlay network, at most 29. ${REBUILDS}`, {

@@ -601,7 +601,7 @@ export interface ClusterInputs {
   name: string;
   /** Settings that can change while the swarm runs. Those that are left out stay as they are in the swarm. */
   spec?: ClusterSpec;
-  /** Networks in CIDR form from which overlay networks get their subnets. A change rebuilds the swarm, see `protect`. Default: 10.0.0.0/8. */
+  /** Networks in CIDR form from which overlay networks get their subnets. A change rebuilds the swarm, see `protect`. If a node is in the default, a new swarm takes a part of it without any node. Default: 10.0.0.0/8. */
   defaultAddressPools?: string[];
   /** Prefix length of the subnet of each overlay network, at most 29. A change rebuilds the swarm, see `protect`. Default: 24. */
   subnetSize?: number;

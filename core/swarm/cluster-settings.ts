@@ -1,5 +1,5 @@
 import { type SwarmSpec } from '../docker/types';
-import { overlap, parseNetwork, subnetAt, type Network } from '../ip-addresses';
+import { overlap, parseNetwork, type Network } from '../ip-addresses';
 import { type Problem } from '../problem';
 import { cluster, clusterSpec } from '../settings/cluster';
 import { defaultsOf } from '../settings/definition';
@@ -36,20 +36,6 @@ const BOUNDS: Record<NumberSetting, [least: number, most: number]> = {
 };
 
 const { defaultAddressPools: pools, subnetSize: size } = cluster.echoed;
-
-/** Contains the first 256 overlay networks of the default size. */
-const FIRST_NETWORKS_PREFIX = 16;
-
-/**
- * Returns the ranges that a swarm's overlay networks are in, including the ingress network: swarm allocates subnets
- * from the start of its pools, and hardly ever needs more than these.
- */
-export function firstOverlayNetworks({ defaultAddressPools = pools.default }: ClusterSettings): Network[] {
-  return defaultAddressPools.flatMap((text) => {
-    const pool = parseNetwork(text);
-    return pool ? [subnetAt(pool, Math.max(0, FIRST_NETWORKS_PREFIX - pool.prefix), 0)] : [];
-  });
-}
 
 /**
  * Returns every problem of a swarm's settings.

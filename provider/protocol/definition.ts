@@ -21,6 +21,6 @@ export interface ProviderDefinition {
   configure?(variables: Record<string, string>, name: string): void;
   /** Called when the run ends or is cancelled, perhaps more than once. */
   close?(): Promise<void>;
-  /** Functions that the program can invoke to pass data to the provider, by token. */
-  functions?: Readonly<Record<string, (args: PropertyMap) => void>>;
+  /** Functions that the program can invoke, by token. Most only pass data to the provider, and return nothing. */
+  functions?: Readonly<Record<string, (args: PropertyMap) => Promise<PropertyMap> | undefined>>;
 }

@@ -6,6 +6,7 @@ import { typeOf } from '../../core/state/urn';
 import { containsUnknown, UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { type ProviderDefinition } from './definition';
 import { diffResponse } from './diff-response';
+import { encode } from './encode';
 import { type EngineLog } from './engine';
 import { operationError } from './failures';
 import { type ExistingWithSecrets, linesTo, showChanges } from './lines';
@@ -160,10 +161,10 @@ export class Operations {
     await this.definition.close?.();
   }
 
-  invoke(request: rpc.InvokeRequest): rpc.InvokeResponse {
+  async invoke(request: rpc.InvokeRequest): Promise<rpc.InvokeResponse> {
     const work = this.definition.functions?.[request.getTok()] ?? this.refuse(request.getTok());
-    work(decode(request.getArgs()).value);
-    return new rpc.InvokeResponse();
+    const result = await work(decode(request.getArgs()).value);
+    return new rpc.InvokeResponse().setReturn(encode(result ?? {}));
   }
 
   refuse(token: string): never {

@@ -165,7 +165,7 @@ describe('the npm package', () => {
     );
     expect((await installation.command(['secret', 'show', 'new', 'ssh.privateKey'])).stdout).toBe('007\n"two"\n');
     expect((await installation.command(['secret', 'show', 'new', 'ssh.password'])).stdout).toBe('sésame\n');
-    expect(await installation.command(['down', 'new'])).toMatchObject({ status: 0 });
+    expect(await installation.command(['down', 'new', '--yes'])).toMatchObject({ status: 0 });
     // The file keeps its salt, and this checkout may create the environment again.
     expect((await installation.command(['status', 'new'])).text).toContain('new is not deployed');
     rmSync(path.join(installation.folder, 'Pulumi.new.yaml'));
@@ -185,9 +185,9 @@ describe('the npm package', () => {
     expect(text).toMatch(/^n2 .* command: docker swarm leave --force\n[^]*1 of 1 nodes/);
   });
 
-  it('with confirm, removes a node or the environment only after an answer or with --yes', async () => {
+  it('removes a node or the environment only after an answer or with --yes', async () => {
     const file = parse(installation.read('Pulumi.home.yaml')) as object;
-    const config = { 'swarm:environment': { ...environmentOf('n1'), confirm: true } };
+    const config = { 'swarm:environment': environmentOf('n1') };
     installation.write('Pulumi.home.yaml', stringify({ ...file, config }));
     const refused = await installation.command(['down']);
     expect([refused.status, refused.text]).toEqual([1, expect.stringContaining('to agree, add --yes')]);

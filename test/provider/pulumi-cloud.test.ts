@@ -13,7 +13,7 @@ import { SECRETS_PROVIDER } from '../support/pulumi/secrets-keeper';
 needs('namespaces', 'ip');
 
 const FILE = 'Pulumi.home.yaml';
-const SETTINGS = 'config:\n  swarm:environment:\n    machines: { kind: existing }\n';
+const SETTINGS = 'config:\n  swarm:environment:\n    confirm: false\n    machines: { kind: existing }\n';
 const ADA = { PULUMI_ACCESS_TOKEN: 'acme' };
 
 const cloud = spawn('unshare', ['--net', process.execPath, '--import', 'tsx', 'test/support/pulumi/pulumi-cloud.ts'], {

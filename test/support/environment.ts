@@ -255,9 +255,12 @@ function configurationFile(name: string): string {
   return path.join(projectRoot, `Pulumi.${name}.yaml`);
 }
 
-/** Writes the environment file, but keeps the key that Pulumi stores in it, which decrypts the secrets in the state. */
+/**
+ * Writes the environment file, but keeps the key that Pulumi stores in it, which decrypts the secrets in the state. Tests have
+ * no terminal, so commands ask nothing unless `config` has the key `confirm`; as `undefined`, it stands for the default.
+ */
 function writeConfiguration(name: string, config: object): void {
   const file = configurationFile(name);
   const written = existsSync(file) ? (parse(readFileSync(file, 'utf8')) as object) : {};
-  writeFileSync(file, stringify({ ...written, config: { 'swarm:environment': config } }));
+  writeFileSync(file, stringify({ ...written, config: { 'swarm:environment': { confirm: false, ...config } } }));
 }

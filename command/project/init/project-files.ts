@@ -109,7 +109,6 @@ function environmentFile(environment: string, lines: string, packageFolder: stri
 # The environment \`${environment}\`: its machines and stacks. All settings: ${page('environments.md')}
 config:
   swarm:environment:
-    confirm: true # ask before down, off, and an up that removes nodes or stacks; scripts add --yes
 ${lines}
 `;
 }

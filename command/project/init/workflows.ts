@@ -142,7 +142,7 @@ ${lines(10, [...variables, ...fromSecrets(stateSecrets(settings))])}
 `;
 }
 
-/** Without `--yes`, the job fails where `up` would ask, also in an environment without `confirm`. */
+/** Without `--yes`, the job fails where `up` would ask, also in an environment with `confirm: false`. */
 const DEPLOY = `SWARM_CONFIRM=1 npx ${PACKAGE} up "$ENVIRONMENT"`;
 
 const AGREES_TO = 'remove or replace nodes and stacks, and to undo a newer commit';

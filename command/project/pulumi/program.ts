@@ -1,7 +1,7 @@
-/** The program that `init` writes, which makes what the environment file says and nothing else. */
+/** The programs of `init` and of a clone, which make what the environment file says and nothing else. */
 import * as path from 'node:path';
 import { CONFIG_KEY, parseEnvironmentFile } from '../../../config/file/environment-file';
-import { PACKAGE } from '../../../core/command-line';
+import { home, isPackaged, PACKAGE } from '../../../core/command-line';
 import { readText } from '../../../core/read-text';
 import { isRecord } from '../../../core/records';
 import type { NamedEnvironment } from '../../target';
@@ -14,6 +14,12 @@ export const PROGRAMS = {
   commonJs: `module.exports = require('${PACKAGE}/program.js');\n`,
 };
 
+/** The statements in index.ts of a clone. */
+const CLONE_PROGRAM = `import { Environment } from './environment/environment';
+
+export const { nodes, managers, endpoints, dockerHost, dockerHosts, access } = new Environment().outputs;
+`;
+
 /** Other keys may give Pulumi options or further settings, as `options`, `config` and `environment` do. */
 const PROJECT_KEYS = ['name', 'description', 'runtime', 'main', 'plugins', 'backend'];
 const ENVIRONMENT_KEYS = ['config', 'encryptionsalt', 'secretsprovider', 'encryptedkey'];
@@ -21,20 +27,26 @@ const ENVIRONMENT_KEYS = ['config', 'encryptionsalt', 'secretsprovider', 'encryp
 /** Variables that stand for options or settings. */
 const OPTION_VARIABLE = /^PULUMI_(CONFIG$|OPTION_(?!SKIP_PLUGIN_PRE_INSTALL$))/;
 
-/** True if Pulumi runs that program, with no other settings than those under `swarm:environment`, and no options. */
+/** True if Pulumi runs such a program, with no other settings than those under `swarm:environment`, and no options. */
 export function runsOnlyItsFile({ project, environment }: NamedEnvironment): boolean {
   const described: Record<string, unknown> = readProjectFile(project.folder);
   const file = readEnvironment(project, environment, parseEnvironmentFile);
-  const program = readText(path.join(project.folder, 'index.js'));
   const hasOnly = (keys: readonly string[], value: unknown): boolean =>
     isRecord(value) && Object.keys(value).every((key) => keys.includes(key));
   return (
-    described.main === 'index.js' &&
-    'text' in program &&
-    Object.values(PROGRAMS).includes(program.text) &&
+    isUnchangedProgram(project.folder, described.main) &&
     hasOnly(PROJECT_KEYS, described) &&
     hasOnly(ENVIRONMENT_KEYS, file) &&
     hasOnly([CONFIG_KEY], file.config) &&
     !Object.keys(process.env).some((name) => OPTION_VARIABLE.test(name))
   );
+}
+
+/** @param main of Pulumi.yaml */
+export function isUnchangedProgram(folder: string, main: unknown): boolean {
+  const isClone = !isPackaged() && folder === home && main === 'program.js';
+  const program = readText(path.join(folder, isClone ? 'index.ts' : 'index.js'));
+  if ('failure' in program) return false;
+  if (isClone) return program.text.replace(/^\/\*\*[^*]*\*\/\n/, '') === CLONE_PROGRAM;
+  return main === 'index.js' && Object.values(PROGRAMS).includes(program.text);
 }

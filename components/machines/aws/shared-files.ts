@@ -33,7 +33,8 @@ export class AwsSharedFiles extends pulumi.ComponentResource {
     super('swarm:machines:AwsSharedFiles', name, {}, options);
     const child = { parent: this, provider: options.provider };
     const tags = { Name: args.title };
-    const files = new efs.FileSystem(name, { encrypted: true, tags }, child);
+    // An edit must not delete the files. `down` lifts this after its question.
+    const files = new efs.FileSystem(name, { encrypted: true, tags }, { ...child, retainOnDelete: true });
     const group = new ec2.SecurityGroup(
       name,
       { vpcId: args.vpcId, description: 'Shared files of the swarm', tags },

@@ -11,7 +11,8 @@ import { HTTPS_STACK, PROXY_SERVICE } from '../../https/sites';
 import { overlap, parseNetwork } from '../../ip-addresses';
 import { grouped } from '../../records';
 import { cluster } from '../../settings/cluster';
-import { type ClusterSettings, firstOverlayNetworks } from '../cluster-settings';
+import { firstOverlayNetworks } from '../address-pools';
+import { type ClusterSettings } from '../cluster-settings';
 import { withoutMarks } from '../data/volumes/marks';
 import { refusalsOf } from '../releases/refusals';
 import { isScheduled, jobStateOf, withoutSchedule } from '../schedules/marks';
@@ -69,7 +70,7 @@ export function findStacks(swarm: RunningSwarm, settings: ClusterSettings): Foun
 function mayBeAssigned(subnet: string, settings: ClusterSettings): boolean {
   const network = parseNetwork(subnet);
   if (network?.prefix !== (settings.subnetSize ?? cluster.echoed.subnetSize.default)) return false;
-  return firstOverlayNetworks(settings).some((range) => overlap(range, network));
+  return firstOverlayNetworks(settings.defaultAddressPools).some((range) => overlap(range, network));
 }
 
 function schedulesOf(stack: string, services: readonly ApiService[]): Overrides {

@@ -4,6 +4,7 @@ import { type ApiSwarm } from '../../../core/docker/types';
 import { StepError, withFix } from '../../../core/errors';
 import { cluster } from '../../../core/settings/cluster';
 import { UNKNOWN } from '../../../core/state/values';
+import { poolWithout } from '../../../core/swarm/address-pools';
 import { ETHERNET_MTU } from '../../../core/swarm/mtu';
 import { type Existing, type PropertyChange, type PreviewInputs } from '../../protocol/resource';
 import { isResolved, valueDiff } from '../../run/inputs';
@@ -35,12 +36,15 @@ export function fixedOf({ DefaultAddrPool: pools, SubnetSize, DataPathPort }: Ap
  * Returns the address pools for a new swarm. The Engine API takes them and their subnet size only together: it ignores a
  * size without pools, and allocates no network at all from pools without a size.
  */
-export function poolsOf({ defaultAddressPools, subnetSize }: ClusterInputs): Partial<FixedSettings> {
-  if (defaultAddressPools === undefined && subnetSize === undefined) return {};
-  return {
-    defaultAddressPools: defaultAddressPools ?? DEFAULTS.defaultAddressPools,
-    subnetSize: subnetSize ?? DEFAULTS.subnetSize,
-  };
+export function poolsOf(
+  { defaultAddressPools, subnetSize }: ClusterInputs,
+  nodeAddresses: readonly string[],
+): Partial<FixedSettings> {
+  const size = subnetSize ?? DEFAULTS.subnetSize;
+  if (defaultAddressPools) return { defaultAddressPools, subnetSize: size };
+  const pool = poolWithout(nodeAddresses, size);
+  if (pool !== undefined) return { defaultAddressPools: [pool], subnetSize: size };
+  return subnetSize === undefined ? {} : { defaultAddressPools: DEFAULTS.defaultAddressPools, subnetSize };
 }
 
 /** Returns true for a swarm that was formed with pools but no subnet size: no task on a network ever starts there. */

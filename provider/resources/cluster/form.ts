@@ -3,10 +3,10 @@ import { ownerOf } from '../../../core/state/urn';
 import { decideFormation } from '../../../core/swarm/membership/formation';
 import { ETHERNET_MTU } from '../../../core/swarm/mtu';
 import { withMark } from '../../../core/swarm/owner';
-import { type Access } from '../../../operations/access/access';
 import { lockedAmong, survey } from '../../../operations/access/survey';
 import { unlockManagers } from '../../../operations/access/unlock';
 import { type OperationContext } from '../../protocol/resource';
+import { getResolved } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
 import { assertAdoptable, fixedOf, poolsOf } from './fixed-settings';
 import { fitNewSwarm, readMtu } from './mtu';
@@ -17,7 +17,7 @@ import { type ClusterInputs } from './properties';
  * @throws StepError if they are in different swarms, or one that can't be reached may be in one
  */
 export async function formSwarm(
-  run: RunParts<'access' | 'firstContact'>,
+  run: RunParts<'access' | 'environment' | 'firstContact'>,
   inputs: ClusterInputs,
   context: OperationContext,
 ): Promise<void> {
@@ -29,7 +29,7 @@ export async function formSwarm(
     throw new StepError({ machine: inputs.name, step: 'forming the swarm', cause, fix });
   }
   if (formation.kind === 'adopt') await adopt(run, inputs, formation.clusterId, lockedAmong(candidates), context);
-  else await init(run.access, inputs, formation.on, context);
+  else await init(run, inputs, formation.on, context);
 }
 
 async function adopt(
@@ -51,13 +51,22 @@ async function adopt(
   if (locked.length > 0) await unlockManagers(run.access, target, [], context);
 }
 
-async function init(access: Access, inputs: ClusterInputs, on: string, context: OperationContext): Promise<void> {
+async function init(
+  { access, environment }: RunParts<'access' | 'environment'>,
+  inputs: ClusterInputs,
+  on: string,
+  context: OperationContext,
+): Promise<void> {
   const manager = inputs.managers.find(({ name }) => name === on);
   if (!manager) throw new Error(`${on} is not among the managers`);
   context.status(`initialising the swarm on ${on}`);
   const machine = await access.connect(manager, context);
   const spec = withMark({}, ownerOf(context.urn));
-  const options = { advertiseAddress: manager.address, ...poolsOf(inputs), dataPathPort: inputs.dataPathPort, spec };
+  // The cluster itself knows only its managers. Preflight has found the addresses of all machines by now.
+  const machines = [...inputs.managers, ...(environment.declaration?.machines ?? [])];
+  const advertised = [...inputs.managers, ...(getResolved(environment.members) ?? [])].map(({ address }) => address);
+  const pools = poolsOf(inputs, [...advertised, ...machines.map(({ connection }) => connection.host)]);
+  const options = { advertiseAddress: manager.address, ...pools, dataPathPort: inputs.dataPathPort, spec };
   await machine.api.swarmInit(options, { signal: context.signal });
   await fitNewSwarm(machine, inputs, context);
 }

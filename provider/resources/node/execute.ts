@@ -1,6 +1,8 @@
 /** Executes the steps of a membership plan (core/swarm/membership/plan.ts). */
+import { page } from '../../../core/command-line';
 import { type ApiNode, type NodeSpec } from '../../../core/docker/types';
-import { StepError } from '../../../core/errors';
+import { StepError, withFix } from '../../../core/errors';
+import { rangeHiding } from '../../../core/swarm/address-pools';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { AVAILABILITY_LABEL, userLabels, contentLabels } from '../../../core/swarm/membership/labels';
 import { type MembershipStep } from '../../../core/swarm/membership/steps';
@@ -152,9 +154,11 @@ async function join(
 ): Promise<ApiNode> {
   const machine = machineOf(target);
   const onManager = onOtherManager(access, target, context);
-  const [{ JoinTokens: tokens }, mtu] = await onManager((manager) =>
+  const [{ JoinTokens: tokens, DefaultAddrPool: pools }, mtu] = await onManager((manager) =>
     Promise.all([manager.api.swarmInspect({ signal: context.signal }), readMtu(manager, context.signal)]),
   );
+  const range = rangeHiding(target.address, pools ?? []);
+  if (range !== undefined) context.warn(hiddenNodeWarning(target, range));
   if (mtu !== undefined) await fitGateway(machine, mtu, context);
   await machine.api.swarmJoin(
     {
@@ -168,6 +172,13 @@ async function join(
   const nodeId = await ownNodeId(machine, target, context);
   const { readySeconds } = withDefaultLimits(target.limits);
   return waitReady(onManager, nodeId, target.name, context, readySeconds);
+}
+
+function hiddenNodeWarning({ name, address }: StepTarget, range: string): string {
+  return withFix(
+    `the swarm's overlay networks use ${range}, so tasks may not reach ${name} (${address}) and its neighbours by address`,
+    `if they have to, change \`cluster.defaultAddressPools\`, which forms the swarm again: ${page('operations.md#settings-that-only-a-new-swarm-can-have')}`,
+  );
 }
 
 /** Returns the node id of the machine. A slow join continues in the engine after the call has returned. */

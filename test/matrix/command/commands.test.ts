@@ -102,7 +102,7 @@ it('on fails if a worker is down at its end, of which up only warns', async () =
   expect(await shop.environment.make('up')).toContain(`${NAME}: unhealthy, see the warnings above`);
 });
 
-it('down asks nothing without the key', async () => {
-  shop.configure(NODES, { confirm: undefined });
+it('down asks nothing with confirm: false', async () => {
+  shop.configure(NODES, { confirm: false });
   expect(await shop.environment.make('down')).toContain('The machines keep Docker');
 });

@@ -184,7 +184,7 @@ describe('a project of the package in the folder of its application', () => {
   ])('builds a service on each new image of another one, %s', async (how, build) => {
     const stacks = { app: { compose: 'compose.yaml' }, shared: { compose: 'base.yaml' } };
     const file = path.join(installation.folder, 'Pulumi.home.yaml');
-    const environment = existingEnvironment([machines.node(1, 'manager')], { build, stacks });
+    const environment = existingEnvironment([machines.node(1, 'manager')], { build, stacks, confirm: false });
     fs.writeFileSync(file, withValue(fs.readFileSync(file, 'utf8'), ['config', 'swarm:environment'], environment));
     // The registry has an image of that name.
     const image = labImage('demo:1');

@@ -51,7 +51,7 @@ it('a released state on AWS opens with nothing changed in the account or on the 
 it('a released state on AWS is deleted with all instances stopped, without waiting for a manager', async () => {
   const InstanceIds = environment.account.existing.map(({ id }) => id);
   await environment.account.call('ec2', 'stop_instances', { InstanceIds });
-  const { text } = await environment.command('down');
+  const { text } = await environment.command('down', '--yes');
   expect(text).toContain('the managers are off, so stacks and nodes are deleted with their machines');
   expect(text).not.toContain('waiting for a manager');
   expect(await environment.account.inventory()).toEqual(emptyAccount);

@@ -44,7 +44,7 @@ afterAll(async () => {
 
 it.each<[object, object]>([
   [{ defaultAddressPools: ['10.120.0.0/16'] }, { SubnetSize: 24, subnet: '10.120.1.0/24' }],
-  [{ subnetSize: 20 }, { SubnetSize: 20, subnet: '10.0.16.0/20' }],
+  [{ subnetSize: 20 }, { SubnetSize: 20, subnet: '10.160.16.0/20' }],
   [{ dataPathPort: 7789 }, { DataPathPort: 7789 }],
   [{ mtu: 1400 }, { mtu: '1400' }],
   [{ autolock: true }, { Spec: { EncryptionConfig: { AutoLockManagers: true } } }],

@@ -48,7 +48,10 @@ export class AwsEnvironment {
   /** Writes the environment file, and keeps what Pulumi has stored in it. */
   configure(settings: object): void {
     const written = existsSync(this.file) ? (parse(readFileSync(this.file, 'utf8')) as object) : {};
-    writeFileSync(this.file, stringify({ ...written, config: { 'swarm:environment': settings } }));
+    writeFileSync(
+      this.file,
+      stringify({ ...written, config: { 'swarm:environment': { confirm: false, ...settings } } }),
+    );
   }
 
   get file(): string {

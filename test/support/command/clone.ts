@@ -53,9 +53,13 @@ export class Clone {
     writeFileSync(file, text);
   }
 
-  /** Writes an environment's file. @param settings in YAML's flow style, without the braces */
+  /**
+   * Writes an environment's file. Commands ask nothing, unless the settings have `confirm`.
+   * @param settings in YAML's flow style, without the braces
+   */
   environment(name: string, settings = 'machines: { kind: existing }'): void {
-    this.write(`Pulumi.${name}.yaml`, `config:\n  swarm:environment: { ${settings} }\n`);
+    const all = settings.includes('confirm:') ? settings : `confirm: false, ${settings}`;
+    this.write(`Pulumi.${name}.yaml`, `config:\n  swarm:environment: { ${all} }\n`);
   }
 
   /** Gives an environment a state. */

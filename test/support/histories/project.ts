@@ -149,7 +149,6 @@ function environmentOf(files: Files, world: World): object {
   });
   const shop = required(files.stacks[0]);
   return {
-    confirm: true,
     machines: { kind: 'existing' },
     ...world.settings.environment,
     nodes: files.nodes.map((node) => ({ ...world.login(node.name), ...node })),

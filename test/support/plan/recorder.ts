@@ -52,6 +52,7 @@ function foundMachines({ machines }: PropertyMap): PropertyMap {
 /** Results of functions, by their token. */
 const FINDINGS: Record<string, (inputs: PropertyMap) => PropertyMap> = {
   'aws:ec2/getInstances:getInstances': () => ({ ids: [] }),
+  'swarm:index:checkEdit': () => ({}),
   'aws:ssm/getParameter:getParameter': ({ name }) => ({ insecureValue: `<image of ${JSON.stringify(name)}>` }),
 };
 

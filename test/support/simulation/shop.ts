@@ -1,4 +1,4 @@
-/** An environment with `confirm` and a stack on simulated machines, for tests of the Makefile's targets. */
+/** An environment that asks before removals, with a stack on simulated machines, for tests of the Makefile's targets. */
 import { rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Environment, succeed } from '../environment';
@@ -39,7 +39,13 @@ export class Shop {
   configure(nodes = NODES, settings: object = {}): void {
     const { lan, key } = this.machines;
     const base = simulatedEnvironment(lan.machines, key.path, new Map(Object.entries(nodes)));
-    this.environment.configure({ ...base, confirm: true, limits: { downSeconds: 2 }, stacks: STACKS, ...settings });
+    this.environment.configure({
+      ...base,
+      confirm: undefined,
+      limits: { downSeconds: 2 },
+      stacks: STACKS,
+      ...settings,
+    });
   }
 
   /** Runs a target on a terminal, and types `keys` at its question. */

@@ -46,7 +46,7 @@ test.each([
   ['[]', { kind: '', lab: '', autolock: false, checkpoints: true }],
 ])('of %s only what stands in its place counts', (environment, settings) => {
   const braces = /^[[{]/.test(environment) ? environment : `{ ${environment} }`;
-  expect(settingsIn(`config:\n  swarm:environment: ${braces}\n`)).toEqual({ ...settings, confirm: false });
+  expect(settingsIn(`config:\n  swarm:environment: ${braces}\n`)).toEqual({ ...settings, confirm: true });
 });
 
 test('an environment that is too large for Pulumi to start the program on Linux is told so, with what to leave out', () => {

@@ -1,4 +1,4 @@
-/** When `up` with `confirm` does without a preview. */
+/** When `up` needs no preview to know that it has nothing to ask. */
 import { keepsEverything } from '../../../../command/deploy/keeps-everything';
 import { PROGRAMS } from '../../../../command/project/pulumi/program';
 import { type StoredResource } from '../../../../core/state/exported';
@@ -28,7 +28,6 @@ const [N1, N2] = [
   { name: 'n2', host: 'two' },
 ];
 const FILE = {
-  confirm: true,
   machines: { kind: 'existing' },
   nodes: [N1, N2],
   stacks: { shop: {} },
@@ -49,7 +48,8 @@ it.each<[string, object]>([
   ['a node gets another address', { nodes: [N1, { ...N2, address: '10.0.0.3' }] }],
   ['an address is encrypted', { nodes: [{ ...N1, address: { secure: 'v1:x' } }, N2] }],
   ['the swarm may be replaced', { cluster: { protect: false } }],
-  ['the environment creates its machines', { machines: { kind: 'aws' } }],
+  ['the machines are on AWS', { machines: { kind: 'aws' } }],
+  ['containers take the place of the machines', { machines: { kind: 'containers' } }],
   ['the file is invalid', { nodes: 'n1' }],
 ])('is not sure if %s', (_, change) => {
   expect(keepsEverything({ ...FILE, ...change }, STATE)).toBe(false);
@@ -65,6 +65,27 @@ it.each<[string, StoredResource[]]>([
   ['a created machine', [...STATE, { urn: 'urn', type: 'aws:ec2/instance:Instance' }]],
 ])('is not sure if the state has %s', (_, resources) => {
   expect(keepsEverything(FILE, resources)).toBe(false);
+});
+
+describe.each([
+  ['uml', 'Uml', { triggers: ['dev', '10.0.0.1'] }],
+  ['containers', 'Container', {}],
+])('with machines of the kind %s', (kind, component, inputs) => {
+  const type = 'command:local:Command';
+  const urn = `urn:pulumi:home::swarm::swarm:index:Environment$swarm:machines:${component}$${type}::n1`;
+  const machine = { urn, type, inputs };
+  const state = [cluster(24), { ...node('n1', { address: '10.0.0.1' }), inputs: { isMade: true } }, machine];
+  const file = { machines: { kind, lab: 'dev' }, nodes: [N1] };
+
+  it('is sure while the file has the machine', () => {
+    expect(keepsEverything(file, state)).toBe(true);
+  });
+
+  it('is not sure if the machine goes, also before it has become a node', () => {
+    expect(keepsEverything({ ...file, nodes: [N2] }, [cluster(24), machine])).toBe(false);
+    expect(keepsEverything({ ...file, machines: { kind: 'existing' } }, state)).toBe(false);
+    expect(keepsEverything({ ...file, machines: { kind: 'uml', lab: 'other' } }, state)).toBe(false);
+  });
 });
 
 it('`up` saves the preview only with the program of `init`, and without options for Pulumi', () => {

@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { describeRemovals, removalsIn } from '../../../../command/deploy/removals';
+import { isUnchangedProgram } from '../../../../command/project/pulumi/program';
 import { plannedIn, type Step } from '../../../../command/project/pulumi/steps';
 import { wantsConfirmation } from '../../../../config/file/environment-file';
+import { home } from '../../../../core/command-line';
 import { type StoredResource } from '../../../../core/state/exported';
 
 const removingAll = (resources: StoredResource[]): string | undefined =>
@@ -39,7 +41,10 @@ it('names each created machine of a released state once, and does not promise th
 it('names instances and shared files on AWS, and says that backups stay', () => {
   const types = ['aws:ec2/instance:Instance', 'aws:efs/fileSystem:FileSystem', 'swarm:index:Backup'];
   const text = removingAll(
-    types.map((type) => ({ type, urn: `urn:pulumi:aws::swarm::swarm:machines:Aws$${type}::w1` })),
+    types.map((type) => ({
+      type,
+      urn: `urn:pulumi:aws::swarm::swarm:machines:Aws${type.includes('efs') ? 'SharedFiles' : ''}$${type}::w1`,
+    })),
   );
   expect(text).toMatch(/machine w1 .*\n.*shared files .*\nBackups stay .*unless it is on a deleted machine/);
 });
@@ -48,11 +53,15 @@ it('has nothing to ask about other resources', () => {
   expect(removingAll([{ urn: 'claim', type: 'swarm:index:Claim' }])).toBeUndefined();
 });
 
-it('takes a mistyped value of confirm for true', () => {
-  expect([undefined, false, true, 'yes'].map((confirm) => wantsConfirmation({ confirm }))).toEqual([
-    false,
-    false,
-    true,
-    true,
-  ]);
+it.each([
+  [undefined, true],
+  [{}, true],
+  [{ confirm: 'no' }, true],
+  [{ confirm: false }, false],
+])('with the settings %j, commands ask: %s', (settings, asks) => {
+  expect(wantsConfirmation(settings)).toBe(asks);
+});
+
+it('knows the program of a clone, so that its `up` needs no preview', () => {
+  expect(isUnchangedProgram(home, 'program.js')).toBe(true);
 });

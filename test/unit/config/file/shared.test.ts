@@ -15,7 +15,7 @@ import { fileText, readYaml } from '../../../support/environment-file';
 
 const { run, write, read, said, folder } = commandInFolder();
 
-const SHARED = `confirm: true
+const SHARED = `confirm: false
 machines: { kind: existing }
 ssh: { password: x, user: deploy }
 stacks:
@@ -152,9 +152,9 @@ it.each([
 });
 
 describe('the command', () => {
-  it('asks for confirmation if a shared file says so, and names a broken one by itself', () => {
+  it('asks nothing if a shared file says so, and names a broken one by itself', () => {
     const settings = () => readInProject(new Project(folder()), 'test', settingsIn);
-    expect(settings()).toMatchObject({ kind: 'existing', confirm: true });
+    expect(settings()).toMatchObject({ kind: 'existing', confirm: false });
     share('a: [');
     expect(settings).toThrow(/^shared.yaml: line 1: /);
   });

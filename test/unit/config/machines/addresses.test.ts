@@ -22,10 +22,10 @@ describe('machines inside the swarm’s address pools', () => {
       'name: node2, role: worker, host: 10.0.1.12',
       'name: node3, role: worker, address: 192.168.1.13, host: node3.lan',
     );
-    expect(warnings(boards(three))).toEqual([
+    expect(warnings(boards({ ...three, ...pools('10.0.0.0/8') }))).toEqual([
       "Pulumi.test.yaml: swarm:environment.cluster.defaultAddressPools: the swarm's overlay networks use " +
         "10.0.0.0/16, so tasks can't reach machines of your LAN in that range, such as node1 (10.0.0.11), " +
-        'node2 (10.0.1.12); set a free range before the swarm is created, such as [10.120.0.0/16] ' +
+        'node2 (10.0.1.12); remove the key before the swarm is created, and it takes a free range ' +
         '(changing it later rebuilds the swarm)',
     ]);
   });
@@ -44,12 +44,11 @@ describe('machines inside the swarm’s address pools', () => {
   });
 
   it.each<[string, string]>([
-    ['the lab’s, which swarm comes to after 19,712 networks', lab()],
+    ['any, if the swarm chooses its pool', boards(nodes('name: node1, role: manager, address: 10.0.0.1'))],
     ['the lab’s, with Docker’s own pool written down', lab(pools('10.0.0.0/8'))],
-    ['others that are far behind', boards(nodes('name: node1, role: manager, address: 10.1.0.1'))],
     ['those of a home network with pools elsewhere', boards(pools('10.20.0.0/16'))],
-    ['those of IPv6', boards(nodes("name: node1, role: manager, address: 'fd00::1'"))],
-    ['names', boards(nodes('name: node1, role: manager, host: node1.lan'))],
+    ['those of IPv6', boards({ ...nodes("name: node1, role: manager, address: 'fd00::1'"), ...pools('10.0.0.0/8') })],
+    ['names', boards({ ...nodes('name: node1, role: manager, host: node1.lan'), ...pools('10.0.0.0/8') })],
   ])('are not reported for other addresses: %s', (_, yaml) => {
     expect(warnings(yaml)).toEqual([]);
   });

@@ -185,11 +185,6 @@ describe('the check of an environment on AWS', () => {
       'machines.loadBalancer: forwards the TCP ports in publish, but none is listed; add one, or remove the load balancer',
     ],
     [
-      'has a VPC where overlay networks are',
-      { machines: 'vpc: { cidr: 10.0.0.0/16 }' },
-      "machines.vpc.cidr: 10.0.0.0/16 overlaps 10.0.0.0/16, which the swarm's overlay networks use; choose another range",
-    ],
-    [
       'has a VPC where its own address pools are',
       { more: 'cluster: { defaultAddressPools: [10.200.128.0/17] }' },
       "machines.vpc.cidr: 10.200.0.0/16 overlaps 10.200.128.0/17, which the swarm's overlay networks use; choose another range",

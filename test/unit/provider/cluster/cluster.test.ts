@@ -215,9 +215,22 @@ describe('a cluster', () => {
 
     it('is formed with both', () => {
       const pools = ['10.120.0.0/16'];
-      expect(poolsOf(inputsOf({ defaultAddressPools: pools }))).toEqual({ defaultAddressPools: pools, subnetSize: 24 });
-      expect(poolsOf(inputsOf({ subnetSize: 20 }))).toEqual({ defaultAddressPools: ['10.0.0.0/8'], subnetSize: 20 });
-      expect(poolsOf(inputsOf())).toEqual({});
+      expect(poolsOf(inputsOf({ defaultAddressPools: pools }), ['10.120.0.1'])).toEqual({
+        defaultAddressPools: pools,
+        subnetSize: 24,
+      });
+      expect(poolsOf(inputsOf({ subnetSize: 20 }), [])).toEqual({
+        defaultAddressPools: ['10.0.0.0/8'],
+        subnetSize: 20,
+      });
+    });
+
+    it.each([
+      [['192.168.1.11', 'fd00::1', 'node1.lan'], {}],
+      [['192.168.1.11', '10.0.0.12'], { defaultAddressPools: ['10.160.0.0/12'], subnetSize: 24 }],
+      [['10.175.255.1', '10.176.0.1'], { defaultAddressPools: ['10.192.0.0/12'], subnetSize: 24 }],
+    ])('is formed with a pool that contains none of %j', (addresses, pools) => {
+      expect(poolsOf(inputsOf(), addresses)).toEqual(pools);
     });
 
     it('is formed again if it has no subnet size, despite protect', () => {
