@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # common.sh and the settings define the variables
+# shellcheck shell=bash disable=SC2153,SC2154 # common.sh and the settings define the variables
 # Decides which volumes this machine saves. Deployments leave a note for each stack (core/swarm/data/backup-notes.ts). A
 # machine may have missed one, so a volume that a task writes to is also saved if no note names it.
 

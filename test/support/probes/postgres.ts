@@ -46,7 +46,7 @@ export class PostgresRows {
   }
 
   /** Waits until the database accepts connections, and runs the statements once. @returns the rows, or the error */
-  private async ask(service: string, statements: string): Promise<string[]> {
+  async ask(service: string, statements: string): Promise<string[]> {
     // Over TCP, which the entrypoint's temporary server doesn't accept.
     const psql = `psql --host 127.0.0.1 --username postgres -qAt --command "${statements}"`;
     const command = `for id in $(${containersOf(service)}); do docker exec $id ${psql} 2>&1 && echo answered; done; true`;
