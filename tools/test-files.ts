@@ -30,6 +30,7 @@ const GUARANTEES = [
   'test/system/provider/backup/power-cut.test.ts',
   'test/system/provider/backup/program.test.ts',
   'test/system/provider/backup/restore.test.ts',
+  'test/system/provider/backup/selection.test.ts',
   'test/system/provider/daemon-script.test.ts',
   'test/system/provider/engine-repository.test.ts',
   'test/system/provider/node-image.test.ts',

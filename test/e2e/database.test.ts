@@ -47,17 +47,17 @@ describe('a database with a local volume', () => {
     await database.stop();
   });
 
-  it('waits for its node during an update with a reboot, without any setting', async () => {
+  it('waits for its node during an update with a reboot', async () => {
     await machines.run(2, ': >/run/reboot-required');
     const text = await environment.make('update', 'NODES=node2');
     expect(text).toMatch(/shop_db pauses until this node is back[^]*draining[^]*1 of them rebooted; 0 failed/);
     expect(await machines.run(1, `${DATABASE_NODE}; docker volume ls --quiet`)).toEqual(['node2']);
   });
 
-  it('is pinned by its backup, without a restart', async () => {
+  it('gets backups without a restart', async () => {
     const task = await machines.run(1, DATABASE_TASK);
-    environment.configure(configuration({ backup: databaseBackup(machines.get(1)) }));
-    expect(succeed(await environment.up()).text).toContain('shop_db stays on node2, with its volume shop_data');
+    environment.configure(configuration({ backup: { ...databaseBackup(machines.get(1)), volumes: undefined } }));
+    succeed(await environment.up());
     expect(await machines.run(1, DATABASE_TASK)).toEqual(task);
   });
 

@@ -45,6 +45,12 @@ export function withHostnameOf(running: ServiceSpec, spec: ServiceSpec): Service
   return hostsOf(running).includes(routeOf(spec)) ? withRouteToItself(named) : named;
 }
 
+/** Returns a running service as its compose file declares it: without a host name that a deployment would add. */
+export function withoutDefaultHostname(spec: ServiceSpec): ServiceSpec {
+  const unnamed = withContainer(spec, { Hostname: undefined });
+  return hostnameOf(withStableHostname(unnamed)) === hostnameOf(spec) ? unnamed : spec;
+}
+
 export function hostnameOf({ TaskTemplate }: ServiceSpec): string | undefined {
   return TaskTemplate.ContainerSpec?.Hostname;
 }

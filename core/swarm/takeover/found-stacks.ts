@@ -16,6 +16,7 @@ import { type ClusterSettings } from '../cluster-settings';
 import { withoutMarks } from '../data/volumes/marks';
 import { refusalsOf } from '../releases/refusals';
 import { isScheduled, jobStateOf, withoutSchedule } from '../schedules/marks';
+import { withoutDefaultHostname } from '../services/hostnames';
 import { withoutKeepalive } from '../services/keepalive';
 import { isJob } from '../services/mode';
 import { judgeConvergence } from '../services/rollout/convergence';
@@ -43,7 +44,7 @@ export function findStacks(swarm: RunningSwarm, settings: ClusterSettings): Foun
   return [...grouped(inStacks, ({ Spec }) => stackOf(Spec) ?? '')]
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([name, services]) => {
-      const specs = services.map(({ Spec }) => withoutKeepalive(withoutSchedule(withoutMarks(Spec))));
+      const specs = services.map(({ Spec }) => withoutAdditions(Spec));
       const stack = { name, overrides: schedulesOf(name, services), ...composeFromSwarm(name, specs, objects) };
       const states = judgeConvergence(services, swarm.tasks, swarm.nodes).services;
       const stopped = states.filter(({ ended, converged, failed, suspect }) => {
@@ -61,6 +62,11 @@ export function findStacks(swarm: RunningSwarm, settings: ClusterSettings): Foun
         unready: states.filter((state) => !state.converged && !stopped.includes(state)).map(({ line }) => line),
       };
     });
+}
+
+/** Removes what deployments add to the services of a compose file. */
+function withoutAdditions(spec: ServiceSpec): ServiceSpec {
+  return withoutDefaultHostname(withoutKeepalive(withoutSchedule(withoutMarks(spec))));
 }
 
 /**

@@ -189,7 +189,7 @@ describe.each(['built-in', 'openssh'])('with the client %s', (client) => {
 });
 
 it('exec takes the replica, node and user that are named, and lists the tasks if there is no such one', async () => {
-  const [container] = await machines.run(2, "docker ps -f name=shop_web --format '{{.ID}}'");
+  const [container] = await machines.run(2, "docker inspect -f '{{.Config.Hostname}}' $(docker ps -qf name=shop_web)");
   expect(
     await run('exec', 'shop_web', '--node', 'node2', '--user', '33', 'sh', '-c', 'hostname; busybox id -u'),
   ).toEqual([0, `${container}\n33\n`]);

@@ -175,39 +175,34 @@ it('a missing external volume is refused with the nearest name', async () => {
   expect(await machines.run(1, 'docker volume ls --quiet')).not.toContain('legacy-data');
 });
 
-it('two replicas on the files of a database get a warning', async () => {
+it('two replicas on the files of a database are refused in a preview', async () => {
   setStore({ deploy: { ...ON_MANAGER, replicas: 2 } });
-  expect(await succeed('npx pulumi-swarm preview')).toMatch(
-    /warning: .*2 replicas of store_db share the database files/,
-  );
+  expect(await fail('npx pulumi-swarm preview')).toMatch(/2 replicas of store_db .*share the database files/);
 });
 
-describe('a VOLUME whose use is unclear', () => {
-  const LINE = /'app:\/app\/storage': data/;
+describe('the VOLUME of an application', () => {
   const setApp = (release: number): void => {
     project.setStack('blog', { app: { build: 'blog', environment: { RELEASE: String(release) }, deploy: ON_WORKER } });
   };
   const inApp = (command: string): Promise<string[]> =>
     machines.run(2, `docker exec $(${containersOf('blog_app')}) sh -c '${command}'`);
 
-  it('is named by up and status, with the line that decides', async () => {
+  it('keeps its files through a release', async () => {
     project.write('blog/Dockerfile', DOCKERFILE);
     setApp(1);
-    const text = await succeed(UP);
+    await succeed(UP);
     await inApp('echo first >/app/storage/upload');
-    expect(text).toMatch(LINE);
-    expect(await succeed(STATUS)).toMatch(LINE);
+    setApp(2);
+    await succeed(PLAIN_UP);
+    expect(await inApp('echo $RELEASE; cat /app/storage/upload')).toEqual(['2', 'first']);
   });
 
-  it('keeps the files of the running task with that line, and those of a replaced task beside them', async () => {
-    setApp(2);
-    const text = await succeed(PLAIN_UP);
-    await inApp('echo second >/app/storage/upload');
-    project.set(['stacks', 'blog', 'mounts'], parse(printed(text, LINE)));
-    expect(await succeed(UP)).not.toMatch(LINE);
-    expect(await inApp('cat /app/storage/upload')).toEqual(['second']);
-    const kept = await machines.run(2, 'cat /var/lib/docker/volumes/blog_folder-app-app-storage/*/upload');
-    expect(kept.sort()).toEqual(['first', 'second']);
+  it('is refused a new image with files there, until the printed line decides', async () => {
+    project.write('blog/Dockerfile', `${DOCKERFILE}COPY Dockerfile /app/storage/\n`);
+    const line = printed(await refused(PLAIN_UP), /'app:\/app\/storage': data/);
+    project.set(['stacks', 'blog', 'mounts'], parse(line));
+    await succeed(UP);
+    expect(await inApp('ls /app/storage')).toEqual(['upload']);
   });
 });
 

@@ -52,7 +52,7 @@ afterAll(async () => {
 
 it('replicas have different host names, and a name without a value is unset', async () => {
   const names = await machines.run(1, "docker inspect --format '{{.Config.Hostname}}' $(docker ps --quiet)");
-  expect(names.sort()).toEqual(['broker', 'worker-1', 'worker-2']);
+  expect(names.sort()).toEqual(['broker.task1', 'worker-1', 'worker-2']);
   expect((await inBroker('env')).filter((line) => /^(RELEASE|OPTIONAL)/.test(line))).toEqual(['RELEASE=1']);
 });
 

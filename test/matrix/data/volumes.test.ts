@@ -1,6 +1,6 @@
 /**
  * A database without a constraint goes through everything that could take it away from its volume. After each test it has
- * all rows, and it has never answered with fewer. The first tests have no setting that pins it.
+ * all rows, and it has never answered with fewer.
  */
 import { Database, DATABASE_NODE, DATABASE_STACKS, DATABASE_TASK, databaseBackup } from '../../support/probes/database';
 import { devInLab, type NodeConfig } from '../../support/labs/e2e-config';
@@ -22,7 +22,7 @@ const node = (number: number, more: object = {}): NodeConfig => ({
 
 describe('a database with a local volume', () => {
   const machines = LabMachines.withDocker(LAB, SUBNET, '22 6379', 768);
-  const config: Record<string, unknown> = { ...devInLab(LAB, SUBNET), volumes: undefined, stacks: DATABASE_STACKS };
+  const config: Record<string, unknown> = { ...devInLab(LAB, SUBNET), stacks: DATABASE_STACKS };
   const nodes = [node(1), node(2), node(3)];
   let environment: Environment;
   let database: Database;
@@ -32,11 +32,6 @@ describe('a database with a local volume', () => {
     return environment.up();
   };
   const place = (): Promise<string[]> => machines.run(1, DATABASE_NODE);
-  const pins = (): Promise<string[]> =>
-    machines.run(
-      1,
-      'docker inspect $(docker service ls -q) --format "{{json .Spec}}" | grep -o "pulumi-swarm[a-z.-]*" || true',
-    );
   const untilStatusSays = async (words: string): Promise<void> => {
     const others = async (): Promise<string[]> =>
       [await environment.make('status').catch(String)].filter((text) => !text.includes(words));
@@ -49,7 +44,7 @@ describe('a database with a local volume', () => {
     environment = await Environment.create('e2e-volumes', config);
     // The database starts on node2.
     succeed(await up({ nodes: [node(1, { availability: 'pause' }), node(2), node(3, { availability: 'pause' })] }));
-    expect(succeed(await up({ nodes })).text).toMatch(/shop_db fits 3 nodes.*shop_data: pinned.*shop_data: disposable/);
+    succeed(await up({ nodes }));
     database = new Database(machines.get(1).forward);
     await database.checkAndAddRows();
   });
@@ -67,13 +62,13 @@ describe('a database with a local volume', () => {
     expect(await environment.cutOff('update', /node2 +waiting for its tasks/, 'SIGKILL')).toContain('shop_db pauses');
     expect(await environment.make('update')).toContain('1 of them rebooted; 0 failed');
     machines.shell.renew();
-    expect([await place(), await pins()]).toEqual([['node2'], []]);
+    expect(await place()).toEqual(['node2']);
   });
 
   it('keeps its data through an upgrade of Docker', async () => {
     const { text } = succeed(await up({ engine: { ...(config.engine as object), version: '28.5.2' } }));
     expect(text).toContain('shop_db pauses until this node is back');
-    expect([await place(), await pins()]).toEqual([['node2'], []]);
+    expect(await place()).toEqual(['node2']);
   });
 
   it('keeps its data through off and on, as does a service that was made by hand', async () => {
@@ -85,8 +80,9 @@ describe('a database with a local volume', () => {
     expect(await lasting(running)).toEqual([]);
     machines.shell.renew();
     await environment.make('on');
-    expect([await place(), await pins()]).toEqual([['node2'], []]);
-    expect((await environment.make('volumes')).match(/^(notes|shop_data) .*not pinned$/gm)).toHaveLength(2);
+    expect(await place()).toEqual(['node2']);
+    expect(await environment.make('volumes')).toMatch(/^notes .*not pinned\nshop_data .* {2}pinned$/m);
+    expect((await machines.run(1, 'docker service inspect notes')).join()).not.toContain('pulumi-swarm');
     await machines.run(1, 'docker service rm notes');
   });
 
@@ -102,9 +98,9 @@ describe('a database with a local volume', () => {
     succeed(await up({ nodes }));
   });
 
-  it('is pinned without a restart', async () => {
+  it('gets backups without a restart', async () => {
     const task = await machines.run(1, DATABASE_TASK);
-    succeed(await up({ volumes: { default: 'pinned' }, backup: databaseBackup(machines.get(1)) }));
+    succeed(await up({ backup: databaseBackup(machines.get(1)) }));
     expect(await machines.run(1, DATABASE_TASK)).toEqual(task);
   });
 

@@ -12,7 +12,7 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
 
   beforeEach(async () => {
     run = new FirstRun(release, name);
-    await run.machines.open();
+    await run.open();
   });
   afterEach(() => run.close());
 
@@ -32,7 +32,8 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   // In 1764206, `home` is a named environment, whose resources also get other names.
   if (release === '1764206') {
     it('is taken over after a first up that has moved only a part of its resources', async () => {
-      const { config, project } = run.machines;
+      const { config } = run;
+      const { project } = run.machines;
       await run.machines.configure({ ...config, machines: { kind: 'existing', architecture: 'arm64' } });
       await expect(project.run('up')).rejects.toThrow('preflight found');
       // Pulumi excludes no resource that changes its provider, as those of a named environment do.
@@ -50,7 +51,8 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
   });
 
   it('loses only the removed worker in a first up that also renames a node, which keeps its backups', async () => {
-    const { config, project, simulation } = run.machines;
+    const { config } = run;
+    const { project, simulation } = run.machines;
     const { [worker]: _removed, ...staying } = members();
     const rest = config.nodes.filter((node) => node.name !== worker);
     const renamed = rest.at(-1)?.name ?? '';

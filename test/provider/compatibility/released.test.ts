@@ -4,7 +4,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiService } from '../../../core/docker/types';
-import { FirstRun } from '../../support/released/first-run';
+import { mapValues } from '../../../core/records';
+import { FirstRun, REPLACED } from '../../support/released/first-run';
 import { readReleased, releasedEnvironments } from '../../support/released/fixtures';
 import { ReleasedMachines } from '../../support/released/machines';
 import { realChanges } from '../../support/released/project';
@@ -16,7 +17,7 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
 
   beforeEach(async () => {
     run = new FirstRun(release, name);
-    await run.machines.open();
+    await run.open();
   });
   afterEach(() => run.close());
 
@@ -26,6 +27,7 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     // As long as the swarm takes the node for ready, a service isn't pinned without a look at its volumes.
     simulation.swarm.settle();
     await sleep(QUICK.down);
+    run.noteTasks();
     const first = await project.run('up');
     expect(realChanges(first)).toEqual(run.changes);
     simulation.machine('n3').setPower('on');
@@ -40,6 +42,44 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     }
     expect((await project.run('up', '--refresh')).changes).toEqual([]);
     run.expectUntouchedMachines();
+  });
+});
+
+describe.each(['guided', 'plain'])('the data of %s, as 0.5.0 has left it', (name) => {
+  let run: FirstRun;
+
+  // Simulated machines share no storage. matrix/data/defaults.test.ts has a real NFS volume.
+  const { guided_gallery: _onNfs, ...written } = readReleased('14a0a8a3', name).containerFiles ?? {};
+  const expectAllFiles = (): void => {
+    for (const [service, files] of Object.entries(written)) {
+      const container = run.machines.simulation.containerOf(service);
+      expect(mapValues(files, (_text, file) => container.read(file))).toEqual(files);
+    }
+  };
+
+  beforeEach(async () => {
+    run = new FirstRun('14a0a8a3', name);
+    await run.open();
+  });
+  afterEach(() => run.close());
+
+  it('is all there after the upgrade, and after a restart of every service', async () => {
+    const { project } = run.machines;
+    await project.run('up');
+    expect(run.replacedServices()).toEqual(REPLACED[name]);
+    expectAllFiles();
+    const withData = Object.keys(written);
+    for (const service of withData) await project.command('restart', `e2e-${name}`, service);
+    expect(run.replacedServices()).toEqual(expect.arrayContaining(withData));
+    expectAllFiles();
+  });
+
+  if (name !== 'plain') return;
+
+  it('is not touched by an upgrade that would give RabbitMQ another host name', async () => {
+    await run.machines.configure(run.machines.config);
+    await expect(run.machines.project.run('up')).rejects.toThrow(`hostname: '${run.hostnameOf('plain_broker')}'`);
+    expect([...run.machines.simulation.swarm.workload.services.values()]).toEqual(run.released.swarm.services);
   });
 });
 

@@ -132,7 +132,7 @@ export class Project {
   }
 }
 
-/** Has the settings that `init` writes. */
+/** Has no key for the safety of data. The firewall is there for the rule on ports. */
 function environmentOf(files: Files, world: World): object {
   const allow = servicesOf(files).flatMap(({ port }) => {
     if (!port || port.audience === 'nobody') return [];
@@ -153,8 +153,6 @@ function environmentOf(files: Files, world: World): object {
     ...world.settings.environment,
     nodes: files.nodes.map((node) => ({ ...world.login(node.name), ...node })),
     hosts: { firewall: { publishedPorts: 'closed', allow } },
-    startFirst: true,
-    build: {},
     https:
       files.hasSite === false
         ? undefined

@@ -136,7 +136,7 @@ export class DevSwarm {
   async containers(url: string, wanted: number): Promise<Set<string>> {
     const answers = new Set<string>();
     for (let attempt = 0; attempt < 60 && answers.size < wanted; attempt++) {
-      const container = /^container: (\w+)/m.exec(await fetchText(`${url}cgi-bin/lbtest`))?.[1];
+      const container = /^container: (\S+)/m.exec(await fetchText(`${url}cgi-bin/lbtest`))?.[1];
       if (container) answers.add(container);
     }
     return answers;

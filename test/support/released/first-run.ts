@@ -1,6 +1,33 @@
 /** What the first run of this version does to a swarm of simulated machines that a release has set up. */
-import { BEFORE_0_2, hostConversion, readReleased, type SimulatedEnvironment, upgradeChanges } from './fixtures';
+import { writeFileSync } from 'node:fs';
+import { type ApiService, type ApiTask } from '../../../core/docker/types';
+import {
+  BEFORE_0_2,
+  type EnvironmentConfig,
+  hostConversion,
+  readReleased,
+  type SimulatedEnvironment,
+  upgradeChanges,
+} from './fixtures';
 import { ReleasedMachines } from './machines';
+
+/** By environment, the services with data that their release has left free to move. */
+const NEWLY_PINNED: Record<string, string[]> = {
+  applications: ['data_database'],
+  combined: ['data_database'],
+  plain: ['plain_accounts', 'plain_reports'],
+};
+
+/** By environment, the services whose tasks are replaced. */
+export const REPLACED: Record<string, string[]> = {
+  // Their host name was the name of their service.
+  guided: ['guided_broker', 'guided_database', 'guided_gallery', 'guided_web'],
+  // Its compose file gets a `hostname`.
+  plain: ['plain_broker'],
+};
+
+/** By environment: one for each record of data that is new, and two for each that is replaced. */
+const RECORD_CHANGES: Record<string, number> = { store: 1, ledger: 1, journal: 2 };
 
 export class FirstRun {
   readonly released: SimulatedEnvironment;
@@ -13,6 +40,7 @@ export class FirstRun {
   readonly filters: string[];
   /** Names of the nodes that get a port filter. */
   private readonly filtered: string[];
+  private tasksBefore: ApiTask[] = [];
 
   /** @param name of the environment in the folder of the release */
   constructor(
@@ -33,6 +61,41 @@ export class FirstRun {
     this.backups = this.changes.filter((change) => change.includes(':Backup '));
   }
 
+  /** The environment, with the upgrade step of the changelog: RabbitMQ keeps the host name that it has. */
+  get config(): EnvironmentConfig {
+    const { config } = this.machines;
+    if (this.name !== 'plain') return config;
+    const { plain } = config.stacks as { plain: { compose: string } };
+    return { ...config, stacks: { plain: { ...plain, compose: [plain.compose, 'hostname.yaml'] } } };
+  }
+
+  async open(): Promise<void> {
+    await this.machines.open();
+    this.noteTasks();
+    if (this.name !== 'plain') return;
+    const broker = { hostname: this.hostnameOf('plain_broker') };
+    writeFileSync(this.machines.project.file('hostname.yaml'), JSON.stringify({ services: { broker } }));
+    await this.machines.configure(this.config);
+  }
+
+  noteTasks(): void {
+    this.machines.simulation.swarm.settle();
+    this.tasksBefore = this.runningTasks();
+  }
+
+  /** Returns the host name of a service that had none of its own: the short id of its container. */
+  hostnameOf(service: string): string | undefined {
+    const task = this.tasksBefore.find((one) => this.serviceOf(one) === service);
+    return task?.Status.ContainerStatus?.ContainerID?.slice(0, 12);
+  }
+
+  /** Lists the services that have lost a task since {@link noteTasks}. */
+  replacedServices(): string[] {
+    const running = this.runningTasks().map(({ ID }) => ID);
+    const ended = this.tasksBefore.filter(({ ID }) => !running.includes(ID));
+    return [...new Set(ended.map((task) => this.serviceOf(task)))].sort();
+  }
+
   async close(): Promise<void> {
     await this.machines.close();
     expect(this.machines.simulation.record.violations).toEqual([]);
@@ -40,32 +103,42 @@ export class FirstRun {
 
   expectUntouchedMachines(): void {
     const { released, name, filtered, backups } = this;
-    // Since 1764206, a service is pinned to the node with its volume if that is backed up.
-    const pinned = name === 'combined' ? ['data_database'] : [];
-    // The only restarts that the changelog names.
-    const isOld = BEFORE_0_2.includes(this.release);
-    const proxy = isOld && 'https' in released.config ? ['https_check', 'https_tls-proxy'] : [];
     const { simulation, changed } = this.machines;
-    const updated = [...simulation.swarm.workload.services.values()].filter(({ ID, Version }) => {
+    const isOld = BEFORE_0_2.includes(this.release);
+    const pinned = NEWLY_PINNED[name] ?? [];
+    // The only restarts that the changelog names.
+    const replaced = isOld && 'https' in released.config ? ['https_check', 'https_tls-proxy'] : (REPLACED[name] ?? []);
+    const updated = this.services().filter(({ ID, Version }) => {
       return released.swarm.services.find((service) => service.ID === ID)?.Version.Index !== Version.Index;
     });
-    expect(updated.map(({ Spec }) => Spec.Name)).toEqual([...pinned, ...proxy]);
+    expect(updated.map(({ Spec }) => Spec.Name).sort()).toEqual([...pinned, ...replaced].sort());
+    expect(this.replacedServices().filter((service) => !replaced.includes(service))).toEqual([]);
     // A pin takes labels of the node and a constraint of the service.
-    expect([...new Set(simulation.record.steps)]).toEqual(pinned.map(() => 'label n5'));
+    for (const { Spec } of updated.filter((service) => pinned.includes(service.Spec.Name)))
+      expect(Spec.TaskTemplate.Placement?.Constraints?.join()).toContain(`pulumi-swarm.pin.${Spec.Name}.`);
+    expect(simulation.record.steps.filter((step) => pinned.length === 0 || !step.startsWith('label '))).toEqual([]);
     // The only changes are the owner's mark, the record of a stack with data, and two scripts for each port filter or backup.
-    const records = ['applications', 'ledger'].includes(name) ? 1 : 0;
+    const records = RECORD_CHANGES[name] ?? 0;
     if (updated.length === 0)
       expect(changed).toHaveLength((isOld ? 1 : 0) + records + 2 * (filtered.length + backups.length));
     const owner = expect.stringMatching(`/e2e-${name}$`) as string;
     const Labels = { ...released.swarm.swarm.Spec.Labels, 'pulumi-swarm.owner': owner };
     expect(simulation.swarm.spec).toEqual({ ...released.swarm.swarm.Spec, Labels });
-    const tasks = simulation.swarm.workload
-      .list()
-      .filter(({ ServiceID }) => updated.some(({ ID, Spec }) => ID === ServiceID && pinned.includes(Spec.Name)));
-    expect(tasks.map(({ DesiredState }) => DesiredState)).toEqual(pinned.map(() => 'running'));
     expect(simulation.machines.flatMap(({ partsSetUp }) => partsSetUp).sort()).toEqual([
       ...backups.map(() => 'packages'),
       ...filtered.map(() => 'publishedPorts'),
     ]);
+  }
+
+  private services(): ApiService[] {
+    return [...this.machines.simulation.swarm.workload.services.values()];
+  }
+
+  private serviceOf({ ServiceID }: ApiTask): string {
+    return this.services().find(({ ID }) => ID === ServiceID)?.Spec.Name ?? ServiceID;
+  }
+
+  private runningTasks(): ApiTask[] {
+    return this.machines.simulation.swarm.workload.list().filter(({ DesiredState }) => DesiredState === 'running');
   }
 }

@@ -60,7 +60,6 @@ it('writes the lines of a stack that a preview accepts without a warning, and ch
     compose: 'shop/compose.yaml',
     variablesFrom: 'shop/.env',
     envFileFormat: 'compose',
-    stableHostnames: true,
     mounts: { './app.ini': 'content', './site': 'content', './uploads': 'data' },
   });
   expect(said.join()).toContain('port 8000/tcp of shop_web: open to anybody');
@@ -209,7 +208,6 @@ describe('a .env file with passwords', () => {
     expect(settings().stacks.shop).toEqual({
       compose: 'shop/compose.yaml',
       envFileFormat: 'compose',
-      stableHostnames: true,
       variablesFrom: [],
       variables: {
         LEVEL: 'debug',

@@ -28,7 +28,8 @@ test.each([
   ['setup/command up', /^up --stack cloud --yes/],
   ['setup/command down', /^destroy --stack cloud --yes$/],
 ])('%s fetches it first for an environment on AWS', (command, operation) => {
-  expect(callsOf(`${command} cloud`).slice(0, 2)).toEqual([FETCH, expect.stringMatching(operation) as string]);
+  const [first, ...others] = callsOf(`${command} cloud`);
+  expect([first, others]).toEqual([FETCH, expect.arrayContaining([expect.stringMatching(operation)]) as string[]]);
 });
 
 test.each(['setup/command preview', 'setup/command up', 'setup/command down'])(

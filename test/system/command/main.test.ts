@@ -55,7 +55,8 @@ describe('init', () => {
     expect(await run('init', 'home', '--managers', '192.0.2.1', '--workers', 'a.example.org b.example.org')).toBe(0);
     expect(filesThere()).toEqual(FILES);
     const { config } = parse(read('Pulumi.home.yaml')) as { config: { 'swarm:environment': { nodes: object[] } } };
-    expect(config['swarm:environment']).toMatchObject({ volumes: { default: 'pinned' } });
+    expect(config['swarm:environment']).not.toHaveProperty('volumes');
+    expect(config['swarm:environment']).not.toHaveProperty('confirm');
     expect(config['swarm:environment'].nodes).toEqual([
       { name: 'node1', role: 'manager', host: '192.0.2.1' },
       { name: 'node2', role: 'worker', host: 'a.example.org' },

@@ -184,7 +184,7 @@ describe("an environment's file", () => {
     preview();
     clone.deploy('dev');
     clone.pulumi('[ "$2" != rm ] || rm .state/.pulumi/stacks/swarm/dev.json');
-    clone.command('down dev');
+    clone.command('down dev --yes');
     expect(read('Pulumi.dev.yaml')).toBe(file);
     expect(existsSync(clone.state)).toBe(false);
   });
@@ -194,7 +194,7 @@ describe("an environment's file", () => {
     clone.command('env');
     clone.write('Pulumi.dev.yaml', secret);
     clone.deploy('dev');
-    expect(clone.command('down dev').status).toBe(0);
+    expect(clone.command('down dev --yes').status).toBe(0);
     expect(read('Pulumi.dev.yaml')).toBe(secret);
     expect(existsSync(join(clone.state, 'passphrase'))).toBe(true);
   });
@@ -202,6 +202,6 @@ describe("an environment's file", () => {
 
 test('the state stays while another environment is in it', () => {
   clone.write('.state/.pulumi/stacks/swarm/odroid.json', '{}');
-  clone.command('down dev');
+  clone.command('down dev --yes');
   expect(existsSync(clone.state)).toBe(true);
 });

@@ -146,6 +146,16 @@ describe('a stack that is found', () => {
     expect([stack.obstacles, readBack(stack).services.web?.image]).toEqual([[], expected]);
   });
 
+  it.each([
+    ['web.task{{.Task.Slot}}', undefined],
+    ['web', 'web'],
+  ])('with the host name %s is written with the host name %s', (Hostname, expected) => {
+    const stack = found(WEB, (spec) => {
+      container(spec, { Hostname });
+    });
+    expect([stack.obstacles, readBack(stack).services.web?.hostname]).toEqual([[], expected]);
+  });
+
   it('has the content of its config, also of one with a hash in its name', () => {
     const stack = found(WEB.replace('{ file: site }', '{ file: site, name: home_site-0123456789ab }'));
     expect([stack.obstacles, mapValues(Object.fromEntries(stack.configs), contentText)]).toEqual([
