@@ -177,7 +177,7 @@ it('a missing external volume is refused with the nearest name', async () => {
 
 it('two replicas on the files of a database are refused in a preview', async () => {
   setStore({ deploy: { ...ON_MANAGER, replicas: 2 } });
-  expect(await fail('npx pulumi-swarm preview')).toMatch(/2 replicas of store_db .*share the database files/);
+  expect(await fail('npx pulumi-swarm preview')).toMatch(/2 replicas of store_db share the database files/);
 });
 
 describe('the VOLUME of an application', () => {

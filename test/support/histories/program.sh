@@ -7,12 +7,14 @@ case "$ROLE $CODE" in
 esac
 
 data=${PGDATA:-/data}
+# The host name outlasts a task, so it tells no two writers apart.
+task=$(cat /proc/sys/kernel/random/uuid)
 
 # A database takes a moment to stop, and notices if another one has opened its files by then.
 stop() {
   if [ "$ROLE" = db ]; then
     sleep 2
-    [ "$(cat "$data/writer")" = "$(hostname)" ] || echo two-writers >>"$data/rows"
+    [ "$(cat "$data/writer")" = "$task" ] || echo two-writers >>"$data/rows"
   fi
   exit 0
 }
@@ -24,8 +26,8 @@ if [ "$ROLE" = db ]; then
   rm -f "$data/converting"
 fi
 case $ROLE in
-  db) mkdir -p "$data" && hostname >"$data/writer" && echo "$data" >/www/folder ;;
-  worker | cache | blog) hostname >/tmp/scratch ;;
+  db) mkdir -p "$data" && echo "$task" >"$data/writer" && echo "$data" >/www/folder ;;
+  worker | cache | blog) echo "$task" >/tmp/scratch ;;
 esac
 echo "$ROLE $CODE $VARIABLE $(cat /run/secrets/token 2>/dev/null)" >/www/index.html
 case $CODE in

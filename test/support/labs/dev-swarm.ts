@@ -132,7 +132,7 @@ export class DevSwarm {
     return this.config.nodes.map(({ address }) => `http://${address.replace(/^10/, '127')}${path}/`);
   }
 
-  /** Sends requests until `wanted` different containers have answered. @returns the ids of the containers */
+  /** Sends requests until `wanted` different containers have answered. @returns their host names */
   async containers(url: string, wanted: number): Promise<Set<string>> {
     const answers = new Set<string>();
     for (let attempt = 0; attempt < 60 && answers.size < wanted; attempt++) {

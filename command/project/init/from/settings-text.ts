@@ -9,8 +9,8 @@ import type { Route, SharedLogin } from './logins';
 import type { Plan, PlannedNode } from './plan';
 
 /**
- * Returns the lines under `swarm:environment`. The firewall and pinned volumes of a new project would change the
- * running swarm, so they are written as comments.
+ * Returns the lines under `swarm:environment`. The firewall of a new project would change the running swarm, so
+ * it is written as comments.
  * @param folders the folder of each stack, by its name
  */
 export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMap<string, string>): string {
