@@ -6,7 +6,7 @@ import { digestOf } from '../../compose/objects/kept';
 import { asRead, parseCompose } from '../../compose/parse';
 import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import { formatProblem } from '../../compose/yaml/source';
-import type { ApiService } from '../../docker/types';
+import type { ApiService, ServiceSpec } from '../../docker/types';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../https/sites';
 import { overlap, parseNetwork } from '../../ip-addresses';
 import { grouped } from '../../records';
