@@ -95,16 +95,23 @@ export function recreationWarning(
   return `later backups are left out, as the volume was removed and created again; for the newest, add ${option(newest)}`;
 }
 
-/** Prefers the backup of a machine that ran a container: only that machine paused the container and ran the hooks. */
+/**
+ * Among the last backups of the machines, prefers that of a machine that ran a container: only that machine paused the
+ * container and ran the hooks.
+ */
 function sharedBackup(history: readonly Snapshot[], newest: Snapshot): Snapshot {
-  const live = history.findLast(isLive);
+  const live = oldestFirst([...newestOfEach(history).values()]).findLast(isLive);
   return live && Date.parse(newest.time) - Date.parse(live.time) < SAME_BACKUP_MILLISECONDS ? live : newest;
+}
+
+/** Returns the last snapshot of each machine, by its name. */
+function newestOfEach(history: readonly Snapshot[]): Map<string, Snapshot> {
+  return new Map(history.map((one) => [one.hostname, one]));
 }
 
 function copiesOf(history: readonly Snapshot[]): Copy[] {
   const holders = new Map(history.flatMap((one) => tagValues(one, 'live').map((slot) => [slot, one.hostname])));
-  const newestOfEach = new Map(history.map((one) => [one.hostname, one]));
-  return [...newestOfEach].map(([machine, newest]) => {
+  return [...newestOfEach(history)].map(([machine, newest]) => {
     const live = history.findLast((one) => one.hostname === machine && isLive(one));
     const liveAt = live ? Date.parse(live.time) : 0;
     return {

@@ -5,6 +5,7 @@ import { formatTime, type Snapshot } from '../../../../operations/backup/snapsho
 import { mismatchOf, planRestore, wantedOf } from '../../../../provider/resources/backup/restore-plan';
 
 const day = (number: number): Date => new Date(Date.UTC(2026, 0, number));
+const hourOf = (number: number): string => new Date(Date.UTC(2026, 0, 1, number)).toISOString();
 /** @param id a letter for the machine, then the day */
 const saved = (id: string, ...tags: string[]): Snapshot => ({
   id,
@@ -37,6 +38,11 @@ describe('the live copy of a volume', () => {
       'on NFS',
       [saved('a1', 'shared', 'live:db.1'), saved('b1', 'shared', 'live:db.2'), saved('c1', 'shared', 'written:0')],
       ['b1'],
+    ],
+    [
+      'on NFS, saved again on the day that its service has stopped',
+      [saved('a1', 'shared', 'live:db.1'), { ...saved('a1', 'shared', 'written:0'), id: 'later', time: hourOf(1) }],
+      ['later'],
     ],
     ['of an earlier release', [saved('a1'), saved('a2'), saved('b2')], ['a2', 'b2']],
     ['that was seen in use since an earlier release', [saved('a1'), live('b2')], ['b2']],
