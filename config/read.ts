@@ -32,7 +32,7 @@ import { LoginSecrets } from './ssh/secrets';
 import { inspectStacks } from './stacks';
 import { availabilityOf } from './stacks/availability';
 import { type BuiltEnvironment, declareBuilds } from './stacks/builds';
-import { contextWarnings } from './stacks/context-secrets';
+import { contextProblems } from './stacks/context-secrets';
 import { dependencyProblems } from './stacks/dependencies';
 import { composeLoader, type LoadCompose, overridesPlaceOf } from './stacks/files';
 import { imageProblems } from './stacks/images';
@@ -137,7 +137,13 @@ export function readEnvironment(
   ];
   // A program's own environment has no file to put them in; the provider reports those.
   const missing = fileText === undefined ? [] : found.missingSecrets.map((keys) => missingSecret(name, keys));
-  const lines = [...broken.map(lineOf), ...missing.map(secretLine), ...found.composeProblems, ...builds.problems];
+  const lines = [
+    ...broken.map(lineOf),
+    ...missing.map(secretLine),
+    ...found.composeProblems,
+    ...builds.problems,
+    ...contextProblems(builds.environment, loadFiles),
+  ];
   if (lines.length > 0) throw new EnvironmentError(lines);
 
   const stacks = Object.entries(entries.stacks).map(([stack, entry]) =>
@@ -189,7 +195,6 @@ export function readEnvironment(
     https,
     warnings: [
       ...builds.warnings,
-      ...contextWarnings(builds.environment, loadFiles),
       ...retiredImageWarnings(entries.images, found.images),
       ...found.warnings,
       ...cycles.map(formatProblem),

@@ -8,6 +8,7 @@ const AGREEMENTS = [
   'SWARM_ALLOW_VOLUME_LOSS',
   'SWARM_ALLOW_EMPTY_VOLUMES',
   'SWARM_ALLOW_SERVICE_LOSS',
+  'SWARM_ALLOW_BUILD',
 ] as const;
 
 type Agreement = (typeof AGREEMENTS)[number];

@@ -10,6 +10,7 @@ import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../compon
 import { environmentOf, loadEnvironment } from '../config';
 import { isBuiltOnNodes } from '../core/registries';
 import { restoreRequest } from '../core/restore-request';
+import { hasStateFolder, makeStateFolder } from '../core/state-folder';
 import type { EnvironmentAccess } from './access';
 import type { EnvironmentArgs } from './args';
 import { checkEdit } from './check-edit';
@@ -78,6 +79,9 @@ export class Environment extends pulumi.ComponentResource {
       keepLoadBalancer(),
     ];
     super(type, name, {}, { ...options, transformations });
+    // Under plain Pulumi, the user may have created the folder. The builders of pushed images get their keys there.
+    const isPushing = environment.images.some(({ repository }) => !isBuiltOnNodes(repository));
+    if (isPushing || hasStateFolder(process.cwd())) makeStateFolder(process.cwd());
     const aliases = !isNamed && login ? [...FORMER_PROVIDERS] : [];
     const provider = new Provider(resourceName('swarm', { namePrefix }), { login }, { parent: this, aliases });
     const child = { ...withFormerNames(this, namePrefix), provider };

@@ -59,7 +59,6 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
       const read = composeOf(name, entry, {
         load,
         images: environment.images,
-        builds: environment.build !== undefined,
       });
       if ('failure' in read) throw refused(what, read.failure, 'correct the environment file');
       const { text, file, layers, overrides, overridesPlace, variablesFrom, profiles, envFileFormat, mounts } =

@@ -8,7 +8,7 @@ import { startContainers } from '../../operations/power/wake';
 import type { RunningEnvironment } from '../open';
 import { warnIfBehind } from '../project/checkout';
 import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
-import { warnOfTrackedPassphrase } from '../project/init/gitignore';
+import { requireUntrackedPassphrase } from '../project/init/gitignore';
 import { bootLab, labSharer } from '../project/lab';
 import type { RunEvent } from '../project/pulumi/events';
 import { runOperation, type OperationExit } from '../project/pulumi/operation';
@@ -92,7 +92,7 @@ interface RunOptions {
 export async function up(target: Target, screen: Screen, { only, headStart }: RunOptions = {}): Promise<Run> {
   const { project, environment } = target;
   const settings = readEnvironment(project, environment, settingsIn);
-  warnOfTrackedPassphrase(project);
+  requireUntrackedPassphrase(project);
   await prepareComputer(target, settings);
   const hasBooted = await bootLocalMachines(target, settings);
   const isContinued = hasJournal(target);

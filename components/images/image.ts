@@ -6,7 +6,7 @@ import * as pulumi from '@pulumi/pulumi';
 import { DOCKERFILE, dockerfilePath, readRules, stricterRules } from '../../core/docker/build/build-context';
 import { withImages } from '../../core/docker/build/dockerfile-images';
 import { type ImageSource, tagOfSource } from '../../core/docker/build/image-source';
-import { STATE_FOLDER } from '../../core/docker/build/withheld';
+import { makeStateFolder, STATE_FOLDER } from '../../core/state-folder';
 import { messageOf } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';
 import { mapValues } from '../../core/records';
@@ -181,6 +181,7 @@ export function dockerfileForPlugin(
     .slice(0, 12);
   const link = path.posix.join(STATE_FOLDER, 'dockerfiles', name);
   const place = path.resolve(process.cwd(), link);
+  makeStateFolder(process.cwd());
   fs.mkdirSync(path.dirname(place), { recursive: true, mode: 0o700 });
   // Another run may be reading both, and must never find the link without its rules.
   const partial = `${place}.${process.pid}`;

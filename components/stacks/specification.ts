@@ -1,6 +1,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { ComposeSpecification } from '../../core/compose/specification';
 import { isRecord, mapValues } from '../../core/records';
+import { swarmActions } from '../../core/text/templates';
 import { isDeferred } from '../deferred';
 
 /** A type whose parts may be outputs or promises. */
@@ -10,8 +11,8 @@ export type Given<Type> = pulumi.Input<Type extends object ? { [Key in keyof Typ
 export type ComposeSpecificationArgs = { [Key in keyof ComposeSpecification]: Given<ComposeSpecification[Key]> };
 
 /**
- * Escapes dollar signs in values from resources, such as passwords, as variables are replaced in a specification like
- * in a file. Other values stay as they are.
+ * Escapes values from resources, such as passwords, as a specification has variables and templates like a file. Other
+ * values stay as they are.
  */
 export function literal<Type>(value: Type): Type {
   const anything: unknown = value;
@@ -24,15 +25,20 @@ export function specificationText(specification: ComposeSpecificationArgs): pulu
   return whole.apply((value) => JSON.stringify(value));
 }
 
-/** Doubles the dollar signs in outputs. */
 function literalOf(value: unknown): unknown {
-  if (isDeferred(value)) return (pulumi.output(value) as pulumi.Output<unknown>).apply(doubled);
+  if (isDeferred(value)) return (pulumi.output(value) as pulumi.Output<unknown>).apply(escaped);
   if (Array.isArray(value)) return value.map(literalOf);
   return isRecord(value) ? mapValues(value, literalOf) : value;
 }
 
-function doubled(value: unknown): unknown {
-  if (typeof value === 'string') return value.replaceAll('$', '$$$$');
-  if (Array.isArray(value)) return value.map(doubled);
-  return isRecord(value) ? mapValues(value, doubled) : value;
+function escaped(value: unknown): unknown {
+  if (typeof value === 'string') return escapedText(value);
+  if (Array.isArray(value)) return value.map(escaped);
+  return isRecord(value) ? mapValues(value, escaped) : value;
+}
+
+function escapedText(text: string): string {
+  const doubled = text.replaceAll('$', '$$$$');
+  // `${_:+}` is always empty. Between the braces, it keeps the specification from spelling out a template.
+  return swarmActions(text).length === 0 ? doubled : doubled.replaceAll(/\{(?=\{)/g, '{$${_:+}');
 }

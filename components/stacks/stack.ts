@@ -150,9 +150,9 @@ export class ComposeStack extends pulumi.ComponentResource {
       { variables, overrides },
       { variablesFrom, profiles, envFileFormat, mounts },
     );
-    // Whoever has read the files already has warned too.
+    // Whoever has read the files already has checked this too.
     const unread = args.files ? undefined : unreadVariables(sources.now.compose, sources.now, readSource);
-    if (unread !== undefined) void pulumi.log.warn(unread, this);
+    if (unread !== undefined) throw new pulumi.RunError(`stack ${name}: ${unread}`);
     const { model, isUnknown, dependents, compose } = sources.now;
     this.outline = isUnknown ? null : outlineOf(name, model, dependents(compose.unknown ?? []));
     const own = { [name]: this.outline };

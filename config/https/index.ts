@@ -132,10 +132,10 @@ function shiftedHttpsPort({ machines }: EnvironmentFile): number | undefined {
   return HTTPS_PORT + machines.portOffset;
 }
 
-function modelsOf({ stacks, images, build }: EnvironmentFile, load: LoadCompose): Models {
+function modelsOf({ stacks, images }: EnvironmentFile, load: LoadCompose): Models {
   return new Map(
     Object.entries(stacks).map(([name, entry]): [string, Model] => {
-      const read = composeOf(name, entry, { load, images, builds: build !== undefined });
+      const read = composeOf(name, entry, { load, images });
       if ('failure' in read || !read.parsed.model) return [name, 'invalid'];
       return [name, read.parsed.isUnknown || hasUnknownNetworks(read) ? 'unknown' : read.parsed.model];
     }),

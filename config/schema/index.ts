@@ -82,8 +82,7 @@ export const environmentSchema = z.strictObject({
   }),
   images: z.record(imageName, image).default({}).meta({ description: 'Images to build, by name.' }),
   build: build.optional().meta({
-    description:
-      'How to build images. A service that has both `build` and `image` in its compose file is only built if this section exists; it may be empty.',
+    description: 'How to build images.',
   }),
   stacks: z
     .record(stackName, stack)

@@ -91,7 +91,7 @@ export function declareBuilds(
   });
   const all = { ...file.images, ...Object.fromEntries(planned) };
   const shown = found.flatMap(({ at, refusal }) => (refusal === undefined ? [] : [at.problem(refusal)]));
-  const missing = wanted.flatMap((one) => contextProblems(one, images, runs));
+  const missing = wanted.flatMap((one) => dockerfileProblems(one, images, runs));
   return {
     environment: {
       ...file,
@@ -127,15 +127,12 @@ function stackBuilds(
   entry: EnvironmentFile['stacks'][string],
   { file, load, secrets }: { file: EnvironmentFile; load: LoadCompose; secrets: readonly string[] },
 ): FoundBuild[] {
-  const read = composeOf(stack, entry, { load, images: file.images, builds: file.build !== undefined });
+  const read = composeOf(stack, entry, { load, images: file.images });
   if ('failure' in read) return [];
   const { model, root, warnings } = read.parsed;
   const declaredFor = ({ image }: ServiceBuild): string | undefined =>
     Object.values(entry.images).find((name) => repositoryOf(name, file.images) === image);
-  // Environment files without `build` have always run the `image` of a service that has both.
-  const isBuilt = (build: ServiceBuild): boolean =>
-    file.build !== undefined || build.image === '' || declaredFor(build) !== undefined;
-  const builds = model ? buildsOf(root).filter(isBuilt) : [];
+  const builds = model ? buildsOf(root) : [];
   if (!model || builds.length === 0) return [];
   const { variables: known, unknown } = read.compose;
   const others = Object.fromEntries([...secrets, ...unknown].map((name) => [name, `${known[name] ?? ''}x`]));
@@ -269,8 +266,8 @@ function declaredImage(
 }
 
 /** Reports an unreadable Dockerfile for every service that is built from it. */
-function contextProblems(
-  { stack, service, at }: StackBuild,
+function dockerfileProblems(
+  { stack, service, image, at }: StackBuild,
   images: readonly PlannedImage[],
   runs: Readonly<Record<string, Readonly<Record<string, string>>>>,
 ): ComposeProblem[] {
@@ -278,5 +275,7 @@ function contextProblems(
   if (!planned) return [];
   const file = dockerfilePath(planned.build.context, planned.build.dockerfile);
   const read = readBytes(file);
-  return 'bytes' in read ? [] : [at.problem(`${file}: ${read.failure}`)];
+  if ('bytes' in read) return [];
+  const pulling = image === '' ? '' : `; to pull its image instead, set stacks.${stack}.services.${service}.image`;
+  return [at.problem(`${file}: ${read.failure}${pulling}`)];
 }

@@ -37,7 +37,7 @@ type Loaded =
 export function composeOf(
   stack: string,
   entry: EnvironmentFile['stacks'][string],
-  { load, images, builds }: { load: LoadCompose; images: EnvironmentFile['images']; builds: boolean },
+  { load, images }: { load: LoadCompose; images: EnvironmentFile['images'] },
 ): StackCompose | { failure: string } {
   const loaded: Loaded = namesFiles(entry.compose)
     ? load(entry.compose)
@@ -54,7 +54,7 @@ export function composeOf(
     mounts: entry.mounts,
     overridesPlace: overridesPlaceOf(stack),
     stack,
-    builds: builds || ('unnamed' as const),
+    builds: true,
   };
   const parsed = parseWithFiles(compose, readSource);
   return { compose: { ...compose, ...parsed.referenced }, parsed, passedOver: loaded.passedOver ?? [] };

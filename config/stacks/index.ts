@@ -99,7 +99,6 @@ export function inspectStacks(
     const files = composeOf(name, entry, {
       load,
       images: environment.images,
-      builds: environment.build !== undefined,
     });
     if ('failure' in files) {
       problems.push({ path: `stacks.${name}.compose`, message: files.failure });
@@ -120,8 +119,7 @@ export function inspectStacks(
     const inFile = environmentName === undefined ? undefined : { environment: environmentName, stack: name };
     report(parsed.problems.map(inEntry), inFile && ((problem) => withEnvFileFix(problem, parsed, inFile)));
     const unread = unreadVariables(compose, parsed, readSource);
-    // Warnings aren't shown beside problems, of which this may be the cause.
-    if (unread !== undefined) (model ? unused : problems).push({ path: `stacks.${name}`, message: unread });
+    if (unread !== undefined) problems.push({ path: `stacks.${name}`, message: unread });
     if (!model || parsed.isUnknown) return [];
     const stack = { name, model, root };
     const contents = contentProblems(stack, compose, knownTexts(entry.secrets), inFile);

@@ -1,5 +1,6 @@
-/** Reads the `env_file` of services, with the rules of `docker stack deploy` or of docker compose. */
+/** Reads the `env_file` of services, with the rules of docker compose, or on request with those of `docker stack deploy`. */
 import { grouped, isRecord, ownValue } from '../records';
+import { asTemplate } from '../text/templates';
 import { parseWithBareNames } from './load/dotenv';
 import { ANY_FILE, envFileName, type Reading } from './load/reading';
 import { NO_VALUE } from './load/variables';
@@ -17,7 +18,7 @@ interface EnvFileReference {
   path: string;
   /** True if a missing file is a problem. */
   required: boolean;
-  /** True for `format: raw`. Values are then literal, without a warning. */
+  /** True for `format: raw`. Values are then literal. */
   raw: boolean;
 }
 
@@ -81,9 +82,7 @@ interface EnvVariable {
 }
 
 /** A line of an env file: a variable, with the names of the variables in its value, or what is wrong with it. */
-type ReadLine = { line: number; warning?: string } & (
-  { name: string; value: string; names: string[] } | { problem: string }
-);
+type ReadLine = { line: number } & ({ name: string; value: string; names: string[] } | { problem: string });
 
 /** Reads the env files of a service. */
 function readVariables(service: Cursor, reading: Reading): EnvVariable[] {
@@ -95,25 +94,26 @@ function readVariables(service: Cursor, reading: Reading): EnvVariable[] {
     else if ('failure' in read && (required || read.kind !== 'missing')) at.report(`${path}: ${read.failure}`);
     if (!read || 'failure' in read) continue;
     const lines =
-      scope.envFileFormat === 'compose' && !raw
-        ? composeLines(at, read.text, reading, earlier)
-        : rawLines(reference, read.text, reading);
+      raw || scope.envFileFormat === 'raw'
+        ? rawLines(reference, read.text, reading)
+        : composeLines(at, read.text, reading, earlier);
     reportLines(at, path, lines);
-    for (const { name, value, names } of lines.filter((line) => 'name' in line))
-      earlier.set(name, { name, value, tree: leaf(at.source, at.path, value), names: [file, ...names], scope });
+    for (const { name, value, names } of lines.filter((line) => 'name' in line)) {
+      const tree = leaf(at.source, at.path, asTemplate(value));
+      earlier.set(name, { name, value, tree, names: [file, ...names], scope });
+    }
   }
   return [...earlier.values()];
 }
 
-/** Reports each kind of problem or warning once. */
+/** Reports each kind of problem once. */
 function reportLines(at: Cursor, path: string, lines: readonly ReadLine[]): void {
-  const textsOf = (messageOf: (line: ReadLine) => string | undefined): string[] =>
-    [...grouped(lines, (line) => messageOf(line) ?? '')].flatMap(([message, [first, ...others]]) =>
-      message === '' ? [] : `${path}:${first.line}: ${message}${alsoAt(others.map(({ line }) => `${path}:${line}`))}`,
-    );
-  for (const text of textsOf((line) => ('problem' in line ? line.problem : undefined))) at.report(text);
-  for (const text of textsOf(({ warning }) => warning)) at.warn(text);
+  const broken = lines.filter((line) => 'problem' in line);
+  for (const [message, [first, ...others]] of grouped(broken, ({ problem }) => problem))
+    at.report(`${path}:${first.line}: ${message}${alsoAt(others.map(({ line }) => `${path}:${line}`))}`);
 }
+
+const AS_RAW = 'or, to take all after = as it is, list the file with format: raw';
 
 /** A value may use the stack's variables, which take precedence, and the values of earlier lines and files. */
 function composeLines(
@@ -132,7 +132,7 @@ function composeLines(
     const { line, name, template, isBare } = entry;
     if (isBare) return Object.hasOwn(own, name) ? [{ line, name, value: own[name] ?? '', names: [name] }] : [];
     const { text: value, errors, names: used } = interpolate(template, variables);
-    if (errors.length > 0) return [{ line, problem: NO_VALUE }];
+    if (errors.length > 0) return [{ line, problem: `${NO_VALUE}; ${AS_RAW}` }];
     const names = [...new Set(used.flatMap((other) => [other, ...(origins.get(other) ?? from.get(other) ?? [])]))];
     reading.budget.spend(at, names.length, value.length);
     if (!Object.hasOwn(own, name)) variables[name] = value;
@@ -141,9 +141,7 @@ function composeLines(
   });
 }
 
-const AS_COMPOSE = 'to read it as docker compose does, set envFileFormat: compose for the stack';
-
-function rawLines({ at, path, raw: isIntended }: EnvFileReference, text: string, reading: Reading): ReadLine[] {
+function rawLines({ at, path }: EnvFileReference, text: string, reading: Reading): ReadLine[] {
   const joined = text.split('\n').findIndex((line) => /\r[^\r]/.test(line));
   if (joined !== -1)
     at.warn(
@@ -151,22 +149,13 @@ function rawLines({ at, path, raw: isIntended }: EnvFileReference, text: string,
         'save the file with LF or CRLF line endings',
     );
   return reading.variablesIn(at, text, parseEnvFile).map(({ line, ...entry }): ReadLine => {
-    if ('problem' in entry)
-      return { line, problem: isIntended ? entry.problem : `${entry.problem}; or, ${AS_COMPOSE}` };
+    if ('problem' in entry) return { line, problem: entry.problem };
     const value = entry.value ?? ownValue(at.scope.variables, entry.name);
     // Without the name, which may be a line of a multi-line secret.
     if (value === undefined) return { line, problem: 'no value; add one after =, or set a variable of that name' };
-    const variable = { line, name: entry.name, value, names: entry.value === undefined ? [entry.name] : [] };
-    if (isIntended || !MEANT_FOR_COMPOSE.test(entry.value ?? '')) return variable;
-    return {
-      ...variable,
-      warning: `quotes, leading and trailing spaces, comments and variables are part of the value; ${AS_COMPOSE}, or else format: raw for the file`,
-    };
+    return { line, name: entry.name, value, names: entry.value === undefined ? [entry.name] : [] };
   });
 }
-
-/** Text that docker compose would remove or replace in a value. */
-const MEANT_FOR_COMPOSE = /^["'\s]|\s$|\s#|\$\{|\$[a-z_]/i;
 
 /** A line of an env file, counted from 1. Without `value` if the line is only a name. */
 export type EnvLine = { line: number } & ({ name: string; value?: string } | { problem: string });

@@ -1,7 +1,7 @@
 import { expansionProblem } from '../input-limits';
 import { mapValues } from '../records';
 import type { EnvFileFormat } from '../settings/values';
-import { type Built, checkUnbuilt } from './check/builds';
+import { checkUnbuilt } from './check/builds';
 import { checkReferences } from './check/references';
 import { dependentPaths } from './flow';
 import { type Hidden, hiddenValuesOf, readableOf, withHidden } from './hidden-values';
@@ -45,14 +45,14 @@ export interface ComposeFile extends ComposeText, Partial<Referenced> {
   variables?: Readonly<Record<string, string>>;
   /** Paths of `.env` files with further variables, from the folder of the first compose file. Default none. */
   variablesFrom?: readonly string[];
-  /** `compose` to read the files of `env_file` as docker compose does. Default: `raw`, as docker stack deploy does. */
+  /** `raw` to read the files of `env_file` as docker stack deploy does. Default: `compose`. */
   envFileFormat?: EnvFileFormat;
   /** What mounted paths stand for. Default: relative paths are files, and absolute ones are on the nodes. */
   mounts?: MountKinds;
   /** The profiles that are on. Default: those in the variable COMPOSE_PROFILES. */
   profiles?: readonly string[];
-  /** Which services with `build` are built. Default: none. The others run their `image`, and need one. */
-  builds?: Built;
+  /** True if the services with `build` are built. Default false: they run their `image`, and need one. */
+  builds?: boolean;
   /** Paths of values that the caller inserted into the text, with a name for each. Default none. */
   given?: readonly { name: string; path: Path }[];
   /**
@@ -147,7 +147,7 @@ function checkStack(root: Cursor, model: StackModel, profiles: Profiles, compose
     root.report('services is missing: a stack needs at least one');
   checkReferences(root, model, profiles);
   checkEnvironments(services, model);
-  checkUnbuilt(services, compose.builds);
+  if (!compose.builds) checkUnbuilt(services);
   if (compose.stack !== undefined) checkNameLengths(services, compose.stack);
 }
 

@@ -7,8 +7,8 @@ import { PROFILES_VARIABLE } from './load/profiles';
 import type { ComposeFile, ParsedCompose } from './parse';
 
 /**
- * Returns a warning if a `.env` file beside the compose file would change a value: docker compose reads it by itself. A
- * stack that sets `variablesFrom` has made its choice.
+ * Returns a problem if a `.env` file beside the compose file would change a value. Docker compose reads it by itself, but
+ * a laptop's passwords must not reach production. A stack that sets `variablesFrom` has made its choice.
  */
 export function unreadVariables(
   compose: ComposeFile,
@@ -27,5 +27,5 @@ export function unreadVariables(
   if (names.size === 0) return undefined;
   const other = parseWithFiles({ ...compose, variablesFrom: ['.env'] }, readText);
   if (isDeepStrictEqual([other.root.value, other.model], [parsed.root.value, parsed.model])) return undefined;
-  return `${file} sets ${[...names].join(', ')}, but isn't read; set variablesFrom to ${file}, or to [] to ignore it`;
+  return `${file} sets ${[...names].join(', ')}, but isn't read; to use its values, set \`variablesFrom: ${file}\`; to go without them, \`variablesFrom: []\``;
 }

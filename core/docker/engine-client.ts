@@ -70,6 +70,7 @@ export class ApiError extends StepError {
 
 function fixFor(message: string): string | undefined {
   if (message.includes('does not have a leader')) return 'start enough managers for a majority';
+  if (message.includes("can't expand a template")) return 'correct it in the compose file, as in {{.Node.Hostname}}';
   if (message.includes(LOCKED)) return 'run `docker swarm unlock` on that machine with the unlock key';
   if (message.includes('before node joined')) {
     return 'check that it reaches 2377/tcp of the managers, and sends from its advertise address; then run it again';
@@ -251,8 +252,16 @@ function errorMessage(body: Buffer): string {
   try {
     const { message } = JSON.parse(text) as { message?: unknown };
     // Errors of swarmkit have a gRPC prefix.
-    return typeof message === 'string' ? message.replace(/^rpc error: code = \w+ desc = /, '') : text;
+    return typeof message === 'string' ? withoutValue(message.replace(/^rpc error: code = \w+ desc = /, '')) : text;
   } catch {
     return text;
   }
+}
+
+/** Swarm quotes a value that it can't expand, and garbles it on the way, so that no mask would know it. */
+function withoutValue(message: string): string {
+  const [, field] = /expanding (env|mounts|hostname) failed/.exec(message) ?? [];
+  if (field === undefined) return message;
+  const [, variable] = /expanding env "([\w.-]+)=/.exec(message) ?? [];
+  return `swarm can't expand a template in ${variable ?? `its ${field}`}`;
 }

@@ -120,7 +120,7 @@ const unchanged = {
     envFileFormat,
     '`compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables, and leaves a name ' +
       'under `environment` unset if it has no value. With `raw`, everything after the first `=` is the value, as for docker stack deploy.',
-    { default: 'raw', example: 'compose' },
+    { default: 'compose', example: 'raw' },
   ),
   stableHostnames: setting(
     boolean,

@@ -713,7 +713,7 @@ export interface StackInputs {
   pull?: string;
   /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of its profiles is on. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
   profiles?: string[];
-  /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables, and leaves a name under `environment` unset if it has no value. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: raw. */
+  /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables, and leaves a name under `environment` unset if it has no value. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: compose. */
   envFileFormat?: EnvFileFormat;
   /** Whether a service without `hostname` gets a lasting host name: `db.task1` for one replica, `web-1` and `web-2` for several. With `false`, a task has the id of its container. Default: true, but for services that mount Docker’s socket. */
   stableHostnames?: boolean;

@@ -1,4 +1,5 @@
 /** Removes secrets from the errors and logs of other programs. */
+import { withoutEscapes } from './templates';
 
 /** Shorter values, and shorter lines of multi-line values, are too likely to be ordinary words, and are not masked. */
 const SHORTEST = 4;
@@ -15,7 +16,7 @@ const PLACEHOLDER = '\0';
  * @param names public texts that stay whole, as a mask inside a known name would only tell what it hides
  */
 export function maskOf(secrets: Iterable<string>, names: readonly string[] = []): (text: string) => string {
-  const whole = [...secrets].map((secret) => secret.trim());
+  const whole = [...secrets].flatMap((secret) => spellingsOf(secret.trim()));
   const lines = whole.flatMap((secret) => (secret.includes('\n') ? secret.split('\n') : [])).map((line) => line.trim());
   const values = [
     ...whole.filter(({ length }) => length >= SHORTEST),
@@ -26,6 +27,11 @@ export function maskOf(secrets: Iterable<string>, names: readonly string[] = [])
   // One by one: V8 refuses regular expressions above some 32 KB, and quotes the whole expression in its error.
   return (text) =>
     longestFirst.reduce((rest, value) => without(rest, value, names), text).replaceAll(PLACEHOLDER, MASK);
+}
+
+/** A container gets a value without the escapes of its template. Docker's errors quote it, with backslashes as in JSON. */
+function spellingsOf(secret: string): string[] {
+  return secret.length < SHORTEST ? [] : [secret, withoutEscapes(secret), JSON.stringify(secret).slice(1, -1)];
 }
 
 /** Replaces a value wherever it isn't wholly inside one of the names. */

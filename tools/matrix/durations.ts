@@ -117,6 +117,7 @@ export const DURATIONS: Durations = {
   'upgrade-from-0.3': 700,
   'upgrade-from-0.4': 700,
   'upgrade-from-0.5': 750,
+  values: 250,
   verdict: 1500,
   'virtualbox-boot': 1390,
   volumes: 1530,

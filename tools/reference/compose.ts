@@ -40,17 +40,23 @@ computer.
 
 Defaults and messages can contain variables. A dollar sign that doesn't begin a variable, as in a password hash, is
 kept. A variable without value and default is an error, where Docker would print a warning and insert nothing. A key of
-\`environment\` without a value gets the value of the variable with its name. With \`envFileFormat: compose\`, it
-stays unset if there is no such variable. Otherwise the variable must exist, and also replaces an empty value.
+\`environment\` without a value gets the value of the variable with its name. It stays unset if there is no such
+variable.
+
+## Braces
+
+A value arrives as it is, also with \`{{\`. Only a template of swarm's own fields that the compose file itself spells out
+is expanded, such as \`{{.Node.Hostname}}\` or \`{{.Task.Slot}}\`: under \`environment\`, in \`hostname\`, and in mounts. So
+\`docker service inspect\` shows other braces there as \`{{"{{"}}\`.
 
 ## Variables from files
 
-With \`envFileFormat: compose\` in the stack, which \`add\` writes, the files in \`env_file\` of a service are read as
-docker compose does: with quotes, comments, \`export\`, and variables of the stack and of earlier lines.
+The files in \`env_file\` of a service are read as docker compose does: with quotes, comments, \`export\`, and variables of
+the stack and of earlier lines.
 
-Without it, they are read as \`docker stack deploy\` does: everything after the first \`=\` of a line is the value,
-including quotes, spaces, \`#\` and \`$\`. There is a warning for lines that docker compose would read differently. A
-file that is listed as \`{ path: web.env, format: raw }\` is always read this way, without the warning.
+A file that is listed as \`{ path: web.env, format: raw }\` is read as \`docker stack deploy\` does: everything after the
+first \`=\` of a line is the value, including quotes, spaces, \`#\` and \`$\`. \`envFileFormat: raw\` does that for all files
+of a stack. A name without a value then needs a variable, which also replaces an empty value.
 
 Lines that begin with \`#\` are comments. A name without \`=\` gets the value of the
 variable with its name. Later files override earlier ones, and \`environment\` overrides all of them; but in a layered

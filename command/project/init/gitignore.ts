@@ -6,7 +6,6 @@ import { page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import { quote } from '../../../core/ssh/shell';
-import { printError } from '../../terminal/print';
 import type { Project } from '../project';
 
 export const IGNORED = ['/node_modules/', '/.state/'];
@@ -45,8 +44,8 @@ export function isIgnored(file: string): boolean {
   return spawnSync('git', ['check-ignore', '--quiet', '--', `./${path.basename(file)}`], options).status === 0;
 }
 
-/** Warns if git tracks the passphrase. Says nothing without git, or outside of a repository. */
-export function warnOfTrackedPassphrase({ folder }: Project): void {
+/** @throws Error if git tracks the passphrase */
+export function requireUntrackedPassphrase({ folder }: Project): void {
   const { PULUMI_CONFIG_PASSPHRASE_FILE: given = '' } = process.env;
   for (const file of new Set(['.state/passphrase', given].filter(Boolean).map((one) => path.resolve(folder, one)))) {
     if (!existsSync(file)) continue;
@@ -56,9 +55,9 @@ export function warnOfTrackedPassphrase({ folder }: Project): void {
     if (spawnSync('git', args, { cwd: path.dirname(real), env: process.env, stdio: 'ignore' }).status !== 0) continue;
     const shown = path.relative(folder, real);
     const untracked = shown === '.state/passphrase' ? '.state' : shown;
-    printError(
+    throw new Error(
       withFix(
-        `warning: git tracks ${shown}, which decrypts the secrets of the state and of the environment files`,
+        `git tracks ${shown}, which decrypts the secrets of the state and of the environment files`,
         `add ${untracked} to .gitignore, and run in the project's folder: git rm -rf --cached ${quote(untracked)}`,
         `if it was pushed, other checkouts need a copy before they pull; and change the secrets: ${page('security.md')}`,
       ),

@@ -113,10 +113,6 @@ ${lines}
 `;
 }
 
-export function buildLine(): string {
-  return `build: {} # services with build are built on a node, even if they name an image: ${page('images.md')}`;
-}
-
 function exampleSettings(settings: ProjectSettings): string {
   return `${MACHINES[settings.kind](settings)}
     engine:
@@ -124,7 +120,6 @@ function exampleSettings(settings: ProjectSettings): string {
         kind: docker
         keepInstalled: true
     startFirst: true # a release starts the new task of a web service before it stops the old one: ${page('releases.md')}
-    ${buildLine()}
     stacks:
       web:
         compose: stacks/web/compose.yaml`;

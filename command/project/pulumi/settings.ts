@@ -6,6 +6,7 @@ import { parseEnvironmentFile } from '../../../config/file/environment-file';
 import { cacheFolder, expandHome } from '../../../config/file/paths';
 import { messageOf, withFix } from '../../../core/errors';
 import { readSource } from '../../../core/read-text';
+import { makeStateFolder } from '../../../core/state-folder';
 import { usesPassphrase } from '../state/salt';
 import type { Toolchain } from '../toolchain';
 
@@ -71,6 +72,7 @@ export function pulumiSettings(folder: string, { searchPath, ownPlugin }: Toolch
 }
 
 function stateSettings(folder: string): Record<string, string> {
+  makeStateFolder(folder);
   const isOwn = hasOwnBackend(folder);
   // Where a file has a salt, the passphrase exists already, if only in another checkout.
   if (isOwn && !existsSync(passphraseFile(folder)) && !usesPassphrase(folder)) createPassphrase(folder);
@@ -99,7 +101,7 @@ function passphraseFile(folder: string): string {
 export function createPassphrase(folder: string): void {
   const file = passphraseFile(folder);
   const partial = `${file}.${process.pid}`;
-  mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+  makeStateFolder(folder);
   writeFileSync(partial, `${randomBytes(32).toString('base64')}\n`, { mode: 0o600 });
   try {
     linkSync(partial, file);

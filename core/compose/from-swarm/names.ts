@@ -2,12 +2,7 @@
 
 /** Hands out names that differ in more than case, as they may become names of files on macOS. */
 export class Names {
-  private readonly taken: Set<string>;
-
-  /** @param reserved names that are never handed out */
-  constructor(reserved: readonly string[] = []) {
-    this.taken = new Set(reserved.map((name) => name.toLowerCase()));
-  }
+  private readonly taken = new Set<string>();
 
   /** Returns the name, with a number at its end if it is taken. */
   take(wanted: string): string {

@@ -3,12 +3,13 @@ import type { ApiMount, ApiPort, ApiResources, ContainerSpec, ServiceSpec, TaskS
 import { isRecord, mapValues } from '../../records';
 import { fingerprintService } from '../../swarm/releases/fingerprint';
 import { isJob } from '../../swarm/services/mode';
+import { swarmActions, withoutEscapes } from '../../text/templates';
 import { hasName, isImageReference, normalImage } from '../image';
 import { ownLabels } from '../objects';
 import { IMAGE_LABEL } from '../swarm-spec/service';
 import type { Declarations } from './declarations';
 import { FileMode, pruned } from './text';
-import type { Variables } from './variables';
+import type { Text, Variables } from './variables';
 
 /** What the services of a stack share. */
 export interface StackParts {
@@ -63,7 +64,7 @@ export function serviceEntry(key: string, spec: ServiceSpec, parts: StackParts):
     entrypoint: variables.inCommand([key, 'entrypoint'], print.entrypoint),
     command: variables.inCommand([key, 'command'], print.command),
     environment: Object.fromEntries(
-      environmentOf(spec).map(([name, text]) => [name, variables.hide([key, name], text)]),
+      environmentOf(spec).map(([name, text]) => [name, variableEntry([key, name], text, variables)]),
     ),
     ports: spec.EndpointSpec?.Ports?.map(portEntry),
     networks: networksEntry(key, spec.TaskTemplate, declarations),
@@ -87,6 +88,12 @@ export function serviceEntry(key: string, spec: ServiceSpec, parts: StackParts):
     labels: variables.inRecord(key, ownLabels(container.Labels)),
     deploy: deployEntry(key, spec, print.deploy, variables),
   });
+}
+
+/** Only the compose file itself can have a template. */
+function variableEntry(place: readonly string[], template: string, variables: Variables): Text {
+  const text = withoutEscapes(template);
+  return swarmActions(template).length > 0 ? text : variables.hide(place, text);
 }
 
 /** Lists the names and values of a service's environment. A name alone, which removes a variable, has no compose key. */

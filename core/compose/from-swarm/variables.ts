@@ -34,13 +34,11 @@ export function looksSecret(text: string): boolean {
 
 export class Variables {
   private readonly values = new Map<string, string>();
-  private readonly names: Names;
+  private readonly names = new Names();
   private readonly passwords: string[];
 
   /** @param environment names and values in the environments of all services of the stack */
   constructor(environment: readonly (readonly [string, string])[]) {
-    // An empty value in `environment` would be replaced by a variable of the same name.
-    this.names = new Names(environment.filter(([, value]) => value === '').map(([name]) => name));
     this.passwords = environment
       .filter(([name, value]) => looksSecret(name) && value.length >= SHORTEST_SECRET && !value.startsWith('/'))
       .map(([, value]) => value);

@@ -1,7 +1,7 @@
 /** Lists the files that a mount sends to the nodes. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { STATE_FOLDER } from '../../docker/build/withheld';
+import { STATE_FOLDER } from '../../state-folder';
 import { readBytes, type Unread } from '../../read-text';
 import type { MountedFile as FileKind } from '../../settings/values';
 

@@ -1,33 +1,36 @@
 import { ownValue } from '../../records';
+import { asTemplate } from '../../text/templates';
 import type { Cursor } from '../yaml/cursor';
 
 /**
- * Returns the environment variables of a service. As in docker stack deploy, a variable of the stack replaces an empty value.
- * Source: docker/cli, cli/compose/loader, updateEnvironment.
+ * Returns the environment variables of a service. With `envFileFormat: raw`, a variable of the stack replaces an empty
+ * value, as in docker stack deploy (docker/cli, cli/compose/loader, updateEnvironment).
  */
 export function readEnvironment(environment: Cursor): Record<string, string> {
   const { source, path } = environment;
   const values = Object.entries(environment.textMap(valueOfName)).map(([key, value]) => {
-    if (value !== '' || environment.scope.envFileFormat === 'compose') return [key, value];
+    if (value !== '' || environment.scope.envFileFormat !== 'raw') return [key, value];
     source.use([...path, key], [key]);
-    return [key, ownValue(source.scopeAt([...path, key]).variables, key) ?? ''];
+    return [key, asTemplate(ownValue(source.scopeAt([...path, key]).variables, key) ?? '')];
   });
   return Object.fromEntries(values) as Record<string, string>;
 }
 
 /** Docker compose leaves a name unset if no variable gives it a value. */
 function valueOfName(key: string, at: Cursor): string | undefined {
-  if (at.scope.envFileFormat !== 'compose')
-    return valueOfVariable(key, at, '; to leave it unset, set envFileFormat: compose for the stack');
+  const value = at.scope.envFileFormat === 'raw' ? valueOfVariable(key, at) : optionalVariable(key, at);
+  return value === undefined ? undefined : asTemplate(value);
+}
+
+function optionalVariable(key: string, at: Cursor): string | undefined {
   at.source.use(at.path, [key], key);
   return ownValue(at.scope.variables, key);
 }
 
 /** Returns the stack's variable for a `KEY` without a value. The environment of the deploying computer isn't used. */
-export function valueOfVariable(key: string, at: Cursor, furtherFix = ''): string | undefined {
-  at.source.use(at.path, [key], key);
+export function valueOfVariable(key: string, at: Cursor): string | undefined {
   return at.checked(
-    ownValue(at.scope.variables, key),
-    `${at.source.writtenAt(at.path) ?? key} has no value; add one, or set a variable of that name${furtherFix}`,
+    optionalVariable(key, at),
+    `${at.source.writtenAt(at.path) ?? key} has no value; add one, or set a variable of that name`,
   );
 }

@@ -1,4 +1,5 @@
 import { isAlias, isMap, isScalar, isSeq, type Node, type Pair, type Scalar, type YAMLMap } from 'yaml';
+import { asTemplate, swarmActions } from '../../text/templates';
 import type { ParsedYaml } from '../../yaml-documents';
 import type { Budget } from './budget';
 import { interpolate } from './interpolate';
@@ -111,12 +112,16 @@ class YamlReader {
     if (plain !== undefined && String(plain) !== source) this.source.setTyped(path, { value: plain, text: source });
     if (number !== undefined) return number;
     if (typeof value === 'string') {
-      const { text, errors, warnings, names } = interpolate(value, this.source.scopeAt(path).variables);
+      const { variables } = this.source.scopeAt(path);
+      const { text, errors, warnings, names } = interpolate(value, variables);
       if (errors.length > 0) this.source.reportUnusable(path, errors);
       for (const warning of warnings) this.source.warn(path, warning);
       if (names.length > 0) this.source.use(path, names, value);
       if (text !== value) this.source.setWritten(path, value);
-      return errors.length > 0 ? value : text;
+      if (errors.length > 0) return value;
+      if (!isExpanded(path)) return text;
+      const spelledOut = swarmActions(value).map((action) => interpolate(action, variables).text);
+      return asTemplate(text, spelledOut);
     }
     return typeof value === 'boolean' || typeof value === 'number' ? value : null;
   }
@@ -125,6 +130,16 @@ class YamlReader {
     const offset = (node as Node | null)?.range?.[0];
     if (offset !== undefined) this.source.setLine(path, this.yaml.lineOf(offset));
   }
+}
+
+/** The keys of services and volumes whose values swarm expands as templates. Source: swarmkit, template/expand.go. */
+const EXPANDED: ReadonlyMap<unknown, readonly unknown[]> = new Map([
+  ['services', ['environment', 'hostname', 'volumes', 'tmpfs']],
+  ['volumes', ['name', 'external', 'driver_opts', 'labels']],
+]);
+
+function isExpanded([section, , key]: Path): boolean {
+  return EXPANDED.get(section)?.includes(key) ?? false;
 }
 
 /** Returns how many more ports than one a text such as `8000-8009:80` stands for. */

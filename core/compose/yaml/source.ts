@@ -52,7 +52,7 @@ export interface Scope {
   origins: ReadonlyMap<string, readonly string[]>;
   /** Where relative paths start, from the folder of the first compose file; empty for that folder. */
   folder: string;
-  /** With `compose`, env files and empty values under `environment` are read as in docker compose. Default: `raw`. */
+  /** With `raw`, env files and empty values under `environment` are read as in docker stack deploy. Default: `compose`. */
   envFileFormat?: EnvFileFormat;
 }
 

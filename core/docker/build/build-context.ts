@@ -3,9 +3,10 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { requireBytes } from '../../read-text';
+import { STATE_FOLDER } from '../../state-folder';
 import { FileDigests } from './file-digests';
 import { IgnoreRules } from './ignore-file';
-import { ownFiles, placesIn, stateIn, STATE_FOLDER } from './withheld';
+import { ownFiles, placesIn, stateIn } from './withheld';
 
 export const DOCKERFILE = 'Dockerfile';
 

@@ -9,6 +9,8 @@ interface Rule {
   isException: boolean;
   /** Matches a path, and everything below it. */
   expression: RegExp;
+  /** The last part of the pattern. */
+  name: string;
   /** The beginning of the pattern, up to its first wildcard. */
   start: string;
 }
@@ -47,6 +49,13 @@ export class IgnoreRules {
     return this.rules.findLast(({ expression }) => expression.test(place))?.isException === false;
   }
 
+  /** True if an exception names this very file, as `!.env` does, and not only its folder or a wildcard. */
+  asksFor(place: string): boolean {
+    return this.rules.some(
+      ({ isException, expression, name }) => isException && name === posix.basename(place) && expression.test(place),
+    );
+  }
+
   /** Returns false if no exception can include anything of an ignored folder, which then needn't be read. */
   mayIncludeBelow(folder: string): boolean {
     const below = `${folder}/`;
@@ -62,7 +71,7 @@ function ruleOf(line: string): Rule {
   if (written === '') throw new SyntaxError('no pattern');
   const pattern = posix.normalize(written).replaceAll(/^\/|\/$/g, '');
   const expression = new RegExp(`^${expressionOf(pattern)}(?:/|$)`, 'su');
-  return { isException, expression, start: pattern.replace(/^.*\|.*|[*?[\\^].*/s, '') };
+  return { isException, expression, name: posix.basename(pattern), start: pattern.replace(/^.*\|.*|[*?[\\^].*/s, '') };
 }
 
 function expressionOf(pattern: string): string {

@@ -6,12 +6,8 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { isNode } from 'yaml';
 import { isRegularFile, readSource } from '../../read-text';
+import { hasStateFolder, STATE_FOLDER } from '../../state-folder';
 import { parseYaml, YamlError } from '../../yaml-documents';
-
-export const STATE_FOLDER = '.state';
-
-/** A folder `.state` with one of these entries belongs to pulumi-swarm, not to the application. */
-const STATE_CONTENTS = ['passphrase', '.pulumi', 'ssh'];
 
 /**
  * Lists the project's settings, and what runs write outside of temporary folders. Program and provider both run in the
@@ -45,9 +41,7 @@ function sharedFilesOf(environmentFile: string): string[] {
 /** Lists the states of any project in a folder; `.pulumi` is that of a file backend. @param names the folder's entries */
 export function stateIn(folder: string, names: readonly string[]): string[] {
   const state = path.join(folder, STATE_FOLDER);
-  const isState =
-    names.includes('Pulumi.yaml') ||
-    (names.includes(STATE_FOLDER) && STATE_CONTENTS.some((name) => fs.existsSync(path.join(state, name))));
+  const isState = names.includes('Pulumi.yaml') || (names.includes(STATE_FOLDER) && hasStateFolder(folder));
   return [...(isState ? [state] : []), ...(names.includes('.pulumi') ? [path.join(folder, '.pulumi')] : [])];
 }
 

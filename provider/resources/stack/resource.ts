@@ -6,6 +6,7 @@ import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { formatProblem } from '../../../core/compose/yaml/source';
 import { ChangeRefusal } from '../../../core/errors';
 import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
+import { environmentOf } from '../../../core/state/urn';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
 import type { DataRecord } from '../../../core/swarm/data/record';
 import { outlineOf } from '../../../core/swarm/data/volumes/outline';
@@ -14,6 +15,7 @@ import { nameInStack } from '../../../core/swarm/specs';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { readHistory } from '../../../operations/release/history';
 import { ServicesFailed } from '../../../operations/release/rollout';
+import { assertSameReading } from '../../old-formats/compose-reading';
 import { assertQueuesKept, hasOldDefaults, STACK_FORMAT } from '../../old-formats/stack-defaults';
 import {
   IncompleteError,
@@ -187,6 +189,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   ): Promise<void> {
     assertFilterDeclared(String(getResolved(news.name)), newLoopbackPorts(old?.inputs, news), this.run);
     assertOneWriter(news, old);
+    if (old) assertSameReading(news, old, environmentOf(context.urn));
     return this.renames.warn(news, old?.inputs, context);
   }
 
@@ -208,6 +211,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const isOnlyRecord =
       !isEmpty(recordChanges(old, context.urn)) && isEmpty(this.changesToDeploy(old, inputs, new Set()));
     return this.run.handOver.track(inputs.name, async () => {
+      assertSameReading(inputs, old, environmentOf(context.urn));
       const access = dataAccess(this.run, inputs, context);
       if (hasOldDefaults(old)) await assertQueuesKept(inputs, storedRecord(inputs, old), access, context);
       if (!isOnlyRecord) return this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old);

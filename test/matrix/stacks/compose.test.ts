@@ -116,11 +116,11 @@ describe('what docker compose reads', () => {
     fc.assert(fc.property(application, compare), { seed: 1, numRuns: 150, endOnFailure: true });
   });
 
-  it('equals what we read with envFileFormat: compose, for random files of env_file', () => {
+  it('equals what we read for random files of env_file', () => {
     const withFiles = fc.tuple(dotenv, dotenv).map(([one, other]): Application => {
       const files = { 'a.env': `${one.join('')}H\n`, 'b.env': `${other.slice(3).join('')}I=$A$H\n` };
       const compose = 'services: {web: {image: web, env_file: [a.env, b.env]}}';
-      return { files: { 'compose.yaml': compose, ...files }, variables: { H: 'stack' }, envFileFormat: 'compose' };
+      return { files: { 'compose.yaml': compose, ...files }, variables: { H: 'stack' } };
     });
     const isReadable = (one: Application): boolean => problemsIn(one).length === 0;
     fc.assert(fc.property(withFiles.filter(isReadable), compare), { seed: 1, numRuns: 60, endOnFailure: true });

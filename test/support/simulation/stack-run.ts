@@ -55,14 +55,20 @@ export class StackRun {
   }
 
   /** Runs the checks that only a preview makes. */
-  async checkInPreview(compose: string): Promise<void> {
-    await this.resource.warnInPreview?.(this.check(compose, {}), this.state, this.scene.context);
+  async checkInPreview(compose: string, more: PropertyMap = {}): Promise<void> {
+    await this.resource.warnInPreview?.(this.check(compose, more), this.state, this.scene.context);
   }
 
   /** Changes the outputs in the state, as if an earlier version had written them. */
   rewriteOutputs(change: (outputs: PropertyMap) => PropertyMap): void {
     if (!this.state) throw new Error('it is not deployed');
     this.state = { ...this.state, outputs: change(this.state.outputs) };
+  }
+
+  /** Changes the inputs in the state, as if an earlier version had derived them. */
+  rewriteInputs(change: (inputs: PropertyMap) => PropertyMap): void {
+    if (!this.state) throw new Error('it is not deployed');
+    this.state = { ...this.state, inputs: change(this.state.inputs) };
   }
 
   async down(): Promise<void> {

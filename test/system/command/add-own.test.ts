@@ -59,7 +59,6 @@ it('writes the lines of a stack that a preview accepts without a warning, and ch
   expect(settings().stacks.shop).toEqual({
     compose: 'shop/compose.yaml',
     variablesFrom: 'shop/.env',
-    envFileFormat: 'compose',
     mounts: { './app.ini': 'content', './site': 'content', './uploads': 'data' },
   });
   expect(said.join()).toContain('port 8000/tcp of shop_web: open to anybody');
@@ -207,7 +206,6 @@ describe('a .env file with passwords', () => {
     expect(jest.mocked(choose).mock.calls[0]?.[0]).toMatch(/^shop\/.env has passwords: DB_PASSWORD, DATABASE_URL\n/);
     expect(settings().stacks.shop).toEqual({
       compose: 'shop/compose.yaml',
-      envFileFormat: 'compose',
       variablesFrom: [],
       variables: {
         LEVEL: 'debug',
@@ -385,14 +383,4 @@ it('gives the variables that docker compose has by itself, and those that a buil
   expect(await add()).toBe(0);
   expect(settings().stacks.store).toMatchObject({ mounts: { './state': 'data' } });
   expect(settings().stacks.store).toHaveProperty('variables', { PWD: '.', NODE: '22' });
-});
-
-it.each([
-  ['', {}],
-  ['    stacks: { other: { compose: other.yaml } }\n', undefined],
-])('has a service with both build and image built, unless that could change other stacks', async (more, build) => {
-  write('Pulumi.home.yaml', FILE + more);
-  web('build: .');
-  expect([await add(), (settings() as { build?: object }).build]).toEqual([0, build]);
-  expect(/Pulled, not built.*\n`build: {}`.*\n {2}shop_web\n/.test(said.join())).toBe(build === undefined);
 });

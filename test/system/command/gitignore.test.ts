@@ -2,7 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { warnOfTrackedPassphrase } from '../../../command/project/init/gitignore';
+import { requireUntrackedPassphrase } from '../../../command/project/init/gitignore';
+import { pulumiSettings } from '../../../command/project/pulumi/settings';
 import { Project } from '../../../command/project/project';
 import { commandInFolder } from '../../support/command/command';
 import { needs } from '../../support/needs';
@@ -46,40 +47,45 @@ describe('init', () => {
   });
 });
 
-describe('the warning of a tracked passphrase', () => {
-  const warnings = (): string[] => {
-    warnOfTrackedPassphrase(new Project(folder()));
-    return said.splice(0);
+describe('a tracked passphrase', () => {
+  const check = (): void => {
+    requireUntrackedPassphrase(new Project(folder()));
   };
   const track = (): void => {
     git('init', '--quiet', '..');
     git('add', '--all');
   };
 
-  it('has a command that ends it', () => {
+  it('is refused with a command that ends the refusal', () => {
     track();
-    const [warning = ''] = warnings();
-    expect(warning).toMatch(/^warning: git tracks \.state\/passphrase/);
-    execFileSync('sh', ['-c', /git rm.*/.exec(warning)?.[0] ?? ''], { cwd: folder(), stdio: 'pipe' });
-    expect(warnings()).toEqual([]);
+    expect(check).toThrow(/^git tracks \.state\/passphrase[^]*git rm -rf --cached '?\.state'?\n/);
+    git('rm', '-rf', '--cached', '.state');
+    expect(check).not.toThrow();
   });
 
-  it('names a file behind a link, and one that a variable names', () => {
+  it('is named behind a link, and where a variable names it', () => {
     renameSync(at('.state'), at('kept'));
     symlinkSync('kept', at('.state'));
     write('../pass phrase', 'open sesame');
     process.env.PULUMI_CONFIG_PASSPHRASE_FILE = '../pass phrase';
     track();
-    expect(warnings()).toEqual([
-      expect.stringContaining('kept/passphrase'),
-      expect.stringContaining("'../pass phrase'"),
-    ]);
+    expect(check).toThrow('kept/passphrase');
+    git('rm', '-f', '--cached', 'kept/passphrase');
+    expect(check).toThrow("'../pass phrase'");
   });
 
-  it('is not given outside of a repository, or without git', () => {
-    expect(warnings()).toEqual([]);
+  it('is not assumed outside of a repository, or without git', () => {
+    expect(check).not.toThrow();
     track();
     process.env.PATH = folder();
-    expect(warnings()).toEqual([]);
+    expect(check).not.toThrow();
   });
+});
+
+it('git takes nothing of .state once Pulumi has its settings, in a project that init has not written', () => {
+  write('Pulumi.yaml', 'name: shop\nruntime: nodejs\nplugins: { providers: [{ name: swarm, path: . }] }\n');
+  git('init', '--quiet');
+  expect(git('add', '--all', '--dry-run')).toContain('.state/passphrase');
+  pulumiSettings(folder(), { searchPath: '' });
+  expect(git('add', '--all', '--dry-run')).not.toContain('.state');
 });

@@ -6,6 +6,7 @@ import * as path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { dockerfileForPlugin } from '../../../components/images/image';
 import { contentTag, readContext, readEntries } from '../../../core/docker/build/build-context';
+import { messageOf } from '../../../core/errors';
 import { pack } from '../../../operations/images/context';
 import { filesOf } from '../../support/docker-plugin/context';
 import { PRIVATE_KEY, readYaml } from '../../support/environment-file';
@@ -135,19 +136,30 @@ describe('files with secrets of the environment', () => {
   web: { build: ., env_file: [web.env, { path: absent.env, required: false }], secrets: [password] }
   worker: { build: { context: ., args: { ROLE: worker } } }
 secrets: { password: { file: secrets/db password } }`;
-  const warnings = (variablesFrom = "'HOME/.env'"): string[] =>
-    readYaml(
-      `machines: { kind: existing }
+  const refusals = (variablesFrom = "'HOME/.env'"): string[] => {
+    const settings = `machines: { kind: existing }
 ssh: { privateKeyFile: 'HOME/keys/deploy' }
 nodes: [{ name: n1, role: manager, address: 192.168.1.1 }]
 build: { registry: registry.lan:5000, platforms: { linux/amd64: n1 } }
-stacks: { shop: { compose: 'HOME/compose.yaml', variablesFrom: ${variablesFrom} } }`,
-      project,
-    ).warnings.filter((warning) => warning.startsWith('image '));
+stacks: { shop: { compose: 'HOME/compose.yaml', variablesFrom: ${variablesFrom} } }`;
+    try {
+      readYaml(settings, project);
+      return [];
+    } catch (error) {
+      return [messageOf(error)];
+    }
+  };
+  const refusedFiles = (variablesFrom?: string): string[] =>
+    [
+      ...refusals(variablesFrom)
+        .join()
+        .matchAll(/^ {4}(\S.*)$/gm),
+    ].map(([, line = '']) => line);
 
   beforeEach(() => {
     write({
       'compose.yaml': COMPOSE,
+      Dockerfile: 'FROM scratch\nCOPY . /www\n',
       '.env': 'A=1',
       'web.env': 'B=2',
       'secrets/db password': SECRET,
@@ -158,21 +170,54 @@ stacks: { shop: { compose: 'HOME/compose.yaml', variablesFrom: ${variablesFrom} 
     jest.replaceProperty(process, 'env', { ...process.env, PULUMI_CONFIG_PASSPHRASE_FILE: 'keys/passphrase' });
   });
 
-  it('get one warning for all images, with the lines that end it', () => {
+  it('get one refusal for all images, with the lines that end it', () => {
     const lines = ['.env', 'keys/deploy', 'keys/passphrase', 'secrets/db password', 'web.env'];
-    expect(warnings()).toEqual([
+    expect(refusals()).toEqual([
       [
-        'image shop.web, shop.worker: the build context includes files with secrets, which may end up in the image',
-        '  fix: change those secrets if an image was built with them, and add to the end of .dockerignore:',
+        'image shop.web, shop.worker: its build would get files with secrets',
+        '  fix: add to the end of .dockerignore:',
         ...lines.map((line) => `    ${line}`),
+        '       if an image was built with them, change those secrets; if it needs a file, write its line as !.env',
       ].join('\n'),
     ]);
-    write({ '.dockerignore': lines.join('\n') });
-    expect(warnings()).toEqual([]);
+    write({ '.dockerignore': lines.join('\r\n') });
+    expect(refusals()).toEqual([]);
   });
 
-  it('include a .env file that is no longer read, as after add has encrypted its values', () => {
-    expect(warnings('[]')).toEqual([expect.stringContaining('.dockerignore:\n    .env\n')]);
+  it('include every .env file that no setting names, but for those of npm packages', () => {
+    write({
+      '.dockerignore': 'keys\nsecrets\nweb.env',
+      'api/.env': 'A=1',
+      'node_modules/psl/.env': '',
+      'py/.env/bin': '',
+    });
+    expect(refusedFiles('[]')).toEqual(['.env', 'api/.env']);
+  });
+
+  it.each([
+    ['COPY app/ /app', []],
+    ['COPY --from=other / /', []],
+    ['COPY ./ /app', ['.env', 'secrets/db password', 'web.env']],
+    ['ARG FOLDER\nCOPY $FOLDER /app', ['.env', 'secrets/db password', 'web.env']],
+    ['ADD ["./secrets/", "/run/"]', ['secrets/db password']],
+    ['COPY --chown=1 package.json /*.env /app/', ['.env', 'web.env']],
+  ])('count as far as the Dockerfile copies them: %j', (instruction, files) => {
+    write({ Dockerfile: `FROM scratch\n${instruction}\n`, '.dockerignore': 'keys' });
+    expect(refusedFiles()).toEqual(files);
+  });
+
+  it('count as keys even if nothing copies them, as the builder would get them', () => {
+    write({ Dockerfile: 'FROM scratch\n' });
+    expect(refusedFiles()).toEqual(['keys/deploy', 'keys/passphrase']);
+  });
+
+  it.each([
+    ['!.env', ['secrets/db password']],
+    ['!**/.env\n!secrets/db password', []],
+    ['!secrets\n!.e*', ['.env', 'secrets/db password']],
+  ])('are allowed by an exception with their own name: %j', (rules, files) => {
+    write({ '.dockerignore': `keys\nweb.env\n${rules}` });
+    expect(refusedFiles()).toEqual(files);
   });
 
   it('are named where a link leads, for the ignore file that counts', () => {
@@ -181,6 +226,9 @@ stacks: { shop: { compose: 'HOME/compose.yaml', variablesFrom: ${variablesFrom} 
       fs.rmSync(path.join(project, name));
       link(name, target);
     }
-    expect(warnings()).toEqual([expect.stringMatching(/Dockerfile\.dockerignore:\n {4}private\/a\.env$/)]);
+    expect([refusals().join(), refusedFiles()]).toEqual([
+      expect.stringContaining('Dockerfile.dockerignore:'),
+      ['private/a.env'],
+    ]);
   });
 });

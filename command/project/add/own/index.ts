@@ -38,7 +38,7 @@ import { variablesFor } from './variables';
 export type OwnOptions = { name?: string } & Partial<Record<MountKind, string[]>>;
 
 /** The settings of a stack that `add` writes, as the parser takes them. */
-type Settings = Pick<ComposeFile, 'stack' | 'variables' | 'variablesFrom' | 'envFileFormat' | 'mounts' | 'unknown'>;
+type Settings = Pick<ComposeFile, 'stack' | 'variables' | 'variablesFrom' | 'mounts' | 'unknown'>;
 
 const MEANINGS: Readonly<Record<MountKind, string>> = {
   data: 'a volume, which starts without the files on this computer',
@@ -60,7 +60,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const inProject = (name: string): string => path.relative(project.folder, path.join(folder, name));
   const compose = inProject(path.basename(files.file));
   const hasVariables = isRegularFile(path.join(folder, '.env'));
-  const withFile: Settings = { envFileFormat: 'compose', ...(hasVariables && { variablesFrom: ['.env'] }) };
+  const withFile: Settings = hasVariables ? { variablesFrom: ['.env'] } : {};
   const asItIs = parse(files, withFile);
   const stack = options.name ?? nameFor(asItIs, folder, settings, compose);
   const { known: variables, unknown, copied } = variablesFor(asItIs, stack);
@@ -97,7 +97,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const passwords: Passwords = hasLocalMachines(project, environment)
     ? { files: [] }
     : findPasswords(parsed, (values) =>
-        parse(files, { envFileFormat: 'compose', variables: { ...values, ...variables }, stack, unknown, mounts }),
+        parse(files, { variables: { ...values, ...variables }, stack, unknown, mounts }),
       );
   const encrypted = passwords.dotenv && (await offerEncryption(target, inProject('.env'), passwords.dotenv));
   const allVariables = { ...variables, ...encrypted };
@@ -105,18 +105,12 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     compose,
     ...(hasVariables && { variablesFrom: encrypted ? [] : inProject('.env') }),
     ...(Object.keys(allVariables).length > 0 && { variables: allVariables }),
-    envFileFormat: 'compose',
     ...(Object.keys(mounts).length > 0 && { mounts }),
   };
-  const needingBuildKey =
-    valueAt(settings, ['build']) === undefined ? buildsOf(parsed.root).filter(({ image }) => image !== '') : [];
-  // The key `build` would also change which images other stacks run.
   const others = stackNames(settings).filter((name) => !isExample || name !== EXAMPLE.stack);
-  const enablesBuilds = others.length === 0 && needingBuildKey.length > 0;
   const keysOf = (name: string): string[] => ['config', CONFIG_KEY, 'stacks', name];
   editFile(file, (text) => {
-    const withStack = withValue(text, keysOf(stack), entry);
-    const added = enablesBuilds ? withValue(withStack, ['config', CONFIG_KEY, 'build'], {}) : withStack;
+    const added = withValue(text, keysOf(stack), entry);
     return isExample && stack !== EXAMPLE.stack ? withoutKey(added, keysOf(EXAMPLE.stack)) : added;
   });
 
@@ -124,7 +118,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const secretMounts = decided.filter(({ kind }) => kind === 'secret').map((one) => one.path);
   const confidential = ['.env', ...envFiles, ...secretMounts, ...secrets.flatMap((one) => one.file ?? [])];
   const lines = [
-    `added stacks.${stack}${enablesBuilds ? ' and build' : ''} to ${path.basename(file)}`,
+    `added stacks.${stack} to ${path.basename(file)}`,
     ...(isExample ? [`removed the example stacks.${EXAMPLE.stack} from it; ${EXAMPLE.file} is no longer used`] : []),
     ...section(
       `Mounts (${page('compose.md')}):`,
@@ -133,10 +127,6 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ...section(`Build arguments, copied from .env to stacks.${stack}.variables; change them there:`, copied),
     ...unsetNotes(stack, parsed.root, parsed.model),
     ...section('Not deployed:', leftOut(files, parsed, stack)),
-    ...section(
-      `Pulled, not built, as these services have both build and image.\n\`build: {}\` in ${path.basename(file)} builds such services in all stacks:`,
-      enablesBuilds ? [] : needingBuildKey.map(({ service }) => `${stack}_${service}`),
-    ),
     ...portNotes(settings, stack, parsed.model),
     ...takenPortNotes(stack, parsed.model, { settings, folder: project.folder, others }),
     ...section(

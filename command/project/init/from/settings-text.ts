@@ -4,7 +4,6 @@ import { inRanges, type ServicePort } from '../../../../core/hosts/published-por
 import { printable } from '../../../../core/text/printable';
 import { VARIABLES_FILE, type FoundStack } from '../../../../core/swarm/takeover/found-stacks';
 import { yamlText } from '../../../../core/swarm/takeover/harm';
-import { buildLine } from '../project-files';
 import type { Route, SharedLogin } from './logins';
 import type { Plan, PlannedNode } from './plan';
 
@@ -17,7 +16,6 @@ export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMa
   const stacks = plan.stacks.flatMap((stack) => stackLines(stack, folders.get(stack.name) ?? ''));
   const keepsLabels = plan.nodes.some(({ otherLabels }) => otherLabels.length > 0);
   const lines = [
-    ...section('machines', ['kind: existing']),
     ...section('ssh', entries(login)),
     ...section('cluster', entries(plan.cluster)),
     ...section('membership', keepsLabels ? ['otherLabels: keep # some labels can’t be written here'] : []),
@@ -28,7 +26,7 @@ export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMa
     ...section('volumes', entries(plan.volumes)),
     ...(plan.stacks.some(isTakenOver) ? section('stacks', stacks) : withoutStacks(stacks)),
     // No comment may come last: Pulumi would add its `encryptionsalt` above it, and so cut it off from the settings.
-    buildLine(),
+    ...section('machines', ['kind: existing']),
   ];
   return indented(indented(lines)).join('\n');
 }

@@ -185,9 +185,8 @@ describe('a service with build and no registry', () => {
     expect(stacks).toMatchObject([{ serviceImages: { Web: 'shop.Web' } }]);
   });
 
-  it('is built beside an image once the environment has build, also for other services that name this image', () => {
-    expect(without(stack('shared.yaml')).images).toEqual([]);
-    const { images, stacks } = without(stack('shared.yaml'), { build: '{}' });
+  it('is built beside an image, also for other services that name this image', () => {
+    const { images, stacks } = without(stack('shared.yaml'));
     expect(images).toMatchObject([{ repository: 'localhost:0/shop-web' }]);
     expect(stacks[0]?.serviceImages).toEqual({ web: 'shop.web', worker: 'shop.web' });
   });
@@ -227,10 +226,14 @@ describe('a service with build and no registry', () => {
   });
 });
 
-it('a service runs its image, whatever its build says, if the environment has no build', () => {
-  for (const file of ['named.yaml', 'gone.yaml', 'remote-image.yaml'])
-    expect(complaints(boards({ stacks: stack(file) }), home)).toEqual([]);
-  expect(read(boards({ stacks: stack('named.yaml') })).images).toEqual([]);
+it('a service whose Dockerfile is missing is told the setting that pulls its image, whatever its build says', () => {
+  expect(complaints(boards({ stacks: stack('gone.yaml') }), home)).toEqual([
+    expect.stringMatching(/no such file; to pull its image instead, set stacks.shop.services.web.image$/),
+  ]);
+  for (const file of ['named.yaml', 'gone.yaml', 'remote-image.yaml']) {
+    const stacks = `{ shop: { compose: HOME/${file}, services: { web: { image: 'acme/web:1' } } } }`;
+    expect([complaints(boards({ stacks }), home), read(boards({ stacks })).images]).toEqual([[], []]);
+  }
 });
 
 describe('a service that can’t be built is reported with file and line', () => {

@@ -42,10 +42,11 @@ const warningsOf = (stack: string): string[] =>
     .map((line) => line.replaceAll(home, 'HOME').replace(/^.*?stacks\./, ''));
 
 describe('a .env file beside a compose file', () => {
-  it('gets a warning with the variables that it would set', () => {
-    expect(warningsOf('compose: HOME/tag')).toEqual([
-      "app: HOME/tag/.env sets TAG, but isn't read; set variablesFrom to HOME/tag/.env, or to [] to ignore it",
-    ]);
+  it('is refused with the variables that it would set, and both choices', () => {
+    expect(() => read('compose: HOME/tag')).toThrow(
+      `stacks.app: ${home}/tag/.env sets TAG, but isn't read; to use its values, set \`variablesFrom: ${home}/tag/.env\`; ` +
+        'to go without them, `variablesFrom: []`',
+    );
   });
 
   it.each([
@@ -53,7 +54,7 @@ describe('a .env file beside a compose file', () => {
     ['it is declined', 'compose: HOME/tag, variablesFrom: []'],
     ['the stack sets the variable', 'compose: HOME/tag, variables: { TAG: "2" }'],
     ['it would change nothing', 'compose: HOME/same'],
-  ])('gets no warning if %s', (_, stack) => {
+  ])('is accepted if %s', (_, stack) => {
     expect(warningsOf(stack)).toEqual([]);
   });
 

@@ -1,4 +1,4 @@
-/** What a container gets from docker compose, and from the keys that `add` writes. */
+/** What a container gets from docker compose. */
 import type { ServiceModel } from '../../../../core/compose/model';
 import { type ComposeFile, parseCompose } from '../../../../core/compose/parse';
 
@@ -13,7 +13,7 @@ function read(keys: object, settings: Partial<ComposeFile>): ServiceModel {
 it.each([[['GIVEN', 'OPTIONAL', 'EMPTY=']], [{ GIVEN: null, OPTIONAL: null, EMPTY: '' }]])(
   'a name without a value or a variable stays unset in %j',
   (environment) => {
-    const service = read({ environment }, { envFileFormat: 'compose', variables: { GIVEN: 'yes' } });
+    const service = read({ environment }, { variables: { GIVEN: 'yes' } });
     expect(service.environment).toStrictEqual({ EMPTY: '', GIVEN: 'yes' });
   },
 );

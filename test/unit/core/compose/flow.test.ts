@@ -41,7 +41,7 @@ describe('the places that depend on a variable', () => {
   ];
 
   it.each(all)('include everything that changes with it: %s', (_line, text, values) => {
-    const read = values.map((value) => parse({ text, variables: { X: value } }));
+    const read = values.map((value) => parse({ text, variables: { X: value }, envFileFormat: 'raw' }));
     const [first] = read;
     for (const { model, problems, dependents } of read) {
       expect(problems.map(formatProblem)).toEqual([]);

@@ -210,10 +210,6 @@ describe('combinations that swarm refuses', () => {
     ['ports: ["127.0.0.1::80"]', 'ports[0]: a port on a loopback address needs a number'],
     ['volumes: ["/a:/x", "/b:/x"]', 'volumes: /x is the target of two mounts'],
     ['restart: sometimes', 'restart: "sometimes" is not one of no, always'],
-    [
-      'environment: [TOKEN]',
-      'environment[0]: TOKEN has no value; add one, or set a variable of that name; to leave it unset, set envFileFormat: compose for the stack',
-    ],
     ['command: echo "open', 'command: a quote is not closed'],
     ['networks: {default: {ipv4_address: 10.0.0.9}}', 'networks.default.ipv4_address: swarm assigns addresses itself'],
     ['stop_grace_period: 10', 'stop_grace_period: 10 is not a duration such as 10s or 1m30s'],

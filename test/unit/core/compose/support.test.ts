@@ -78,11 +78,11 @@ describe('a harmless key that swarm ignores', () => {
     expect(warningsOf(text)).toEqual([expect.stringContaining('services.web.restart: has no effect')]);
   });
 
-  it('can be build beside an image, if the environment builds nothing', () => {
+  it('can be build beside an image, in a stack outside of an environment', () => {
     const text = serviceWith('build: {context: ., tags: [a], ssh: [default]}');
     expect(problemsOf(text)).toEqual([]);
     expect(warningsOf(text)).toEqual([
-      'compose.yaml:4: services.web.build: has no effect: the service uses the existing image; to build it, add build: {} to the environment file',
+      'compose.yaml:4: services.web.build: has no effect: only the stacks of an environment are built; declare this one under its `stacks`',
     ]);
   });
 

@@ -37,13 +37,7 @@ describe('a variable', () => {
   });
 
   it('can hold a secret, so a problem shows the file’s text and not its value', () => {
-    const lines = [
-      'deploy: {replicas: $S}',
-      'ports: [$S]',
-      'stop_grace_period: $S',
-      'environment: [$S]',
-      'extra_hosts: [$S]',
-    ];
+    const lines = ['deploy: {replicas: $S}', 'ports: [$S]', 'stop_grace_period: $S', 'extra_hosts: [$S]'];
     const found = problemsOf(serviceWith(...lines).replace('web:1', '$S'), { S: 'Hunter 2' });
     expect(found).toHaveLength(lines.length + 1);
     expect(found.join('\n')).not.toContain('unter');

@@ -9,18 +9,16 @@ import { formatProblem } from '../../../../../core/compose/yaml/source';
 import { readSource } from '../../../../../core/read-text';
 import { serviceWith } from '../fixtures/read';
 
-const AS_COMPOSE = '; or, to read it as docker compose does, set envFileFormat: compose for the stack';
-
 type Environment = Record<string, string> | undefined;
 
 const parsed = (text: string, files: Record<string, string>, variables: Record<string, string> = {}): ParsedCompose =>
-  parseCompose({ text, file: 'compose.yaml', variables, envFiles: asRead(files) });
+  parseCompose({ text, file: 'compose.yaml', variables, envFiles: asRead(files), envFileFormat: 'raw' });
 const environmentOf = (...given: Parameters<typeof parsed>): Environment =>
   parsed(...given).model?.services.web?.environment;
 const problemsOf = (...given: Parameters<typeof parsed>): string[] => parsed(...given).problems.map(formatProblem);
 const warningsOf = (...given: Parameters<typeof parsed>): string[] => parsed(...given).warnings.map(formatProblem);
 
-describe('a service with env_file', () => {
+describe('a service with env_file and envFileFormat: raw', () => {
   const files = { 'a.env': 'A=1\nB=2', './b.env': 'B=3\nC=4' };
 
   it.each([
@@ -47,7 +45,7 @@ describe('a service with env_file', () => {
     ['KEY=one\nc2Vjb25k\nB=2', 'a.env:2: no value; add one after =, or set a variable of that name'],
   ])('reports only the first line of a multi-line secret, without its text', (text, problem) => {
     expect(problemsOf(serviceWith('env_file: a.env'), { 'a.env': text })).toEqual([
-      `compose.yaml:4: services.web.env_file: ${problem}${problem.includes('continues') ? AS_COMPOSE : ''}`,
+      `compose.yaml:4: services.web.env_file: ${problem}`,
     ]);
   });
 
@@ -91,18 +89,16 @@ describe('a service with env_file', () => {
     expect(problems).not.toContain('hunter2');
   });
 
-  it('warns of lines that docker compose would read differently, unless the format is raw', () => {
-    const file = { 'a.env': 'A="quoted"\nB=b # comment\nC=${X}\nD=p$5#word' };
-    const warnings = warningsOf(serviceWith('env_file: a.env'), file);
-    expect(warnings.map((line) => line.match(/a\.env:\d+/g))).toEqual([['a.env:1', 'a.env:2', 'a.env:3']]);
-    expect(warnings.join()).not.toContain('quoted');
-    const blanks = 'A= 1\nB=1 \nC=pa$word\nD=a$5\nE=1\n';
-    expect(
-      warningsOf(serviceWith('env_file: a.env'), { 'a.env': blanks })
-        .join()
-        .match(/a\.env:\d/g),
-    ).toHaveLength(3);
-    expect(warningsOf(serviceWith('env_file: [{ path: a.env, format: raw }]'), file)).toEqual([]);
+  it('has all after = as the value, without a warning', () => {
+    const given = [serviceWith('env_file: a.env'), { 'a.env': 'A="quoted"\nB=b # comment\nC=${X}' }] as const;
+    expect(environmentOf(...given)).toEqual({ A: '"quoted"', B: 'b # comment', C: '${X}' });
+    expect(warningsOf(...given)).toEqual([]);
+  });
+
+  it('needs a variable for a name without a value', () => {
+    expect(problemsOf(serviceWith('environment: [TOKEN]'), {})).toEqual([
+      'compose.yaml:4: services.web.environment[0]: TOKEN has no value; add one, or set a variable of that name',
+    ]);
   });
 });
 
@@ -130,13 +126,12 @@ describe('env files', () => {
   });
 });
 
-describe('with envFileFormat: compose', () => {
+describe('without envFileFormat', () => {
   const parse = (envFiles: Record<string, string>, list = '[a.env]', more = {}) =>
     parseCompose({
       text: `services:\n  web: {image: a, env_file: ${list}}`,
       file: 'compose.yaml',
       envFiles: asRead(envFiles),
-      envFileFormat: 'compose',
       ...more,
     });
 
@@ -164,7 +159,7 @@ describe('with envFileFormat: compose', () => {
 
   it('a problem quotes nothing of the file, and is reported once for all its lines', () => {
     expect(parse({ 'a.env': 'A=pa$sword\nB=pa$sword\n' }).problems.map(({ message }) => message)).toEqual([
-      'a.env:1: a variable in the value is not set, or not valid; put the value in single quotes if its $ is text (also a.env:2)',
+      'a.env:1: a variable in the value is not set, or not valid; put the value in single quotes if its $ is text; or, to take all after = as it is, list the file with format: raw (also a.env:2)',
     ]);
   });
 });

@@ -120,10 +120,12 @@ describe('loading a stack warns of', () => {
     ]);
   });
 
-  it.each(['TITLE=Shop\rPORT=8080\r', '# why\rPORT=8080'])('a carriage return alone in an env_file: %j', (text) => {
-    expect(warningsIn(of('services: {web: {image: web, env_file: a.env}}', { 'a.env': text }))).toEqual([
+  it.each(['TITLE=Shop\rPORT=8080\r', '# why\rPORT=8080'])('a carriage return alone in a raw env_file: %j', (text) => {
+    expect(
+      warningsIn(of('services: {web: {image: web, env_file: [{path: a.env, format: raw}]}}', { 'a.env': text })),
+    ).toEqual([
       expect.stringMatching(
-        /^compose.yaml:1: services.web.env_file: a.env:1: a carriage return alone doesn’t end a line/,
+        /^compose.yaml:1: services.web.env_file\[0]: a.env:1: a carriage return alone doesn’t end a line/,
       ),
     ]);
   });

@@ -78,6 +78,18 @@ describe('a deployment that is disturbed', () => {
     );
   });
 
+  it('repeats no value of a template that swarm can’t expand', async () => {
+    const message =
+      'expanding env failed: expanding env "PW={{.Task.Slot}k9%!d(MISSING)": template: expansion:1: bad character';
+    scene.simulation.faults.add({
+      request: CREATE,
+      refusal: new Refusal(400, `rpc error: code = InvalidArgument desc = ${message}`),
+    });
+    const text = await refusalOf(scene.deploy(WEB));
+    expect(text).toContain("swarm can't expand a template in PW\n  fix: correct it in the compose file");
+    expect(text).not.toContain('k9');
+  });
+
   it('fails with that cause when somebody else keeps changing the stack', async () => {
     await scene.deploy(WEB);
     const refusal = new Refusal(500, 'rpc error: code = Unknown desc = update out of sequence');

@@ -1,0 +1,92 @@
+/**
+ * Up to 0.5.0, a compose file meant what it means to docker stack deploy. Where today's reading would change what a running
+ * service gets, the first update of its stack is refused, with the line that keeps the present behaviour.
+ */
+import { hasAgreed, withAgreement } from '../../core/agreements';
+import type { StackModel } from '../../core/compose/model';
+import { ChangeRefusal } from '../../core/errors';
+import { isRecordOrList, ownValue } from '../../core/records';
+import { isBuiltOnNodes } from '../../core/registries';
+import { UNKNOWN } from '../../core/state/values';
+import { type Cause, joinCauses } from '../../core/swarm/cause';
+import { upCommand } from '../../core/swarm/data/agreement';
+import { swarmActions, withoutEscapes } from '../../core/text/templates';
+import type { Existing, PreviewInputs } from '../protocol/resource';
+import { parseDeclared } from '../resources/stack/state/parse';
+import type { StackInputs, StackOutputs } from '../resources/stack/state/properties';
+import { hasOldDefaults } from './stack-defaults';
+
+/** A text in the model of a stack, which an update would change. */
+interface ChangedText {
+  keys: string[];
+  before: string;
+  after: unknown;
+}
+
+/** @throws ChangeRefusal if a service would get another value or image, although its files say the same as before */
+export function assertSameReading(
+  news: PreviewInputs<StackInputs>,
+  old: Existing<StackInputs, StackOutputs>,
+  environment: string,
+): void {
+  if (!hasOldDefaults(old)) return;
+  const { name, model } = old.inputs;
+  const changes = changedTexts(model, news.model);
+  const causes = [
+    ...describeRawValues(changes, news, old.inputs),
+    ...describeTemplates(changes, name),
+    ...(hasAgreed('SWARM_ALLOW_BUILD', environment) ? [] : describeNewBuilds(changes, name, environment)),
+  ];
+  if (causes.length === 0) return;
+  const work = { machine: `stack ${name}`, step: 'upgrading it (no service was changed)' };
+  throw new ChangeRefusal({ ...work, ...joinCauses(causes) });
+}
+
+function changedTexts(before: unknown, after: unknown, keys: string[] = []): ChangedText[] {
+  if (after === UNKNOWN) return [];
+  if (typeof before === 'string') return before === after ? [] : [{ keys, before, after }];
+  if (!isRecordOrList(before) || !isRecordOrList(after)) return [];
+  return Object.entries(before).flatMap(([key, value]) => changedTexts(value, after[key], [...keys, key]));
+}
+
+/** Describes the variables whose present value is the one that `envFileFormat: raw` gives them. Shows no value. */
+function describeRawValues(changes: ChangedText[], news: PreviewInputs<StackInputs>, old: StackInputs): Cause[] {
+  const variables = changes.filter(({ keys }) => keys[0] === 'services' && keys[2] === 'environment');
+  if (variables.length === 0 || (news.envFileFormat ?? old.envFileFormat) !== undefined) return [];
+  const raw: StackModel | undefined = parseDeclared({ ...news, envFileFormat: 'raw' }, new Set()).complete?.model;
+  const names = variables.flatMap(({ keys: [, service = '', , key = ''], before }) => {
+    const value = ownValue(raw?.services ?? {}, service)?.environment[key];
+    return value === before ? `${key} of ${old.name}_${service}` : [];
+  });
+  if (names.length === 0) return [];
+  return [
+    {
+      cause: `${names.join(', ')} would change, as env files and empty values are now read as docker compose reads them`,
+      fix: 'to keep the present values, give the stack `envFileFormat: raw`; to change them, `envFileFormat: compose`',
+    },
+  ];
+}
+
+/** Describes the values that swarm has expanded, and that would now arrive as text. */
+function describeTemplates(changes: ChangedText[], stack: string): Cause[] {
+  return changes.flatMap(({ keys, before, after }) => {
+    if (typeof after !== 'string' || withoutEscapes(after) !== before) return [];
+    const cause = `${keys.join('.')} of ${stack} would arrive with its braces, which swarm has expanded so far`;
+    if (swarmActions(before).length > 0)
+      return { cause, fix: 'write its template in the compose file itself, not in a variable or an env file' };
+    return /\{\{-?\s*["`]/.test(before) ? { cause, fix: 'write the braces without their escape' } : [];
+  });
+}
+
+/** Describes the services that have both `build` and `image`, and have run the pulled image. */
+function describeNewBuilds(changes: ChangedText[], stack: string, environment: string): Cause[] {
+  return changes.flatMap(({ keys: [section, service, key], before, after }) => {
+    const isImage = section === 'services' && key === 'image' && typeof after === 'string';
+    if (!isImage || isBuiltOnNodes(before) || !isBuiltOnNodes(after)) return [];
+    const building = withAgreement('SWARM_ALLOW_BUILD', environment, upCommand(environment));
+    return {
+      cause: `${stack}_${service} runs a pulled image, and would now be built from this checkout, as it has \`build\``,
+      fix: `to go on pulling, set stacks.${stack}.services.${service}.image to its \`image\`; to build from now on, run once: ${building}`,
+    };
+  });
+}
