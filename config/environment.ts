@@ -40,7 +40,7 @@ export interface Environment {
   startFirst?: boolean;
   limits: EnvironmentFile['limits'];
   cluster: Omit<ClusterArgs, 'name' | 'managers'>;
-  preflight: Omit<PreflightArgs, 'machines'>;
+  preflight: Omit<PreflightArgs, 'machines'> & { limitedPorts: number[] };
   /** Sorted by name, so that the order in the file has no effect. */
   nodes: NodeSettings[];
   /** Sorted by name. */

@@ -14,12 +14,14 @@ const REQUIRED_PARAMETERS = [
 ];
 
 /** Returns the settings that all hosts share. */
-export function hostSettings({ hosts, cluster, registries }: EnvironmentFile): HostSettings {
+export function hostSettings(file: EnvironmentFile): HostSettings {
+  const { hosts, cluster, registries } = file;
   const { dataPathPort = DATA_PATH_PORT } = cluster;
   const authorities = Object.entries(registries).flatMap(([host, { certificateAuthority }]): [string, string][] =>
     certificateAuthority === undefined ? [] : [[host, certificateAuthority]],
   );
-  const { firewall, openSwarmPorts, ...others } = hosts;
+  const { firewall: _, openSwarmPorts, ...others } = hosts;
+  const firewall = firewallOf(file);
   return {
     ...others,
     ...(authorities.length > 0 ? { registryAuthorities: Object.fromEntries(authorities) } : {}),
@@ -28,7 +30,16 @@ export function hostSettings({ hosts, cluster, registries }: EnvironmentFile): H
   };
 }
 
-type Firewall = NonNullable<EnvironmentFile['hosts']['firewall']>;
+type Firewall = Exclude<EnvironmentFile['hosts']['firewall'], false | undefined>;
+
+/**
+ * Returns the settings of the firewall; undefined if the hosts get none. Machines that the program creates need none by
+ * default: they are in a network of their own, or behind security groups.
+ */
+export function firewallOf({ hosts: { firewall }, machines }: EnvironmentFile): Firewall | undefined {
+  if (firewall === false) return undefined;
+  return firewall ?? (machines.kind === 'existing' ? { policy: 'accept', allow: [] } : undefined);
+}
 
 /** Leaves out what only concerns the port filters (ports.ts). */
 function forOwnPrograms(firewall: Firewall): Omit<Firewall, 'publishedPorts'> {

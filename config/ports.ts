@@ -1,7 +1,10 @@
 /** Turns the firewall's settings and the ports in compose files into rules for published ports, and checks them. */
+import { isDeferred } from '../components/deferred';
 import type { OwnSettings } from '../components/hosts';
 import { swarmPorts } from '../core/hosts/firewalls';
+import { mayBePublic } from '../core/hosts/public-hosts';
 import {
+  describeMissingRules,
   describePort,
   describePorts,
   hasOwnRule,
@@ -17,8 +20,10 @@ import {
   sourcesOf,
 } from '../core/hosts/published-ports';
 import type { Problem } from '../core/problem';
+import { grouped } from '../core/records';
 import { DATA_PATH_PORT } from '../core/settings/cluster';
 import type { FilteredPort } from '../core/settings/values';
+import { firewallOf } from './hosts';
 import type { HttpsSettings } from './https';
 import { type AwsPorts, awsPorts } from './machines/aws-ports';
 import type { EnvironmentFile } from './schema';
@@ -38,6 +43,8 @@ export interface DeclaredPorts {
   /** Returns undefined for all nodes if no port has to be closed. */
   filterOf: (node: string) => OwnSettings['portFilter'];
   aws?: AwsPorts;
+  /** What the provider needs to check the ports that the environment doesn't declare, or has declared before. */
+  preflight: { limitedPorts: number[]; requiredRules?: PortRule[] };
   problems: Problem[];
   warnings: Problem[];
 }
@@ -49,10 +56,14 @@ export function declarePorts(
   ports: readonly DeclaredPort[],
   https: HttpsSettings | undefined,
 ): DeclaredPorts {
-  const { firewall } = file.hosts;
+  const firewall = firewallOf(file);
   const written: PortRules = { policy: firewall?.publishedPorts ?? NO_RULES.policy, allow: firewall?.allow ?? [] };
   const aws = file.machines.kind === 'aws' ? awsPorts(file.machines, written, ports, https) : undefined;
-  const onHosts = aws?.onHosts ?? withSites(written, https?.ports ?? []);
+  const limited = firewall && !aws ? unprotectedRegistries(ports, written) : [];
+  const allow = [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))];
+  const onHosts = aws?.onHosts ?? withSites({ ...written, allow }, https?.ports ?? []);
+  const needsRules = firewall && firewall.publishedPorts === undefined && hasPublicMachines(file);
+  const requiredRules = needsRules ? [...allow, ...(https?.ports ?? []).map((port) => ({ port }))] : undefined;
   const filtered = ports.filter((port) => sourcesOf(port, onHosts) !== 'anybody');
   const hasFilter = restrictsPorts(onHosts) || filtered.length > 0;
   const rules = aws?.together ?? (restrictsPorts(onHosts) ? onHosts : undefined);
@@ -60,7 +71,12 @@ export function declarePorts(
     rules,
     filterOf: (node) => (hasFilter ? { rules: onHosts, ports: filteredOn(node, filtered) } : undefined),
     aws,
-    problems: [...sharedLoopbackProblems(ports), ...unfilterableProblems(filtered)],
+    preflight: { limitedPorts: limited, requiredRules },
+    problems: [
+      ...sharedLoopbackProblems(ports),
+      ...unfilterableProblems(filtered),
+      ...(requiredRules ? missingRuleProblems(ports, requiredRules) : []),
+    ],
     warnings: [
       ...(aws?.warnings ?? []),
       ...(firewall?.policy === 'drop' && firewall.publishedPorts === undefined
@@ -70,9 +86,38 @@ export function declarePorts(
         const message = ruleWarning(rule, file, ports, written);
         return message === undefined ? [] : [{ path: `${FIREWALL}.allow[${index}]`, message }];
       }),
-      ...registryWarnings(ports, rules),
+      ...registryWarnings(ports, rules, written),
     ],
   };
+}
+
+/** True if the internet may reach an existing machine. So it may if its address is an output, as that of a cloud's server. */
+export function hasPublicMachines({
+  machines,
+  nodes,
+}: {
+  machines: { kind: unknown };
+  nodes: readonly { host?: unknown; address?: unknown }[];
+}): boolean {
+  const names = machines.kind === 'existing' ? nodes.flatMap(({ host, address }) => [host, address]) : [];
+  return names.some((name) => isDeferred(name) || (typeof name === 'string' && mayBePublic(name)));
+}
+
+/** Lists the TCP ports of registries without a login that no rule names, and that anybody would reach. */
+export function unprotectedRegistries(
+  ports: readonly Pick<DeclaredPort, keyof ServicePort | 'isOpenRegistry'>[],
+  rules: PortRules,
+): number[] {
+  return ports
+    .filter((port) => port.isOpenRegistry && port.protocol === 'tcp' && sourcesOf(port, rules) === 'anybody')
+    .filter((port) => !rules.allow.some((rule) => namesPort(rule, port)))
+    .flatMap(({ published }) => published ?? []);
+}
+
+function missingRuleProblems(ports: readonly DeclaredPort[], allow: readonly PortRule[]): Problem[] {
+  return [...grouped(ports, ({ stack }) => stack)].flatMap(([stack, own]) =>
+    describeMissingRules(own, allow).map((message) => ({ path: `stacks.${stack}`, message })),
+  );
 }
 
 /** Opens the ports of the proxies, unless a rule has just that port: a site may be for one network only. */
@@ -141,11 +186,11 @@ function unnamedWarnings(
 /** Returns a warning if a rule probably opens more than its author intended, or has no effect. */
 function ruleWarning(
   rule: PortRule,
-  { hosts, cluster }: EnvironmentFile,
+  file: EnvironmentFile,
   ports: readonly DeclaredPort[],
   rules: PortRules,
 ): string | undefined {
-  const ofSwarm = Object.entries(swarmPorts(cluster.dataPathPort ?? DATA_PATH_PORT))
+  const ofSwarm = Object.entries(swarmPorts(file.cluster.dataPathPort ?? DATA_PATH_PORT))
     .flatMap(([protocol, numbers]) => numbers.map((published) => ({ published, protocol })))
     .filter((port) => isOpenToAll(port, { policy: 'closed', allow: [rule] }));
   if (ofSwarm.length > 0)
@@ -166,16 +211,18 @@ function ruleWarning(
   );
   if (meant?.published !== undefined)
     return `names no published port; for ${describePort(meant)}, write ${ruleFor(meant, rule.from?.join(', '))}`;
-  if (rule.from && hosts.firewall?.policy !== 'drop')
+  if (rule.from && firewallOf(file)?.policy !== 'drop')
     return "names no port of this file's stacks; to limit access to a program on the machine itself, also set `policy: drop`";
   return undefined;
 }
 
-function registryWarnings(ports: readonly DeclaredPort[], rules: PortRules | undefined): Problem[] {
+/** Warns of a registry without a login that is open to everybody, although no rule has just its port. */
+function registryWarnings(ports: readonly DeclaredPort[], rules: PortRules | undefined, written: PortRules): Problem[] {
   return ports
-    .filter((port) => port.isOpenRegistry && port.published !== undefined && isOpenToAll(port, rules))
+    .filter((port) => port.isOpenRegistry && isOpenToAll(port, rules))
+    .filter(({ published }) => published !== undefined && !hasOwnRule(published, 'tcp', written))
     .map((port) => {
-      const others = rules?.allow.some((rule) => namesPort(rule, port))
+      const others = written.allow.some((rule) => namesPort(rule, port))
         ? ', in place of the rule that opens the port now'
         : '';
       const line = `hosts: { firewall: { allow: [${ruleFor(port, 'members')}] } }`;

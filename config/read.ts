@@ -18,7 +18,7 @@ import { neededNames } from './file/names';
 import { withHomeFolder } from './file/paths';
 import { placeIn } from './file/places';
 import { MergedSettings, SharedFileError } from './file/shared';
-import { dockerDiskOf, hostSettings, unusualDataRoot } from './hosts';
+import { dockerDiskOf, firewallOf, hostSettings, unusualDataRoot } from './hosts';
 import { declareHttps } from './https';
 import { declareMachine } from './machines';
 import { AWS_PREFLIGHT } from './machines/aws';
@@ -177,12 +177,13 @@ export function readEnvironment(
     },
     preflight: {
       dataPathPort,
-      encryptedNetworks: encryptNetworks === true || found.encryptedNetworks,
+      encryptedNetworks: found.encryptedNetworks || encryptNetworks,
       architecture: expectedArchitecture(entries),
-      setupOpensPorts: entries.hosts.firewall && true,
+      setupOpensPorts: firewallOf(entries) && true,
       setupOpensFirewalls: entries.hosts.openSwarmPorts,
       names: neededNames(entries, found.images),
       publishedPorts: found.meshPorts,
+      ...ports.preflight,
       dataRoot: unusualDataRoot(entries),
       ...(entries.machines.kind === 'aws' && AWS_PREFLIGHT),
     },

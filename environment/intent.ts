@@ -14,7 +14,7 @@ import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
  * @returns an empty list for Preflight's `dependsOn`, which resolves once the provider has the intent
  */
 export async function declareIntent(
-  { nodes, engine, cluster, hosts, portRules, models, images, stacks }: Environment,
+  { nodes, engine, cluster, hosts, portRules, models, images, stacks, preflight }: Environment,
   provider: pulumi.ProviderResource,
 ): Promise<pulumi.Resource[]> {
   if (pulumi.runtime.isDryRun()) return [];
@@ -23,7 +23,8 @@ export async function declareIntent(
       return { name, role, labels, otherLabels, availability };
     }),
     engine,
-    hasFirewall: hosts.firewall !== undefined,
+    firewall: hosts.firewall,
+    limitedPorts: preflight.limitedPorts,
     encryptNetworks: typeof cluster.encryptNetworks === 'boolean' ? cluster.encryptNetworks : undefined,
     portRules,
     stacks: models,

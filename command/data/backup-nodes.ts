@@ -14,7 +14,7 @@ import { machinesAmong, type StoredNode } from '../stored';
 import { readRestoreRecord } from './restore-record';
 
 export interface BackupNode extends StoredNode {
-  backup: Pick<BackupInputs, 'repository' | 'volumes' | 'excludedVolumes' | 'folders' | 'pauseSeconds'>;
+  backup: Pick<BackupInputs, 'repository' | 'password' | 'volumes' | 'excludedVolumes' | 'folders' | 'pauseSeconds'>;
 }
 
 /** Returns the nodes with their settings; none if the environment has no backups. */
@@ -38,10 +38,10 @@ export function pausesOf([node]: readonly BackupNode[]): BackupPauses | undefine
 }
 
 /** @throws Error with the settings to add, if the environment has no backups */
-export function nodesWithBackups(running: RunningEnvironment): BackupNode[] {
+export function nodesWithBackups(running: RunningEnvironment): [BackupNode, ...BackupNode[]] {
   const { environment, resources } = running;
-  const nodes = backupNodesAmong(resources);
-  if (nodes.length > 0) return nodes;
+  const [first, ...others] = backupNodesAmong(resources);
+  if (first) return [first, ...others];
   if (readRestoreRecord(running)) {
     const { cause, fix } = unfinishedRestore(environment);
     throw new Error(withFix(`${cause}, and no machine has the settings of the backups yet`, fix));

@@ -34,11 +34,11 @@ import { type StoredNode } from '../stored';
 import { environmentCommand, targetOf } from '../target';
 import { print } from '../terminal/print';
 import { type BackupNode, nodesWithBackups, readSnapshots } from './backup-nodes';
-import { packProject } from './project-archive';
+import { packProject, sealProject } from './project-archive';
 
 /** The nodes that make backups, and the connections to them. */
 interface Fleet {
-  nodes: readonly BackupNode[];
+  nodes: readonly [BackupNode, ...BackupNode[]];
   running: RunningEnvironment;
 }
 
@@ -178,7 +178,8 @@ async function backUpNode(
 async function storeProject({ nodes, running }: Fleet, screen: Screen): Promise<number> {
   const { project, environment } = running;
   const state = exportState(running);
-  const archive = archiveOf(project, environment, JSON.stringify(state, undefined, 4));
+  const plain = archiveOf(project, environment, JSON.stringify(state, undefined, 4));
+  const archive = sealProject(plain, nodes[0].backup.password);
   // The key of Pulumi Cloud, or of a cloud's key service, never leaves it.
   const key =
     state.deployment?.secrets_providers?.type === 'passphrase'

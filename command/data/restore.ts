@@ -3,6 +3,7 @@ import { commandLine, optionName, page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { servicesAround } from '../../core/swarm/data/restore/dependents';
 import { requireHealthChecks, requireLogins, requireSites } from '../../operations/backup/application';
+import { DECRYPT_PROJECT } from '../../operations/backup/keys';
 import { restoreVolume, type VolumeRestore } from '../../operations/volumes/restore';
 import { Project, UsageError } from '../project/project';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
@@ -60,6 +61,7 @@ function requireProject(environment: string | undefined): void {
       'if it is lost, fetch it from the backups into an empty folder. Install restic, and export RESTIC_REPOSITORY,',
       'RESTIC_PASSWORD, and for a bucket AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Then run:',
       `  restic dump --no-lock --tag ${tags} latest /var/lib/pulumi-swarm/backup/project.tar | tar xz`,
+      `  ${DECRYPT_PROJECT}`,
       '  npm install',
       `  ${commandLine('restore', environment)}`,
       `for a shared state, see ${page('backups.md#without-the-project')}`,

@@ -374,7 +374,7 @@ export interface PreflightArgs {
   machines: readonly PreflightMachine[];
   /** UDP port of overlay networks. Default: 4789. */
   dataPathPort?: pulumi.Input<number>;
-  /** Whether there are encrypted overlay networks. Default: false. */
+  /** Whether there are encrypted overlay networks. Default: true for a new swarm with a public address; then as in the last run. */
   encryptedNetworks?: pulumi.Input<boolean>;
   /** Architecture that all machines must have, such as arm64. Default: any. */
   architecture?: pulumi.Input<string>;
@@ -386,6 +386,10 @@ export interface PreflightArgs {
   names?: pulumi.Input<pulumi.Input<string>[]>;
   /** Ports that services publish on every node, such as `tcp/80`. */
   publishedPorts?: pulumi.Input<pulumi.Input<string>[]>;
+  /** TCP ports that only nodes may reach, although the user has written no rule for them. */
+  limitedPorts?: pulumi.Input<pulumi.Input<number>[]>;
+  /** If set, a stack may only publish 80, 443 and the ports that these rules name. Default: any port. */
+  requiredRules?: pulumi.Input<pulumi.Input<AllowedTraffic>[]>;
   /** Folder where Docker stores its data. Default: /var/lib/docker. */
   dataRoot?: pulumi.Input<string>;
   /** Longest wait for a new machine to answer. Default: as its connection says. */
@@ -492,7 +496,7 @@ export interface BackupArgs {
   environment: pulumi.Input<string>;
   /** Where backups are stored, as restic names it: a folder, `sftp:user@host:/folder`, `s3:…`, `rest:…` and others. */
   repository: pulumi.Input<string>;
-  /** Password that encrypts the backups. Without it, they are lost: keep it in another place, too. */
+  /** Password that encrypts the backups. Without it, they are lost: keep it in another place, too. Machines keep only a key derived from it. */
   password: pulumi.Input<string>;
   /** Environment variables with which restic logs in to the storage, such as AWS_ACCESS_KEY_ID. */
   credentials?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
@@ -574,7 +578,7 @@ export interface ClusterArgs {
   dataPathPort?: pulumi.Input<number>;
   /** Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the overlay networks of stacks. A change rebuilds the swarm, see `protect`. Default: what preflight measures when the swarm is formed, at most 1500. */
   mtu?: pulumi.Input<number>;
-  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change on a running swarm stops the services on these networks, replaces the networks, and starts the services again; jobs without a schedule run again. Without the key, nodes with public addresses cause a warning. Default: false. */
+  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change on a running swarm stops the services on these networks, replaces the networks, and starts the services again; jobs without a schedule run again. Default: true for a new swarm with a public address; a running swarm stays as it is. */
   encryptNetworks?: pulumi.Input<boolean>;
   /** Any text, such as a date. When it changes, the join tokens of managers and workers are replaced. */
   rotateJoinTokens?: pulumi.Input<string>;

@@ -1,6 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
 import { usesOpenSsh } from '../../core/ssh/connection';
-import { plainTextWarning } from '../../core/swarm/encryption';
 import type { Host } from '../hosts';
 import { replacedWith, type Machine } from '../machines';
 import { resourceName, type ComponentOptions } from '../options';
@@ -92,7 +91,6 @@ export class Swarm extends pulumi.ComponentResource {
     this.activeNodeIds = Object.fromEntries(
       this.nodes.filter((node) => active.has(node.name)).map((node) => [node.name, node.nodeId]),
     );
-    if (cluster?.encryptNetworks === undefined) this.warnOfPlainText();
     // Swarm doesn't rebalance running tasks: a stack that is deployed earlier would run on the first nodes.
     StackList.attachTo(clusterId, [...this.joins, ...members.flatMap(({ host }) => host.portFilter ?? [])]);
     const endpoints = members.map(({ host: { machine } }) => ({
@@ -114,13 +112,6 @@ export class Swarm extends pulumi.ComponentResource {
   /** @deprecated Use {@link activeNodeIds}. */
   get takingTasks(): Swarm['activeNodeIds'] {
     return this.activeNodeIds;
-  }
-
-  private warnOfPlainText(): void {
-    pulumi.output(this.nodes.map(({ name, address }) => ({ name, address }))).apply((nodes) => {
-      const warning = plainTextWarning(nodes);
-      if (warning !== undefined) void pulumi.log.warn(warning, this);
-    });
   }
 
   private join(

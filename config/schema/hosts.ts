@@ -95,7 +95,12 @@ export const hosts = z.strictObject({
   sysctl: sysctl.optional(),
   kernelModules: kernelModules.optional(),
   nfs: nfs.optional(),
-  firewall: firewall.optional(),
+  firewall: z
+    .union([z.literal(false), firewall], { error: 'must be a mapping, or false' })
+    .optional()
+    .meta({
+      description: `With \`false\`, all ports are open. Default: \`{}\` for existing machines.`,
+    }),
   openSwarmPorts: openSwarmPorts.optional(),
   dockerDisk: dockerDisk.optional(),
 });

@@ -1,5 +1,5 @@
 /** Lists the ports that the stacks of an environment publish, with what their rules depend on. */
-import type { ServiceModel } from '../../core/compose/model';
+import type { PortModel, ServiceModel } from '../../core/compose/model';
 import type { DeclaredPort } from '../ports';
 import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
 
@@ -18,10 +18,15 @@ export function declaredPorts(stacks: readonly ParsedStack[], nodes: readonly De
         stack,
         service: `${stack}_${name}`,
         nodes: port.mode === 'host' ? names : undefined,
-        isOpenRegistry: port.target === REGISTRY.port && REGISTRY.image.test(service.image) && !mayAskForLogin(service),
+        isOpenRegistry: isOpenRegistry(port, service),
       }));
     }),
   );
+}
+
+/** True if a port leads to an image registry that asks for no login. */
+export function isOpenRegistry({ target }: PortModel, service: ServiceModel): boolean {
+  return target === REGISTRY.port && REGISTRY.image.test(service.image) && !mayAskForLogin(service);
 }
 
 /** A login is set in variables, or in a configuration file that the service is given. */

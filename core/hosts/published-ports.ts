@@ -32,6 +32,9 @@ export type Sources = 'anybody' | readonly string[];
 /** The file on a node with the earlier settings that are still in force in its filter. */
 export const EARLIER_RULES_FILE = '/etc/pulumi-swarm/ports/earlier.json';
 
+/** A service sees the clients of a port in the routing mesh at an address of the ingress network, such as 10.0.0.2. */
+export const MESH_HIDES_CLIENTS = 'the routing mesh makes every client look like a neighbour, with a private address';
+
 /** Docker's default: every published port is open to everybody. */
 export const NO_RULES: PortRules = { policy: 'open', allow: [] };
 
@@ -97,10 +100,32 @@ export function describeSources(port: RuledPort, rules?: PortRules): string {
   return sources.length === 0 ? 'no other machine' : sources.join(', ');
 }
 
-/** Returns the rule that opens a port, as a line for `hosts.firewall.allow`. */
-export function ruleFor({ published, protocol }: RuledPort, from?: string): string {
+/** Returns the rule that opens a port or a range, as a line for `hosts.firewall.allow`. */
+export function ruleFor(
+  { published, protocol }: { published?: number | string; protocol: string },
+  from?: string,
+): string {
   const keys = [`port: ${published}`, ...(protocol === 'tcp' ? [] : [`protocol: ${protocol}`])];
   return `{ ${[...keys, ...(from === undefined ? [] : [`from: [${from}]`])].join(', ')} }`;
+}
+
+/** The ports of web servers, which are meant for everybody. HTTP/3 takes 443 for UDP. */
+export const WEB_PORTS: readonly PortRule[] = [{ port: 80 }, { port: 443 }, { port: 443, protocol: 'udp' }];
+
+/** Describes each port that nobody has decided about, on machines that the internet may reach, with its rule. */
+export function describeMissingRules(ports: readonly ServicePort[], allow: readonly PortRule[]): string[] {
+  const rules = [...WEB_PORTS, ...allow];
+  const unnamed = ports.filter((port) => !port.loopback && !rules.some((rule) => namesPort(rule, port)));
+  return inRanges(unnamed, ({ service }) => service).map(({ first, numbers }) => {
+    const cause = `${describeRange(first, numbers)} would be open to the internet, as the machines may be public`;
+    if (first.published === undefined || first.protocol === 'sctp')
+      return `${cause}; give it a number and tcp or udp, and a rule; or set hosts.firewall.publishedPorts to closed or open`;
+    const rule = ruleFor({ ...first, published: first.isSecret ? '<its number>' : numbers });
+    return (
+      `${cause}; if it should be, add \`hosts: { firewall: { allow: [${rule}] } }\`; to admit only some clients, add ` +
+      '`from: [<their network>]` to that rule; or remove the port: services reach each other without it'
+    );
+  });
 }
 
 /** The ports of one or more stacks, and the rules for them. */
@@ -149,11 +174,13 @@ export function inRanges<Port extends RuledPort>(
 
 /** Like {@link describePort}, with one text for each range of a service. */
 export function describePorts(ports: readonly ServicePort[]): string[] {
-  return inRanges(ports, ({ service }) => service).map(({ first, numbers }) =>
-    numbers.includes('-') && !first.isSecret
-      ? `ports ${numbers}/${first.protocol} of ${first.service}`
-      : describePort(first),
-  );
+  return inRanges(ports, ({ service }) => service).map(({ first, numbers }) => describeRange(first, numbers));
+}
+
+/** @param numbers as {@link inRanges} returns them */
+export function describeRange(first: ServicePort, numbers: string): string {
+  if (first.isSecret || !numbers.includes('-')) return describePort(first);
+  return `ports ${numbers}/${first.protocol} of ${first.service}`;
 }
 
 /** Lists the ports of all services, with the numbers that swarm has chosen. */

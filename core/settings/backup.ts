@@ -69,7 +69,7 @@ export const backup = {
     ),
     password: setting(
       text,
-      'Password that encrypts the backups. Without it, they are lost: keep it in another place, too.',
+      'Password that encrypts the backups. Without it, they are lost: keep it in another place, too. Machines keep only a key derived from it.',
       {
         secret: true,
         example: { secure: '…' },
@@ -129,6 +129,7 @@ export const backup = {
   outputs: {},
   optional: {
     hasChanged: setting(boolean, 'True if a refresh has found that the schedule or its settings were changed by hand.'),
+    opened: setting(text, 'Secret. Digest of the repository and the key with which the machine has opened it.'),
     program: setting(text, 'Hash of the installed program and its units.'),
     restored: setting(text, 'The last restore of the machine.'),
     restoredData: setting(

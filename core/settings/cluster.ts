@@ -67,8 +67,8 @@ export const cluster = {
       boolean,
       'Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A ' +
         'change on a running swarm stops the services on these networks, replaces the networks, and starts the services ' +
-        'again; jobs without a schedule run again. Without the key, nodes with public addresses cause a warning.',
-      { default: false, example: true },
+        'again; jobs without a schedule run again. Default: true for a new swarm with a public address; a running swarm stays as it is.',
+      { example: true },
     ),
     rotateJoinTokens: setting(
       text,

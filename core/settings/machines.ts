@@ -2,6 +2,7 @@
 import { DATA_PATH_PORT } from './cluster';
 import { connection, firstContact, ownConnection } from './connection';
 import { any, boolean, integer, list, object, oneOf, type ResourceDefinition, setting, text } from './definition';
+import { allowedTraffic } from './host';
 import { nodeRole } from './node';
 import { volumes } from './volumes';
 
@@ -126,7 +127,10 @@ export const preflight = {
   inputs: {
     machines: setting(list(preflightMachine), 'All machines that will form the swarm.', { plain: true }),
     dataPathPort: setting(integer, 'UDP port of overlay networks.', { default: DATA_PATH_PORT }),
-    encryptedNetworks: setting(boolean, 'Whether there are encrypted overlay networks.', { default: false }),
+    encryptedNetworks: setting(
+      boolean,
+      'Whether there are encrypted overlay networks. Default: true for a new swarm with a public address; then as in the last run.',
+    ),
     architecture: setting(text, 'Architecture that all machines must have, such as arm64. Default: any.'),
     setupOpensPorts: setting(
       boolean,
@@ -140,6 +144,14 @@ export const preflight = {
     ),
     names: setting(list(text), 'Host names that machines must be able to resolve, such as those of registries.'),
     publishedPorts: setting(list(text), 'Ports that services publish on every node, such as `tcp/80`.'),
+    limitedPorts: setting(
+      list(integer),
+      'TCP ports that only nodes may reach, although the user has written no rule for them.',
+    ),
+    requiredRules: setting(
+      list(allowedTraffic),
+      'If set, a stack may only publish 80, 443 and the ports that these rules name. Default: any port.',
+    ),
     dataRoot: setting(text, 'Folder where Docker stores its data.', { default: DATA_ROOT }),
     bootSeconds: setting(integer, 'Longest wait for a new machine to answer. Default: as its connection says.'),
     unreachableHint: setting(text, 'What else to check if machines do not answer, for error messages.'),

@@ -409,7 +409,7 @@ export interface PreflightInputs {
   machines: PreflightMachine[];
   /** UDP port of overlay networks. Default: 4789. */
   dataPathPort?: number;
-  /** Whether there are encrypted overlay networks. Default: false. */
+  /** Whether there are encrypted overlay networks. Default: true for a new swarm with a public address; then as in the last run. */
   encryptedNetworks?: boolean;
   /** Architecture that all machines must have, such as arm64. Default: any. */
   architecture?: string;
@@ -421,6 +421,10 @@ export interface PreflightInputs {
   names?: string[];
   /** Ports that services publish on every node, such as `tcp/80`. */
   publishedPorts?: string[];
+  /** TCP ports that only nodes may reach, although the user has written no rule for them. */
+  limitedPorts?: number[];
+  /** If set, a stack may only publish 80, 443 and the ports that these rules name. Default: any port. */
+  requiredRules?: AllowedTraffic[];
   /** Folder where Docker stores its data. Default: /var/lib/docker. */
   dataRoot?: string;
   /** Longest wait for a new machine to answer. Default: as its connection says. */
@@ -527,7 +531,7 @@ export interface BackupInputs {
   environment: string;
   /** Where backups are stored, as restic names it: a folder, `sftp:user@host:/folder`, `s3:…`, `rest:…` and others. */
   repository: string;
-  /** Password that encrypts the backups. Without it, they are lost: keep it in another place, too. */
+  /** Password that encrypts the backups. Without it, they are lost: keep it in another place, too. Machines keep only a key derived from it. */
   password: string;
   /** Environment variables with which restic logs in to the storage, such as AWS_ACCESS_KEY_ID. */
   credentials?: Record<string, string>;
@@ -609,7 +613,7 @@ export interface ClusterInputs {
   dataPathPort?: number;
   /** Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the overlay networks of stacks. A change rebuilds the swarm, see `protect`. Default: what preflight measures when the swarm is formed, at most 1500. */
   mtu?: number;
-  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change on a running swarm stops the services on these networks, replaces the networks, and starts the services again; jobs without a schedule run again. Without the key, nodes with public addresses cause a warning. Default: false. */
+  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change on a running swarm stops the services on these networks, replaces the networks, and starts the services again; jobs without a schedule run again. Default: true for a new swarm with a public address; a running swarm stays as it is. */
   encryptNetworks?: boolean;
   /** Any text, such as a date. When it changes, the join tokens of managers and workers are replaced. */
   rotateJoinTokens?: string;

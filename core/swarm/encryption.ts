@@ -21,6 +21,9 @@ type Network = Pick<ApiNetwork | NetworkRequest, 'Driver' | 'Options' | 'Labels'
 export const PAUSE =
   'the services on the ingress network and on the networks of stacks stop until those networks are replaced, and their jobs run again';
 
+/** Ends the fix of whatever keeps a swarm from encrypting its networks. */
+export const WITHOUT_ENCRYPTION = 'to do without encryption, write `encryptNetworks: false` under `cluster`';
+
 export function encryptsNetworks({ Labels }: SwarmSpec): boolean {
   return Labels?.[LABEL] !== undefined;
 }
@@ -73,7 +76,7 @@ export function externalNetworkWarning({ Name }: ApiNetwork): string {
   );
 }
 
-/** Returns a warning if the nodes of a swarm without the setting reach each other by public addresses. */
+/** Returns a warning if the nodes of a running swarm without encryption reach each other by public addresses. */
 export function plainTextWarning(nodes: readonly { name: string; address: string }[]): string | undefined {
   const names = nodes.filter(({ address }) => isPublicAddress(address)).map(({ name }) => name);
   if (nodes.length < 2 || names.length === 0) return undefined;

@@ -1,3 +1,4 @@
+import { type PortRule } from '../../core/hosts/published-ports';
 import { type Unknown } from '../../core/state/values';
 import { type VolumePolicies } from '../../core/swarm/data/volumes/local';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
@@ -10,7 +11,10 @@ interface Declaration {
   readonly machines: readonly MachineEndpoint[];
   /** Includes machines with unknown values. Undefined if the list itself is unknown. */
   readonly machineCount?: number;
-  readonly hasEncryptedNetworks: boolean;
+  /** Undefined while preflight has yet to decide it. */
+  readonly hasEncryptedNetworks?: boolean;
+  /** Set if a published port needs a rule. */
+  readonly requiredRules?: readonly PortRule[];
   readonly volumePolicies?: VolumePolicies;
 }
 
@@ -36,6 +40,11 @@ export class DeclaredEnvironment {
 
   recordDeclaration(declaration: Declaration): void {
     this.declared = { ...declaration, machineCount: declaration.machineCount ?? this.declared?.machineCount };
+  }
+
+  /** Records whether the machines have passed preflight for encrypted networks. */
+  recordEncryption(hasEncryptedNetworks: boolean): void {
+    this.declared &&= { ...this.declared, hasEncryptedNetworks };
   }
 
   /** Records the machines that the state has from earlier runs. */

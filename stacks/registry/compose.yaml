@@ -1,6 +1,6 @@
 # An image registry for the swarm. Through the routing mesh, every node reaches it as 127.0.0.1:5000, an address that
 # engines trust without TLS. For any other name, nodes need `insecure-registries` or a certificate.
-# It has no login, so keep its port for the nodes: `{ port: 5000, from: [members] }` under `hosts.firewall.allow`.
+# It has no login, so only the nodes reach its port, unless a rule under `hosts.firewall.allow` names it.
 #
 # REGISTRY_DATA       an absolute path, for example on an NFS share; or the name of a volume on the node
 # REGISTRY_PLACEMENT  constraint for its node, which must have the data

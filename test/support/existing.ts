@@ -26,7 +26,7 @@ export class LabMachines {
   private forwards: string;
 
   /**
-   * @param subnet first three numbers of the lab's network, 10.x.y
+   * @param subnet first three numbers of the lab's network
    * @param memory of each machine, in MiB
    * @param dataDisk size of an additional, empty disk in MiB; default: none
    */
@@ -37,7 +37,7 @@ export class LabMachines {
     private readonly memory = 512,
     private readonly dataDisk = 0,
   ) {
-    this.forwards = subnet.replace(/^10/, '127');
+    this.forwards = subnet.replace(/^\d+/, '127');
   }
 
   /**

@@ -17,7 +17,10 @@ export function sectionOf(settings: Section, path: string): Section {
     section = (section[key] ??= list ? [{}] : {}) as Section;
     if (list) section = section[0] as Section;
     const inner = schema.properties?.[name] ?? (schema.additionalProperties as JsonSchema);
-    schema = inner.items ?? inner.oneOf?.find((one) => one.properties?.kind?.const === kind) ?? inner;
+    schema =
+      inner.items ??
+      (inner.oneOf ?? inner.anyOf)?.find((one) => one.properties && one.properties.kind?.const === kind) ??
+      inner;
     at += `${part}.`;
     for (const required of schema.required ?? [])
       section[required] ??= KEYS.find((one) => one.path === at + required)?.example;

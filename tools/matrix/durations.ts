@@ -59,6 +59,7 @@ export const DURATIONS: Durations = {
   'lab-kernel': 40,
   'lab-swarm': 90,
   languages: 300,
+  leaks: 500,
   'library-example': 360,
   logins: 60,
   'rare-logins': 90,

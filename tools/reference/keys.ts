@@ -56,7 +56,7 @@ function inner(schema: JsonSchema): { suffix: string; schemas: JsonSchema[] } | 
   const others = typeof schema.additionalProperties === 'object' ? schema.additionalProperties : {};
   const named = (others.anyOf ?? [others]).filter(({ properties }) => properties);
   if (named.length > 0) return { suffix: '.<name>', schemas: named };
-  const kinds = (schema.oneOf ?? []).filter(({ properties }) => properties);
+  const kinds = (schema.oneOf ?? schema.anyOf ?? []).filter(({ properties }) => properties);
   return kinds.length > 0 ? { suffix: '', schemas: kinds } : undefined;
 }
 

@@ -1,8 +1,10 @@
 /** Decides which rule an environment needs for the port of a ready-made stack. */
 import { valueAt, type Keys } from '../../../config/file/edit';
 import type { MergedSettings } from '../../../config/file/shared';
+import { hasPublicMachines } from '../../../config/ports';
 import { withFix } from '../../../core/errors';
 import { namesPort, type PortRule } from '../../../core/hosts/published-ports';
+import { isRecord } from '../../../core/records';
 
 /** A TCP port that a stack publishes, and who should reach the port. */
 export interface StackPort {
@@ -19,6 +21,7 @@ export interface PortPlan {
 
 const FIREWALL = ['hosts', 'firewall'];
 const ALLOW = [...FIREWALL, 'allow'];
+const POLICY = [...FIREWALL, 'publishedPorts'];
 const PUBLISH = ['machines', 'publish'];
 
 /**
@@ -35,13 +38,21 @@ export function planPort(merged: MergedSettings, { port, audience }: StackPort):
   const named = [...new Set(sources)].join(', ');
 
   if (audience === 'everybody') {
-    const isClosed = isAws || valueAt(settings, [...FIREWALL, 'publishedPorts']) === 'closed';
+    const isClosed = isAws || valueAt(settings, POLICY) === 'closed' || requiresRules(settings);
     const note = `Port ${port} is open to everybody.`;
     if (isOpen) return { note };
     if (sources.length > 0) return { note: `Port ${port} is only open to ${named}, as ${list} says.` };
     return isClosed ? { addition: { keys, rule: { port } }, note } : { note };
   }
 
+  if (!isAws && valueAt(settings, FIREWALL) === false) {
+    throw new Error(
+      withFix(
+        `hosts.firewall in ${merged.fileOf(FIREWALL)} is false, which opens port ${port} to everybody, and this stack has no login`,
+        'remove that line, then run this again',
+      ),
+    );
+  }
   if (isOpen) {
     throw new Error(
       withFix(
@@ -54,9 +65,17 @@ export function planPort(merged: MergedSettings, { port, audience }: StackPort):
   const note = `Port ${port} is only open to the nodes${others.length > 0 ? `, and by ${list} to ${others.join(', ')}` : ''}.`;
   // Security groups are closed without a rule, and a node always reaches its own ports.
   if (isAws || sources.includes('members')) return { note };
-  const addition = { keys, rule: { port, from: ['members'] } };
-  if (valueAt(settings, FIREWALL) !== undefined) return { addition, note };
-  return { addition, note: `${note} The new section hosts.firewall also limits the swarm's own ports to the nodes.` };
+  return { addition: { keys, rule: { port, from: ['members'] } }, note };
+}
+
+/**
+ * True if `up` refuses a port without a rule.
+ * @param settings the value of `swarm:environment`, which may be invalid
+ */
+export function requiresRules(settings: unknown): boolean {
+  if (valueAt(settings, FIREWALL) === false || valueAt(settings, POLICY) !== undefined) return false;
+  const nodes = [valueAt(settings, ['nodes'])].flat().filter(isRecord);
+  return hasPublicMachines({ machines: { kind: valueAt(settings, ['machines', 'kind']) }, nodes });
 }
 
 /** Lists where the rules let connections to a TCP port come from. */

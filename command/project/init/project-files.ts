@@ -2,12 +2,12 @@
 import { isIP } from 'node:net';
 import * as path from 'node:path';
 import { page } from '../../../core/command-line';
+import { mayBePublic } from '../../../core/hosts/public-hosts';
 import { checkAddress } from '../../../core/swarm/membership/rules';
 import { yamlText } from '../../../core/swarm/takeover/harm';
 import type { NewFile } from '../new-files';
 import { PROGRAMS } from '../pulumi/program';
 import { IGNORED } from './gitignore';
-import { mayBePublic } from './public-hosts';
 
 export const KINDS = ['existing', 'containers', 'virtualbox', 'aws'] as const;
 
@@ -150,19 +150,15 @@ function existingMachines({ managers, workers, user, key, sudo, hasOpenSsh }: Pr
 ${login.map((line) => `      ${line}`).join('\n')}
     nodes:
 ${nodes.join('\n')}
-${FIREWALL}${[...managers, ...workers].some(mayBePublic) ? `\n${ENCRYPTION}` : ''}`;
+${FIREWALL}`;
 }
 
 /** Without `policy`, so that SSH and the other programs of a machine stay as reachable as they were. */
 const FIREWALL = `    hosts:
-      firewall: # only nodes reach the swarm's own ports: ${page('security.md')}
+      firewall: # ${page('security.md')}
         publishedPorts: closed # ports of services need a rule below; SSH and the machines' own programs don't
         allow:
           - port: 80 # open to everybody; to limit it, add from: [203.0.113.0/24]`;
-
-/** Also for a single node: on a running swarm, the change interrupts the services. */
-const ENCRYPTION = `    cluster:
-      encryptNetworks: true # the nodes may reach each other over a public network`;
 
 /**
  * Derives node names from host names, because a machine's host name is set to its node's name. Else they are numbered.

@@ -6,6 +6,7 @@ import { isJob } from '../../swarm/services/mode';
 import { swarmActions, withoutEscapes } from '../../text/templates';
 import { hasName, isImageReference, normalImage } from '../image';
 import { ownLabels } from '../objects';
+import { isMailPort } from '../read/ports';
 import { IMAGE_LABEL } from '../swarm-spec/service';
 import type { Declarations } from './declarations';
 import { FileMode, pruned } from './text';
@@ -177,7 +178,8 @@ function swapLimit({ Resources }: TaskSpec): unknown {
 
 function portEntry({ TargetPort, PublishedPort, Protocol, PublishMode }: ApiPort): unknown {
   const published = PublishedPort === 0 ? undefined : PublishedPort;
-  if (PublishMode === 'host') return pruned({ target: TargetPort, published, protocol: Protocol, mode: 'host' });
+  const port = { target: TargetPort, published, protocol: Protocol, mode: PublishMode ?? 'ingress' };
+  if (port.mode === 'host' || isMailPort(port)) return pruned(port);
   return `${published === undefined ? '' : `${published}:`}${TargetPort}${Protocol === 'tcp' ? '' : `/${Protocol}`}`;
 }
 

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { MESH_HIDES_CLIENTS } from '../../hosts/published-ports';
 import { canonicalAddress } from '../../ip-addresses';
 import type { PortModel } from '../model';
 import { PORT_KEYS } from '../support/parts';
@@ -9,9 +10,36 @@ const PROTOCOLS = ['tcp', 'udp', 'sctp'] as const;
 
 /** Returns the published ports in the long syntax, sorted, with one entry per port; ranges are expanded. */
 export function readPorts(ports: Cursor): PortModel[] {
-  const all = ports.items().flatMap((port) => (typeof port.value === 'object' ? readLong(port) : readShort(port)));
+  const all = ports.items().flatMap(readPort);
   const unique = new Map(all.map((port) => [JSON.stringify(port), port]));
   return [...unique.values()].sort(comparePorts);
+}
+
+/** True for a port of SMTP (RFC 8314), on the node or in the container. */
+export function isMailPort({
+  target,
+  published = 0,
+  protocol,
+}: {
+  target: number;
+  published?: number;
+  protocol: string;
+}): boolean {
+  return protocol === 'tcp' && [target, published].some((number) => [25, 465, 587].includes(number));
+}
+
+function readPort(entry: Cursor): PortModel[] {
+  const isLong = typeof entry.value === 'object';
+  const ports = isLong ? readLong(entry) : readShort(entry);
+  const mail = ports.find((port) => isMailPort(port) && !port.loopback);
+  if (mail && !(isLong && entry.at('mode').present)) {
+    const numbers = `target: ${mail.target}${mail.published === undefined ? '' : `, published: ${mail.published}`}`;
+    entry.report(
+      `a mail port needs a \`mode\`: ${MESH_HIDES_CLIENTS}, and mail servers relay for their neighbours; write ` +
+        `{ ${numbers}, mode: host }, or \`mode: ingress\` if the server trusts no network`,
+    );
+  }
+  return ports;
 }
 
 function comparePorts(one: PortModel, other: PortModel): number {

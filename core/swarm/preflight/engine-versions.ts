@@ -2,6 +2,7 @@
 import type { ApiInfo } from '../../docker/machine-types';
 import { canEncryptTogether, GOOD_RELEASE } from '../../engine/known-faults';
 import { keepsInstalled } from '../../engine/source';
+import { WITHOUT_ENCRYPTION } from '../encryption';
 import { sameVersionFix } from '../split-encryption';
 import type { DeclaredEngine } from '../takeover/intent';
 import type { Finding } from './machine';
@@ -35,6 +36,6 @@ export function engineVersionFindings(machines: readonly NewEngine[], { source, 
       severity: 'error',
       what: `it ${text}, and ${first.name} ${first.text}`,
       why: 'these versions exchange no traffic on encrypted networks',
-      fix: sameVersionFix(machines.flatMap(({ info }) => info?.OperatingSystem ?? [])),
+      fix: `${sameVersionFix(machines.flatMap(({ info }) => info?.OperatingSystem ?? []))}; ${WITHOUT_ENCRYPTION}`,
     }));
 }

@@ -1,4 +1,5 @@
 /** Checks the kernel features that a swarm node needs. */
+import { WITHOUT_ENCRYPTION } from '../encryption';
 import { type Finding, type MachineState, type PreflightSettings } from './machine';
 
 interface Need {
@@ -117,13 +118,16 @@ export function kernelFindings(
   const missing = needsOf(settings).filter(
     ({ anyOf, partOf }) => !anyOf.some((set) => set.every(isThere)) && (partOf === undefined || isThere(partOf)),
   );
-  return missing.map(({ anyOf, why, severity = 'error' }) => ({
-    machine,
-    severity,
-    what: `its kernel ${kernel} lacks ${anyOf.map((set) => set.join(' and ')).join(' or ')}`,
-    why: `needed for ${why}`,
-    fix: programs.has('dnf') && !anyOf.flat().every(isOption) ? FURTHER_MODULES : OTHER_KERNEL,
-  }));
+  return missing.map(({ anyOf, why, encrypted, severity = 'error' }) => {
+    const fix = programs.has('dnf') && !anyOf.flat().every(isOption) ? FURTHER_MODULES : OTHER_KERNEL;
+    return {
+      machine,
+      severity,
+      what: `its kernel ${kernel} lacks ${anyOf.map((set) => set.join(' and ')).join(' or ')}`,
+      why: `needed for ${why}`,
+      fix: encrypted ? `${fix}; ${WITHOUT_ENCRYPTION}` : fix,
+    };
+  });
 }
 
 const OTHER_KERNEL = 'boot a kernel that has it built in or as a module, such as the distribution’s own';

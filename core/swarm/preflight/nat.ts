@@ -3,6 +3,7 @@
  * checksum, which covers the addresses. A router can't correct it, so the receiver drops every packet (moby issue 37115).
  */
 import { canonicalAddress } from '../../ip-addresses';
+import { WITHOUT_ENCRYPTION } from '../encryption';
 import { chooseAdvertiseAddress, type InterfaceAddress } from './advertise-address';
 import { type Finding } from './machine';
 
@@ -28,7 +29,7 @@ export function natFindings({ name, host, address, addresses }: AddressedMachine
       severity: 'error',
       what: `none of its interfaces has ${address}, so it is behind NAT`,
       why: 'encrypted networks pass no traffic through NAT',
-      fix: 'use its private address, as below; nodes without a common private network need a VPN such as WireGuard',
+      fix: `use its private address, as below; nodes without a common private network need a VPN such as WireGuard; ${WITHOUT_ENCRYPTION}`,
       settings: [`host: ${host}`, `address: ${'address' in choice ? choice.address : '<its private address>'}`],
     },
   ];

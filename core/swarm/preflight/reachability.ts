@@ -1,6 +1,7 @@
 /** Plans the connection tests between members, and summarizes the failed ones. */
 import { commandsFor, type Firewall } from '../../hosts/firewalls';
 import { grouped } from '../../records';
+import { WITHOUT_ENCRYPTION } from '../encryption';
 import { portName } from './findings';
 import { swarmPorts, type Finding, type MachineRole, type PreflightSettings, type SwarmPort } from './machine';
 
@@ -174,8 +175,7 @@ function wholes(
 }
 
 /** The firewalls of some clouds, such as DigitalOcean's, have rules only for TCP, UDP and ICMP. */
-const WITHOUT_ESP =
-  '; if the cloud’s firewall has no rule for it, use hosts.firewall in its place, or private addresses with `encryptNetworks: false`';
+const WITHOUT_ESP = `; if the cloud’s firewall has no rule for it, use hosts.firewall in its place, or private addresses; ${WITHOUT_ENCRYPTION}`;
 
 function finding(between: string, why: string, ports: SwarmPort[], settings: PreflightSettings): Finding {
   const names = listed(ports.map(portName));

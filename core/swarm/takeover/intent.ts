@@ -10,7 +10,10 @@ export type DeclaredEngine = Pick<EngineInputs, 'source' | 'version' | 'packages
 export interface Intent {
   nodes: readonly DeclaredNode[];
   engine: DeclaredEngine;
-  hasFirewall: boolean;
+  /** Default: the hosts get none. */
+  firewall?: Pick<PortRules, 'allow'>;
+  /** TCP ports that `portRules` limit to the nodes, although the user has written no rule for them. */
+  limitedPorts?: readonly number[];
   /** Default: the swarm stays as it is. */
   encryptNetworks?: boolean;
   /** Default: all published ports are open. */

@@ -1,6 +1,7 @@
 /** Compares machines that are in use already with their entries in the environment file. */
 import type { ApiNode, NodeSpec } from '../../docker/types';
-import { canonicalAddress } from '../../ip-addresses';
+import type { PortRules } from '../../hosts/published-ports';
+import { canonicalAddress, isInNetwork, parseCidr } from '../../ip-addresses';
 import { targetLabels, userLabels, contentLabels, type OtherLabels } from '../membership/labels';
 import { addressOf, hostnameOf, isAt, nameOf } from '../nodes';
 import { matchesConstraints } from '../services/constraints';
@@ -126,14 +127,22 @@ function afterRun(node: ApiNode, declared: DeclaredNode, engineLabels?: Record<s
 }
 
 /** @param others the members that the file doesn't name: its firewall opens the swarm's ports to its own nodes only */
-export function firewallHarms(others: readonly ApiNode[]): Harm[] {
+export function firewallHarms(others: readonly ApiNode[], { allow }: Pick<PortRules, 'allow'>): Harm[] {
+  const admitted = allow.flatMap(({ port, protocol, from = [] }) => ((port ?? protocol) === undefined ? from : []));
   return others
-    .filter(({ Status }) => Status.State !== 'down')
+    .filter((node) => node.Status.State !== 'down' && !admitted.some((source) => includes(source, addressOf(node))))
     .map((node) => ({
       entry: 'hosts.firewall',
       effect: `shut the node ${nameOf(node)} out of the swarm`,
       keep: [
-        `under nodes: - { name: ${yamlText(hostnameOf(node))}, role: ${node.Spec.Role}, address: ${addressOf(node)} }`,
+        `under allow: - { from: [${addressOf(node)}] }`,
+        `or under nodes: - { name: ${yamlText(hostnameOf(node))}, role: ${node.Spec.Role}, address: ${addressOf(node)} }`,
       ],
     }));
+}
+
+/** @param source an address or a network */
+function includes(source: string, address: string): boolean {
+  const network = parseCidr(source);
+  return network ? isInNetwork(address, network) : canonicalAddress(source) === canonicalAddress(address);
 }

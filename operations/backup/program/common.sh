@@ -32,6 +32,8 @@ RESERVE=50000000
 
 # shellcheck source=/dev/null
 . "$etc/settings" || exit
+RESTIC_KEY_HINT=$(cat "$state/key-id" 2>/dev/null)
+export RESTIC_KEY_HINT
 # Holds an `ssh` with the key and host key for the repository, if they are set.
 PATH=$etc/bin:$PATH:/usr/sbin:/sbin
 

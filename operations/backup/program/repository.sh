@@ -73,13 +73,25 @@ open_repository() {
   stop "$messages" "$fix"
 }
 
-# prepare: creates the repository if there is none, in the format that every version of restic reads.
+# prepare: fails unless the key of the nodes opens the repository. Notes which key that is, as restic takes half a second for
+# each key that it tries.
 prepare() {
-  local messages format=()
-  messages=$(open_repository 2>&1) && return
-  [[ $(restic init --help) != *--repository-version* ]] || format=(--repository-version 1)
-  reconnecting restic_within "$ANSWER_SECONDS" init "${format[@]}" >/dev/null 2>&1 || stop "$messages"
+  open_repository
+  restic_within "$ANSWER_SECONDS" key list --no-lock 2>/dev/null | sed -n 's/^\*\([0-9a-f]*\).*/\1/p' >"$state/key-id" || true
 }
+
+# add_key: adds the key of the nodes to the repository, with OWNER_PASSWORD, which no node keeps. Creates the repository if
+# there is none, in the format that every version of restic reads.
+add_key() (
+  local messages format=()
+  printf '%s\n' "$RESTIC_PASSWORD" >"$scratch/key"
+  RESTIC_PASSWORD=$OWNER_PASSWORD
+  if ! messages=$(open_repository 2>&1); then
+    [[ $(restic init --help) != *--repository-version* ]] || format=(--repository-version 1)
+    reconnecting restic_within "$ANSWER_SECONDS" init "${format[@]}" >/dev/null 2>&1 || stop "$messages"
+  fi
+  repository key add --user nodes --new-password-file "$scratch/key" >/dev/null
+)
 
 # snapshots: takes no lock, like everything that a restore does: a lost machine may have left one behind.
 snapshots() { open_repository && reconnecting restic snapshots --no-lock --json --tag "$ENVIRONMENT"; }

@@ -8,7 +8,6 @@ import { environmentOf } from '../../../core/state/urn';
 import { type PropertyPath } from '../../../core/state/values';
 import { parseRestored } from '../../../core/swarm/data/restore/restored';
 import { withDefaultLimits } from '../../../operations/access/limits';
-import { Mutex } from '../../../operations/access/mutex';
 import { checkDisk } from '../../../operations/backup/program';
 import {
   type CheckResult,
@@ -37,8 +36,9 @@ import { connectIfReachable, isUnreachable } from '../../run/outages/unreachable
 import { type RunParts } from '../../run/run';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
+import { RepositoryAccess } from './repository';
 import { restoreMachine } from './restore';
-import { backupPackages, backupPart, noBackup, trySettings, programHash } from './settings';
+import { backupPackages, backupPart, noBackup, programHash } from './settings';
 
 export interface BackupOutputs extends Checked {
   name: string;
@@ -48,6 +48,8 @@ export interface BackupOutputs extends Checked {
   restored?: string;
   /** Secret, as the name of an image may be. What that restore has put on the machine, as JSON. */
   restoredData?: string;
+  /** Secret. Digest of the repository and the key with which the machine has opened it. */
+  opened?: string;
   /** Absent in states up to 0.3.0. */
   program?: string;
 }
@@ -68,15 +70,11 @@ const VALUES = [
 /** Inputs of which each key is compared. */
 const GROUPS = ['credentials', 'keep', 'volumes', 'excludedVolumes', 'folders'];
 
-/** Time for restic to find or create its repository, in seconds. Storage in a cloud answers within a few. */
-const REPOSITORY_SECONDS = 120;
-
 export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   readonly token = 'swarm:index:Backup';
   readonly readsOwnMachine = true;
 
-  /** Two machines that create the same repository at once would leave one that can't be read. */
-  private readonly preparing = new Mutex();
+  private readonly repository = new RepositoryAccess();
 
   constructor(
     private readonly run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'notices' | 'restored'>,
@@ -144,12 +142,13 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const { name } = inputs;
     const ssh = await connectForRefresh(this.run, inputs, context);
     if (!ssh) return { ...old, outputs: { ...(old.outputs as BackupOutputs), isUnchecked: true } };
-    const { found, wanted } = await readSettings(ssh, [backupPart(inputs)], context.signal);
-    const { restored, restoredData, program } = old.outputs;
+    const part = backupPart(await this.repository.forMachine(inputs));
+    const { found, wanted } = await readSettings(ssh, [part], context.signal);
+    const { restored, restoredData, opened, program } = old.outputs;
     const hasChanged = found.backup !== wanted.backup;
     return {
       ...old,
-      outputs: { name, restored, restoredData, program, ...(hasChanged && { hasChanged }) },
+      outputs: { name, restored, restoredData, opened, program, ...(hasChanged && { hasChanged }) },
     };
   }
 
@@ -180,7 +179,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
   }
 
   secretOutputs(): ReadonlySet<PropertyPath> {
-    return new Set(['restoredData']);
+    return new Set(['restoredData', 'opened']);
   }
 
   /** A storage that can't be reached keeps no other resource from its work. */
@@ -195,19 +194,19 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
 
   private async converge(inputs: BackupInputs, context: OperationContext, old?: BackupOutputs): Promise<BackupOutputs> {
     const { name, limits } = inputs;
-    const outputs = { name, program: programHash(), restored: old?.restored, restoredData: old?.restoredData };
+    const kept = { name, program: programHash(), restored: old?.restored, restoredData: old?.restoredData };
     const request = restoreRequest(environmentOf(context.urn));
     const consequence = `the backup settings were not applied to ${name}: run \`up\` when it is back`;
     // Services must not start before a restore has brought their data.
     if (!request && (await isUnreachable(this.run, inputs, consequence, context)))
-      return { ...outputs, isPending: true };
+      return { ...kept, opened: old?.opened, isPending: true };
     const ssh = await this.run.access.ssh(inputs, context);
     const { installSeconds } = withDefaultLimits(limits);
     await runScripts(ssh, [backupPackages(inputs)], installSeconds, context);
     context.status('looking for the repository of the backups');
     // First, so that a wrong password or key doesn't replace one that works.
-    await this.preparing.run(context.signal, () => runScripts(ssh, [trySettings(inputs)], REPOSITORY_SECONDS, context));
-    await setUp(ssh, [backupPart(inputs)], installSeconds, context);
+    const outputs = { ...kept, opened: await this.repository.open(ssh, inputs, old?.opened, context) };
+    await setUp(ssh, [backupPart(await this.repository.forMachine(inputs))], installSeconds, context);
     // The command's screen ends with this warning.
     if (!context.report && inputs.repository.startsWith('/'))
       for (const { cause, fix } of await checkDisk(ssh, context.signal)) context.warn(withFix(cause, fix));

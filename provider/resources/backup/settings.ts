@@ -1,4 +1,4 @@
-/** The files that make a machine back itself up. */
+/** The files that make a machine back itself up. Their password is the key of the nodes (repository.ts). */
 import { createHash } from 'node:crypto';
 import { type HostScript } from '../../../core/hosts/script';
 import { backup, keep as retention } from '../../../core/settings/backup';
@@ -48,9 +48,13 @@ export function backupPackages({ repository }: Pick<BackupInputs, 'repository'>)
   return packages(['restic', 'curl', ...(repository.startsWith('sftp:') ? ['openssh-client openssh-clients'] : [])]);
 }
 
-/** Returns the script that opens or creates the repository with these settings, without installing them. */
-export function trySettings(inputs: BackupInputs): HostScript {
-  return { script: paths + writeSettings + trySettingsScript, variables: filesOf(inputs) };
+/**
+ * Returns the script that opens the repository with these settings, without installing them.
+ * @param ownerPassword creates the repository if there is none, and adds the password of the settings to it
+ */
+export function trySettings(inputs: BackupInputs, ownerPassword?: string): HostScript {
+  const step = { STEP: ownerPassword === undefined ? 'prepare' : 'add_key', OWNER_PASSWORD: ownerPassword ?? '' };
+  return { script: paths + writeSettings + trySettingsScript, variables: { ...filesOf(inputs), ...step } };
 }
 
 /** Returns the set-up of a machine's backups. */

@@ -1,12 +1,15 @@
 /** Turns the encryption of a swarm's networks on and off, and finds networks that differ from the setting. */
 import { type ApiNetwork, type SwarmSpec } from '../../../core/docker/types';
 import { messageOf, StepError } from '../../../core/errors';
+import { isPublicAddress } from '../../../core/ip-addresses';
+import { UNKNOWN, type Unknown } from '../../../core/state/values';
 import {
   differsFromSetting,
   encryptsNetworks,
   externalNetworkWarning,
   isUnencrypted,
   PAUSE,
+  plainTextWarning,
   replacementOf,
   withEncryptionSetting,
 } from '../../../core/swarm/encryption';
@@ -32,7 +35,7 @@ import {
   type OperationContext,
   type PreviewInputs,
 } from '../../protocol/resource';
-import { valueDiff } from '../../run/inputs';
+import { getResolved, valueDiff } from '../../run/inputs';
 import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 import { StoredStacks } from '../stack/state/stored-stacks';
@@ -42,21 +45,42 @@ import { NetworkReplacement } from './replace-networks';
 type ExistingCluster = Existing<ClusterInputs, ClusterOutputs>;
 type Wanted = PreviewInputs<ClusterInputs>['encryptNetworks'];
 
-/** Returns the setting to apply. As with the spec, a key that was never declared leaves the swarm as it is. */
-function settingOf<Given extends Wanted>(declared: Given, { inputs, outputs }: ExistingCluster): Given | boolean {
-  return declared ?? (inputs.encryptNetworks === undefined && outputs.encryptNetworks === true);
+/** Returns the setting to apply. Without the key, a swarm stays as it is. */
+function settingOf<Given extends Wanted>(declared: Given, { outputs }: ExistingCluster): Given | boolean {
+  return declared ?? outputs.encryptNetworks === true;
 }
 
 /** Returns the output `encryptNetworks` for a preview. */
-export function expectedEncryption(declared: Wanted, old: ExistingCluster | undefined): Exclude<Wanted, false> {
-  const wanted = old ? settingOf(declared, old) : declared;
+export function expectedEncryption(
+  { encryptNetworks: declared, managers }: PreviewInputs<ClusterInputs>,
+  old: ExistingCluster | undefined,
+): Exclude<Wanted, false> {
+  const wanted = old ? settingOf(declared, old) : (declared ?? expectedDefault(managers));
   return wanted === false ? undefined : wanted;
+}
+
+/** A preview knows no more of a new swarm than the addresses of its managers. */
+function expectedDefault(managers: PreviewInputs<ClusterInputs>['managers']): boolean | Unknown {
+  const addresses = managers === UNKNOWN ? [UNKNOWN] : managers.map((one) => (one === UNKNOWN ? one : one.address));
+  return addresses.every((address) => typeof address === 'string') ? addresses.some(isPublicAddress) : UNKNOWN;
+}
+
+/** Warns if a swarm that was formed without encryption has public addresses, unless the user has chosen that. */
+export function warnOfPlainText(
+  { environment }: RunParts<'environment'>,
+  declared: Wanted,
+  { encryptNetworks }: ClusterOutputs,
+  { warn }: Pick<OperationContext, 'warn'>,
+): void {
+  if (declared !== undefined || encryptNetworks) return;
+  const warning = plainTextWarning(getResolved(environment.members) ?? []);
+  if (warning !== undefined) warn(warning);
 }
 
 export function encryptionDiff(old: ExistingCluster, declared: Wanted): Diff['changes'] {
   const { encryptNetworks = false, networksToReplace: differing } = old.outputs;
   return {
-    ...valueDiff('encryptNetworks', encryptNetworks, settingOf(declared, old)),
+    ...(declared !== undefined && valueDiff('encryptNetworks', encryptNetworks, declared)),
     ...(differing && { networksToReplace: { kind: 'delete', input: false } }),
   };
 }
@@ -64,9 +88,9 @@ export function encryptionDiff(old: ExistingCluster, declared: Wanted): Diff['ch
 /** Describes the changes of {@link encryptionDiff}. */
 export function encryptionLines(old: ExistingCluster, declared: Wanted): string[] {
   const { encryptNetworks: found = false, networksToReplace: differing } = old.outputs;
-  const wanted = settingOf(declared, old);
-  if (wanted !== found) {
-    return [`encryptNetworks: ${found} => ${typeof wanted === 'boolean' ? wanted : '[unknown]'}; ${PAUSE}`];
+  if (declared !== undefined && declared !== found) {
+    const [before, after] = [found, declared].map((value) => (typeof value === 'boolean' ? value : '[unknown]'));
+    return [`encryptNetworks: ${before} => ${after}; ${PAUSE}`];
   }
   if (!differing) return [];
   const names = differing.join(', ');
@@ -93,11 +117,12 @@ export class Encryption {
    * @throws StepError if that would pause a service
    */
   async create(inputs: ClusterInputs, context: OperationContext): Promise<void> {
-    const { encryptNetworks: wanted } = inputs;
     const { onManager, replacement } = this.workOn(inputs, context);
     const { spec, networks } = await readNetworks(onManager, context);
     await replacement.finishInterrupted(spec);
-    if (wanted === undefined) return;
+    // A swarm that is to be encrypted has its label from the start (form.ts).
+    if (inputs.encryptNetworks === undefined && !encryptsNetworks(spec)) return;
+    const wanted = inputs.encryptNetworks ?? true;
     const snapshot = await readSwarm(onManager, context);
     const stacks = Object.keys(this.run.firstContact.intent?.stacks ?? {});
     assertNoDowntime({ ...snapshot, networks }, wanted, stacks, inputs.name);

@@ -1,5 +1,7 @@
 import { StepError } from '../../../core/errors';
+import { isPublicAddress } from '../../../core/ip-addresses';
 import { ownerOf } from '../../../core/state/urn';
+import { withEncryptionSetting } from '../../../core/swarm/encryption';
 import { decideFormation } from '../../../core/swarm/membership/formation';
 import { ETHERNET_MTU } from '../../../core/swarm/mtu';
 import { withMark } from '../../../core/swarm/owner';
@@ -61,10 +63,13 @@ async function init(
   if (!manager) throw new Error(`${on} is not among the managers`);
   context.status(`initialising the swarm on ${on}`);
   const machine = await access.connect(manager, context);
-  const spec = withMark({}, ownerOf(context.urn));
   // The cluster itself knows only its managers. Preflight has found the addresses of all machines by now.
   const machines = [...inputs.managers, ...(environment.declaration?.machines ?? [])];
   const advertised = [...inputs.managers, ...(getResolved(environment.members) ?? [])].map(({ address }) => address);
+  // Preflight lets a single machine pass that can't encrypt.
+  const canEncrypt = environment.declaration?.hasEncryptedNetworks !== false;
+  const isEncrypted = inputs.encryptNetworks ?? (canEncrypt && advertised.some(isPublicAddress));
+  const spec = withEncryptionSetting(withMark({}, ownerOf(context.urn)), isEncrypted);
   const pools = poolsOf(inputs, [...advertised, ...machines.map(({ connection }) => connection.host)]);
   const options = { advertiseAddress: manager.address, ...pools, dataPathPort: inputs.dataPathPort, spec };
   await machine.api.swarmInit(options, { signal: context.signal });

@@ -48,7 +48,7 @@ import {
   rotationOf,
   settingPath,
 } from './decide';
-import { Encryption, encryptionDiff, encryptionLines, expectedEncryption } from './encryption';
+import { Encryption, encryptionDiff, encryptionLines, expectedEncryption, warnOfPlainText } from './encryption';
 import {
   fixedChanges,
   fixedOf,
@@ -106,6 +106,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     const isRebuilt = Object.keys(fixed).length > 0;
     if (isRebuilt) this.run.membership.markAsReplaced(outputs.clusterId);
     warnOfMtu(outputs, news, context);
+    warnOfPlainText(this.run, news.encryptNetworks, outputs, context);
     const changes = {
       ...valueDiff('name', outputs.name, news.name),
       ...deepDiff('managerAddresses', addressesOf(inputs.managers), addressesOf(news.managers)),
@@ -157,7 +158,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
       clusterId: found?.clusterId ?? UNKNOWN,
       createdAt: found?.createdAt ?? UNKNOWN,
       owner: news.owner,
-      encryptNetworks: expectedEncryption(news.encryptNetworks, old),
+      encryptNetworks: expectedEncryption(news, old),
       ...(isResolved(spec) && !spec.autolock ? {} : { unlockKey: sameKey ? found.unlockKey : UNKNOWN }),
     };
   }
@@ -168,6 +169,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     await this.encryption.create(inputs, context);
     const outputs = await this.converge(inputs, undefined, context);
     warnOfMtu(outputs, inputs, context);
+    warnOfPlainText(this.run, inputs.encryptNetworks, outputs, context);
     return { id: outputs.clusterId, outputs };
   }
 

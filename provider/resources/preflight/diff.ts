@@ -20,7 +20,7 @@ export function machinesToCheck(
   old?: Existing<PreflightInputs, PreflightOutputs>,
 ): Set<string> {
   const [before, ids] = [old?.outputs, instanceIdsOf(old?.inputs)];
-  const isOther = !before || !isDeepStrictEqual(before.settings, settingsOf(inputs));
+  const isOther = !before || !isDeepStrictEqual(before.settings, settingsOf(inputs, before.settings));
   const wanted = inputs.machines.filter((machine) => {
     const known = before?.found[machine.name];
     return isOther || !known || Object.keys(machineChanges(machine, '', known, ids)).length > 0;
@@ -37,7 +37,7 @@ export function preflightChanges(
   news: PreviewInputs<PreflightInputs>,
 ): Changes {
   const { machines } = news;
-  const settings = knownSettings(news);
+  const settings = knownSettings(news, outputs.settings);
   const changes: Changes = {
     ...(settings && deepDiff('', outputs.settings, settings)),
     ...(outputs.areOff && { areOff: { kind: 'delete', input: false } }),

@@ -47,14 +47,25 @@ export function withMeasuredMtu(machine: FoundMachine, measured: MeasuredMtu | u
   };
 }
 
-export function settingsOf(inputs: Omit<PreflightInputs, 'machines' | 'setupOpensPorts'>): PreflightSettings {
-  const { dataPathPort = DATA_PATH_PORT, encryptedNetworks = false, architecture } = inputs;
+/** @param before the settings of the last run: without `encryptedNetworks`, a running swarm stays as it is */
+export function settingsOf(
+  inputs: Pick<PreflightInputs, keyof PreflightSettings>,
+  before: PreflightSettings | undefined,
+): PreflightSettings {
+  const {
+    dataPathPort = DATA_PATH_PORT,
+    encryptedNetworks = before?.encryptedNetworks ?? false,
+    architecture,
+  } = inputs;
   return { dataPathPort, encryptedNetworks, ...(architecture === undefined ? {} : { architecture }) };
 }
 
 /** Returns the settings to check for; undefined while one of them is unknown. */
-export function knownSettings(news: PreviewInputs<PreflightInputs>): PreflightSettings | undefined {
+export function knownSettings(
+  news: PreviewInputs<PreflightInputs>,
+  before: PreflightSettings | undefined,
+): PreflightSettings | undefined {
   const { dataPathPort, encryptedNetworks, architecture } = news;
   const known = getResolved({ dataPathPort, encryptedNetworks, architecture } as Omit<PreflightInputs, 'machines'>);
-  return known && settingsOf(known);
+  return known && settingsOf(known, before);
 }

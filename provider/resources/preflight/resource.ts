@@ -4,6 +4,7 @@
  */
 import { dockerArchitecture } from '../../../core/docker/architectures';
 import { isConnectionFailure, withFix } from '../../../core/errors';
+import { isPublicAddress } from '../../../core/ip-addresses';
 import { environmentOf } from '../../../core/state/urn';
 import { UNKNOWN } from '../../../core/state/values';
 import { checkAddress } from '../../../core/swarm/membership/rules';
@@ -12,6 +13,7 @@ import { engineVersionFindings } from '../../../core/swarm/preflight/engine-vers
 import { type Finding, hasDocker, type MachineState } from '../../../core/swarm/preflight/machine';
 import { countOf, findingsTable } from '../../../core/swarm/preflight/table';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
+import { assertNoPortCloses } from '../../old-formats/open-registries';
 import {
   type CheckFailure,
   type CheckResult,
@@ -29,7 +31,8 @@ import { membersAmong } from '../host/member';
 import { checkConnections, type Candidate } from './connection-check';
 import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
-import { examine, withPreviousAddress } from './examine';
+import { type Examination, examine, withPreviousAddress } from './examine';
+import { assertNoNodeShutOut } from './new-firewall';
 import { LossCheck, refuseDuringRestore } from './loss-check';
 import { readState } from './machine-state';
 import {
@@ -59,13 +62,14 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     private readonly loss = new LossCheck(run),
   ) {}
 
-  check({ machines, volumes, encryptedNetworks }: PreviewInputs<PreflightInputs>): CheckResult {
+  check({ machines, volumes, encryptedNetworks, requiredRules }: PreviewInputs<PreflightInputs>): CheckResult {
     this.run.checked.markAsUpdate();
     const known = getResolved(machines) ?? [];
     this.run.environment.recordDeclaration({
       machines: known,
       machineCount: Array.isArray(machines) ? machines.length : undefined,
-      hasEncryptedNetworks: encryptedNetworks === true,
+      hasEncryptedNetworks: getResolved(encryptedNetworks),
+      requiredRules: getResolved(requiredRules),
       volumePolicies: getResolved(volumes),
     });
     this.run.firstContact.managers = managersAmong(known);
@@ -81,9 +85,11 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     context: OperationContext,
   ): Promise<void> {
     if (this.run.firstContact.intent) refuseDuringRestore(environmentOf(context.urn));
+    assertNoPortCloses(old.inputs, news);
     const machines = getResolved(news.machines);
     if (!machines || old.outputs.areOff) return;
     const warning = await this.loss.check(old.inputs.machines, machines, context);
+    await assertNoNodeShutOut(this.run, old, machines, context);
     // A refresh, a check of the machines and the command's verdict each have their own words.
     const isTold =
       this.isRefreshed || context.report !== undefined || Object.keys(preflightChanges(old, news)).length > 0;
@@ -93,6 +99,8 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   diff(old: Existing<PreflightInputs, PreflightOutputs>, news: PreviewInputs<PreflightInputs>): Diff {
     this.run.checked.markAsUpdate();
     this.run.environment.recordPassedEarlier(Object.keys(old.outputs.found));
+    const settings = knownSettings(news, old.outputs.settings);
+    if (settings) this.run.environment.recordEncryption(settings.encryptedNetworks);
     const changes = preflightChanges(old, news);
     if (Object.keys(changes).length === 0) this.declare(news.machines, old.outputs.found);
     return { changes };
@@ -106,7 +114,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     if (isSame) return old.outputs;
     const found = expectedToFind(news.machines, old?.outputs);
     this.run.environment.recordExpectedFindings(old?.outputs.found ?? {}, membersAmong(news.machines, found));
-    return { found, settings: knownSettings(news) ?? UNKNOWN };
+    return { found, settings: knownSettings(news, old?.outputs.settings) ?? UNKNOWN };
   }
 
   async create(inputs: PreflightInputs, context: OperationContext): Promise<{ id: string; outputs: PreflightOutputs }> {
@@ -132,6 +140,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const outputs = await this.checkMachines(inputs, old, context);
     // New machines have booted by now.
     await checkLoss();
+    if (old.outputs.areOff) await assertNoNodeShutOut(this.run, old, inputs.machines, context);
     await checkDepartures(this.run.access, old, { inputs, outputs }, context);
     return outputs;
   }
@@ -189,17 +198,30 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   ): Promise<PreflightOutputs> {
     const { machines, setupOpensPorts = false } = inputs;
     const before = old?.outputs;
-    const settings = settingsOf(inputs);
+    let settings = settingsOf(inputs, before?.settings);
     const newOnes = machinesToCheck(inputs, old);
     const found = new Map(Object.entries(before?.found ?? {}));
     if (newOnes.size > 0) {
-      const { examined, findings, states, addresses, mtus } = await examine(
-        this.run.access,
-        machines.map((machine) => withPreviousAddress(machine, before)),
-        newOnes,
-        { ...inputs, ...settings, setupOpensPorts },
-        context,
-      );
+      const toCheck = machines.map((machine) => withPreviousAddress(machine, before));
+      const examineFor = (encryptedNetworks: boolean): Promise<Examination> =>
+        examine(
+          this.run.access,
+          toCheck,
+          newOnes,
+          { ...inputs, ...settings, encryptedNetworks, setupOpensPorts },
+          context,
+        );
+      let examination = await examineFor(settings.encryptedNetworks);
+      const isUndecided = inputs.encryptedNetworks === undefined && !settings.encryptedNetworks;
+      if (isUndecided && formsPublicSwarm(machines, examination)) {
+        const encrypted = await examineFor(true);
+        // A single node sends nothing to others, so it may lack what encryption needs.
+        if (machines.length > 1 || !hasErrors(encrypted.findings)) {
+          examination = encrypted;
+          settings = { ...settings, encryptedNetworks: true };
+        }
+      }
+      const { examined, findings, states, addresses, mtus } = examination;
       // The owner comes first: the fix of a finding must not lead anybody to change another environment's machine.
       const encounter = await meetMachines(this.run, examined, old, context);
       const engine = settings.encryptedNetworks ? this.run.firstContact.intent?.engine : undefined;
@@ -222,6 +244,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const there = new Set(machines.map(({ name }) => name));
     const outputs = { found: Object.fromEntries([...found].filter(([name]) => there.has(name))), settings };
     this.declare(machines, outputs.found);
+    this.run.environment.recordEncryption(settings.encryptedNetworks);
     return outputs;
   }
 
@@ -231,7 +254,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   }
 
   private judge(machines: readonly PreflightMachine[], findings: readonly Finding[], context: OperationContext): void {
-    if (findings.some(({ severity }) => severity === 'error')) {
+    if (hasErrors(findings)) {
       const refusal = new PreflightRefusal(findings);
       // Other resources don't have to wait for any of these machines.
       for (const { name } of machines) this.run.failures.record('machine', name, refusal.message);
@@ -242,6 +265,16 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     if (findings.some(({ severity }) => severity === 'warning')) context.warn(table);
     else context.info(table);
   }
+}
+
+function hasErrors(findings: readonly Finding[]): boolean {
+  return findings.some(({ severity }) => severity === 'error');
+}
+
+/** True if no manager is in a swarm yet, and a machine is going to advertise a public address. */
+function formsPublicSwarm(machines: readonly PreflightMachine[], { states, addresses }: Examination): boolean {
+  const isNew = managersAmong(machines).every(({ name }) => states.has(name) && !states.get(name)?.isMember);
+  return isNew && [...addresses.values()].some(isPublicAddress);
 }
 
 /** Thrown if a machine can't join the swarm. */

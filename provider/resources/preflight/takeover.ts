@@ -106,8 +106,8 @@ export async function assertCarefulTakeover(
     }
     const others = swarm.nodes.filter((node) => !newcomers.some((one) => isEntryOf(node, one)));
     harms.push(
-      ...(intent.hasFirewall ? firewallHarms(others) : []),
-      ...(intent.hasFirewall && !isOwn ? portHarms(swarm.services, intent.portRules) : []),
+      ...(intent.firewall ? firewallHarms(others, intent.firewall) : []),
+      ...(intent.firewall && !isOwn ? portHarms(swarm.services, intent.portRules, intent.limitedPorts) : []),
       ...Object.entries(intent.stacks).flatMap(([name, model]) =>
         stackHarms({ name, model, configDigests: intent.configDigests[name], built: intent.built, isOwn }, swarm),
       ),

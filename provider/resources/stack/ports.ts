@@ -10,6 +10,7 @@ import {
   type Exposure,
   identityOf,
   isOpenToAll,
+  MESH_HIDES_CLIENTS,
   newlyOpen,
   portName,
   ruleFor,
@@ -55,8 +56,10 @@ export function exposureLines(old: Inputs | undefined, news: Inputs, secretPaths
     (port) => !earlier.has(identityOf(port)) && !port.loopback && sourcesOf(port, after.rules).length === 0,
   );
   const [example] = unopened.filter(({ published, isSecret }) => published !== undefined && !isSecret);
+  const opened = newlyOpen([before], [after]);
   return [
-    ...describePorts(newlyOpen([before], [after])).map((ports) => `becomes open to all: ${ports}`),
+    ...describePorts(opened).map((ports) => `becomes open to all: ${ports}`),
+    ...(opened.some(({ mode }) => mode === 'ingress') ? [MESH_HIDES_CLIENTS] : []),
     ...[...grouped(closing, (port) => describeSources(port, after.rules))].flatMap(([sources, ports]) =>
       describePorts(ports).map((text) => `closed to strangers: ${text} is open to ${sources}`),
     ),

@@ -5,6 +5,7 @@ import { noteBegunResource } from '../../../core/begun-resources';
 import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { formatProblem } from '../../../core/compose/yaml/source';
 import { ChangeRefusal } from '../../../core/errors';
+import { describeMissingRules } from '../../../core/hosts/published-ports';
 import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
 import { environmentOf } from '../../../core/state/urn';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
@@ -121,7 +122,9 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     if (isResolved(inputs.name)) {
       const { ports } = exposureOf({ ...inputs, model }, new Set(read.secretPaths));
       const others = this.run.stacks.addPorts(urn, { stack: inputs.name, swarm: getResolved(inputs.clusterId), ports });
-      failures.push(...portClashes(ports, others).map((reason) => ({ property: '', reason })));
+      const { requiredRules } = this.run.environment.declaration ?? {};
+      const unruled = requiredRules ? describeMissingRules(ports, requiredRules) : [];
+      failures.push(...[...portClashes(ports, others), ...unruled].map((reason) => ({ property: '', reason })));
     }
     if (complete && configs !== UNKNOWN && secrets !== UNKNOWN) {
       failures.push(...contentFailures(inputs.file as string, complete, { configs, secrets }));

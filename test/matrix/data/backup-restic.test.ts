@@ -63,7 +63,7 @@ describe.each<[Version, Version]>([
   it(`creates a repository on S3 in which the ${other} one backs up, prunes and restores`, () => {
     use(version);
     root.setUp(S3);
-    withS3('swarm-backup prepare; swarm-backup run; rm /var/lib/pulumi-swarm/backup/pruned');
+    withS3('OWNER_PASSWORD=mine swarm-backup add_key; swarm-backup run; rm /var/lib/pulumi-swarm/backup/pruned');
     use(other);
     root.setUp({ ...S3, name: 'node2' });
     const snapshots = parseSnapshots(
@@ -82,7 +82,9 @@ describe.each<[Version, Version]>([
     root.becomeWorker();
     root.setUp({ ...S3, pauseSeconds: 10 }, 'ANSWER_SECONDS=20');
     root.install('on-pause', 'kill -STOP $S3; rm $0');
-    expect(withS3('swarm-backup prepare; ! swarm-backup run')).toContain('could not be saved within a pause of 10 s');
+    expect(withS3('OWNER_PASSWORD=mine swarm-backup add_key; ! swarm-backup run')).toContain(
+      'could not be saved within a pause of 10 s',
+    );
     expect(root.program('run').stdout).toMatch(/^opening the repository: failed: .*fix: check the storage/);
     expect(root.log('pauses')).toEqual(['pause', 'unpause']);
     expect(withS3('swarm-backup run')).toMatch(/^volume shop_database: saved/);

@@ -177,7 +177,12 @@ it('with only the keys of the bucket and the password, the rows come back at ano
   await fetched.install(path.join(folder, tarball));
   const steps = await fetched.fail('npx pulumi-swarm restore production');
   // Only the lab's network reaches the bucket.
-  const inLab = [`--net=/run/netns/lab-${LAB}`, 'sh', '-c', printed(steps, /restic dump .*/)];
+  const inLab = [
+    `--net=/run/netns/lab-${LAB}`,
+    'sh',
+    '-c',
+    `${printed(steps, /restic dump .*/)} && ${printed(steps, /openssl .*/)}`,
+  ];
   const variables = { ...KEYS, RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: PASSWORD, RESTIC_CACHE_DIR: folder };
   expect(await fetched.run('nsenter', inLab, variables)).toMatchObject({ status: 0 });
   await fetched.succeed(`npm_config_audit=false ${printed(steps, /npm install/)}`);

@@ -68,6 +68,8 @@ beforeAll(async () => {
     installation.pack().then(({ file }) => installation.install(file)),
   ]);
   await command('init', '--managers', 'node1.example.org', '--workers', 'node2.example.org');
+  // The addresses of the lab are private.
+  set(['cluster'], { encryptNetworks: true });
   set(['ssh'], { privateKeyFile: labKeyFile });
   set(['nodes'], [machines.node(1, 'manager'), machines.node(2, 'worker')]);
   // The lab's repository stands in for Docker's.

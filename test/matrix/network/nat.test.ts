@@ -102,10 +102,12 @@ it('a file that advertises the public addresses is refused, with the two lines f
   expect(text.replaceAll(/\s+/g, ' ')).toContain(
     `node2 in the environment file: host: ${publicOf(2)} address: ${SUBNET}.12`,
   );
+  expect(text.replaceAll(/\s+/g, ' ')).toContain('write `encryptNetworks: false`');
   installation.write(FILE, installation.read(FILE).replaceAll(/^ +address: .*\n/gm, ''));
 });
 
-it('the file of init gives an encrypted swarm, whose only task answers at both public addresses', async () => {
+it('their private addresses carry an encrypted swarm, whose only task answers at both public addresses', async () => {
+  set(['cluster'], { encryptNetworks: true });
   expect(await command('up')).toMatchObject({
     status: 0,
     text: expect.stringContaining(`is live at http://${publicOf(1)}/`) as string,

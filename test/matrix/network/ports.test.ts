@@ -67,6 +67,8 @@ beforeAll(async () => {
   await command('init', '--managers', 'node1.example.org', '--workers', 'node2.example.org');
   await command('add', 'registry');
   installation.write('stacks/shop/compose.yaml', readFileSync('test/support/compose/ports.yaml', 'utf8'));
+  // The addresses of the lab are private.
+  set(['cluster'], { encryptNetworks: true });
   set(['ssh'], { privateKeyFile: labKeyFile });
   set(['engine'], { daemon: { 'insecure-registries': ['registry.lab:5000'] } });
   set(['nodes'], [machines.node(1, 'manager'), machines.node(2, 'worker')]);

@@ -27,6 +27,18 @@ for (const question of questions) {
 }
 setTimeout(() => process.exit(), milliseconds);`;
 
+/** Prints each TCP port of a host that accepts a connection. A closed port refuses at once, and a filtered one takes the whole time. */
+const ASK_ALL = `
+const [milliseconds, host] = process.argv.slice(1);
+let next = 1;
+const ask = () => {
+  if (next > 65535) return;
+  const port = next++;
+  const socket = net.connect({ port, host, timeout: Number(milliseconds) }, () => { console.log(port); socket.destroy(); });
+  socket.on('error', () => {}).on('timeout', () => socket.destroy()).on('close', ask);
+};
+for (let count = 0; count < 50; count++) ask();`;
+
 export class Stranger {
   /** @param seconds that an answer may take */
   constructor(
@@ -42,6 +54,17 @@ export class Stranger {
       '\n',
     );
     return questions.filter((one) => answers.includes(one)).map((one) => one.replace(/^(\w+) \S+ (\d+)$/, '$2/$1'));
+  }
+
+  /** Tries every TCP port of a machine over IPv4. @returns those that answer */
+  async scanAll(number: number): Promise<number[]> {
+    const { address } = this.machines.get(number);
+    const answers = await this.run(process.execPath, '-e', ASK_ALL, String(this.seconds * 1000), address);
+    return answers
+      .split('\n')
+      .filter(Boolean)
+      .map(Number)
+      .sort((one, other) => one - other);
   }
 
   /** Expects that a node serves the TCP ports of {@link PORT_STACKS} to itself, and only these to the stranger. */

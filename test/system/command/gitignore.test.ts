@@ -86,6 +86,6 @@ it('git takes nothing of .state once Pulumi has its settings, in a project that 
   write('Pulumi.yaml', 'name: shop\nruntime: nodejs\nplugins: { providers: [{ name: swarm, path: . }] }\n');
   git('init', '--quiet');
   expect(git('add', '--all', '--dry-run')).toContain('.state/passphrase');
-  pulumiSettings(folder(), { searchPath: '' });
+  pulumiSettings(folder(), { searchPath: '', ownPlugin: '', isComplete: true });
   expect(git('add', '--all', '--dry-run')).not.toContain('.state');
 });

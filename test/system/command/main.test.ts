@@ -72,21 +72,6 @@ describe('init', () => {
   });
 
   it.each([
-    ['198.51.100.7', true],
-    ['2001:db8::7', true],
-    ['172.32.0.1', true],
-    ['alpha', true],
-    ['lan.example.org', true],
-    ['10.0.0.1,10.0.0.2,100.128.0.1', true],
-    ['10.0.0.1,172.16.0.1,192.168.0.1', false],
-    ['100.64.0.1,fd7a:115c:a1e0::1,fe80::1%eth0', false],
-    ['a.local,b.home.arpa,c.tail1234.ts.net', false],
-  ])('encrypts the networks of %s: %s', async (managers, isEncrypted) => {
-    expect(await run('init', 'home', '--managers', managers, '--user', 'root')).toBe(0);
-    expect(read('Pulumi.home.yaml').includes('encryptNetworks: true')).toBe(isEncrypted);
-  });
-
-  it.each([
     ['root where ssh_config names no user', '', [], { client: 'openssh', user: 'root' }],
     ['the user of ssh_config', 'User deploy', [], { client: 'openssh', sudo: true }],
     ['the user that is given', 'User deploy', ['--user', 'ada'], { client: 'openssh', user: 'ada', sudo: true }],

@@ -95,17 +95,18 @@ describe('the port of a stack', () => {
   const udp = { port: 5000, protocol: 'udp' };
 
   it.each([
-    [
-      'registry',
-      'without a firewall',
-      FILE,
-      [MEMBERS],
-      "only open to the nodes. The new section hosts.firewall also limits the swarm's own ports",
-    ],
+    ['registry', 'without a rule', FILE, [MEMBERS], 'only open to the nodes.\n'],
     ['registry', 'beside a rule for UDP', firewall({ allow: [udp] }), [udp, MEMBERS], 'only open to the nodes.\n'],
     ['registry', 'beside a rule for a network', firewall({ allow: [office] }), [office, MEMBERS], 'to 203.0.113.0/24'],
     ['registry', 'on AWS', aws([]), [], 'only open to the nodes.\n'],
-    ['wordpress', 'without a firewall', FILE, undefined, 'Port 8000 is open to everybody'],
+    [
+      'wordpress',
+      'in a home network',
+      FILE.replaceAll('192.0.2', '192.168.1'),
+      undefined,
+      'Port 8000 is open to everybody',
+    ],
+    ['wordpress', 'on public machines', FILE, [{ port: 8000 }], 'Port 8000 is open to everybody'],
     ['wordpress', 'with closed ports', firewall({ publishedPorts: 'closed' }), [{ port: 8000 }], 'added port 8000'],
     [
       'wordpress',
@@ -122,6 +123,7 @@ describe('the port of a stack', () => {
   });
 
   it.each([
+    ['no firewall', `${FILE}    hosts: { firewall: false }\n`],
     ['a rule for it', firewall({ allow: [{ port: 5000 }] })],
     ['a range', firewall({ allow: [MEMBERS, { port: '4000-6000', from: ['::/0'] }] })],
     ['a rule for all ports', firewall({ allow: [{ protocol: 'tcp' }] })],

@@ -62,7 +62,14 @@ it('a further stack on `target` gets the swarm’s id and managers, and waits fo
 });
 
 it.each<[string, object]>([
-  ['existing', { ...args, hosts: { sshKeys: ['root'] }, ssh: { ...args.ssh, jumpHost: { host: 'gate' } } }],
+  [
+    'existing',
+    {
+      ...args,
+      hosts: { sshKeys: ['root'], firewall: { allow: [{ port: 8080 }] } },
+      ssh: { ...args.ssh, jumpHost: { host: 'gate' } },
+    },
+  ],
   [
     'aws',
     {

@@ -1,4 +1,3 @@
-import * as pulumi from '@pulumi/pulumi';
 import { Host } from '../../../components/hosts';
 import { dockerHost, managerEndpoints, Swarm, type SwarmArgs } from '../../../components/swarm';
 import { connectionTo, existingMachine, labOutputs, preflightOf, umlMachine } from '../../support/machines';
@@ -11,11 +10,10 @@ const declared = [
   { name: 'node4', role: 'manager', address: '10.0.0.4' },
 ] as const;
 
-/** @param network the first three numbers of the machines' addresses */
-function formSwarm(cluster?: SwarmArgs['cluster'], network = '10.0.0'): Swarm {
+function formSwarm(cluster?: SwarmArgs['cluster']): Swarm {
   const machines = declared.map((node) => ({
     ...node,
-    machine: existingMachine(node.name, node.address.replace('10.0.0', network)),
+    machine: existingMachine(node.name, node.address),
   }));
   const preflight = preflightOf(...machines.map(({ machine }) => machine));
   const managers = managerEndpoints(machines);
@@ -49,21 +47,6 @@ describe('a swarm', () => {
     const recording = await record(() => formSwarm(settings), { outputs });
     expect(recording.get('Cluster dev').inputs).toEqual({ name: 'dev', managers, ...settings });
   });
-
-  it.each([
-    ['203.0.113', undefined, [expect.stringContaining('4 nodes have public addresses')]],
-    ['203.0.113', false, []],
-    ['203.0.113', true, []],
-    ['10.0.0', undefined, []],
-  ])(
-    'warns of plain text only with public addresses and no setting: %s.0/24, %s',
-    async (network, encryptNetworks, warnings) => {
-      const warn = jest.spyOn(pulumi.log, 'warn').mockResolvedValue();
-      await record(() => formSwarm({ encryptNetworks }, network), { outputs });
-      expect(warn.mock.calls.map(([message]) => message)).toEqual(warnings);
-      warn.mockRestore();
-    },
-  );
 
   it('makes a node of each host once that host and the swarm are ready, and waits for no other host', async () => {
     const recording = await record(formSwarm, { outputs });

@@ -17,6 +17,8 @@ beforeAll(async () => {
       '{ target: 80, published: 3306, mode: host }',
       'deploy: { placement: { constraints: [node.role == worker] } }',
     ),
+    'site.yaml': publishing("'80:8080', '443:443', '443:443/udp', '127.0.0.1:5432:5432'"),
+    'range.yaml': publishing("'7000-7002:7000-7002/udp'"),
     'unnumbered.yaml': publishing('{ target: 80, mode: host }'),
     'registry.yaml': "services: { r: { image: 'registry:3', ports: ['5000:5000'] } }",
     'login.yaml':
@@ -84,12 +86,13 @@ describe('a preview', () => {
     expect(warnings(fileWith(['web'], `${drop}, publishedPorts: open`))).toEqual([]);
   });
 
-  it('warns of an open registry, with a line that closes it', () => {
-    const [warning = ''] = warnings(fileWith(['registry']));
-    const [, hosts = ''] = /^stacks.registry: anybody can pull and push .* add `hosts: (.*)`$/.exec(warning) ?? [];
+  it('warns of a registry that a range opens to everybody, with a line that closes it', () => {
+    expect(warnings(fileWith(['registry'], 'allow: [{ port: 5000 }]'))).toEqual([]);
+    const [warning = ''] = warnings(fileWith(['registry'], "allow: [{ port: '5000-6000' }]"));
+    const [, hosts = ''] =
+      /^stacks.registry: anybody can pull and push .* add `hosts: (.*)`, in place/.exec(warning) ?? [];
     expect(warnings(fileWith(['registry'], undefined, { hosts }))).toEqual([]);
     expect(filters(fileWith(['registry'], undefined, { hosts }))[0]?.ports).toMatchObject([{ published: 5000 }]);
-    expect(warnings(fileWith(['login']))).toEqual([]);
   });
 
   it('warns of a rule for a port on loopback', () => {
@@ -160,5 +163,61 @@ describe('on AWS, the security groups', () => {
       publish: [],
       warnings: [expect.stringContaining('the security groups keep port 8080/tcp of web_web closed')],
     });
+  });
+});
+
+describe('without any setting', () => {
+  it('existing machines get a firewall, unless the file says false', () => {
+    expect(readYaml(fileWith(['web']), home).hosts.firewall).toEqual({
+      policy: 'accept',
+      allow: [],
+      dataPathPort: 4789,
+    });
+    expect(readYaml(fileWith(['web'], undefined, { hosts: '{ firewall: false }' }), home).hosts).toEqual({});
+  });
+
+  it('only nodes reach a registry without a login', () => {
+    const file = fileWith(['registry']);
+    expect(filters(file)[0]?.rules).toEqual({ policy: 'open', allow: [{ port: 5000, from: ['members'] }] });
+    expect([warnings(file), readYaml(file, home).preflight.limitedPorts]).toEqual([[], [5000]]);
+    expect([warnings(fileWith(['login'])), filters(fileWith(['login']))]).toEqual([[], [undefined, undefined]]);
+  });
+});
+
+describe('on machines that may be public', () => {
+  const nodesAt = (place: string): Keys => ({ nodes: `[{ name: node1, role: manager, ${place} }]` });
+  const PUBLIC = nodesAt('address: 203.0.113.11');
+
+  it.each([
+    ['address: 203.0.113.11', 2],
+    ['address: 10.0.0.2, host: 203.0.113.11', 2],
+    ['host: shop.example.org', 2],
+    ['address: 192.168.1.2', 0],
+    ['host: nas.lan', 0],
+    ['address: 100.64.0.2, host: nas.tail1234.ts.net', 0],
+  ])('a node with %s leads to %i refusals of two ports', (place, count) => {
+    expect(complaints(fileWith(['web'], undefined, nodesAt(place)), home)).toHaveLength(count);
+  });
+
+  it('the refusal prints a line with which the port stays open', () => {
+    const [refusal = ''] = complaints(fileWith(['range'], undefined, PUBLIC), home);
+    const [, hosts = ''] =
+      /stacks.range: ports 7000-7002\/udp of range_web would be open .*? add `hosts: (.*?)`/.exec(refusal) ?? [];
+    const file = fileWith(['range'], undefined, { ...PUBLIC, hosts });
+    expect([hosts, warnings(file), filters(file)]).toEqual([expect.stringContaining('7000-7002'), [], [undefined]]);
+  });
+
+  it.each([
+    ['80, 443 and ports on loopback', ['site'], {}],
+    ['a registry', ['registry'], {}],
+    ['any port with `closed`', ['web'], { hosts: '{ firewall: { publishedPorts: closed } }' }],
+    ['any port with `open`', ['web', 'unnumbered'], { hosts: '{ firewall: { publishedPorts: open } }' }],
+    ['any port without a firewall', ['web'], { hosts: '{ firewall: false }' }],
+  ])('no rule is needed for %s', (_, files, more) => {
+    expect(complaints(fileWith(files, undefined, { ...PUBLIC, ...more }), home)).toEqual([]);
+  });
+
+  it('a port whose number swarm chooses is refused', () => {
+    expect(complaints(fileWith(['unnumbered'], undefined, PUBLIC), home).join()).toContain('give it a number');
   });
 });

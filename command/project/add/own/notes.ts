@@ -1,37 +1,49 @@
 /** Says what a user should know about a stack before its first deployment. */
 import { valueAt } from '../../../../config/file/edit';
+import { unprotectedRegistries } from '../../../../config/ports';
+import { isOpenRegistry } from '../../../../config/stacks/ports';
 import { page } from '../../../../core/command-line';
 import type { StackModel } from '../../../../core/compose/model';
 import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst } from '../../../../core/compose/start-first';
 import { networkName } from '../../../../core/compose/swarm-spec';
 import type { Cursor } from '../../../../core/compose/yaml/cursor';
 import {
-  describePort,
+  describeMissingRules,
+  describeRange,
   describeSources,
   inRanges,
   type PortRule,
   type PortRules,
   ruleFor,
-  servicePorts,
   sourcesOf,
 } from '../../../../core/hosts/published-ports';
 import { declaredMounts, localNames } from '../../../../core/swarm/data/volumes/local';
+import { requiresRules } from '../ports';
 
 /** @param settings the value of `swarm:environment` */
 export function portNotes(settings: unknown, stack: string, model: StackModel): string[] {
   const isAws = valueAt(settings, ['machines', 'kind']) === 'aws';
   const keys = isAws ? ['machines', 'publish'] : ['hosts', 'firewall', 'allow'];
   const isClosed = isAws || valueAt(settings, ['hosts', 'firewall', 'publishedPorts']) === 'closed';
-  const rules: PortRules = { policy: isClosed ? 'closed' : 'open', allow: rulesIn(valueAt(settings, keys)) };
-  const ports = servicePorts(stack, model);
+  const written: PortRules = { policy: isClosed ? 'closed' : 'open', allow: rulesIn(valueAt(settings, keys)) };
+  const ports = Object.entries(model.services).flatMap(([name, service]) =>
+    service.ports.map((port) => ({
+      ...port,
+      service: `${stack}_${name}`,
+      isOpenRegistry: isOpenRegistry(port, service),
+    })),
+  );
+  const hasFirewall =
+    valueAt(settings, ['hosts', 'firewall']) ?? valueAt(settings, ['machines', 'kind']) === 'existing';
+  const limited = hasFirewall ? unprotectedRegistries(ports, written) : [];
+  const rules = { ...written, allow: [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))] };
   const published = inRanges(ports, (port) => `${port.service} ${describeSources(port, rules)}`).map(
     ({ first: port, numbers }) => {
-      const sources = sourcesOf(port, rules);
-      const isUnopened = sources.length === 0 && !port.loopback && port.published !== undefined;
-      const what = numbers.includes('-') ? `ports ${numbers}/${port.protocol} of ${port.service}` : describePort(port);
-      const hint = isUnopened
-        ? `; to open it, add ${ruleFor(port).replace(String(port.published), numbers)} to ${keys.join('.')}`
-        : '';
+      const [what, rule] = [describeRange(port, numbers), ruleFor({ ...port, published: numbers })];
+      if (requiresRules(settings) && describeMissingRules([port], rules.allow).length > 0)
+        return `${what}: needs a rule, as the machines may be public; to open it, add ${rule} to ${keys.join('.')}`;
+      const isUnopened = sourcesOf(port, rules).length === 0 && !port.loopback && port.published !== undefined;
+      const hint = isUnopened ? `; to open it, add ${rule} to ${keys.join('.')}` : '';
       return `${what}: open to ${describeSources(port, rules)}${hint}`;
     },
   );
@@ -51,7 +63,7 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
 }
 
 const HIDDEN_CLIENTS = [
-  'Swarm hides the addresses of clients. If a service needs them, give it a site,',
+  'Swarm makes every client look like a neighbour. If a service needs their addresses, give it a site,',
   'or write its port like this: { target: 80, published: 8000, mode: host }',
 ];
 

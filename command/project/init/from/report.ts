@@ -42,7 +42,7 @@ export function reportOf(findings: Findings): string {
   const texts = sections
     .filter(([, lines]) => lines.length > 0)
     .map(([title, lines]) => `\n${title}\n${lines.map((line) => `  ${printable(line)}\n`).join('')}`);
-  return `${texts.join('')}\nNothing on the swarm was changed. A firewall is prepared in ${file}, as comments.`;
+  return `${texts.join('')}\nNothing on the swarm was changed. \`up\` closes the swarm’s own ports to all but its nodes.`;
 }
 
 function loginLine({ name, route }: PlannedNode): string[] {

@@ -8,8 +8,7 @@ import type { Route, SharedLogin } from './logins';
 import type { Plan, PlannedNode } from './plan';
 
 /**
- * Returns the lines under `swarm:environment`. The firewall of a new project would change the running swarm, so
- * it is written as comments.
+ * Returns the lines under `swarm:environment`.
  * @param folders the folder of each stack, by its name
  */
 export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMap<string, string>): string {
@@ -20,9 +19,8 @@ export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMa
     ...section('cluster', entries(plan.cluster)),
     ...section('membership', keepsLabels ? ['otherLabels: keep # some labels can’t be written here'] : []),
     ...section('nodes', plan.nodes.flatMap(nodeLines)),
-    '# Only nodes reach the swarm’s own ports, and services only answer on the ports under allow:',
-    `# ${page('security.md')}`,
-    ...commented(firewallLines(plan.ports)),
+    `# The published ports stay open to everybody. To limit one, add from: [203.0.113.0/24]: ${page('security.md')}`,
+    ...firewallLines(plan.ports),
     ...section('volumes', entries(plan.volumes)),
     ...(plan.stacks.some(isTakenOver) ? section('stacks', stacks) : withoutStacks(stacks)),
     // No comment may come last: Pulumi would add its `encryptionsalt` above it, and so cut it off from the settings.
@@ -53,7 +51,10 @@ function firewallLines(ports: readonly ServicePort[]): string[] {
     ({ first: { protocol }, numbers }) =>
       `- { port: ${numbers}${protocol === 'tcp' ? '' : `, protocol: ${protocol}`} }`,
   );
-  return section('hosts', section('firewall', ['publishedPorts: closed', ...section('allow', rules)]));
+  return section(
+    'hosts',
+    section('firewall', ['publishedPorts: open # with closed, a port needs a rule', ...section('allow', rules)]),
+  );
 }
 
 function stackLines(stack: FoundStack, folder: string): string[] {

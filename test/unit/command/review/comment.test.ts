@@ -64,7 +64,8 @@ describe('the comment says', () => {
     const line =
       '- ⚠️ **Services pause**, as `encryptNetworks` changes for `home`: the services on the ingress network';
     expect(review(plain, encrypted)).toContain(line);
-    expect(review(encrypted, plain)).toContain(line);
+    expect(review(encrypted, swarm({ encryptNetworks: false }))).toContain(line);
+    expect(review(encrypted, plain)).not.toContain('Services pause');
     expect(review(plain, swarm({ encryptNetworks: false }))).not.toContain('Services pause');
   });
 

@@ -67,8 +67,8 @@ describe('the preview line of a changed service has its place, its values and th
   it('long values and long lists are shortened', () => {
     const [line = ''] = said([], [`hostname: ${'a'.repeat(200)}`]);
     expect(line.length).toBeLessThan(160);
-    const ports = Array.from({ length: 30 }, (_, index) => `"${index + 1}:${index + 1}"`);
-    expect(said([], [`ports: [${ports.join(', ')}]`])[0]).toContain('20:20/tcp and 10 more');
+    const ports = Array.from({ length: 30 }, (_, index) => `"${index + 101}:${index + 101}"`);
+    expect(said([], [`ports: [${ports.join(', ')}]`])[0]).toContain('120:120/tcp and 10 more');
   });
 });
 

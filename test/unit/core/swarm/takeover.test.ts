@@ -77,9 +77,22 @@ describe('a member of a swarm', () => {
   });
 
   it('would be shut out by the firewall if the file lacks it, unless it is down', () => {
-    expect(lines(firewallHarms([aNode({ name: 'n4' }), aNode({ name: 'n5', state: 'down' })]))).toEqual([
-      ['shut the node n4 out of the swarm', 'under nodes: - { name: n4, role: worker, address: 10.0.0.1 }'],
+    expect(lines(firewallHarms([aNode({ name: 'n4' }), aNode({ name: 'n5', state: 'down' })], { allow: [] }))).toEqual([
+      [
+        'shut the node n4 out of the swarm',
+        'under allow: - { from: [10.0.0.1] }',
+        'or under nodes: - { name: n4, role: worker, address: 10.0.0.1 }',
+      ],
     ]);
+  });
+
+  it.each([
+    [{ from: ['10.0.0.1'] }, 0],
+    [{ from: ['10.0.0.0/24'] }, 0],
+    [{ from: ['10.0.1.0/24', 'members'] }, 1],
+    [{ port: 80, from: ['10.0.0.1'] }, 1],
+  ])('with the rule %j, %i nodes would be shut out', (rule, count) => {
+    expect(firewallHarms([aNode({ name: 'n4' })], { allow: [rule] })).toHaveLength(count);
   });
 });
 

@@ -106,6 +106,7 @@ class Trial {
 }
 
 const ON = { encryptNetworks: true };
+const OFF = { encryptNetworks: false };
 const ALL = ['app_default', 'app_secure', 'ingress', 'shared'];
 const UNCHANGED = { changes: [], lines: [] };
 
@@ -120,6 +121,30 @@ describe('encryptNetworks', () => {
     expect(trial.encrypted).toEqual(ALL);
     expect(trial.networks.map(mtuOf)).toEqual([1400, 1400, 1400, 1400]);
     expect(trial.scene.warnings).toEqual([]);
+  });
+
+  it.each([
+    ['a public address', '203.0.113.2', {}, undefined, ['ingress']],
+    ['private addresses', '192.168.1.2', {}, undefined, []],
+    ['a public address, and the key false', '203.0.113.2', OFF, undefined, []],
+    ['a public address, if preflight has found that it can’t encrypt', '203.0.113.2', {}, false, []],
+  ])('decides for a new swarm with %s', async (_, address, more, hasEncryptedNetworks, encrypted) => {
+    const trial = new Trial(new Scene());
+    for (const machine of trial.scene.simulation.addMachines(3)) machine.prepare();
+    trial.scene.run.environment.recordDeclaration({ machines: [], hasEncryptedNetworks });
+    trial.scene.run.environment.recordFindings({}, [{ name: 'worker', address }]);
+    await trial.up(more);
+    expect([trial.encrypted, trial.preview(more)]).toEqual([encrypted, UNCHANGED]);
+  });
+
+  it('leaves a running swarm with public addresses as it is, and warns until the key is written', async () => {
+    const trial = await Trial.running();
+    const members = ['203.0.113.1', '203.0.113.2'].map((address) => ({ name: address, address }));
+    trial.scene.run.environment.recordFindings({}, members);
+    trial.scene.warnings.length = 0;
+    expect([trial.preview(OFF), trial.scene.warnings]).toEqual([UNCHANGED, []]);
+    expect(trial.preview()).toEqual(UNCHANGED);
+    expect(trial.scene.warnings).toEqual([expect.stringContaining('2 nodes have public addresses')]);
   });
 
   it('waits until the first manager of a new swarm is Ready', async () => {
@@ -142,8 +167,10 @@ describe('encryptNetworks', () => {
     await trial.up(ON);
     expect([trial.encrypted, trial.services, trial.preview(ON)]).toEqual([ALL, services, UNCHANGED]);
     expect(await trial.scene.deploy(APP)).toEqual(deployed);
-    expect(trial.preview().changes).toEqual(['encryptNetworks']);
+    expect(trial.preview()).toEqual(UNCHANGED);
     await trial.up();
+    expect([trial.encrypted, trial.preview(OFF).changes]).toEqual([ALL, ['encryptNetworks']]);
+    await trial.up(OFF);
     expect([trial.encrypted, trial.services, trial.preview()]).toEqual([['app_secure'], services, UNCHANGED]);
   });
 
@@ -193,7 +220,7 @@ describe('encryptNetworks', () => {
 
   it.each([
     ['goes on', ON, ALL],
-    ['goes back', {}, ['app_secure']],
+    ['goes back', OFF, ['app_secure']],
   ])(
     'loses no service or network if a run ends without the networks, and the next one %s',
     async (_, next, encrypted) => {

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { isPublicAddress } from '../../../core/ip-addresses';
+import { isPublicAddress } from '../ip-addresses';
 
 /** Domains for private networks (RFC 6761, 6762 with its appendix G, 8375), and that of Tailscale. */
 const LOCAL_NAME = /(^localhost|\.(localhost|localdomain|local|lan|home|internal|home\.arpa|ts\.net))\.?$/i;

@@ -1,0 +1,22 @@
+/** Up to 0.5.0, a registry without a login was open to everybody. The first run that would limit it to the nodes is refused. */
+import { ChangeRefusal } from '../../core/errors';
+import { ruleFor } from '../../core/hosts/published-ports';
+import type { PreflightInputs } from '../../core/settings/values';
+import type { PreviewInputs } from '../protocol/resource';
+import { getResolved } from '../run/inputs';
+
+/** @throws ChangeRefusal with the rule that keeps the ports open, and the rule that accepts the change */
+export function assertNoPortCloses(old: PreflightInputs, news: PreviewInputs<PreflightInputs>): void {
+  const ports = old.limitedPorts === undefined ? (getResolved(news.limitedPorts) ?? []) : [];
+  if (ports.length === 0) return;
+  const line = (from?: string): string => {
+    const rules = ports.map((published) => ruleFor({ published, protocol: 'tcp' }, from));
+    return `hosts: { firewall: { allow: [${rules.join(', ')}] } }`;
+  };
+  throw new ChangeRefusal({
+    machine: 'hosts.firewall',
+    step: 'upgrading it (no machine was changed)',
+    cause: `anybody reaches the registry on port ${ports.join(', ')}, which has no login; from now on only the nodes would`,
+    fix: `to accept that, add \`${line('members')}\`; to keep it open, \`${line()}\``,
+  });
+}

@@ -1,0 +1,60 @@
+/** Lets machines open the repository without keeping `backup.password`, which also opens the project in it. */
+import { createHash } from 'node:crypto';
+import { StepError } from '../../../core/errors';
+import { type BackupInputs } from '../../../core/settings/values';
+import { type SshConnection } from '../../../core/ssh/session';
+import { Mutex } from '../../../operations/access/mutex';
+import { nodeKeyOf } from '../../../operations/backup/keys';
+import { type OperationContext } from '../../protocol/resource';
+import { runScripts } from '../host/set-up';
+import { trySettings } from './settings';
+
+/** Time for restic to find or create its repository, in seconds. Storage in a cloud answers within a few. */
+const REPOSITORY_SECONDS = 120;
+
+export class RepositoryAccess {
+  /** Two machines that create the same repository at once would leave one that can't be read. */
+  private readonly opening = new Mutex();
+  /** By password. Deriving a key takes a third of a second. */
+  private readonly keys = new Map<string, Promise<string>>();
+
+  /** Returns the settings as a machine gets them. */
+  async forMachine(inputs: BackupInputs): Promise<BackupInputs> {
+    const key = this.keys.get(inputs.password) ?? nodeKeyOf(inputs.password);
+    this.keys.set(inputs.password, key);
+    return { ...inputs, password: await key };
+  }
+
+  /**
+   * Makes sure that a machine can open the repository. It borrows the password only at its first use of a repository that
+   * lacks the key of the nodes: later, a machine that a stranger controls could just claim that the key doesn't work.
+   * @param opened what this method has returned in the last run
+   * @returns a digest of the machine, the repository and the key
+   */
+  async open(
+    ssh: SshConnection,
+    inputs: BackupInputs,
+    opened: string | undefined,
+    context: Pick<OperationContext, 'signal' | 'status'>,
+  ): Promise<string> {
+    const settings = await this.forMachine(inputs);
+    const { hostKey, instanceId } = inputs.connection;
+    const subject = JSON.stringify([hostKey, instanceId, settings.repository, settings.password]);
+    const digest = createHash('sha256').update(subject).digest('hex');
+    await this.opening.run(context.signal, async () => {
+      try {
+        await runScripts(ssh, [trySettings(settings)], REPOSITORY_SECONDS, context);
+      } catch (error) {
+        if (!(error instanceof StepError)) throw error;
+        if (digest === opened) throw withFixForLostRepository(error);
+        await runScripts(ssh, [trySettings(settings, inputs.password)], REPOSITORY_SECONDS, context);
+      }
+    });
+    return digest;
+  }
+}
+
+function withFixForLostRepository({ parts }: StepError): StepError {
+  const again = 'if the repository or the key of the nodes was deleted, run `up` without `backup`, then with it';
+  return new StepError({ ...parts, fix: parts.fix === undefined ? again : `${parts.fix}; ${again}` });
+}

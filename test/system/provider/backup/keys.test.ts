@@ -1,0 +1,92 @@
+/** What the password of the backups and the key of the nodes open, with real restic and openssl. */
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import * as path from 'node:path';
+import { packProject, sealProject } from '../../../../command/data/project-archive';
+import { type SshConnection } from '../../../../core/ssh/session';
+import { quote } from '../../../../core/ssh/shell';
+import { DECRYPT_PROJECT, nodeKeyOf } from '../../../../operations/backup/keys';
+import { RepositoryAccess } from '../../../../provider/resources/backup/repository';
+import { BackupRoot, REPOSITORY_PASSWORD } from '../../../support/hosts/backup-root';
+
+const context = { signal: new AbortController().signal, status: () => undefined };
+const access = new RepositoryAccess();
+
+let root: BackupRoot;
+/** Everything that the machine was sent. */
+let sent: string[];
+
+const ssh = {
+  machine: 'node1',
+  exec: (command: string, { stdin }: { stdin: string }) => {
+    sent.push(stdin);
+    const { status, stdout, stderr } = root.run(`${command} <<<${quote(stdin)}`);
+    return Promise.resolve({ code: status, stdout, stderr });
+  },
+} as unknown as SshConnection;
+
+const hasSeen = (password: string): boolean => sent.some((text) => text.includes(quote(password)));
+const opens = (repository: string, password: string): boolean =>
+  root.run(`RESTIC_PASSWORD=${quote(password)} restic --no-cache --repo ${repository} cat config`).status === 0;
+
+beforeEach(() => {
+  [root, sent] = [new BackupRoot(), []];
+});
+afterEach(() => {
+  root.remove();
+});
+
+it('the key of the nodes never changes, as repositories have it', async () => {
+  expect(await nodeKeyOf('of a test')).toBe('839a41ad520484e1cd1413eecd1ef3079bd3ac5ea5bbe0f68daaef4a5084d57d');
+});
+
+it.each([
+  ['an existing', '/var/lib/repository'],
+  ['a new', '/var/lib/new'],
+])('%s repository opens with both, and only the first machine sees the password', async (_, repository) => {
+  const inputs = root.settings({ repository });
+  await access.open(ssh, inputs, undefined, context);
+  const { password: key } = await access.forMachine(inputs);
+  expect([opens(repository, key), opens(repository, REPOSITORY_PASSWORD)]).toEqual([true, true]);
+  expect(hasSeen(REPOSITORY_PASSWORD)).toBe(true);
+  expect(root.shell('cat /var/lib/pulumi-swarm/backup/key-id')).toMatch(/^[0-9a-f]{8}$/);
+  sent = [];
+  await access.open(ssh, inputs, undefined, context);
+  expect(hasSeen(REPOSITORY_PASSWORD)).toBe(false);
+});
+
+it('a machine that has opened the repository never gets the password, whatever it says', async () => {
+  const opened = await access.open(ssh, root.settings(), undefined, context);
+  root.shell('rm -r /var/lib/repository');
+  sent = [];
+  await expect(access.open(ssh, root.settings(), opened, context)).rejects.toThrow('run `up` without `backup`');
+  expect(hasSeen(REPOSITORY_PASSWORD)).toBe(false);
+});
+
+it('a wrong password is refused, and adds no key', async () => {
+  await expect(access.open(ssh, root.settings({ password: 'another' }), undefined, context)).rejects.toThrow(
+    'wrong password',
+  );
+  expect(root.shell('ls /var/lib/repository/keys | wc -l')).toBe('1');
+});
+
+it('the printed command unpacks the project with the password, and not with the key of the nodes', async () => {
+  const password = `${REPOSITORY_PASSWORD} ü`;
+  const [project, found] = ['project', 'found'].map((name) => fs.mkdtempSync(path.join(root.folder, name))) as [
+    string,
+    string,
+  ];
+  fs.writeFileSync(path.join(project, 'passphrase'), 'of the state');
+  spawnSync('tar', ['xz'], { cwd: found, input: sealProject(packProject(project), password) });
+  expect(fs.readFileSync(path.join(found, 'project.tar.gz.enc.txt'), 'utf8')).toContain(DECRYPT_PROJECT);
+  const unpack = (RESTIC_PASSWORD: string): boolean => {
+    spawnSync('sh', ['-c', DECRYPT_PROJECT], { cwd: found, env: { ...process.env, RESTIC_PASSWORD } });
+    return fs.existsSync(path.join(found, 'passphrase'));
+  };
+  expect([unpack(await nodeKeyOf(password)), unpack(password)]).toEqual([false, true]);
+  expect(fs.readFileSync(path.join(found, 'passphrase'), 'utf8')).toBe('of the state');
+});
+
+it('the manual has that command', () => {
+  expect(fs.readFileSync('docs/backups.md', 'utf8')).toContain(DECRYPT_PROJECT);
+});

@@ -1,0 +1,62 @@
+/** The rules for published ports that hold in the provider. */
+import { portHarms } from '../../../core/swarm/takeover/ports';
+import { assertNoPortCloses } from '../../../provider/old-formats/open-registries';
+import type * as simulatedTime from '../../support/simulated-time';
+import { Scene, WEB } from '../../support/simulation/scene';
+import { StackRun } from '../../support/simulation/stack-run';
+import { modelOf } from '../core/compose/fixtures/read';
+
+jest.mock('node:timers/promises', () =>
+  jest.requireActual<typeof simulatedTime>('../../support/simulated-time').simulatedTimers(),
+);
+
+describe('a registry that only nodes reach by default', () => {
+  const limited = { machines: [], limitedPorts: [5000] };
+
+  it('refuses the upgrade of an environment of 0.5.0, with the rules for both choices', () => {
+    expect(() => {
+      assertNoPortCloses({ machines: [] }, limited);
+    }).toThrow(/\[\{ port: 5000, from: \[members\] \}\].*keep it open.*\[\{ port: 5000 \}\]/);
+  });
+
+  it('is no obstacle later', () => {
+    expect(() => {
+      assertNoPortCloses({ machines: [], limitedPorts: [] }, limited);
+    }).not.toThrow();
+  });
+
+  it('is named before a takeover closes its port', async () => {
+    const scene = await Scene.start();
+    await scene.deploy(WEB.replace('80:80', '5000:5000'));
+    const rules = { policy: 'open', allow: [{ port: 5000, from: ['members'] }] } as const;
+    expect(portHarms(scene.services, rules)).toEqual([]);
+    expect(portHarms(scene.services, rules, [5000])).toMatchObject([{ keep: ['under allow: - { port: 5000 }'] }]);
+  });
+});
+
+it('a stack of its own needs a rule for its port, too, if the machines may be public', async () => {
+  const scene = await Scene.start();
+  const stack = new StackRun(scene);
+  scene.run.environment.recordDeclaration({ machines: [], requiredRules: [{ port: 8080 }] });
+  await expect(stack.up(WEB.replace('80:80', '5432:80'))).rejects.toThrow('allow: [{ port: 5432 }]');
+  await stack.up(WEB.replace('80:80', '8080:80'));
+  expect(scene.services).toHaveLength(1);
+});
+
+describe('a mail port', () => {
+  const portsOf = (port: string) =>
+    modelOf(`services: { mail: { image: mail, ports: [${port}] } }`).services.mail?.ports;
+
+  it.each(["'25:25'", "'2525:587'", '{ target: 1025, published: 465 }'])('is refused as %s', (port) => {
+    expect(() => portsOf(port)).toThrow(/needs a `mode`: .* neighbour.*, mode: host \}/);
+  });
+
+  it.each([
+    '{ target: 25, published: 25, mode: host }',
+    '{ target: 25, published: 25, mode: ingress }',
+    "'127.0.0.1:25:25'",
+    "'993:993'",
+  ])('is accepted as %s', (port) => {
+    expect(portsOf(port)).toHaveLength(1);
+  });
+});
