@@ -32,7 +32,7 @@ import {
   limitFailures,
 } from '../../run/inputs';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
-import { connectIfReachable, isUnreachable } from '../../run/outages/unreachable';
+import { connectForRemoval, connectIfReachable, isUnreachable } from '../../run/outages/unreachable';
 import { type RunParts } from '../../run/run';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
@@ -158,7 +158,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
 
   /** The backups stay in their repository. */
   async delete({ inputs }: Existing<BackupInputs, BackupOutputs>, context: OperationContext): Promise<void> {
-    const ssh = await connectIfReachable(
+    const ssh = await connectForRemoval(
       this.run,
       inputs,
       'the backup schedule was not removed from the machine',

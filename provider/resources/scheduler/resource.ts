@@ -27,7 +27,7 @@ import {
 } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
-import { connectIfReachable, isUnreachable } from '../../run/outages/unreachable';
+import { connectForRemoval, connectIfReachable, isUnreachable } from '../../run/outages/unreachable';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
 import { noTimer, timerPart } from './timer';
@@ -103,7 +103,7 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
   async delete({ inputs }: Existing<SchedulerInputs, SchedulerOutputs>, context: OperationContext): Promise<void> {
     const consequence =
       'the timer for scheduled jobs was not removed; it starts jobs only while the machine is a manager';
-    const ssh = await connectIfReachable(this.run, inputs, consequence, context);
+    const ssh = await connectForRemoval(this.run, inputs, consequence, context);
     if (ssh) await runScripts(ssh, [noTimer(inputs.stack)], withDefaultLimits(inputs.limits).installSeconds, context);
   }
 

@@ -83,6 +83,25 @@ export async function connectIfReachable(
   return (await isUnreachable(run, machine, consequence, context)) ? undefined : run.access.ssh(machine, context);
 }
 
+/**
+ * Like {@link connectIfReachable}, for a removal. Another host key then means that the machine is gone, with everything
+ * on it: it was reinstalled, or a hoster has given its address to somebody else.
+ */
+export async function connectForRemoval(
+  run: RunParts<'access' | 'downNodes' | 'failures' | 'notices'>,
+  machine: MachineEndpoint,
+  consequence: string,
+  context: OperationContext,
+): Promise<SshConnection | undefined> {
+  try {
+    return await connectIfReachable(run, machine, consequence, context);
+  } catch (error) {
+    if (!(error instanceof StepError) || error.kind !== 'host-key') throw error;
+    context.warn(`${machine.name} has another host key now, so ${consequence}`);
+    return undefined;
+  }
+}
+
 /** Returns why a machine can't be reached; undefined if it can. */
 export async function connectionFailure(
   run: RunParts<'downNodes'>,
