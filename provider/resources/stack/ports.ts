@@ -59,7 +59,9 @@ export function exposureLines(old: Inputs | undefined, news: Inputs, secretPaths
   const opened = newlyOpen([before], [after]);
   return [
     ...describePorts(opened).map((ports) => `becomes open to all: ${ports}`),
-    ...(opened.some(({ mode }) => mode === 'ingress') ? [MESH_HIDES_CLIENTS] : []),
+    ...(opened.some(({ mode }) => mode === 'ingress')
+      ? [`${MESH_HIDES_CLIENTS}; a port with \`mode: host\` shows the real one`]
+      : []),
     ...[...grouped(closing, (port) => describeSources(port, after.rules))].flatMap(([sources, ports]) =>
       describePorts(ports).map((text) => `closed to strangers: ${text} is open to ${sources}`),
     ),
