@@ -2,6 +2,7 @@
 import { isDeferred } from '../components/deferred';
 import type { OwnSettings } from '../components/hosts';
 import { swarmPorts } from '../core/hosts/firewalls';
+import { describeOpenRegistry } from '../core/hosts/open-registries';
 import { mayBePublic } from '../core/hosts/public-hosts';
 import {
   describeMissingRules,
@@ -44,7 +45,7 @@ export interface DeclaredPorts {
   filterOf: (node: string) => OwnSettings['portFilter'];
   aws?: AwsPorts;
   /** What the provider needs to check the ports that the environment doesn't declare, or has declared before. */
-  preflight: { limitedPorts: number[]; requiredRules?: PortRule[] };
+  preflight: { limitedPorts: number[]; portCheck?: { allow: PortRule[]; mayBePublic: boolean } };
   problems: Problem[];
   warnings: Problem[];
 }
@@ -62,8 +63,9 @@ export function declarePorts(
   const limited = firewall && !aws ? unprotectedRegistries(ports, written) : [];
   const allow = [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))];
   const onHosts = aws?.onHosts ?? withSites({ ...written, allow }, https?.ports ?? []);
-  const needsRules = firewall && firewall.publishedPorts === undefined && hasPublicMachines(file);
-  const requiredRules = needsRules ? [...allow, ...(https?.ports ?? []).map((port) => ({ port }))] : undefined;
+  const isUndecided = firewall && firewall.publishedPorts === undefined && file.machines.kind === 'existing';
+  const named = [...allow, ...(https?.ports ?? []).map((port) => ({ port }))];
+  const portCheck = isUndecided ? { allow: named, mayBePublic: hasPublicMachines(file) } : undefined;
   const filtered = ports.filter((port) => sourcesOf(port, onHosts) !== 'anybody');
   const hasFilter = restrictsPorts(onHosts) || filtered.length > 0;
   const rules = aws?.together ?? (restrictsPorts(onHosts) ? onHosts : undefined);
@@ -71,11 +73,11 @@ export function declarePorts(
     rules,
     filterOf: (node) => (hasFilter ? { rules: onHosts, ports: filteredOn(node, filtered) } : undefined),
     aws,
-    preflight: { limitedPorts: limited, requiredRules },
+    preflight: { limitedPorts: limited, portCheck },
     problems: [
       ...sharedLoopbackProblems(ports),
       ...unfilterableProblems(filtered),
-      ...(requiredRules ? missingRuleProblems(ports, requiredRules) : []),
+      ...(portCheck?.mayBePublic ? missingRuleProblems(ports, named) : []),
     ],
     warnings: [
       ...(aws?.warnings ?? []),
@@ -225,8 +227,6 @@ function registryWarnings(ports: readonly DeclaredPort[], rules: PortRules | und
       const others = written.allow.some((rule) => namesPort(rule, port))
         ? ', in place of the rule that opens the port now'
         : '';
-      const line = `hosts: { firewall: { allow: [${ruleFor(port, 'members')}] } }`;
-      const message = `anybody can pull and push images at ${describePort(port)}; to let only the nodes in, add \`${line}\`${others}`;
-      return { path: `stacks.${port.stack}`, message };
+      return { path: `stacks.${port.stack}`, message: describeOpenRegistry(port) + others };
     });
 }

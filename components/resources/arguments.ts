@@ -232,6 +232,14 @@ export interface ManagerEndpoint {
   connection: ConnectionArgs;
 }
 
+/** Refuses a published port without a rule if it is that of a registry without a login, or if a machine may be public. 80 and 443 need none. */
+export interface PortCheck {
+  /** The rules that there are. */
+  allow: readonly AllowedTraffic[];
+  /** True if a machine may be public, whichever addresses preflight finds on it. */
+  mayBePublic: boolean;
+}
+
 /** A machine and its role in the swarm. */
 export interface PreflightMachine {
   /** Name of the machine. */
@@ -388,8 +396,8 @@ export interface PreflightArgs {
   publishedPorts?: pulumi.Input<pulumi.Input<string>[]>;
   /** TCP ports that only nodes may reach, although the user has written no rule for them. */
   limitedPorts?: pulumi.Input<pulumi.Input<number>[]>;
-  /** If set, a stack may only publish 80, 443 and the ports that these rules name. Default: any port. */
-  requiredRules?: pulumi.Input<pulumi.Input<AllowedTraffic>[]>;
+  /** Default: stacks may publish any port. */
+  portCheck?: PortCheck;
   /** Folder where Docker stores its data. Default: /var/lib/docker. */
   dataRoot?: pulumi.Input<string>;
   /** Longest wait for a new machine to answer. Default: as its connection says. */

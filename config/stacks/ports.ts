@@ -1,10 +1,7 @@
 /** Lists the ports that the stacks of an environment publish, with what their rules depend on. */
-import type { PortModel, ServiceModel } from '../../core/compose/model';
+import { isOpenRegistry } from '../../core/hosts/open-registries';
 import type { DeclaredPort } from '../ports';
 import { type DeclaredNode, nodesMatching, type ParsedStack } from './checks';
-
-/** The image of CNCF Distribution, under its names on Docker Hub and in mirrors, and the port that it listens on. */
-const REGISTRY = { image: /(^|\/)(registry|distribution)(:[^/]*|@.*)?$/, port: 5000 };
 
 export function declaredPorts(stacks: readonly ParsedStack[], nodes: readonly DeclaredNode[]): DeclaredPort[] {
   return stacks.flatMap(({ name: stack, model, root }) =>
@@ -21,19 +18,5 @@ export function declaredPorts(stacks: readonly ParsedStack[], nodes: readonly De
         isOpenRegistry: isOpenRegistry(port, service),
       }));
     }),
-  );
-}
-
-/** True if a port leads to an image registry that asks for no login. */
-export function isOpenRegistry({ target }: PortModel, service: ServiceModel): boolean {
-  return target === REGISTRY.port && REGISTRY.image.test(service.image) && !mayAskForLogin(service);
-}
-
-/** A login is set in variables, or in a configuration file that the service is given. */
-function mayAskForLogin({ environment, configs, secrets, volumes }: ServiceModel): boolean {
-  const files = [...configs, ...secrets, ...volumes].map(({ target }) => target);
-  return (
-    Object.keys(environment).some((name) => name.startsWith('REGISTRY_AUTH')) ||
-    files.some((file) => /^\/etc\/(docker\/registry|distribution)\b/.test(file))
   );
 }

@@ -9,7 +9,7 @@ import { type NamedType, type ResourceDefinition } from './definition';
 import { engine, engineSource } from './engine';
 import * as host from './host';
 import { limitsType } from './limits';
-import { addressToCome, hostKey, keyPair, preflight, preflightMachine, staticAddress } from './machines';
+import { addressToCome, hostKey, keyPair, portCheck, preflight, preflightMachine, staticAddress } from './machines';
 import { node, nodeAvailability, nodeRole, otherLabels } from './node';
 import { nodeImage } from './node-image';
 import { filteredPort, portFilter, portRules } from './port-filter';
@@ -70,6 +70,7 @@ export const types: readonly NamedType[] = [
   loginType,
   firstContact,
   managerEndpoint,
+  portCheck,
   preflightMachine,
   addressToCome,
   limitsType,

@@ -118,6 +118,18 @@ export const preflightMachine = object(
   ['name', 'role', 'connection'],
 );
 
+export const portCheck = object(
+  'PortCheck',
+  'Refuses a published port without a rule if it is that of a registry without a login, or if a machine may be public. 80 and 443 need none.',
+  {
+    allow: setting(list(allowedTraffic), 'The rules that there are.', { plain: true }),
+    mayBePublic: setting(boolean, 'True if a machine may be public, whichever addresses preflight finds on it.', {
+      plain: true,
+    }),
+  },
+  ['allow', 'mayBePublic'],
+);
+
 export const preflight = {
   description:
     'Checks before anything is changed that all machines can form one swarm: kernels, disks, clocks, free ports, and ' +
@@ -148,10 +160,7 @@ export const preflight = {
       list(integer),
       'TCP ports that only nodes may reach, although the user has written no rule for them.',
     ),
-    requiredRules: setting(
-      list(allowedTraffic),
-      'If set, a stack may only publish 80, 443 and the ports that these rules name. Default: any port.',
-    ),
+    portCheck: setting(portCheck, 'Default: stacks may publish any port.', { plain: true }),
     dataRoot: setting(text, 'Folder where Docker stores its data.', { default: DATA_ROOT }),
     bootSeconds: setting(integer, 'Longest wait for a new machine to answer. Default: as its connection says.'),
     unreachableHint: setting(text, 'What else to check if machines do not answer, for error messages.'),

@@ -1,6 +1,7 @@
 /**
- * What `backup.password` opens. Nodes get only a key that is derived from it, which opens the repository. The project in
- * that repository has the state's passphrase, so it is encrypted once more, with the password itself.
+ * What `backup.password` opens. Nodes get only a key that is derived from it, which opens the repository. Two things in that
+ * repository are encrypted once more: the swarm's state with a key of the managers, and the project, which has the state's
+ * passphrase, with the password itself.
  */
 import { createCipheriv, pbkdf2Sync, randomBytes, scrypt } from 'node:crypto';
 
@@ -8,10 +9,9 @@ import { createCipheriv, pbkdf2Sync, randomBytes, scrypt } from 'node:crypto';
 const SCRYPT = { N: 2 ** 17, r: 8, p: 1, maxmem: 2 ** 28 };
 const PBKDF2_ITERATIONS = 600_000;
 
-/** Returns the password with which nodes open the repository. */
-export function nodeKeyOf(password: string): Promise<string> {
+export function deriveKey(password: string, holders: 'nodes' | 'managers'): Promise<string> {
   return new Promise((resolve, reject) => {
-    scrypt(password, 'pulumi-swarm: key of the nodes', 32, SCRYPT, (error, key) => {
+    scrypt(password, `pulumi-swarm: key of the ${holders}`, 32, SCRYPT, (error, key) => {
       if (error) reject(error);
       else resolve(key.toString('hex'));
     });

@@ -2,8 +2,10 @@
 import { isPackaged, optionName, page } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
+import { allowingEmptyVolumes, allowsStartWithout } from '../../core/swarm/data/agreement';
 import { suggestsDatabase } from '../../core/swarm/data/paths';
-import { policyLine, removeCommand } from '../../core/swarm/data/volumes/advice';
+import { contentOf } from '../../core/swarm/data/places';
+import { policyLine, removeCommand, restoreCommand } from '../../core/swarm/data/volumes/advice';
 import { type Handover, planHandover, refusal, usersOf } from '../../core/swarm/data/volumes/handover';
 import { isLocal, volumeMounts, mounts } from '../../core/swarm/data/volumes/local';
 import { liveNodes, nodesText } from '../../core/swarm/data/volumes/location';
@@ -15,6 +17,7 @@ import { nearest } from '../../core/text/suggest';
 import { backupFor, recreationWarning } from '../backup/live-copies';
 import { formatAge, tagValues, writersOf } from '../backup/snapshots';
 import { fetchVolume, formatTime, liveBackupsOf, placeVolume, type Restoration, type Snapshot } from '../backup/volume';
+import { NodeReader } from '../data/reader';
 import { readHistory } from '../release/history';
 import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
 import { type VolumeSwarm } from './swarm';
@@ -44,6 +47,7 @@ export async function restoreVolume(
   backupsOf(snapshots, request);
   const { target, handover: planned } = await plan(swarm, await swarm.snapshot(), request);
   const node = swarm.nameOf(target);
+  await assertFoldersThere(swarm, request.volume, planned, target);
   const backups = planned.volumes.map((volume) => chooseBackup(snapshots, { ...request, node }, volume));
   const withOldPasswords = (await Promise.all(backups.map((backup) => warnOfPasswords(swarm, backup, planned)))).flat();
   const { ssh } = await swarm.connect(target);
@@ -60,8 +64,6 @@ export async function restoreVolume(
   if (handover.volumes.some((volume) => !planned.volumes.includes(volume))) {
     throw refusal(request.volume, 'its services have changed during the download', 'run it again');
   }
-  for (const folder of handover.folders ?? [])
-    context.warn(`its service also writes to the folder ${folder}, which is not restored on ${node}`);
   const relocation = await prepareUsers(swarm, handover, snapshot);
   await stopUsers(swarm, handover, snapshot);
   for (const backup of backups) {
@@ -80,6 +82,29 @@ export async function restoreVolume(
   await switchCopies(swarm, handover, target);
   await startUsers(swarm, handover, relocation);
   return withOldPasswords;
+}
+
+/** @throws StepError if a service would come to the node without a folder that it writes to. Its old node may be lost. */
+async function assertFoldersThere(
+  swarm: VolumeSwarm,
+  volume: string,
+  { folders = [] }: Handover,
+  target: ApiNode,
+): Promise<void> {
+  const { environment } = swarm;
+  const reader = new NodeReader(swarm.machineOf, swarm.context.signal);
+  for (const source of folders.filter((folder) => !allowsStartWithout(folder, environment))) {
+    const place = { kind: 'folder', source } as const;
+    await reader.readDisks([target], [place]);
+    if (contentOf(place, reader.disks.get(target.ID)) === 'files') continue;
+    const node = swarm.nameOf(target);
+    const command = allowingEmptyVolumes(environment, restoreCommand(environment, volume, node), [source]);
+    throw refusal(
+      volume,
+      `its service also writes to the folder ${source}, which has no files on ${node}`,
+      `copy or restore that folder first (${page('backups.md#restore')}); or create it, and start without its files: ${command}`,
+    );
+  }
 }
 
 /** @returns the names of the services that it has warned of */

@@ -1,4 +1,4 @@
-import { type PortRule } from '../../core/hosts/published-ports';
+import { type PortCheck } from '../../core/settings/values';
 import { type Unknown } from '../../core/state/values';
 import { type VolumePolicies } from '../../core/swarm/data/volumes/local';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
@@ -13,13 +13,14 @@ interface Declaration {
   readonly machineCount?: number;
   /** Undefined while preflight has yet to decide it. */
   readonly hasEncryptedNetworks?: boolean;
-  /** Set if a published port needs a rule. */
-  readonly requiredRules?: readonly PortRule[];
+  readonly portCheck?: PortCheck;
   readonly volumePolicies?: VolumePolicies;
 }
 
 /** What preflight has found on the machines, by machine name. */
-type Findings = Readonly<Record<string, { address: string; kernelVersion: string; sendsTooLarge?: true }>>;
+type Findings = Readonly<
+  Record<string, { address: string; kernelVersion: string; sendsTooLarge?: true; isPublic?: true }>
+>;
 
 /** The environment without the methods that fill it. */
 export type ReadonlyEnvironment = Omit<DeclaredEnvironment, `record${string}`>;
@@ -83,6 +84,11 @@ export class DeclaredEnvironment {
   get allowsKeepalive(): boolean {
     const machines = Object.values(this.findings);
     return machines.length > 0 && machines.every(({ kernelVersion }) => allowsKeepalive(kernelVersion));
+  }
+
+  /** True if a machine is known to have a public IPv4 address. */
+  get hasPublicMachine(): boolean {
+    return Object.values(this.findings).some(({ isPublic }) => isPublic);
   }
 
   /** Returns the name of the machine with this advertise address; undefined if no such machine is known. */

@@ -7,7 +7,7 @@ const HEAD = `# Compose files
 Generated from \`core/compose\`. Manual changes will be overwritten.
 
 A stack consists of a compose file and its settings under \`stacks.<name>\` in the environment file, see
-[environments.md](environments.md). Previews read the file by the rules of \`docker stack deploy\`, with short and long
+[environments.md](environments.md). Previews read the file as docker compose does, with short and long
 forms, anchors, aliases and merge keys. \`include\`, \`extends\`, \`profiles\`, \`!reset\` and \`!override\` work as in docker
 compose, see [stacks.md](stacks.md#include-and-extends). The lists below show how each key of the [Compose
 specification](https://compose-spec.io) is treated:

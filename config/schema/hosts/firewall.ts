@@ -30,7 +30,7 @@ export const firewall = z
       .meta({
         description:
           'What happens to ports that services of the swarm publish, if no rule under `allow` names them. With `closed`, no ' +
-          'other machine reaches them, except for the ports of the sites under `https`. Default: open; but if an existing machine ' +
+          'other machine reaches them, except for the ports of the sites under `https`. Default: open, except for a registry without a login; if an existing machine ' +
           'may be public, a port other than 80 and 443 is refused without a rule.',
       }),
     sshFrom: z

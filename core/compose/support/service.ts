@@ -17,7 +17,9 @@ export const SERVICE_KEYS = {
   ),
   labels: honoured<Compose.Pairs>('labels of the containers; those of the service are under deploy'),
   deploy: honoured<Compose.Deploy>(),
-  ports: honoured<(Compose.Text | Compose.Port)[]>('the short syntax without a host address'),
+  ports: honoured<(Compose.Text | Compose.Port)[]>(
+    'the short syntax without a host address; a mail port (25, 465, 587) needs a mode',
+  ),
   networks: honoured<string[] | Record<string, Compose.ServiceNetwork | null>>(
     'default: the network `default` of the stack',
   ),

@@ -112,3 +112,7 @@ export function swarmPorts(role: MachineRole['role'], settings: PreflightSetting
 export function hasDocker({ programs }: MachineState): boolean {
   return programs.has('dockerd');
 }
+
+export function hasErrors(findings: readonly Finding[]): boolean {
+  return findings.some(({ severity }) => severity === 'error');
+}

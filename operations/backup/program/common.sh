@@ -4,6 +4,7 @@
 # `up` undoes changes. As root:
 #   swarm-backup run            everything, as the timer does
 #   swarm-backup snapshots      what there is, as JSON
+#   swarm-backup swarm_state    the swarm's saved state as a tar.gz, on a manager
 #   swarm-backup restic ARG...  any command of restic with this repository, such as `restic check`
 set -uo pipefail
 umask 077

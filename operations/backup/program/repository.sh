@@ -85,7 +85,7 @@ prepare() {
 add_key() (
   local messages format=()
   printf '%s\n' "$RESTIC_PASSWORD" >"$scratch/key"
-  RESTIC_PASSWORD=$OWNER_PASSWORD
+  RESTIC_PASSWORD=${OWNER_PASSWORD:?}
   if ! messages=$(open_repository 2>&1); then
     [[ $(restic init --help) != *--repository-version* ]] || format=(--repository-version 1)
     reconnecting restic_within "$ANSWER_SECONDS" init "${format[@]}" >/dev/null 2>&1 || stop "$messages"

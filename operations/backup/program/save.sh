@@ -3,6 +3,7 @@
 
 # Where save_unmounted mounts volumes.
 SHARES=/run/swarm-backup-shares
+SWARM_ARCHIVE=swarm.tar.gz.enc
 
 # snapshot SECONDS TAGS PATH...: one try to store paths, with a time limit unless SECONDS is 0.
 snapshot() {
@@ -125,6 +126,7 @@ read_folder() {
 # copied: a manager that loses power leaves the same files behind, and its containers notice nothing.
 save_swarm() {
   local root copy=$state/swarm engine status=0
+  [ -n "$MANAGERS_KEY" ] || stop 'this machine is no manager in the environment file, so it lacks their key'
   root=$(docker info --format '{{.DockerRootDir}}')
   require_storage "$root/swarm"
   engine=$(systemctl show --property=MainPID --value docker)
@@ -134,10 +136,20 @@ save_swarm() {
   (sleep 10 && kill -CONT "$engine") >/dev/null 2>&1 &
   kill -STOP "$engine" && cp -a "$root/swarm" "$copy/" || status=1
   kill -CONT "$engine"
-  [ "$status" = 0 ] && save snapshot 0 "swarm$(size_tags "$copy")" "$copy" || status=1
+  [ "$status" = 0 ] && tar --create --gzip --remove-files --directory "$copy" swarm | for_managers >"$copy/$SWARM_ARCHIVE" &&
+    save snapshot 0 "swarm$(size_tags "$copy")" "$copy" || status=1
   rm -rf "$copy"
   return "$status"
 }
+
+# swarm_state [SNAPSHOT]: prints a saved state of the swarm as a compressed archive; by default, the newest one.
+swarm_state() {
+  [ -n "$MANAGERS_KEY" ] || stop 'only managers can read the state of the swarm' 'run this on a manager'
+  restic dump --no-lock --tag "$ENVIRONMENT,swarm" "${1:-latest}" "$state/swarm/$SWARM_ARCHIVE" | for_managers -d
+}
+
+# for_managers [-d]: encrypts standard input, or decrypts it. With the swarm's state, a worker could become a manager.
+for_managers() { KEY=$MANAGERS_KEY openssl enc "$@" -aes-256-cbc -pbkdf2 -pass env:KEY; }
 
 # store: stores the archive on standard input, which has the project with the state of its environments.
 store() {

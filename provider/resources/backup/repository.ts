@@ -3,11 +3,12 @@ import { createHash } from 'node:crypto';
 import { StepError } from '../../../core/errors';
 import { type BackupInputs } from '../../../core/settings/values';
 import { type SshConnection } from '../../../core/ssh/session';
+import { UNKNOWN, type Unknown } from '../../../core/state/values';
 import { Mutex } from '../../../operations/access/mutex';
-import { nodeKeyOf } from '../../../operations/backup/keys';
-import { type OperationContext } from '../../protocol/resource';
+import { deriveKey } from '../../../operations/backup/keys';
+import { type OperationContext, type PreviewInputs } from '../../protocol/resource';
 import { runScripts } from '../host/set-up';
-import { trySettings } from './settings';
+import { type MachineSettings, trySettings } from './settings';
 
 /** Time for restic to find or create its repository, in seconds. Storage in a cloud answers within a few. */
 const REPOSITORY_SECONDS = 120;
@@ -16,13 +17,16 @@ export class RepositoryAccess {
   /** Two machines that create the same repository at once would leave one that can't be read. */
   private readonly opening = new Mutex();
   /** By password. Deriving a key takes a third of a second. */
-  private readonly keys = new Map<string, Promise<string>>();
+  private readonly keys = new Map<string, Promise<[string, string]>>();
 
   /** Returns the settings as a machine gets them. */
-  async forMachine(inputs: BackupInputs): Promise<BackupInputs> {
-    const key = this.keys.get(inputs.password) ?? nodeKeyOf(inputs.password);
-    this.keys.set(inputs.password, key);
-    return { ...inputs, password: await key };
+  async forMachine(inputs: BackupInputs): Promise<MachineSettings> {
+    const { password } = inputs;
+    const keys =
+      this.keys.get(password) ?? Promise.all([deriveKey(password, 'nodes'), deriveKey(password, 'managers')]);
+    this.keys.set(password, keys);
+    const [ofNodes, ofManagers] = await keys;
+    return { ...inputs, password: ofNodes, managersKey: isManager(inputs) === true ? ofManagers : undefined };
   }
 
   /**
@@ -52,6 +56,15 @@ export class RepositoryAccess {
     });
     return digest;
   }
+}
+
+/** Without the list of managers, the machine may be one. */
+export function isManager({
+  name,
+  managers,
+}: Pick<PreviewInputs<BackupInputs>, 'name' | 'managers'>): boolean | Unknown {
+  if (managers === UNKNOWN) return UNKNOWN;
+  return managers?.some((manager) => manager !== UNKNOWN && manager.name === name) ?? true;
 }
 
 function withFixForLostRepository({ parts }: StepError): StepError {

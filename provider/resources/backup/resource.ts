@@ -36,7 +36,7 @@ import { connectForRemoval, connectIfReachable, isUnreachable } from '../../run/
 import { type RunParts } from '../../run/run';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
-import { RepositoryAccess } from './repository';
+import { isManager, RepositoryAccess } from './repository';
 import { restoreMachine } from './restore';
 import { backupPackages, backupPart, noBackup, programHash } from './settings';
 
@@ -104,6 +104,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const changes = [
       valueDiff('name', outputs.name, news.name, { replace: true }),
       identityDiff(inputs.connection, news.connection),
+      valueDiff('managers', isManager(inputs), isManager(news)),
       ...VALUES.map((key) => valueDiff(key, old[key], wanted[key])),
       ...GROUPS.map((key) => deepDiff(key, old[key], wanted[key])),
       valueDiff('hasChanged', outputs.hasChanged, undefined, { input: false }),

@@ -1,4 +1,4 @@
-/** The files that make a machine back itself up. Their password is the key of the nodes (repository.ts). */
+/** The files that make a machine back itself up. */
 import { createHash } from 'node:crypto';
 import { type HostScript } from '../../../core/hosts/script';
 import { backup, keep as retention } from '../../../core/settings/backup';
@@ -14,6 +14,12 @@ import paths from './scripts/paths.sh';
 import removeScript from './scripts/remove.sh';
 import trySettingsScript from './scripts/try-settings.sh';
 import writeSettings from './scripts/write-settings.sh';
+
+/** The settings as a machine gets them: `password` is the key of the nodes. */
+export interface MachineSettings extends BackupInputs {
+  /** Encrypts the swarm's state. Default: the machine is a worker. */
+  managersKey?: string;
+}
 
 const HOUR_SECONDS = 3600;
 
@@ -45,20 +51,25 @@ WantedBy=timers.target`;
 
 /** Installs the programs that backups need. restic runs `ssh` for SFTP, which Debian 14's SSH server no longer brings. */
 export function backupPackages({ repository }: Pick<BackupInputs, 'repository'>): HostScript {
-  return packages(['restic', 'curl', ...(repository.startsWith('sftp:') ? ['openssh-client openssh-clients'] : [])]);
+  return packages([
+    'restic',
+    'curl',
+    'openssl',
+    ...(repository.startsWith('sftp:') ? ['openssh-client openssh-clients'] : []),
+  ]);
 }
 
 /**
  * Returns the script that opens the repository with these settings, without installing them.
  * @param ownerPassword creates the repository if there is none, and adds the password of the settings to it
  */
-export function trySettings(inputs: BackupInputs, ownerPassword?: string): HostScript {
+export function trySettings(inputs: MachineSettings, ownerPassword?: string): HostScript {
   const step = { STEP: ownerPassword === undefined ? 'prepare' : 'add_key', OWNER_PASSWORD: ownerPassword ?? '' };
   return { script: paths + writeSettings + trySettingsScript, variables: { ...filesOf(inputs), ...step } };
 }
 
 /** Returns the set-up of a machine's backups. */
-export function backupPart(inputs: BackupInputs): Part {
+export function backupPart(inputs: MachineSettings): Part {
   return {
     name: 'backup',
     inspectScript: paths + inspectScript,
@@ -75,7 +86,7 @@ export function programHash(): string {
     .slice(0, 12);
 }
 
-function filesOf(inputs: BackupInputs): Record<string, string> {
+function filesOf(inputs: MachineSettings): Record<string, string> {
   const { schedule = backup.inputs.schedule.default } = inputs;
   return {
     PROGRAM: PROGRAM_TEXT,
@@ -97,7 +108,10 @@ function intervalSeconds(schedule: string): number {
 export const noBackup: HostScript = { script: paths + removeScript };
 
 /** Returns the settings as assignments in bash. */
-function settingsFile({ name, environment, repository, password, ...inputs }: BackupInputs, schedule: string): string {
+function settingsFile(
+  { name, environment, repository, password, ...inputs }: MachineSettings,
+  schedule: string,
+): string {
   const { credentials = {}, volumes = {}, excludedVolumes = [], folders = {}, onFailure = '', onSuccess = '' } = inputs;
   const exported = { ...credentials, RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: password };
   const volumeWords = sorted(volumes).flatMap(([volume, { before = '', after = '', pause = true }]) => {
@@ -110,6 +124,7 @@ function settingsFile({ name, environment, repository, password, ...inputs }: Ba
     `ENVIRONMENT=${quote(environment)}`,
     `SCHEDULE=${quote(schedule)}`,
     ...sorted(exported).map(([variable, value]) => `export ${variable}=${quote(value)}`),
+    `MANAGERS_KEY=${quote(inputs.managersKey ?? '')}`,
     `INTERVAL_SECONDS=${intervalSeconds(schedule)}`,
     `PAUSE_SECONDS=${inputs.pauseSeconds ?? backup.inputs.pauseSeconds.default}`,
     `HOOK_SECONDS=${inputs.hookSeconds ?? backup.inputs.hookSeconds.default}`,

@@ -21,6 +21,8 @@ export interface FoundMachine {
   architecture: string;
   /** Such as `debian 13`. */
   distribution: string;
+  /** Set if an interface has a public IPv4 address. In a home network, too, most machines have a public IPv6 address. */
+  isPublic?: true;
   /** Largest IP packet between it and other machines, if that is less than 1500 bytes. */
   mtu?: number;
   /** Set if its interface has a larger MTU than that. */

@@ -2,6 +2,7 @@
  * `swarm:index:Preflight`: checks that the machines of an environment can form a swarm, before anything else happens on
  * them. Changes nothing on them.
  */
+import { isIPv4 } from 'node:net';
 import { dockerArchitecture } from '../../../core/docker/architectures';
 import { isConnectionFailure, withFix } from '../../../core/errors';
 import { isPublicAddress } from '../../../core/ip-addresses';
@@ -10,7 +11,7 @@ import { UNKNOWN } from '../../../core/state/values';
 import { checkAddress } from '../../../core/swarm/membership/rules';
 import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
 import { engineVersionFindings } from '../../../core/swarm/preflight/engine-versions';
-import { type Finding, hasDocker, type MachineState } from '../../../core/swarm/preflight/machine';
+import { type Finding, hasDocker, hasErrors, type MachineState } from '../../../core/swarm/preflight/machine';
 import { countOf, findingsTable } from '../../../core/swarm/preflight/table';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import { assertNoPortCloses } from '../../old-formats/open-registries';
@@ -31,6 +32,7 @@ import { membersAmong } from '../host/member';
 import { checkConnections, type Candidate } from './connection-check';
 import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
+import { examineWithEncryption } from './encryption';
 import { type Examination, examine, withPreviousAddress } from './examine';
 import { assertNoNodeShutOut } from './new-firewall';
 import { LossCheck, refuseDuringRestore } from './loss-check';
@@ -62,14 +64,14 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     private readonly loss = new LossCheck(run),
   ) {}
 
-  check({ machines, volumes, encryptedNetworks, requiredRules }: PreviewInputs<PreflightInputs>): CheckResult {
+  check({ machines, volumes, encryptedNetworks, portCheck }: PreviewInputs<PreflightInputs>): CheckResult {
     this.run.checked.markAsUpdate();
     const known = getResolved(machines) ?? [];
     this.run.environment.recordDeclaration({
       machines: known,
       machineCount: Array.isArray(machines) ? machines.length : undefined,
       hasEncryptedNetworks: getResolved(encryptedNetworks),
-      requiredRules: getResolved(requiredRules),
+      portCheck: getResolved(portCheck),
       volumePolicies: getResolved(volumes),
     });
     this.run.firstContact.managers = managersAmong(known);
@@ -211,17 +213,9 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
           { ...inputs, ...settings, encryptedNetworks, setupOpensPorts },
           context,
         );
-      let examination = await examineFor(settings.encryptedNetworks);
-      const isUndecided = inputs.encryptedNetworks === undefined && !settings.encryptedNetworks;
-      if (isUndecided && formsPublicSwarm(machines, examination)) {
-        const encrypted = await examineFor(true);
-        // A single node sends nothing to others, so it may lack what encryption needs.
-        if (machines.length > 1 || !hasErrors(encrypted.findings)) {
-          examination = encrypted;
-          settings = { ...settings, encryptedNetworks: true };
-        }
-      }
-      const { examined, findings, states, addresses, mtus } = examination;
+      const examination = await examineWithEncryption(inputs, settings.encryptedNetworks, before, examineFor);
+      const { examined, findings, states, addresses, mtus, encryptedNetworks } = examination;
+      settings = { ...settings, encryptedNetworks };
       // The owner comes first: the fix of a finding must not lead anybody to change another environment's machine.
       const encounter = await meetMachines(this.run, examined, old, context);
       const engine = settings.encryptedNetworks ? this.run.firstContact.intent?.engine : undefined;
@@ -267,16 +261,6 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   }
 }
 
-function hasErrors(findings: readonly Finding[]): boolean {
-  return findings.some(({ severity }) => severity === 'error');
-}
-
-/** True if no manager is in a swarm yet, and a machine is going to advertise a public address. */
-function formsPublicSwarm(machines: readonly PreflightMachine[], { states, addresses }: Examination): boolean {
-  const isNew = managersAmong(machines).every(({ name }) => states.has(name) && !states.get(name)?.isMember);
-  return isNew && [...addresses.values()].some(isPublicAddress);
-}
-
 /** Thrown if a machine can't join the swarm. */
 class PreflightRefusal extends Error {
   constructor(findings: readonly Finding[]) {
@@ -306,13 +290,14 @@ function addressNow(
 
 function describeState(
   state: MachineState,
-): Pick<FoundMachine, 'sshPort' | 'kernelVersion' | 'architecture' | 'distribution'> {
-  const { sshPort, kernel: kernelVersion, distribution } = state;
+): Pick<FoundMachine, 'sshPort' | 'kernelVersion' | 'architecture' | 'distribution' | 'isPublic'> {
+  const { sshPort, kernel: kernelVersion, distribution, addresses = [] } = state;
   return {
     ...(sshPort !== undefined && { sshPort }),
     kernelVersion,
     architecture: dockerArchitecture(state),
     distribution,
+    isPublic: addresses.some(({ address }) => isIPv4(address) && isPublicAddress(address)) || undefined,
   };
 }
 

@@ -1,9 +1,12 @@
 /** Says when a stack's ports open or close, and keeps a port on loopback from being published unfiltered. */
+import { type StackModel } from '../../../core/compose/model';
 import { overlap } from '../../../core/compose/yaml/paths';
 import { type ApiNode } from '../../../core/docker/types';
 import { proxiesMeshPorts } from '../../../core/engine/known-faults';
 import { StepError } from '../../../core/errors';
+import { describeOpenRegistry, isOpenRegistry } from '../../../core/hosts/open-registries';
 import {
+  describeMissingRules,
   describePort,
   describePorts,
   describeSources,
@@ -11,6 +14,7 @@ import {
   identityOf,
   isOpenToAll,
   MESH_HIDES_CLIENTS,
+  namesPort,
   newlyOpen,
   portName,
   ruleFor,
@@ -79,6 +83,29 @@ export function portClashes(ports: readonly ServicePort[], others: readonly Serv
     const own = describePort(other.isSecret ? { ...port, isSecret: true } : port);
     return `${own} is also published by ${other.service}; choose another port for one of them`;
   });
+}
+
+/**
+ * Describes each port that needs a rule, and has none. The environment has checked its own stacks, but only by the
+ * addresses in its settings.
+ * @param model undefined while a part of it is unknown
+ */
+export function describeUnruledPorts(
+  ports: readonly ServicePort[],
+  model: StackModel | undefined,
+  stack: string,
+  { environment }: RunParts<'environment'>,
+): string[] {
+  const { portCheck } = environment.declaration ?? {};
+  if (!portCheck) return [];
+  const { allow, mayBePublic } = portCheck;
+  const registries = ports.filter((port) => {
+    const service = model?.services[port.service.slice(stack.length + 1)];
+    const isUnnamed = port.published !== undefined && !port.loopback && !allow.some((rule) => namesPort(rule, port));
+    return service !== undefined && isUnnamed && isOpenRegistry(port, service);
+  });
+  const others = mayBePublic || environment.hasPublicMachine ? ports.filter((port) => !registries.includes(port)) : [];
+  return [...registries.map((port) => describeOpenRegistry(port)), ...describeMissingRules(others, allow)];
 }
 
 /** Lists the ports that the stack newly binds to loopback. */

@@ -5,7 +5,6 @@ import { noteBegunResource } from '../../../core/begun-resources';
 import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { formatProblem } from '../../../core/compose/yaml/source';
 import { ChangeRefusal } from '../../../core/errors';
-import { describeMissingRules } from '../../../core/hosts/published-ports';
 import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
 import { environmentOf } from '../../../core/state/urn';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
@@ -52,7 +51,14 @@ import { surveyData } from './data/survey';
 import { assertOneWriter } from './data/writers';
 import { deploy } from './deploy';
 import { ownChanges } from './diff';
-import { assertFilterDeclared, exposureLines, exposureOf, newLoopbackPorts, portClashes } from './ports';
+import {
+  assertFilterDeclared,
+  describeUnruledPorts,
+  exposureLines,
+  exposureOf,
+  newLoopbackPorts,
+  portClashes,
+} from './ports';
 import { appliedTriggers } from './rebalance';
 import { removeStack } from './remove';
 import { secretOutputs } from './secrets';
@@ -122,8 +128,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     if (isResolved(inputs.name)) {
       const { ports } = exposureOf({ ...inputs, model }, new Set(read.secretPaths));
       const others = this.run.stacks.addPorts(urn, { stack: inputs.name, swarm: getResolved(inputs.clusterId), ports });
-      const { requiredRules } = this.run.environment.declaration ?? {};
-      const unruled = requiredRules ? describeMissingRules(ports, requiredRules) : [];
+      const unruled = describeUnruledPorts(ports, complete?.model, inputs.name, this.run);
       failures.push(...[...portClashes(ports, others), ...unruled].map((reason) => ({ property: '', reason })));
     }
     if (complete && configs !== UNKNOWN && secrets !== UNKNOWN) {

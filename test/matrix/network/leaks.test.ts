@@ -80,7 +80,7 @@ it('a stranger who tries every port reaches SSH and the web', async () => {
 });
 
 it('nodes push to the registry, and pull from it', async () => {
-  await machines.run(1, `docker tag ${labImage('httpd:1')} ${PUSHED}; docker push ${PUSHED}`);
+  await machines.run(1, `docker tag $(docker pull --quiet ${labImage('httpd:1')}) ${PUSHED}; docker push ${PUSHED}`);
   expect(await machines.run(2, `docker pull --quiet ${PUSHED}`)).toEqual([PUSHED]);
 });
 
@@ -100,6 +100,11 @@ it('a node has neither the password of the backups nor the passphrase, which tha
   expect(await machines.run(2, `{ ${withKey}; } 2>&-`)).toEqual(['refused']);
   const variables = `export RESTIC_REPOSITORY=/srv/backups RESTIC_PASSWORD='${PASSWORD}'`;
   expect(await machines.run(1, `cd $(mktemp -d) && ${variables} && ${dump} && ${unpack}`)).toEqual([passphrase]);
+});
+
+it('only a manager reads the saved state of the swarm', async () => {
+  expect(await machines.run(1, 'swarm-backup swarm_state | tar tz')).toContain('swarm/certificates/swarm-node.key');
+  await expect(machines.run(2, 'swarm-backup swarm_state')).rejects.toThrow('only managers');
 });
 
 it('a second run changes nothing', async () => {

@@ -1,12 +1,11 @@
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { StepError } from '../../../core/errors';
-import type { BackupInputs } from '../../../core/settings/values';
 import { lastLines } from '../../../core/ssh/output';
 import { quote } from '../../../core/ssh/shell';
 import type { BackupMachine } from '../../../operations/backup/program';
 import { parseSnapshots, type Restoration, restorationsOf, type Snapshot } from '../../../operations/backup/snapshots';
-import { backupPart } from '../../../provider/resources/backup/settings';
+import { backupPart, type MachineSettings } from '../../../provider/resources/backup/settings';
 import docker from './backup-docker.sh';
 import { MachineRoot, type RunResult } from './machine-root';
 import { needs } from '../needs';
@@ -56,7 +55,7 @@ export class BackupRoot extends MachineRoot {
     }
   }
 
-  settings(more: Partial<BackupInputs> = {}): BackupInputs {
+  settings(more: Partial<MachineSettings> = {}): MachineSettings {
     return {
       name: 'node1',
       connection: { host: 'node1' },
@@ -71,7 +70,7 @@ export class BackupRoot extends MachineRoot {
   }
 
   /** @param constants assignments that replace constants of the program */
-  setUp(more?: Partial<BackupInputs>, constants?: string): void {
+  setUp(more?: Partial<MachineSettings>, constants?: string): void {
     expect(this.apply(...backupPart(this.settings(more)).setupScripts)).toMatchObject({ status: 0, stderr: '' });
     if (constants) fs.appendFileSync(this.etc('pulumi-swarm/backup/settings'), `${constants}\n`);
   }

@@ -25,8 +25,8 @@ config:
     machines: { kind: existing }
     ssh: { password: x }
     nodes:
-      - { name: worker, role: worker, address: 192.0.2.2 }
-      - { name: alpha, role: manager, address: 192.0.2.1 }
+      - { name: worker, role: worker, address: 192.168.1.2 }
+      - { name: alpha, role: manager, address: 192.168.1.1 }
 `;
 
 const settings = () =>
@@ -82,14 +82,26 @@ it.each([
 ])('says whether the port %s hides its clients', async (port, isHidden) => {
   web(`ports: [${port}]`);
   await add();
-  expect(said.join().includes('hides the addresses')).toBe(isHidden);
+  expect(said.join().includes('look like a neighbour')).toBe(isHidden);
+});
+
+it('says which ports need a rule on public machines, and that only nodes reach a registry', async () => {
+  write('Pulumi.home.yaml', read('Pulumi.home.yaml').replaceAll('192.168.1.', '203.0.113.'));
+  write(
+    'shop/compose.yaml',
+    "services: { web: { image: web, ports: ['80:80', '81:80'] }, r: { image: registry, ports: ['5000:5000'] } }",
+  );
+  await add();
+  expect(said.join()).toMatch(
+    /80\/tcp .*: open to anybody\n.*81\/tcp .*: needs a rule.*\{ port: 81 \}.*\n.*5000\/tcp .*: open to members/,
+  );
 });
 
 it('says nothing about the clients of a closed port', async () => {
   write('Pulumi.home.yaml', `${FILE}    hosts: { firewall: { publishedPorts: closed } }\n`);
   web('ports: ["5672:5672"]');
   expect(await add()).toBe(0);
-  expect(said.join()).not.toContain('hides the addresses');
+  expect(said.join()).not.toContain('look like a neighbour');
 });
 
 it('lists the variables that stay unset, of which a preview says nothing', async () => {
@@ -306,7 +318,7 @@ it('prints the commands for variables and secrets that have no value', async () 
 });
 
 it('says who reaches each port under the environment’s rules', async () => {
-  const firewall = '{ publishedPorts: closed, allow: [{ port: 81, from: [192.0.2.0/24] }] }';
+  const firewall = '{ publishedPorts: closed, allow: [{ port: 81, from: [192.168.1.0/24] }] }';
   write('Pulumi.home.yaml', `${FILE}    hosts: { firewall: ${firewall} }\n`);
   web(
     'ports: ["81:80", "5000-5001:5000-5001/udp", "127.0.0.1:3306:3306"]',
@@ -314,7 +326,7 @@ it('says who reaches each port under the environment’s rules', async () => {
   );
   await add();
   expect(said.join().match(/(?<=\n {2}).*open to.*/g)).toEqual([
-    'port 81/tcp of shop_web: open to 192.0.2.0/24',
+    'port 81/tcp of shop_web: open to 192.168.1.0/24',
     'port 3306/tcp of shop_web: open to no other machine (127.0.0.1 only)',
     'ports 5000-5001/udp of shop_web: open to no other machine; to open it, add { port: 5000-5001, protocol: udp } to hosts.firewall.allow',
     "every port of shop_agent, which is on its node's network: open to anybody",

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import { Clone } from '../../support/command/clone';
@@ -67,7 +67,7 @@ test("with a person's own backend neither a passphrase nor another Pulumi folder
   expect(valueOf('PULUMI_BACKEND_URL', own)).toBe('s3://bucket');
   expect(valueOf('PULUMI_CONFIG_PASSPHRASE_FILE', own)).toBe('unset');
   expect(valueOf('PULUMI_HOME', own)).toBe(join(clone.base, '.pulumi'));
-  expect(existsSync(clone.state)).toBe(false);
+  expect(readdirSync(clone.state)).toEqual(['.gitignore']);
 });
 
 test('Pulumi can write no automatic logs in the cache, but in a folder of the user', () => {

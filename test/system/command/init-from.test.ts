@@ -133,11 +133,12 @@ it('writes no setting that would change the swarm, and keeps its text as text', 
   expect([membership, Object.keys(stacks), hosts, volumes, cluster]).toEqual([
     { otherLabels: 'keep' },
     ['007'],
-    {},
+    {
+      firewall: { policy: 'accept', publishedPorts: 'open', allow: [{ port: 53, protocol: 'udp' }, { port: '80-81' }] },
+    },
     undefined,
     {},
   ]);
-  expect(read('Pulumi.production.yaml')).toMatch(/# +- \{ port: 53, protocol: udp \}\n +# +- \{ port: 80-81 \}/);
   expect([readdirSync(path.join(folder(), 'stacks')), readdirSync(path.dirname(folder()))]).toEqual([
     ['007'],
     ['project'],
@@ -154,7 +155,7 @@ it('comments out a stack that up would change, and uses no folder with other fil
   expect(await initFrom('n1', '--workers', at('n2'))).toBe(0);
   expect([written().stacks, read('stacks/web/compose.yaml')]).toEqual([{}, 'mine']);
   // Pulumi adds its own keys after the last line that is no comment.
-  expect(read('Pulumi.production.yaml')).toMatch(/\n +build: .*\n$/);
+  expect(read('Pulumi.production.yaml')).toMatch(/\n +kind: existing\n$/);
   write('Pulumi.production.yaml', read('Pulumi.production.yaml').replaceAll(/# (?=stacks:| +(web|compose):)/g, ''));
   expect(written().stacks).toMatchObject({ web: { compose: 'stacks/web.production/compose.yaml' } });
   expect(read('stacks/web.production/compose.yaml')).toContain('node.labels.gone == 1');

@@ -148,7 +148,7 @@ describe('the advertise address of a machine that is given none', () => {
   it('need not be the source address behind NAT, where it is declared', async () => {
     simulation.machine('n2').sendsFrom = '10.64.1.2';
     const behindNat = machines('n2').map((machine) => ({ ...machine, address: '203.0.113.2' }));
-    await preflight.create({ machines: [...machines('n1'), ...behindNat] }, context);
+    await preflight.create({ machines: [...machines('n1'), ...behindNat], encryptedNetworks: false }, context);
     expect(context.lines).toEqual([]);
   });
 

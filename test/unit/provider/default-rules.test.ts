@@ -34,13 +34,29 @@ describe('a registry that only nodes reach by default', () => {
   });
 });
 
-it('a stack of its own needs a rule for its port, too, if the machines may be public', async () => {
-  const scene = await Scene.start();
-  const stack = new StackRun(scene);
-  scene.run.environment.recordDeclaration({ machines: [], requiredRules: [{ port: 8080 }] });
-  await expect(stack.up(WEB.replace('80:80', '5432:80'))).rejects.toThrow('allow: [{ port: 5432 }]');
-  await stack.up(WEB.replace('80:80', '8080:80'));
-  expect(scene.services).toHaveLength(1);
+describe('a stack that the environment doesn’t declare', () => {
+  async function stackWith(mayBePublic: boolean, found: { isPublic?: true } = {}): Promise<StackRun> {
+    const scene = await Scene.start();
+    scene.run.environment.recordDeclaration({ machines: [], portCheck: { allow: [{ port: 8080 }], mayBePublic } });
+    scene.run.environment.recordFindings({ n1: { address: '10.64.1.1', kernelVersion: '6.12', ...found } }, []);
+    return new StackRun(scene);
+  }
+
+  it.each([
+    ['the settings say', true, {}],
+    ['preflight has found', false, { isPublic: true as const }],
+  ])('needs a rule for its port if %s that a machine may be public', async (_, mayBePublic, found) => {
+    const stack = await stackWith(mayBePublic, found);
+    await expect(stack.up(WEB.replace('80:80', '5432:80'))).rejects.toThrow('allow: [{ port: 5432 }]');
+    expect(await stack.up(WEB.replace('80:80', '8080:80'))).toEqual(['all']);
+  });
+
+  it('needs a rule in a home network only for a registry without a login', async () => {
+    const stack = await stackWith(false);
+    const registry = "services: { images: { image: 'registry:3', ports: ['5000:5000'] } }";
+    await expect(stack.up(registry)).rejects.toThrow('allow: [{ port: 5000, from: [members] }]');
+    expect(await stack.up(WEB.replace('80:80', '5432:80'))).toEqual(['all']);
+  });
 });
 
 describe('a mail port', () => {

@@ -1,12 +1,12 @@
 /** Says what a user should know about a stack before its first deployment. */
 import { valueAt } from '../../../../config/file/edit';
 import { unprotectedRegistries } from '../../../../config/ports';
-import { isOpenRegistry } from '../../../../config/stacks/ports';
 import { page } from '../../../../core/command-line';
 import type { StackModel } from '../../../../core/compose/model';
 import { hasMeshPort, isAwayDuringUpdate, reasonToStopFirst } from '../../../../core/compose/start-first';
 import { networkName } from '../../../../core/compose/swarm-spec';
 import type { Cursor } from '../../../../core/compose/yaml/cursor';
+import { isOpenRegistry } from '../../../../core/hosts/open-registries';
 import {
   describeMissingRules,
   describeRange,

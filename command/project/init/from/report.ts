@@ -127,7 +127,7 @@ function beforeUp({ found, plan, owner, needsSudoPassword }: Findings): string[]
     ...(mark === undefined
       ? []
       : [
-          'an environment has managed this swarm: copy its sections hosts, backup and https to the new file, or `up` removes the firewall',
+          'an environment has managed this swarm: copy its sections hosts, backup and https to the new file, or `up` removes them',
         ]),
     ...(mark === undefined || mark === ownerName(owner)
       ? []

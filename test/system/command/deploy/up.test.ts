@@ -48,11 +48,11 @@ it('has the state decrypted for the key of the nodes', () => {
   expect(clone.takeCalls()).toContain('stack export --show-secrets --stack home');
 });
 
-it('warns if git tracks the passphrase', () => {
+it('stops if git tracks the passphrase', () => {
   clone.write('.state/passphrase', 'open sesame');
   clone.bash('git init --quiet && git add .state');
   const { status, stderr } = clone.command('up home');
-  expect([status, stderr]).toEqual([0, expect.stringContaining('warning: git tracks .state/passphrase')]);
+  expect([status, stderr]).toEqual([1, expect.stringContaining('error: git tracks .state/passphrase')]);
 });
 
 it('passes further options on to Pulumi', () => {

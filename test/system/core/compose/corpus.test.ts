@@ -14,7 +14,8 @@ interface Origin {
 
 /** The file that is deployed, and by the name of each config and secret made for it, the file it is made from. */
 function deployed(text: string, { folder, variables }: Origin): { compose: string; made: Map<string, string> } {
-  const model = modelOf(text, variables, { envFiles: corpusEnvFiles(text), builds: true });
+  // Docker's client reads an `env_file` without the rules of docker compose.
+  const model = modelOf(text, variables, { envFiles: corpusEnvFiles(text), envFileFormat: 'raw', builds: true });
   const contents: Record<'configs' | 'secrets', Record<string, string>> = { configs: {}, secrets: {} };
   for (const { kind, key, file = '' } of neededContents(model)) contents[`${kind}s`][key] = path.resolve(folder, file);
   const { compose, objects } = renderDeployable(model, 'corpus', contents, 'key');

@@ -26,7 +26,7 @@ describe('the set-up of backups', () => {
   });
 
   it('installs the SSH client for a repository on an SFTP server, and for no other', () => {
-    root.install('dpkg-query', "echo 'installed restic, '; echo 'installed curl, '");
+    root.install('dpkg-query', "echo 'installed restic, '; echo 'installed curl, '; echo 'installed openssl, '");
     root.install('apt-get', 'exit 0');
     const install = (repository: string): string => root.apply(backupPackages({ repository })).stdout;
     expect(install('sftp:backup@nas.lan:/srv')).toBe('node1: installing openssh-client\n');

@@ -5,8 +5,9 @@ import * as path from 'node:path';
 import { packProject, sealProject } from '../../../../command/data/project-archive';
 import { type SshConnection } from '../../../../core/ssh/session';
 import { quote } from '../../../../core/ssh/shell';
-import { DECRYPT_PROJECT, nodeKeyOf } from '../../../../operations/backup/keys';
+import { DECRYPT_PROJECT, deriveKey } from '../../../../operations/backup/keys';
 import { RepositoryAccess } from '../../../../provider/resources/backup/repository';
+import docker from '../../../support/hosts/backup-docker.sh';
 import { BackupRoot, REPOSITORY_PASSWORD } from '../../../support/hosts/backup-root';
 
 const context = { signal: new AbortController().signal, status: () => undefined };
@@ -37,7 +38,9 @@ afterEach(() => {
 });
 
 it('the key of the nodes never changes, as repositories have it', async () => {
-  expect(await nodeKeyOf('of a test')).toBe('839a41ad520484e1cd1413eecd1ef3079bd3ac5ea5bbe0f68daaef4a5084d57d');
+  expect(await deriveKey('of a test', 'nodes')).toBe(
+    '839a41ad520484e1cd1413eecd1ef3079bd3ac5ea5bbe0f68daaef4a5084d57d',
+  );
 });
 
 it.each([
@@ -83,8 +86,29 @@ it('the printed command unpacks the project with the password, and not with the 
     spawnSync('sh', ['-c', DECRYPT_PROJECT], { cwd: found, env: { ...process.env, RESTIC_PASSWORD } });
     return fs.existsSync(path.join(found, 'passphrase'));
   };
-  expect([unpack(await nodeKeyOf(password)), unpack(password)]).toEqual([false, true]);
+  expect([unpack(await deriveKey(password, 'nodes')), unpack(password)]).toEqual([false, true]);
   expect(fs.readFileSync(path.join(found, 'passphrase'), 'utf8')).toBe('of the state');
+});
+
+it('only managers get the key with which they save the state of the swarm, and read it', async () => {
+  const managers = [{ name: 'node1', address: '10.0.0.1', connection: { host: 'node1' } }];
+  const [manager, worker] = await Promise.all(
+    ['node1', 'node2'].map((name) => access.forMachine(root.settings({ name, managers }))),
+  );
+  expect([manager?.managersKey, worker?.managersKey]).toEqual([
+    await deriveKey(REPOSITORY_PASSWORD, 'managers'),
+    undefined,
+  ]);
+  root.install('systemctl', 'sleep 20 >/dev/null 2>&1 & echo $!');
+  root.install('docker', `case "$*" in *Swarm.NodeID*) echo id; exit ;; esac\n${docker}`);
+  root.shell('mkdir -p /var/lib/docker/swarm && echo token >/var/lib/docker/swarm/raft');
+  root.setUp({ managersKey: manager?.managersKey });
+  expect(root.shell('swarm-backup run')).toContain('state of the swarm: saved');
+  expect(root.shell('swarm-backup swarm_state | tar xzO swarm/raft')).toBe('token');
+  root.setUp({ name: 'node2' });
+  expect(root.program('swarm_state').stderr).toContain('only managers');
+  root.shell('swarm-backup restic restore latest --tag swarm --target /var/lib/found');
+  expect(root.shell('find /var/lib/found -type f -printf %f -exec head --bytes 6 {} +')).toBe('swarm.tar.gz.encSalted');
 });
 
 it('the manual has that command', () => {

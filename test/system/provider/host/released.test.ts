@@ -47,7 +47,9 @@ type Released = ReturnType<typeof readReleased>;
 
 /** What this version gives a host, in both resources. */
 async function partsNow({ config, state }: Released, name: string): Promise<Part[]> {
-  const file = environmentSchema.parse(config);
+  const written = environmentSchema.parse(config);
+  // Without the key, that release has set up no firewall, and this one adds it.
+  const file = { ...written, hosts: { firewall: false as const, ...written.hosts } };
   const nodes = file.nodes.map((node) => ({
     ...node,
     address: node.address as string,
