@@ -15,6 +15,7 @@ import {
   type PortRule,
   type PortRules,
   ruleFor,
+  type ServicePort,
   sourcesOf,
 } from '../../../../core/hosts/published-ports';
 import { declaredMounts, localNames } from '../../../../core/swarm/data/volumes/local';
@@ -37,16 +38,16 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
     valueAt(settings, ['hosts', 'firewall']) ?? valueAt(settings, ['machines', 'kind']) === 'existing';
   const limited = hasFirewall ? unprotectedRegistries(ports, written) : [];
   const rules = { ...written, allow: [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))] };
-  const published = inRanges(ports, (port) => `${port.service} ${describeSources(port, rules)}`).map(
-    ({ first: port, numbers }) => {
-      const [what, rule] = [describeRange(port, numbers), ruleFor({ ...port, published: numbers })];
-      if (requiresRules(settings) && describeMissingRules([port], rules.allow).length > 0)
-        return `${what}: needs a rule, as the machines may be public; to open it, add ${rule} to ${keys.join('.')}`;
-      const isUnopened = sourcesOf(port, rules).length === 0 && !port.loopback && port.published !== undefined;
-      const hint = isUnopened ? `; to open it, add ${rule} to ${keys.join('.')}` : '';
-      return `${what}: open to ${describeSources(port, rules)}${hint}`;
-    },
-  );
+  const lacksRule = (port: ServicePort): boolean =>
+    requiresRules(settings) && describeMissingRules([port], rules.allow).length > 0;
+  const accessOf = (port: ServicePort): string =>
+    lacksRule(port) ? 'needs a rule, as the machines may be public' : `open to ${describeSources(port, rules)}`;
+  const published = inRanges(ports, (port) => `${port.service} ${accessOf(port)}`).map(({ first: port, numbers }) => {
+    const isUnopened = lacksRule(port) || (sourcesOf(port, rules).length === 0 && !port.loopback);
+    const rule = ruleFor({ ...port, published: numbers });
+    const hint = isUnopened && port.published !== undefined ? `; to open it, add ${rule} to ${keys.join('.')}` : '';
+    return `${describeRange(port, numbers)}: ${accessOf(port)}${hint}`;
+  });
   const isDropped = isAws || valueAt(settings, ['hosts', 'firewall', 'policy']) === 'drop';
   const onHost = Object.entries(model.services)
     .filter(([, { networks }]) =>
