@@ -2,6 +2,7 @@
 import { withoutPin } from '../../../../core/swarm/data/volumes/marks';
 import { waitDown } from '../../../../operations/access/nodes';
 import { moveVolume } from '../../../../operations/volumes/move';
+import { restoreVolume } from '../../../../operations/volumes/restore';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { volumeNamed } from '../../../support/simulation/machines/machine';
 import { changeByHand } from '../../../support/simulation/stack-run';
@@ -30,6 +31,18 @@ function useCopyOn(node: string, volume = 'app_data'): Promise<void> {
 }
 
 describe('a service with a local volume', () => {
+  it('is not restored on a node that lacks a folder to which it writes', async () => {
+    app.services.db = database({}, { volumes: ['data:/data', '/srv/uploads:/uploads'] });
+    for (const name of ['n4', 'n5']) app.scene.simulation.machine(name).files.makeFolder('/srv/uploads');
+    await app.up();
+    await cutPower('n4');
+    const tags = ['test', 'volume:app_data', 'live:app_db.1'];
+    const backup = { id: 'a', hostname: 'n4', time: new Date().toISOString(), tags, paths: ['/volumes/app_data'] };
+    await expect(restoreVolume(app.volumeSwarm, [backup], { volume: 'app_data', node: 'n5' })).rejects.toThrow(
+      /folder \/srv\/uploads, which has no files on n5[^]*SWARM_ALLOW_EMPTY_VOLUMES=test:\/srv\/uploads /,
+    );
+  });
+
   it('waits for its node without any setting, and status says why', async () => {
     await app.up();
     await cutPower('n4');
