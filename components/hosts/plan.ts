@@ -1,4 +1,5 @@
 import type * as pulumi from '@pulumi/pulumi';
+import { FIREWALL_PACKAGE } from '../../core/hosts/firewalls';
 import type { HostScript } from '../../core/hosts/script';
 import { NFS_PORT } from '../../core/hosts/settings';
 import type { Machine } from '../machines';
@@ -132,7 +133,7 @@ export class HostPlan {
       ...more,
       ...(disk ? dockerDiskPackages(disk) : []),
       ...(nfs ? nfsPackages(nfs, name) : []),
-      ...((firewall ?? portFilter) ? FIREWALL_PACKAGES : []),
+      ...((firewall ?? portFilter) ? [FIREWALL_PACKAGE] : []),
     ];
     return [...new Set(names)];
   }
@@ -165,9 +166,6 @@ function userKey(user: string, environment: string, options?: ComponentOptions):
   const { publicKey, privateKey } = new KeyPair(resourceName(`ssh-${user}`, options), { comment }, keepingKey(options));
   return { user, publicKey, privateKey };
 }
-
-/** Loads the firewall rules on kernels without nftables. Docker needs it as well. */
-const FIREWALL_PACKAGES = ['iptables'];
 
 const NFS_PACKAGES = { client: 'nfs-common nfs-utils', server: 'nfs-kernel-server nfs-utils' };
 

@@ -69,3 +69,6 @@ function rulesOfOne(firewall: Firewall, source: string, family: string, dataPath
 export function swarmPorts(dataPathPort: number): Record<'tcp' | 'udp', number[]> {
   return { tcp: [2377, 7946], udp: [7946, dataPathPort] };
 }
+
+/** Loads our rules on kernels without nftables. Docker needs it as well. */
+export const FIREWALL_PACKAGE = 'iptables';

@@ -2,6 +2,7 @@
 import { StepError } from '../../../core/errors';
 import { UNKNOWN, type PropertyPath, type Unknown } from '../../../core/state/values';
 import { withDefaultLimits } from '../../../operations/access/limits';
+import { gainsOnlyFirewallPackage } from '../../old-formats/default-firewall';
 import {
   type CheckResult,
   type Diff,
@@ -93,6 +94,11 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
   ): Promise<HostOutputs> {
     const changes = Object.keys(this.diff(old, inputs).changes);
     const mayWait = (path: string): boolean => path === OTHER_HOSTS || path === UNCHECKED;
+    const onlyPackages = changes.every((path) => mayWait(path) || path === 'packages');
+    if (onlyPackages && gainsOnlyFirewallPackage(old.inputs, inputs)) {
+      if (await isUnreachable(this.run, inputs, HOST_NOT_CHECKED, context))
+        return { ...old.outputs, isUnchecked: true };
+    }
     const canWait = changes.every(mayWait);
     const consequence = changes.includes(UNCHECKED) ? HOST_NOT_CHECKED : HOSTS_NOT_UPDATED;
     if (canWait && (await isUnreachable(this.run, inputs, consequence, context))) return old.outputs;

@@ -119,7 +119,10 @@ describe('a swarm of five managers and six workers', () => {
   it('goes on without a dead manager and a dead worker that a refresh has found, until they are back', async () => {
     const dead = [simulation.swarm.leader?.machine, simulation.machine('n8')];
     const looks = dead
-      .flatMap((machine) => ['Host', 'Engine', 'Node'].map((type) => `update ${type} ${machine?.name}`))
+      .flatMap((machine) => [
+        ...['Host', 'Engine', 'Node'].map((type) => `update ${type} ${machine?.name}`),
+        `update Host ${machine?.name}-members`,
+      ])
       .sort();
     for (const machine of dead) machine?.setPower('off');
     await waitUntilDown();

@@ -90,7 +90,7 @@ describe('the nodes of a swarm', () => {
       swarm.replicas = 3;
       const roles = { 1: 'manager', 2: 'manager', 3: 'manager', 4: 'worker', 5: 'worker' } as const;
       const outcome = await swarm.up(roles, { refresh: true });
-      const looks = ['update Engine node1', 'update Host node1', 'update Node node1'];
+      const looks = ['update Engine node1', 'update Host node1', 'update Host node1-members', 'update Node node1'];
       expect(changesOf(outcome).sort()).toEqual([...looks, 'update Node node4', 'update Stack web']);
       expect(outcome.text).toMatch(
         /warning: node1: connecting over SSH failed: .*\n.*\n\s+the next run checks its host/,

@@ -76,6 +76,22 @@ describe.each(['guided', 'plain'])('the data of %s, as 0.5.0 has left it', (name
 
   if (name !== 'plain') return;
 
+  it('gets the firewall without a further restart, on a machine that is off once it is back', async () => {
+    const { project, simulation } = run.machines;
+    const withFirewall = (): string[] =>
+      simulation.machines.flatMap((machine) => (machine.partsSetUp.includes('firewall') ? machine.name : []));
+    await run.machines.configure({ ...run.config, hosts: {} });
+    simulation.machine('n3').setPower('off');
+    simulation.swarm.settle();
+    await sleep(QUICK.down);
+    run.noteTasks();
+    await project.run('up');
+    expect([withFirewall(), run.replacedServices()]).toEqual([['n1', 'n2'], REPLACED[name]]);
+    simulation.machine('n3').setPower('on');
+    await project.run('up');
+    expect(withFirewall()).toEqual(['n1', 'n2', 'n3']);
+  });
+
   it('is not touched by an upgrade that would give RabbitMQ another host name', async () => {
     await run.machines.configure(run.machines.config);
     await expect(run.machines.project.run('up')).rejects.toThrow(`hostname: '${run.hostnameOf('plain_broker')}'`);

@@ -55,6 +55,6 @@ describe('a swarm after a run that refused to leave only a dead manager', () => 
     expect(refused.text).toMatch(/removing n\d would lose quorum/);
     environment.configure(config('n1', 'n2', 'n3'));
     const outcome = succeed(await environment.up({ refresh: true }));
-    expect(changesOf(outcome).filter((change) => !change.endsWith(' n1'))).toEqual([]);
+    expect(changesOf(outcome).filter((change) => !/ n1(-members)?$/.test(change))).toEqual([]);
   });
 });

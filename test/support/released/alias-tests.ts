@@ -38,7 +38,9 @@ export function testAliasesOf(releases: readonly string[]): void {
 
     const commands = state.deployment.resources.filter(({ urn }) => urn.includes('hosts:Host$command:remote:Command'));
     const conversion = hostConversion({ deployment: { resources: commands } });
-    expect(realChanges(result)).toEqual(conversion);
+    // An existing machine gets the firewall that is now the default.
+    const firewalls = kind === 'boards' ? [`create swarm:index:Host ${named ? 'home-' : ''}board1-members`] : [];
+    expect(realChanges(result)).toEqual([...conversion, ...firewalls].sort());
     const others = state.deployment.resources.filter(({ type }) => !type.startsWith('pulumi:providers:'));
     expect(result.unchanged).toBeGreaterThanOrEqual(others.length - commands.length);
   });

@@ -61,18 +61,24 @@ export class FirstRun {
     this.backups = this.changes.filter((change) => change.includes(':Backup '));
   }
 
-  /** The environment, with the upgrade step of the changelog: RabbitMQ keeps the host name that it has. */
+  /**
+   * The environment, with the lines of the changelog that keep everything as it is: no firewall where there was none, the
+   * quotes in an `env_file`, and the host name that RabbitMQ has.
+   */
   get config(): EnvironmentConfig {
     const { config } = this.machines;
-    if (this.name !== 'plain') return config;
-    const { plain } = config.stacks as { plain: { compose: string } };
-    return { ...config, stacks: { plain: { ...plain, compose: [plain.compose, 'hostname.yaml'] } } };
+    const stacks = { ...(config.stacks as Record<string, { compose: string } | undefined>) };
+    const { web, plain } = stacks;
+    const edited = {
+      ...(['applications', 'combined'].includes(this.name) && { web: { ...web, envFileFormat: 'raw' } }),
+      ...(plain && { plain: { ...plain, compose: [plain.compose, 'hostname.yaml'] } }),
+    };
+    return { ...config, hosts: { firewall: false, ...(config.hosts as object) }, stacks: { ...stacks, ...edited } };
   }
 
   async open(): Promise<void> {
     await this.machines.open();
     this.noteTasks();
-    if (this.name !== 'plain') return;
     const broker = { hostname: this.hostnameOf('plain_broker') };
     writeFileSync(this.machines.project.file('hostname.yaml'), JSON.stringify({ services: { broker } }));
     await this.machines.configure(this.config);
