@@ -6,6 +6,7 @@ import type { SwarmAccess } from '../access/access';
 import type { Investigation } from '../access/on-node';
 import type { DeclaredEnvironment } from './declared';
 import { withMachines } from './machines';
+import { undeclaredNodeProblems } from './network/ports';
 import { readReachability } from './network/reachability';
 import { readCertificates } from './network/read-certificates';
 import { readRoutes } from './network/routes';
@@ -62,7 +63,8 @@ export async function askMachines(
     readRoutes(snapshot, access),
     readSiteErrors(snapshot, histories, access),
   ]);
-  return { nodes, paused, reachability, filterProblems: filters.flat(), backups, certificates, routes, siteErrors };
+  const filterProblems = [...filters.flat(), ...undeclaredNodeProblems(listed, snapshot, declared.exposures)];
+  return { nodes, paused, reachability, filterProblems, backups, certificates, routes, siteErrors };
 }
 
 /** True if all machines have answered, and all that they were asked about works. */

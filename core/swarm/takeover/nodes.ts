@@ -135,8 +135,8 @@ export function firewallHarms(others: readonly ApiNode[], { allow }: Pick<PortRu
       entry: 'hosts.firewall',
       effect: `shut the node ${nameOf(node)} out of the swarm`,
       keep: [
-        `under allow: - { from: [${addressOf(node)}] }`,
-        `or under nodes: - { name: ${yamlText(hostnameOf(node))}, role: ${node.Spec.Role}, address: ${addressOf(node)} }`,
+        `under nodes: - { name: ${yamlText(hostnameOf(node))}, role: ${node.Spec.Role}, address: ${addressOf(node)} }`,
+        `or, with all its own ports open, under allow: - { from: [${addressOf(node)}] }`,
       ],
     }));
 }

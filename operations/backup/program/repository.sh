@@ -59,6 +59,10 @@ open_repository() {
       stop 'wrong password: backup.password does not open the repository' \
         'set the password that it has; for a new one, see "Change the password" in backups.md'
       ;;
+    *'Host key verification failed'*)
+      stop 'the host key of the SFTP server is unknown, or has changed' \
+        'set backup.hostKey to its public key, which is /etc/ssh/ssh_host_ed25519_key.pub on that server'
+      ;;
     # Newer versions of restic repeat such a request until the time is up.
     *'signature we calculated'* | *'Access Key Id'* | *'access key ID'* | *'Access Denied'*)
       stop "the storage refuses the key: ${messages%%; *}" \

@@ -2,9 +2,11 @@
 import { commandLine } from '../../../core/command-line';
 import { isBefore, type Release, releaseOf } from '../../../core/engine/release';
 import {
+  describePorts,
   describeSources,
   type Exposure,
   inRanges,
+  isOpenToAll,
   portName,
   runningPorts,
   type ServicePort,
@@ -16,6 +18,7 @@ import { NODE_IN_FIX } from '../../../core/swarm/causes/port';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { align } from '../../../core/text/columns';
 import { type Finding } from '../findings';
+import { type NodeHealth } from '../nodes';
 import { type PortReach } from './reachability';
 
 /** From this release, a program of the node also takes IPv6 connections for the routing mesh (moby pull request 53118). */
@@ -119,15 +122,38 @@ export interface FilterProblem {
   problem: string;
   /** True if the node couldn't be asked. */
   isUnknown?: true;
+  /** True if the node isn't in the environment, so that no run can give it the rules. */
+  isUndeclared?: true;
+}
+
+/** Names the limited ports that answer anybody on the nodes that were joined by hand, as those have no rules. */
+export function undeclaredNodeProblems(
+  nodes: readonly Pick<NodeHealth, 'name' | 'state' | 'isUndeclared'>[],
+  { services }: Pick<SwarmSnapshot, 'services'>,
+  declared: readonly Exposure[],
+): FilterProblem[] {
+  const rules = declared.find((stack) => stack.rules)?.rules;
+  const limited = runningPorts(services).filter((port) => port.mode === 'ingress' && !isOpenToAll(port, rules));
+  if (limited.length === 0) return [];
+  const problem = `it isn’t in the environment, so it has no rules, and anybody reaches ${describePorts(limited).join(', ')} there`;
+  return nodes
+    .filter(({ isUndeclared, state }) => isUndeclared && state === 'ready')
+    .map(({ name }) => ({ node: name, problem, isUndeclared: true }));
 }
 
 export function filterFindings(environment: string, problems: readonly FilterProblem[]): Finding[] {
-  return problems.map(({ node, problem, isUnknown }) => ({
-    severity: 'problem',
-    kind: 'port',
-    message: `${node}: ${isUnknown ? 'its rules for published ports are unknown' : 'closed ports may be open'}: ${problem}`,
-    fix: isUnknown ? 'check that the machine runs, and try again' : commandLine('up', environment, '--refresh'),
-  }));
+  return problems.map(({ node, problem, isUnknown, isUndeclared }): Finding => {
+    if (isUndeclared) {
+      const fix = `add it to \`nodes\`, and run: ${commandLine('up', environment)}`;
+      return { severity: 'warning', kind: 'port', message: `${node}: ${problem}`, fix };
+    }
+    return {
+      severity: 'problem',
+      kind: 'port',
+      message: `${node}: ${isUnknown ? 'its rules for published ports are unknown' : 'closed ports may be open'}: ${problem}`,
+      fix: isUnknown ? 'check that the machine runs, and try again' : commandLine('up', environment, '--refresh'),
+    };
+  });
 }
 
 /** Returns each cause once, with all ports and nodes that have it. Leaves out the ports that can never be tried. */

@@ -83,7 +83,9 @@ async function expectRestored(on: PostgresProject, text: string, rows: string, b
   process.stderr.write(`  the site serves its rows after ${Math.round((Date.now() - begin) / 1000)} s\n`);
   expect(await sql('SHOW server_version')).toEqual([expect.stringMatching(/^17/)]);
   expect(text).toMatch(/^volume shop_data on node1 has the data of \S+ \(\d+ min ago\)$/m);
-  expect(text.match(/\S+(?= has started empty)/g)).toEqual(['shop_uploads']);
+  // It isn't listed under `backup.volumes`.
+  expect(text).toContain('volume shop_uploads on node1 has the data of');
+  expect(text).not.toContain('has started empty');
   await on.succeed(STATUS);
 }
 

@@ -48,7 +48,7 @@ it('the state is sorted, and the next run goes on', async () => {
     installation.write('updating', '');
   };
   simulation.faults.add({ request: /^POST \/services\/\w+\/update/, when: 'after', happens });
-  const { text } = await installation.command(['up', 'home', '--', '--exclude', '**::note'], variables);
+  const { text } = await installation.command(['up', 'home', '--yes', '--', '--exclude', '**::note'], variables);
   expect(text).toContain('Pulumi has stored its state in a wrong order; that is repaired');
 
   expect(await installation.command(['up'], variables)).toMatchObject({ status: 0 });

@@ -28,7 +28,9 @@ it('is refused before any change while it would shut out a node that was joined 
   const before = [...simulation.machine('n1').partsSetUp];
   environment.configure(fileWith({}));
   const { succeeded, text } = await environment.up();
-  expect(text).toMatch(/would shut the node n2 out of the swarm\s+to keep: under allow: - \{ from: \[10.64.1.2\] \}/);
+  expect(text).toMatch(
+    /would shut the node n2 out of the swarm\s+to keep: under nodes: .*\s+to keep: .* under allow: - \{ from: \[10.64.1.2\] \}/,
+  );
   expect([succeeded, simulation.machine('n1').partsSetUp]).toEqual([false, before]);
 });
 

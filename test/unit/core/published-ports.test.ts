@@ -10,7 +10,12 @@ import {
   sourcesOf,
 } from '../../../core/hosts/published-ports';
 import { portHarms } from '../../../core/swarm/takeover/ports';
-import { portStatuses, portsText } from '../../../operations/health/network/ports';
+import {
+  filterFindings,
+  portStatuses,
+  portsText,
+  undeclaredNodeProblems,
+} from '../../../operations/health/network/ports';
 import { aNode } from './swarm/builders';
 
 const port = (published: number, more: Partial<ServicePort> = {}): ServicePort => ({
@@ -137,6 +142,18 @@ describe('the ports of a running swarm', () => {
     expect(statuses.map(({ reachedBy }) => reachedBy)).toEqual([
       'no other machine',
       'members; over IPv6 maybe anybody',
+    ]);
+  });
+
+  it('are open on a node that was joined by hand, which status says', () => {
+    const nodes = [
+      { name: 'node1', state: 'ready' },
+      { name: 'guest', state: 'ready', isUndeclared: true as const },
+      { name: 'former', state: 'down', isUndeclared: true as const },
+    ];
+    expect(undeclaredNodeProblems(nodes, { services }, [{ ports: [] }])).toEqual([]);
+    expect(filterFindings('home', undeclaredNodeProblems(nodes, { services }, [{ ports: [], rules }]))).toMatchObject([
+      { message: expect.stringMatching(/^guest: .* anybody reaches port 3306\/tcp of shop_db, port 5000\/tcp/) },
     ]);
   });
 

@@ -25,6 +25,12 @@ describe('the set-up of backups', () => {
     expect(root.apply(withNew)).toEqual(SILENT_SUCCESS);
   });
 
+  it('names the setting for the host key of an SFTP server', () => {
+    root.install('ssh', 'echo "Host key verification failed." >&2; exit 255');
+    const { stderr } = root.apply(trySettings(root.settings({ repository: 'sftp:backup@nas.lan:/srv' })));
+    expect(stderr).toMatch(/host key of the SFTP server is unknown.*\n {2}fix: set backup.hostKey/);
+  });
+
   it('installs the SSH client for a repository on an SFTP server, and for no other', () => {
     root.install('dpkg-query', "echo 'installed restic, '; echo 'installed curl, '; echo 'installed openssl, '");
     root.install('apt-get', 'exit 0');

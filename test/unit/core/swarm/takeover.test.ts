@@ -80,8 +80,8 @@ describe('a member of a swarm', () => {
     expect(lines(firewallHarms([aNode({ name: 'n4' }), aNode({ name: 'n5', state: 'down' })], { allow: [] }))).toEqual([
       [
         'shut the node n4 out of the swarm',
-        'under allow: - { from: [10.0.0.1] }',
-        'or under nodes: - { name: n4, role: worker, address: 10.0.0.1 }',
+        'under nodes: - { name: n4, role: worker, address: 10.0.0.1 }',
+        'or, with all its own ports open, under allow: - { from: [10.0.0.1] }',
       ],
     ]);
   });
