@@ -110,7 +110,7 @@ export function ruleFor(
 }
 
 /** The ports of web servers, which are meant for everybody. HTTP/3 takes 443 for UDP. */
-export const WEB_PORTS: readonly PortRule[] = [{ port: 80 }, { port: 443 }, { port: 443, protocol: 'udp' }];
+const WEB_PORTS: readonly PortRule[] = [{ port: 80 }, { port: 443 }, { port: 443, protocol: 'udp' }];
 
 /** Describes each port that nobody has decided about, on machines that the internet may reach, with its rule. */
 export function describeMissingRules(ports: readonly ServicePort[], allow: readonly PortRule[]): string[] {

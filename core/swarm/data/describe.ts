@@ -26,7 +26,9 @@ export function optOutHint(
   stack: string,
 ): string {
   const key = `${service.slice(stack.length + 1)}:${path}`;
-  return source === `${stack}_${dataVolumeKey(key)}` ? `; to start each task without these files, set ${sourceLine(stack, key)}` : '';
+  return source === `${stack}_${dataVolumeKey(key)}`
+    ? `; to start each task without these files, set ${sourceLine(stack, key)}`
+    : '';
 }
 
 /** @param keys the key of each volume in the compose file, by its name on the swarm */

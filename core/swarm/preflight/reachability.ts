@@ -13,6 +13,8 @@ export interface Member extends MachineRole {
   taken: ReadonlySet<SwarmPort>;
   /** True if it has to be tested. Connections between two members that were tested before are skipped. */
   isNew: boolean;
+  /** Set if it is in a swarm already. It may still be new, as for another role. */
+  isInSwarm?: true;
   /** Its active firewalls. Default: none. */
   firewalls?: readonly Firewall[];
   /** Set if it has the rules of a former swarm. The set-up replaces them, so connections to it are not tested. */
@@ -64,7 +66,11 @@ export function probesOf(members: readonly Member[], settings: ReachabilitySetti
   const portsTo = new Map(members.map((member) => [member, answeredPorts(member, settings)]));
   const managers = members.filter(({ role }) => role === 'manager');
   const workers = members.filter(({ role }) => role !== 'manager');
-  const isUntried = (from: Member, to: Member): boolean => to.isNew || (from.isNew && !settings.setupOpensPorts);
+  const isUntried = (from: Member, to: Member): boolean => {
+    if (!settings.setupOpensPorts) return from.isNew || to.isNew;
+    const isShutOut = to.isInSwarm === true && !from.isInSwarm;
+    return to.isNew && !isShutOut;
+  };
   return members.flatMap((from, index) =>
     [...managers, ...sampleOf(workers, index)]
       .filter((to) => to !== from && isUntried(from, to))

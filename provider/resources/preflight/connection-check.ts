@@ -105,8 +105,8 @@ class ConnectionCheck {
           this.processes.set(name, process);
           const taken = await process.listen(token, seconds, checksPorts ? swarmPorts(role, this.settings) : []);
           const device = interfaceWith(state, address);
-          const { firewalls, hasStaleFirewall } = state;
-          this.members.push({ name, address, role, isNew, taken, firewalls, hasStaleFirewall, device });
+          const { firewalls, hasStaleFirewall, isMember: isInSwarm } = state;
+          this.members.push({ name, address, role, isNew, isInSwarm, taken, firewalls, hasStaleFirewall, device });
           if (device !== undefined && address === choice.address) this.senders.set(name, address);
           const answersAt = taken.has(dataPath) && !hasStaleFirewall ? dataPath : 'icmp/0';
           this.ends.push({ name, address, process, answersAt, interfaceMtu: interfaceMtu(state, address) });

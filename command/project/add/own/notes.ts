@@ -34,8 +34,9 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
       isOpenRegistry: isOpenRegistry(port, service),
     })),
   );
+  const firewall = valueAt(settings, ['hosts', 'firewall']);
   const hasFirewall =
-    valueAt(settings, ['hosts', 'firewall']) ?? valueAt(settings, ['machines', 'kind']) === 'existing';
+    firewall === undefined ? valueAt(settings, ['machines', 'kind']) === 'existing' : firewall !== false;
   const limited = hasFirewall ? unprotectedRegistries(ports, written) : [];
   const rules = { ...written, allow: [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))] };
   const lacksRule = (port: ServicePort): boolean =>

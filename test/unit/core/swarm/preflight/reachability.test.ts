@@ -82,6 +82,12 @@ describe('the reachability probes', () => {
     const questions = probesOf(members, { ...plain, setupOpensPorts: true });
     expect(new Set(questions.map(({ from, to }) => `${from}${to}`))).toEqual(new Set(['12']));
   });
+
+  it('skip such a member also if it is checked again, to become a manager', () => {
+    const members = [member('1', { isNew: false, isInSwarm: true }), member('2', { isInSwarm: true }), member('3')];
+    const questions = probesOf(members, { ...plain, setupOpensPorts: true });
+    expect(new Set(questions.map(({ from, to }) => `${from}${to}`))).toEqual(new Set(['12', '13', '23']));
+  });
 });
 
 describe('the findings for unanswered probes', () => {
