@@ -21,7 +21,9 @@ export function deriveKey(password: string, holders: 'nodes' | 'managers'): Prom
 export const ENCRYPTED_PROJECT = 'project.tar.gz.enc';
 
 /** Unpacks the project with programs that every computer has: the package itself may be inside. */
-export const DECRYPT_PROJECT = `openssl enc -d -aes-256-cbc -iter ${PBKDF2_ITERATIONS} -pass env:RESTIC_PASSWORD -in ${ENCRYPTED_PROJECT} | tar xz`;
+export const DECRYPT_PROJECT =
+  `openssl enc -d -aes-256-cbc -iter ${PBKDF2_ITERATIONS} -pass env:RESTIC_PASSWORD -in ${ENCRYPTED_PROJECT} | tar xz && ` +
+  `rm ${ENCRYPTED_PROJECT}*`;
 
 /** Encrypts in the format of `openssl enc`: a mark, the salt, and the data. */
 export function encryptProject(archive: Buffer, password: string): Buffer {
