@@ -27,6 +27,7 @@ const GUARANTEES = [
   'test/system/config/context-secrets.test.ts',
   'test/system/operations/images/transfer.test.ts',
   'test/system/operations/volume-files.test.ts',
+  'test/system/provider/backup/keys.test.ts',
   'test/system/provider/backup/power-cut.test.ts',
   'test/system/provider/backup/program.test.ts',
   'test/system/provider/backup/restore.test.ts',
