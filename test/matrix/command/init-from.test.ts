@@ -170,16 +170,16 @@ it('is followed by an up that restarts no task and closes no port, and by no dri
   const before = await contents();
   const text = await succeeding('up', 'production', '--yes');
   expect(text).toContain('takes over services cache, plain, site');
+  expect(text).toContain('data_db stays on beta');
   expect([await tasks(), await contents()]).toEqual([tasksBefore, before]);
   expect(await succeeding('drift', 'production')).toContain('nothing was changed by hand');
   expect([await answerOf(8080), await machines.run(2, sql('select n from t'))]).toEqual(['blog\n', ['42']]);
   expect((await installation.run('grep', ['-rlF', '$ecret', '.state'])).stdout).toBe('');
 });
 
-it('has prepared a firewall and pins that restart no task either, and leave the ports open', async () => {
-  const prepared = /^( {4})# (?=hosts:|volumes:| {2,}(?:firewall|published|allow|- \{|default))/gm;
-  installation.write(FILE, installation.read(FILE).replaceAll(prepared, '$1'));
-  expect(await succeeding('up', 'production', '--yes')).toContain('data_db stays on beta');
+it('has written rules with which closing all other ports restarts no task either, and leaves its ports open', async () => {
+  installation.write(FILE, installation.read(FILE).replace('publishedPorts: open', 'publishedPorts: closed'));
+  await succeeding('up', 'production', '--yes');
   expect([await tasks(), await answerOf(8080)]).toEqual([tasksBefore, 'blog\n']);
 });
 

@@ -157,8 +157,8 @@ describe('hosts that share folders behind a firewall', () => {
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
   });
 
-  it('lose shares and firewall when these are taken out of the file, and lose no data', async () => {
-    environment.configure(config({ hosts: { dockerDisk: DOCKER_DISK } }));
+  it('lose shares and firewall when the file ends them, and lose no data', async () => {
+    environment.configure(config({ hosts: { dockerDisk: DOCKER_DISK, firewall: false } }));
     succeed(await environment.up());
     expect(
       await machines.run(2, 'findmnt /mnt/share || findmnt /mnt/outside || iptables -w -S | grep SWARM || true'),

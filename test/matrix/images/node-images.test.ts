@@ -159,9 +159,9 @@ describe('a project of the package in the folder of its application', () => {
   });
 
   it(`gives its state neither to an image of the nodes, nor to one of ${plugin.name}`, async () => {
-    const text = await command('up', 'home');
-    expect(text.match(/add to the end of \.dockerignore:\s+app\.env/g)).toHaveLength(1);
-    expect(text).not.toContain('git tracks');
+    await expect(command('up', 'home')).rejects.toThrow(/add to the end of \.dockerignore:\s+app\.env/);
+    installation.write('.dockerignore', `${installation.read('.dockerignore')}app.env\n`);
+    await command('up', 'home');
     for (const service of ['pushed', 'local']) {
       const files = await machines.run(1, `docker exec "$(docker ps -q -f name=app_${service})" ls -A /app`);
       expect(files).toContain('compose.yaml');
