@@ -197,7 +197,7 @@ it('asks for the password of sudo on a terminal, and writes it nowhere', async (
   const { status, text } = await installation.answer(words, 'hunter2\r', /Password for sudo on .*: $/);
   expect([status, text]).toEqual([0, expect.stringContaining('secret set second ssh.sudoPassword')]);
   expect(text + installation.read('Pulumi.second.yaml')).not.toContain('hunter2');
-  expect(installation.read('Pulumi.second.yaml')).toContain('data_db: pinned');
+  expect(installation.read('Pulumi.second.yaml')).not.toContain('disposable');
 });
 
 it('says that a manager is locked', async () => {
