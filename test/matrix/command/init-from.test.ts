@@ -171,7 +171,12 @@ it('is followed by an up that restarts no task and closes no port, and by no dri
   const text = await succeeding('up', 'production', '--yes');
   expect(text).toContain('takes over services cache, plain, site');
   expect(text).toContain('data_db stays on beta');
-  expect([await tasks(), await contents()]).toEqual([tasksBefore, before]);
+  // The two services with data are pinned, which takes labels of their nodes.
+  const withoutPins = (lines: string[]): string[] =>
+    lines.map((line) =>
+      line.replace(/^(data_db|shop_api) \d+$/, '$1').replaceAll(/"pulumi-swarm\.(pin|volume)\.[^,]*,/g, ''),
+    );
+  expect([await tasks(), withoutPins(await contents())]).toEqual([tasksBefore, withoutPins(before)]);
   expect(await succeeding('drift', 'production')).toContain('nothing was changed by hand');
   expect([await answerOf(8080), await machines.run(2, sql('select n from t'))]).toEqual(['blog\n', ['42']]);
   expect((await installation.run('grep', ['-rlF', '$ecret', '.state'])).stdout).toBe('');
