@@ -54,6 +54,7 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     const { config } = run;
     const { project, simulation } = run.machines;
     const { [worker]: _removed, ...staying } = members();
+    const pinSteps = run.pinSteps();
     const rest = config.nodes.filter((node) => node.name !== worker);
     const renamed = rest.at(-1)?.name ?? '';
     const newNodes = rest.map((node) => (node.name === renamed ? { ...node, name: 'renamed' } : node));
@@ -68,10 +69,8 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     const unscheduled = simulation.machines.filter(({ areBackupsEnded }) => areBackupsEnded).map(({ name }) => name);
     expect(unscheduled).toEqual('backup' in config ? [worker] : []);
     // Labels record which node has a volume.
-    const others = simulation.record.steps.filter(
-      (step) => !step.includes(` ${worker}`) && step !== `label ${renamed}`,
-    );
-    expect(others).toEqual([]);
+    const isOfOtherNode = (step: string): boolean => !step.includes(` ${worker}`) && step !== `label ${renamed}`;
+    expect(simulation.record.steps.filter(isOfOtherNode)).toEqual(pinSteps.filter(isOfOtherNode));
     // The preflight, and the hosts that list the members, are updated.
     const concerned = new RegExp(`^update |[ -](${worker}|${renamed}|renamed)(-members|/store\\.web)?$`);
     expect(changes.filter((change) => !concerned.test(change))).toEqual([]);

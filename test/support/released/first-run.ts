@@ -95,6 +95,15 @@ export class FirstRun {
     return task?.Status.ContainerStatus?.ContainerID?.slice(0, 12);
   }
 
+  /** Returns the steps that pin the services which their release has left free to move: one label each, on its node. */
+  pinSteps(): string[] {
+    const { members } = this.machines.simulation.swarm;
+    return (NEWLY_PINNED[this.name] ?? []).map((service) => {
+      const task = this.tasksBefore.find((one) => this.serviceOf(one) === service);
+      return `label ${members.find(({ id }) => id === task?.NodeID)?.machine.name}`;
+    });
+  }
+
   /** Lists the services that have lost a task since {@link noteTasks}. */
   replacedServices(): string[] {
     const running = this.runningTasks().map(({ ID }) => ID);
