@@ -24,10 +24,22 @@ export function isDetached({ Labels }: ServiceSpec): boolean {
   return Labels?.[LABEL] !== undefined;
 }
 
-/** @param networkNames the name of each network by its id */
-export function detached(spec: ServiceSpec, networkNames: Readonly<Record<string, string>>): ServiceSpec {
+type NamesById = Readonly<Record<string, string>>;
+
+/** Returns the spec without tasks, networks and ports. */
+export function detached(spec: ServiceSpec, networkNames: NamesById): ServiceSpec {
+  const stopped = paused(spec, networkNames);
+  const { Networks: _networks, ...TaskTemplate } = stopped.TaskTemplate;
+  return { ...stopped, TaskTemplate, EndpointSpec: { ...stopped.EndpointSpec, Ports: [] } };
+}
+
+/**
+ * The first half of {@link detached}: returns the spec without tasks. If the same update also took the ports, swarm would
+ * forget the tasks while their containers still run (seen with Docker 26), and nothing could wait for their end.
+ */
+export function paused(spec: ServiceSpec, networkNames: NamesById): ServiceSpec {
   if (isDetached(spec)) return spec;
-  const { Networks, ...task } = spec.TaskTemplate;
+  const { Networks, Placement } = spec.TaskTemplate;
   // A constraint would stop replicas one by one, as an update. Scaling a scheduled job would lose the logs of its runs.
   const replicas = isScheduled(spec) ? undefined : spec.Mode.Replicated?.Replicas;
   const before: BeforeDetach = {
@@ -35,14 +47,9 @@ export function detached(spec: ServiceSpec, networkNames: Readonly<Record<string
     networks: Networks?.map((one) => ({ ...one, Target: networkNames[one.Target] ?? one.Target })),
     endpoint: spec.EndpointSpec,
   };
-  const withoutNetworks: ServiceSpec = {
-    ...spec,
-    Labels: { ...spec.Labels, [LABEL]: JSON.stringify(before) },
-    TaskTemplate: task,
-    EndpointSpec: { ...spec.EndpointSpec, Ports: [] },
-  };
-  if (replicas !== undefined) return { ...withoutNetworks, Mode: { Replicated: { Replicas: 0 } } };
-  return withPlacement(withoutNetworks, { Constraints: [...(task.Placement?.Constraints ?? []), DETACHED] });
+  const recorded: ServiceSpec = { ...spec, Labels: { ...spec.Labels, [LABEL]: JSON.stringify(before) } };
+  if (replicas !== undefined) return { ...recorded, Mode: { Replicated: { Replicas: 0 } } };
+  return withPlacement(recorded, { Constraints: [...(Placement?.Constraints ?? []), DETACHED] });
 }
 
 /** Returns the spec that a service had before it was detached. Any other spec is returned unchanged. */

@@ -6,7 +6,7 @@ import { type ApiNetwork, type ApiService, type ServiceSpec, type SwarmSpec } fr
 import { withFix } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import { servicesNeedingPins } from '../../../core/swarm/data/volumes/hold';
-import { isDetached, detached, reattached } from '../../../core/swarm/releases/detach';
+import { isDetached, detached, paused, reattached } from '../../../core/swarm/releases/detach';
 import { isStoppedJob } from '../../../core/swarm/services/jobs';
 import { isJob } from '../../../core/swarm/services/mode';
 import { type ChangeRecord, recordOf, servicesOn, withRecord } from '../../../core/swarm/services/network-change';
@@ -81,13 +81,14 @@ export class NetworkReplacement {
     context.info(`pausing ${names.join(', ')}`);
     await pinTemporarily(onManager, servicesNeedingPins({ ...snapshot, services }), context);
     const networkNames = Object.fromEntries((await this.networks()).map(({ Id, Name }) => [Id, Name]));
-    const pause = (spec: ServiceSpec): ServiceSpec => detached(spec, networkNames);
-    for (const { ID } of services.filter(({ Spec }) => isJob(Spec.Mode))) {
-      await changeService(onManager, ID, context, pause);
-    }
+    const detach = (spec: ServiceSpec): ServiceSpec => detached(spec, networkNames);
+    const jobs = services.filter(({ Spec }) => isJob(Spec.Mode));
+    for (const { ID } of jobs) await changeService(onManager, ID, context, detach);
     // Swarm could remove the ingress network before the containers have stopped. But a node that still has a container on
     // the old network never gets the new network.
-    await stopServices(onManager, names, context, pause);
+    await stopServices(onManager, names, context, (spec) => paused(spec, networkNames));
+    const stopped = services.filter((service) => !jobs.includes(service));
+    await Promise.all(stopped.map(({ ID }) => changeService(onManager, ID, context, detach)));
   }
 
   private async remove(old: readonly ApiNetwork[]): Promise<void> {

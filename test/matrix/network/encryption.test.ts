@@ -17,6 +17,8 @@ services:
   web:
     <<: *demo
     command: [sh, -c, 'head -c ${SIZE} /dev/urandom >/tmp/large && exec httpd -f -p 80 -h /tmp']
+    # It ignores SIGTERM, so its container holds the ingress network for that long.
+    stop_grace_period: 10s
     ports: ['8080:80']
     networks: [default, shared]
     deploy: { placement: { constraints: [node.hostname == node2] } }

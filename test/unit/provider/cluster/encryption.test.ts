@@ -207,6 +207,22 @@ describe('encryptNetworks', () => {
     expect(trial.preview(ON)).toEqual(UNCHANGED);
   });
 
+  it('takes the ports of a service only after its tasks have ended', async () => {
+    const trial = await Trial.running();
+    const { faults, swarm } = trial.scene.simulation;
+    swarm.workload.stopTimes.set('web:1', 5000);
+    const statesWithoutPorts = new Set<string>();
+    const happens = (): void => {
+      const { ID, Spec } = trial.scene.service('app_web');
+      const states = swarm.workload.list().flatMap(({ ServiceID, Status }) => (ServiceID === ID ? Status.State : []));
+      if (Spec.EndpointSpec?.Ports?.length === 0)
+        statesWithoutPorts.add(states.includes('running') ? 'running' : 'ended');
+    };
+    faults.add({ request: /^POST \/services\/.*\/update/, when: 'after', times: Infinity, happens });
+    await trial.up(ON);
+    expect([...statesWithoutPorts]).toEqual(['ended']);
+  });
+
   it('resumes the services if a network can’t be removed, and the next run goes on', async () => {
     const trial = await Trial.running();
     const { services } = trial;
