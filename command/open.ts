@@ -102,7 +102,7 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
       .map(({ address, ...node }) => ({ ...withOneTry(node), address }));
   }
 
-  readonly onManager: RunOnManager = (work) => this.onManagerUntil(this.signal)(work);
+  readonly onManager: RunOnManager = async (work) => this.onManagerUntil(this.signal)(work);
 
   /** Returns `onManager` with another signal. */
   onManagerUntil(signal: AbortSignal): RunOnManager {
