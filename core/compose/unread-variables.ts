@@ -27,5 +27,5 @@ export function unreadVariables(
   if (names.size === 0) return undefined;
   const other = parseWithFiles({ ...compose, variablesFrom: ['.env'] }, readText);
   if (isDeepStrictEqual([other.root.value, other.model], [parsed.root.value, parsed.model])) return undefined;
-  return `${file} sets ${[...names].join(', ')}, but isn't read; to use its values, set \`variablesFrom: ${file}\`; to go without them, \`variablesFrom: []\``;
+  return `${file} sets ${[...names].join(', ')}, but isn't read; to use its values, also in running services, set \`variablesFrom: ${file}\`; to go without them, \`variablesFrom: []\``;
 }

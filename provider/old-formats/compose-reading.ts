@@ -49,20 +49,21 @@ function changedTexts(before: unknown, after: unknown, keys: string[] = []): Cha
   return Object.entries(before).flatMap(([key, value]) => changedTexts(value, after[key], [...keys, key]));
 }
 
-/** Describes the variables whose present value is the one that `envFileFormat: raw` gives them. Shows no value. */
+/** Describes the changed variables that `envFileFormat: raw` would read in another way. Shows no value. */
 function describeRawValues(changes: ChangedText[], news: PreviewInputs<StackInputs>, old: StackInputs): Cause[] {
   const variables = changes.filter(({ keys }) => keys[0] === 'services' && keys[2] === 'environment');
   if (variables.length === 0 || (news.envFileFormat ?? old.envFileFormat) !== undefined) return [];
   const raw: StackModel | undefined = parseDeclared({ ...news, envFileFormat: 'raw' }, new Set()).complete?.model;
-  const names = variables.flatMap(({ keys: [, service = '', , key = ''], before }) => {
-    const value = ownValue(raw?.services ?? {}, service)?.environment[key];
-    return value === before ? `${key} of ${old.name}_${service}` : [];
+  if (!raw) return [];
+  const names = variables.flatMap(({ keys: [, service = '', , key = ''], after }) => {
+    const value = ownValue(raw.services, service)?.environment[key];
+    return value === after ? [] : `${key} of ${old.name}_${service}`;
   });
   if (names.length === 0) return [];
   return [
     {
       cause: `${names.join(', ')} would change, as env files and empty values are now read as docker compose reads them`,
-      fix: 'to keep the present values, give the stack `envFileFormat: raw`; to change them, `envFileFormat: compose`',
+      fix: 'to keep the present values, give the stack `envFileFormat: raw`, with its env files as they were; to change them, `envFileFormat: compose`',
     },
   ];
 }

@@ -44,7 +44,7 @@ const warningsOf = (stack: string): string[] =>
 describe('a .env file beside a compose file', () => {
   it('is refused with the variables that it would set, and both choices', () => {
     expect(() => read('compose: HOME/tag')).toThrow(
-      `stacks.app: ${home}/tag/.env sets TAG, but isn't read; to use its values, set \`variablesFrom: ${home}/tag/.env\`; ` +
+      `stacks.app: ${home}/tag/.env sets TAG, but isn't read; to use its values, also in running services, set \`variablesFrom: ${home}/tag/.env\`; ` +
         'to go without them, `variablesFrom: []`',
     );
   });

@@ -55,10 +55,20 @@ describe('a password with quotes in an env_file', () => {
     expect(container()?.Env).toEqual(['LEVEL=1', variable]);
   });
 
-  it('may be changed by its user', async () => {
-    await run.up(compose, { envFiles: { 'web.env': 'PASSWORD="battery staple"\nLEVEL=2' } });
-    expect(container()?.Env).toEqual(['LEVEL=2', 'PASSWORD=battery staple']);
+  it.each([
+    ['battery staple', 'battery staple'],
+    [`'"correct horse"'`, '"correct horse"'],
+  ])('may be written as %s by its user', async (written, value) => {
+    await run.up(compose, { envFiles: { 'web.env': `PASSWORD=${written}\nLEVEL=2` } });
+    expect(container()?.Env).toEqual(['LEVEL=2', `PASSWORD=${value}`]);
   });
+});
+
+it('a password that loses its quotes by the fix for its $ is refused', async () => {
+  const compose = fileWith({ env_file: 'web.env' });
+  await deployAsBefore(compose, { envFiles: { 'web.env': 'PASSWORD="s3cret$pw"' } });
+  const text = await refusalOf(compose, { envFiles: { 'web.env': "PASSWORD='s3cret$pw'" } });
+  expect(text).toMatch(/PASSWORD of app_web would change[^]*with its env files as they were/);
 });
 
 it('an empty value that a variable has filled is refused', async () => {
