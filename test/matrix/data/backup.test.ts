@@ -40,14 +40,13 @@ describe('a swarm that is backed up and lost', () => {
           hostKey: storage.hostKey,
           folders: { '/srv/photos': { nodes: ['node5'], before: `[ ! -p ${HOLD} ] || { cat ${HOLD}; sleep 600; }` } },
         },
-        volumes: { default: 'pinned' },
         stacks: { shop: { compose: 'test/matrix/data/backup.compose.yaml' } },
       },
     );
-  const on = async (name: string, command: string): Promise<string> => {
+  const on = async (name: string, command: string, stdin?: Buffer): Promise<string> => {
     const machine = machines.find((one) => one.name === name);
     if (!machine) throw new RangeError(`there is no ${name}`);
-    return (await shell.run(machine, command)).trim();
+    return (await shell.run(machine, command, undefined, stdin)).trim();
   };
   const greeting = async (): Promise<string> => {
     return (await fetchText(`http://${machines[0]?.forward ?? ''}:8080/cgi-bin/greeting`)).trim();
@@ -134,7 +133,10 @@ describe('a swarm that is backed up and lost', () => {
 
   it('gives access to objects that were made by hand, by the steps of the manual', async () => {
     const manual = readFileSync(path.join(projectRoot, 'docs/backups.md'), 'utf8');
-    const [, steps = ''] = /## Services made by hand[^]*?```\n([^]*?)```/.exec(manual) ?? [];
+    const [, fetch = '', steps = ''] =
+      /## Services made by hand[^]*?run `(.*?)`[^]*?```\n([^]*?)```/.exec(manual) ?? [];
+    const archive = await on('node1', `${fetch} && base64 swarm.tar.gz`);
+    await on('node5', 'cat >swarm.tar.gz', Buffer.from(archive, 'base64'));
     await on('node5', `set -e\n${steps.replace('<address>', `${LAB.LAB_SUBNET}.35`)}`);
     expect(await on('node5', 'docker config inspect --pretty by-hand')).toMatch(/notes$/);
   });
