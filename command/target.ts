@@ -1,5 +1,6 @@
 /** Subcommands for an environment. They take its name first, which is optional if the project has only one. */
 import type { Command } from 'commander';
+import { commandLine } from '../core/command-line';
 import { withFix } from '../core/errors';
 import { Project, UsageError } from './project/project';
 
@@ -48,6 +49,6 @@ export function targetOf(first: string | undefined, rest: readonly string[] = []
 export function onlyEnvironment([only, ...others]: readonly string[]): string {
   if (only !== undefined && others.length === 0) return only;
   if (only === undefined)
-    throw new UsageError(withFix('there is no environment yet', 'create one: npx pulumi-swarm init'));
+    throw new UsageError(withFix('there is no environment yet', `create one: ${commandLine('init')}`));
   throw new UsageError(withFix('no environment is given', `name one of them: ${[only, ...others].join(', ')}`));
 }

@@ -36,7 +36,7 @@ lint_workflows() {
   local program=(go run "$ACTIONLINT")
   "${program[@]}" -version >/dev/null 2>&1 || program=(actionlint)
   command -v "${program[0]}" >/dev/null || { skip actionlint 'the program actionlint, or Go and its module proxy' && return; }
-  check actionlint "${program[@]}" .github/workflows/*.yml examples/ci/github-*.yml examples/*/.github/workflows/*.yml test/golden/ci/swarm-*.yml
+  check actionlint "${program[@]}" .github/workflows/*.yml examples/*/.github/workflows/*.yml test/golden/ci/swarm-*.yml
 }
 
 # Fragments, which are sourced or sent to a machine, declare their shell with `# shellcheck shell=`. Their variables are

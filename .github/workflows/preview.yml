@@ -32,7 +32,7 @@ jobs:
           PULUMI_BACKEND_URL: ${{ secrets.PULUMI_BACKEND_URL }}
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
           PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
-        run: OUTPUT=review.md make review BASE="$BASE"
+        run: OUTPUT=review.md setup/command review -- "$BASE"
       - name: Show it in the summary
         if: ${{ !cancelled() }}
         run: cat review.md >>"$GITHUB_STEP_SUMMARY"

@@ -1,7 +1,7 @@
 /** Empties a volume that is in use, as `docker compose down -v` and `up` would. Asks first. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
-import { dockerCommand } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { refusal } from '../../core/swarm/data/volumes/handover';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isJob } from '../../core/swarm/services/mode';
@@ -53,6 +53,6 @@ async function nameJobs(swarm: VolumeSwarm, { services }: Emptying): Promise<voi
   const jobs = specs.filter((spec) => isJob(spec.Mode) && !isScheduled(spec) && stacks.includes(stackOf(spec)));
   for (const { Name } of jobs)
     swarm.context.info(
-      `to run the job ${Name} again: ${dockerCommand(swarm.environment, `service update --force ${Name}`)}`,
+      `to run the job ${Name} again: ${commandLine('docker', swarm.environment, '--', `service update --force ${Name}`)}`,
     );
 }

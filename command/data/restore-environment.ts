@@ -1,7 +1,7 @@
 /** Sets up a lost environment again, with its backups. */
 import { writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { commandLine, isPackaged } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { restoreVariables } from '../../core/restore-request';
 import { type StoredResource } from '../../core/state/exported';
@@ -136,9 +136,7 @@ async function inspect(
 }
 
 function stillExists(environment: string, members: readonly string[]): Error {
-  const leave = isPackaged()
-    ? `${commandLine('run', environment)} docker swarm leave --force`
-    : `${commandLine('run', environment)} CMD='docker swarm leave --force'`;
+  const leave = commandLine('run', environment, 'docker swarm leave --force');
   return new Error(
     withFix(
       `the swarm of ${environment} still exists: ${members.join(', ')} ${members.length === 1 ? 'is' : 'are'} in it`,

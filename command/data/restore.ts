@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from 'commander';
-import { commandLine, optionName, page } from '../../core/command-line';
+import { commandLine, page } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { servicesAround } from '../../core/swarm/data/restore/dependents';
 import { requireHealthChecks, requireLogins, requireSites } from '../../operations/backup/application';
@@ -32,7 +32,7 @@ export function addRestore(program: Command): void {
     .action(
       async (name: string | undefined, { volume, verbose, ...options }: ScreenChoice & Partial<VolumeRestore>) => {
         if (volume === undefined && (options.node ?? options.from) !== undefined) {
-          throw new UsageError(withFix('a node is named, but no volume', `add ${optionName('volume')}`));
+          throw new UsageError(withFix('a node is named, but no volume', 'add --volume'));
         }
         requireProject(name);
         const target = targetOf(name);
@@ -63,7 +63,7 @@ function requireProject(environment: string | undefined): void {
       `  restic dump --no-lock --tag ${tags} latest /var/lib/pulumi-swarm/backup/project.tar | tar xz`,
       `  ${DECRYPT_PROJECT}`,
       '  npm install',
-      `  ${commandLine('restore', environment)}`,
+      `  ${commandLine('restore', ...(environment === undefined ? [] : [environment]))}`,
       `for a shared state, see ${page('backups.md#without-the-project')}`,
     );
     throw new UsageError(message, { cause: error });

@@ -10,7 +10,7 @@ import { type Planned } from '../project/pulumi/steps';
 import { type Screen } from '../screen/screen';
 import type { Target } from '../target';
 import { ProgramFailure } from '../terminal/process';
-import { agreeFix, confirm } from '../terminal/question';
+import { AGREE_FIX, confirm } from '../terminal/question';
 import { keepsEverything } from './keeps-everything';
 import { describeRemovals, removalsIn } from './removals';
 
@@ -54,7 +54,7 @@ export async function confirmUp(
 
 /** What a checkout that is behind would remove is most likely what a colleague has added, so `--yes` comes second. */
 function fixesFor(checkout: CheckoutStatus): [string, ...string[]] {
-  const agree = isDeployJob() ? 'to agree, start the deploy job with --yes' : agreeFix();
+  const agree = isDeployJob() ? 'to agree, start the deploy job with --yes' : AGREE_FIX;
   return checkout === 'current' ? [agree] : ['git pull', `or, ${agree}`];
 }
 

@@ -1,6 +1,6 @@
 /** Lists the last releases of a stack, and returns to one of them. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { commandLine, optionName } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { rollbackWork } from '../../core/swarm/lock';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/nodes';
@@ -105,18 +105,18 @@ async function rollBack(
   const plan = planRollback(to, now, { staying, exposure: exposuresOf([stored])[0] });
   if (plan.changes.length === 0 && to === currentRelease(history)) {
     const reason = stored.hasFailed ? ', as its failed deployment was taken back' : '';
-    print(`${stack} runs release ${to.number} already${reason}; name another one with ${optionName('to')}`);
+    print(`${stack} runs release ${to.number} already${reason}; name another one with --to`);
     return;
   }
   if (options.to === undefined && to === currentRelease(history))
-    print(`${stack} differs from its last good release; name an earlier one with ${optionName('to')}`);
+    print(`${stack} differs from its last good release; name an earlier one with --to`);
   await approve(running, stack, to, { ...plan, downgraded }, options);
   const down = view.nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
   if (down.length > 0) printError(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
   print('');
   await returnToRelease(running, stored, { history, to, staying }, screen).catch((error: unknown) => {
     if (!signal.aborted) throw withHeading(`the rollback of ${stack} has failed`, error);
-    const fix = `run it again, and name release ${to.number} with ${optionName('to')}`;
+    const fix = `run it again, and name release ${to.number} with --to`;
     throw new Error(withFix('interrupted; swarm goes on with the services that were changed so far', fix), {
       cause: error,
     });
@@ -128,7 +128,7 @@ async function rollBack(
 
 function noSuchRelease(environment: string, stack: string, number: number | undefined): Error {
   const missing = number === undefined ? 'no release before the running one' : `no release ${number}`;
-  const fix = `name one from the list with ${optionName('to')}, or check out an older commit and run ${commandLine('up', environment)}`;
+  const fix = `name one from the list with --to, or check out an older commit and run ${commandLine('up', environment)}`;
   return new UsageError(withFix(`the swarm has ${missing} of ${stack}`, fix));
 }
 

@@ -1,5 +1,5 @@
 /** Ends a failed run with its errors, and with what runs now. */
-import { subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { HTTPS_STACK } from '../../core/https/sites';
 import { resourcesIn } from '../../core/state/exported';
 import { subjectOf } from '../../core/state/subject';
@@ -32,7 +32,7 @@ const ASKING = 'finding out what runs now';
 /** Also records the failure in the swarm, or else in this checkout, for `status`. */
 export async function showFailure(target: Target, screen: Screen, outcome: Outcome): Promise<void> {
   const { environment } = target;
-  const unknown = `${outcome.isInterrupted ? 'not checked' : 'unknown'}; to see what runs: ${subcommandLine('status', environment)}`;
+  const unknown = `${outcome.isInterrupted ? 'not checked' : 'unknown'}; to see what runs: ${commandLine('status', environment)}`;
   let now = [screen.hasChanged ? unknown : 'this run has changed nothing'];
   if (outcome.unfinishedSteps.length > 0 || outcome.hasBegun) {
     // Ctrl-C ends the wait, and not the process, which still has to print the errors.

@@ -1,6 +1,5 @@
 /** Chooses nodes, and runs a command on them in parallel. */
 import { Option } from 'commander';
-import { isPackaged } from '../../core/command-line';
 import { messageOf, withFix } from '../../core/errors';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type SwarmAccess } from '../../operations/access/access';
@@ -21,9 +20,8 @@ export function selectNodes(targets: readonly StoredNode[], words: string): Stor
   const unknown = wanted.find((word) => !targets.some(({ name, role }) => word === name || word === role));
   if (unknown !== undefined) {
     const names = targets.map(({ name }) => name).join(', ');
-    const option = isPackaged() ? '--nodes' : 'NODES';
     throw new Error(
-      withFix(`there is no node '${unknown}'`, `set ${option} to manager, worker or any of these names: ${names}`),
+      withFix(`there is no node '${unknown}'`, `set --nodes to manager, worker or any of these names: ${names}`),
     );
   }
   return targets.filter(({ name, role }) => wanted.length === 0 || wanted.includes(name) || wanted.includes(role));

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { commandLine, isPackaged } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { withEnvironment } from '../open';
 import { Project, UsageError } from '../project/project';
@@ -26,7 +26,7 @@ export function addRun(program: Command): void {
     .action(async (environment: string, words: string[], { nodes, json, literal }: RunOptions) => {
       const { command, splitsWords } = remoteCommand(words, literal);
       if (splitsWords) console.error(SPLIT_WARNING);
-      const sample = isPackaged() ? `${commandLine('run', environment)} uptime` : "make run CMD='uptime'";
+      const sample = commandLine('run', environment, 'uptime');
       if (command.trim() === '') throw new UsageError(withFix('no command is given', `add one, as in: ${sample}`));
       const results = await withEnvironment({ project: Project.find(), environment }, {}, async (running) => {
         const chosen = selectNodes(running.nodes, nodes);

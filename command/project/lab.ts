@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { type } from 'node:os';
 import * as path from 'node:path';
-import { commandLine, isPackaged, home } from '../../core/command-line';
+import { commandLine, home, isPackaged } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import type { Target } from '../target';
 import { runProgram, statusUnlessInterrupted, supervise } from '../terminal/process';

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, realpathSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
-import { isPackaged, home } from '../../core/command-line';
+import { home, isPackaged } from '../../core/command-line';
 import { PREVIEW_OPTIONS } from '../project/pulumi/preview';
 import { ownBackend } from '../project/pulumi/settings';
 import { NO_PLAN, readPlan, readSavedPlan, type Plan } from './plan';
@@ -26,11 +26,11 @@ export async function preview(
   options: readonly string[] = [],
   env = process.env,
 ): Promise<Plan> {
-  const all = [...PREVIEW_OPTIONS, ...options];
-  // A clone runs the command of the revision itself, which make starts in every release.
+  const words = ['preview', environment, '--', ...PREVIEW_OPTIONS, ...options];
+  // A clone runs the command of the revision itself, which installs that revision's packages.
   const [program, args] = isPackaged()
-    ? [process.execPath, [path.join(home, 'command/pulumi-swarm.js'), 'preview', environment, '--', ...all]]
-    : ['make', ['--no-print-directory', 'preview', `ENV=${environment}`, `ARGS=${all.join(' ')}`]];
+    ? [process.execPath, [path.join(home, 'command/pulumi-swarm.js'), ...words]]
+    : [path.join(cwd, 'setup/command'), words];
   const settings = { cwd, env: { ...env, SWARM_PROJECT: cwd }, maxBuffer: 2 ** 30, timeout: LONGEST_MS };
   return promisify(execFile)(program, args, settings).then(
     ({ stdout }) => readPlan(stdout),
@@ -69,6 +69,6 @@ function failedPlan(stdout: string, stderr: string): Plan {
   } catch {
     // The output contains no JSON.
   }
-  const lines = stderr.split('\n').filter((line) => line.trim() !== '' && !/^make(\[\d+\])?: \*\*\*/.test(line));
+  const lines = stderr.split('\n').filter((line) => line.trim() !== '');
   return { ...NO_PLAN, errors: [lines.slice(-40).join('\n') || 'the preview failed'] };
 }

@@ -98,7 +98,7 @@ export function prepareCopy(copy: string, packages: string): void {
   };
   const modules = path.join(packages, 'node_modules');
   if (existsSync(modules) && lockOf(copy) === lockOf(packages)) symlinkSync(modules, path.join(copy, 'node_modules'));
-  // In a clone, make installs them.
+  // In a clone, setup/command installs them.
   else if (isPackaged()) installPackages(copy);
   for (const name of environmentsIn(copy)) {
     const file = path.join(copy, `Pulumi.${name}.yaml`);

@@ -1,6 +1,6 @@
 /** Runs a scheduled job now, or ends its run. */
 import type { Command } from 'commander';
-import { commandLine, jobCommand, page } from '../../core/command-line';
+import { commandLine, page } from '../../core/command-line';
 import type { ApiService } from '../../core/docker/types';
 import { messageOf, withFix } from '../../core/errors';
 import { isScheduled, jobStateOf, tasksOfLastRun, withRunStopped } from '../../core/swarm/schedules/marks';
@@ -52,7 +52,7 @@ async function run(running: RunningEnvironment, job: ApiService): Promise<void> 
   if (isRunning) console.error(`${name} is running already, and is not started again`);
   const ended = await runJob(onManager, job, { signal, status: console.error }).catch((error: unknown) => {
     if (!signal.aborted) throw error;
-    const stop = jobCommand(environment, name, { stop: true });
+    const stop = commandLine('job', environment, name, '--stop');
     throw new Error(withFix(`interrupted, but ${name} keeps running`, `to end its run: ${stop}`), { cause: error });
   });
   for (const log of await onManager((manager) => logsOf(manager, ended))) console.log(log);

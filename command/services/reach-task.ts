@@ -1,6 +1,6 @@
 /** Finds a running task of a service, and logs in to its node. */
 import type { Command } from 'commander';
-import { inspectCommand, isPackaged } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { isConnectionFailure, withFix } from '../../core/errors';
 import { isAt, nameOf } from '../../core/swarm/nodes';
 import { type RunningTask, runningTasks } from '../../core/swarm/services/running-tasks';
@@ -53,8 +53,8 @@ export async function reachTask(
     return runningTasks(...(await Promise.all([manager.api.tasks({ service: [id] }), manager.api.nodes()])));
   });
   if (running.length === 0) {
-    const why = `see why: ${inspectCommand('tasks', environment, service)}`;
-    const fresh = `to run the command in a fresh container, add ${isPackaged() ? '--fresh' : 'FRESH=1'}`;
+    const why = `see why: ${commandLine('tasks', environment, service)}`;
+    const fresh = 'to run the command in a fresh container, add --fresh';
     throw new Error(withFix(`${service} has no running task`, why, ...(search.offersFresh ? [fresh] : [])));
   }
   const machineOf = (task: RunningTask): StoredNode | undefined => nodes.find((one) => isAt(task.node, one));

@@ -1,6 +1,6 @@
 /** Restarts a service, and waits until its new tasks run. */
 import type { Command } from 'commander';
-import { dockerCommand, inspectCommand, jobCommand } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import type { ApiService } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
@@ -48,7 +48,7 @@ export function addRestart(program: Command): void {
     };
     await withEnvironment(target, { signal }, restart).catch((error: unknown) => {
       if (!signal.aborted) throw error;
-      const fix = `to see the progress: ${inspectCommand('tasks', environment, name)}`;
+      const fix = `to see the progress: ${commandLine('tasks', environment, name)}`;
       throw new Error(withFix('interrupted; if the rolling update has begun, swarm continues it', fix), {
         cause: error,
       });
@@ -59,12 +59,12 @@ export function addRestart(program: Command): void {
 export function assertRestartable(environment: string, { Spec, ServiceStatus }: ApiService): void {
   const { Name, Mode } = Spec;
   if (isScheduled(Spec))
-    throw new Error(withFix(`${Name} is a scheduled job`, `to run it now: ${jobCommand(environment, Name)}`));
+    throw new Error(withFix(`${Name} is a scheduled job`, `to run it now: ${commandLine('job', environment, Name)}`));
   if (isJob(Mode)) {
     throw new Error(
       withFix(
         `${Name} is a job, so a restart would run it once more`,
-        `to run the job again: ${dockerCommand(environment, `service update --force ${Name}`)}`,
+        `to run the job again: ${commandLine('docker', environment, '--', `service update --force ${Name}`)}`,
       ),
     );
   }

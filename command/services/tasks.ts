@@ -1,6 +1,6 @@
 /** Shows current and earlier tasks of a service. */
 import type { Command } from 'commander';
-import { inspectCommand } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import type { ApiNode, ApiTask } from '../../core/docker/types';
 import { compareNames, isReady } from '../../core/swarm/nodes';
 import { isPlaceholder } from '../../core/swarm/schedules/marks';
@@ -32,7 +32,7 @@ export function addTasks(program: Command): void {
       console.log(taskTable(marked.tasks, snapshot.nodes, Date.now()));
       const { services } = judgeSnapshot(marked, { nodes: running.nodes, services: [] });
       const diagnosed = (await withDiagnoses(services, marked, running)).filter(({ diagnosis }) => diagnosis);
-      const thisCommand = inspectCommand('tasks', environment, service);
+      const thisCommand = commandLine('tasks', environment, service);
       for (const { fix, ...finding } of serviceFindings({ name: environment, isOff: false }, diagnosed, Date.now()))
         console.log(`\n${findingText({ ...finding, fix: fix?.endsWith(thisCommand) ? undefined : fix })}`);
     });

@@ -1,7 +1,6 @@
 /** Questions to the user, such as the one before a command removes or stops something. */
 import { createInterface } from 'node:readline';
 import { Option } from 'commander';
-import { isPackaged } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { printError } from './print';
 
@@ -9,14 +8,7 @@ export function yesOption(): Option {
   return new Option('-y, --yes', 'agree beforehand, as a script has to');
 }
 
-/** Returns what a user adds to a command to skip the question. */
-function yesFlag(): string {
-  return isPackaged() ? '--yes' : 'YES=1';
-}
-
-export function agreeFix(): string {
-  return `to agree, add ${yesFlag()} to the command`;
-}
+export const AGREE_FIX = 'to agree, add --yes to the command';
 
 /**
  * Shows what a command is about to do, and waits for the user to type the environment's name: `yes` is typed by habit,
@@ -29,7 +21,7 @@ export async function confirm(
   environment: string,
   consequences: string,
   reason = 'this needs your agreement',
-  fixes: [string, ...string[]] = [agreeFix()],
+  fixes: [string, ...string[]] = [AGREE_FIX],
 ): Promise<void> {
   printError(`${consequences}\n`);
   if (!canAsk()) throw new Error(withFix(`${reason}, and there is no terminal to ask on`, ...fixes));

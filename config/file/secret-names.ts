@@ -1,5 +1,5 @@
 /** The names by which commands and messages refer to the secrets of an environment. */
-import { subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { valueAt, type Keys } from './edit';
 
 /** Plain keys, and what is in brackets: an index, or a key that contains other characters. */
@@ -35,7 +35,7 @@ export function nameOfSecret(keys: Keys, environment?: unknown): string {
 /** Returns the command line that sets a secret. */
 export function secretSetLine(environment: string, keys: Keys): string {
   const name = nameOfSecret(keys);
-  return subcommandLine('secret set', environment, name.includes('[') ? `'${name}'` : name);
+  return commandLine('secret set', environment, name.includes('[') ? `'${name}'` : name);
 }
 
 function nodeNames(environment: unknown): unknown[] {

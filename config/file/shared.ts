@@ -1,6 +1,6 @@
 /** Reads the shared files that an environment names under `extends`. */
 import * as path from 'node:path';
-import { subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import type { Problem } from '../../core/problem';
 import { readSource, type Read } from '../../core/read-text';
@@ -140,7 +140,7 @@ function parseSharedFile(file: string, text: string): SharedFile {
     if (Object.keys(value).length === 0) throw new EnvironmentFileError('has no settings, such as `stacks:`');
     const unencrypt = withFix(
       'an encrypted value belongs to one environment',
-      `remove it here, and set it in each: ${subcommandLine('secret set', '<environment>', '<name>')}`,
+      `remove it here, and set it in each: ${commandLine('secret set', '<environment>', '<name>')}`,
     );
     const problems = [
       ...Object.entries(NOT_SHARED).flatMap(([key, message]) =>

@@ -1,6 +1,6 @@
 /** Keeps an environment from changing another environment's swarm, and from deleting objects that it didn't create. */
 import { hasAgreed, ownerToTakeFrom, withAgreement } from '../../core/agreements';
-import { commandLine, subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { type ApiSwarm } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { markOf, ownerName, type Owner } from '../../core/swarm/owner';
@@ -64,5 +64,5 @@ export function serviceLossError(environment: string, foreign: readonly string[]
 }
 
 function leaveCommand(environment: string): string {
-  return subcommandLine('down', environment, '--leave');
+  return commandLine('down', environment, '--leave');
 }

@@ -1,5 +1,5 @@
 /** Judges the application on restored data. Its tasks may keep running although they can no longer log in to their database. */
-import { page, subcommandLine } from '../../core/command-line';
+import { commandLine, page } from '../../core/command-line';
 import type { StackModel } from '../../core/compose/model';
 import type { ApiTask } from '../../core/docker/types';
 import { ChangeRefusal, StepError } from '../../core/errors';
@@ -133,7 +133,7 @@ export async function requireLogins(
     await restartServices({ stack, names, limits, registries }, access, context).catch((error: unknown) => {
       if (!(error instanceof StepError) || error instanceof ChangeRefusal) throw error;
       // Swarm leaves the failed update paused.
-      const restarts = names.map((name) => subcommandLine('restart', access.environment, name)).join(' && ');
+      const restarts = names.map((name) => commandLine('restart', access.environment, name)).join(' && ');
       const fix = `set the new password in the database again (${page('backups.md#after-a-restore')}), then run: ${restarts}`;
       throw new StepError({ ...error.parts, step: 'starting with the restored data', fix });
     });
@@ -146,6 +146,6 @@ async function failureOf(service: string, task: ApiTask, cause: string, access: 
     step: 'working with the restored data',
     cause,
     details: diagnosisLines({ log: await lastLogLines(task.ID, access) }),
-    fix: `the data has the passwords and tables of its backup (${page('backups.md#after-a-restore')}); if the service only has to connect again: ${subcommandLine('restart', access.environment, service)}`,
+    fix: `the data has the passwords and tables of its backup (${page('backups.md#after-a-restore')}); if the service only has to connect again: ${commandLine('restart', access.environment, service)}`,
   });
 }

@@ -1,5 +1,5 @@
 /** Formats the list of backups, and of those that a restore has used. */
-import { subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { type ServiceSpec } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { type RestoredData } from '../../core/swarm/data/restore/restored';
@@ -69,7 +69,7 @@ export function restoreResult(
     .map((name) => {
       const warning = `warning: volume ${name} has started empty`;
       if (!machines.some(({ unlisted }) => unlisted.includes(name))) return `${warning}, as it has no backup`;
-      const fix = `to restore an earlier backup of it: ${subcommandLine('restore', environment, '--volume', name)}`;
+      const fix = `to restore an earlier backup of it: ${commandLine('restore', environment, '--volume', name)}`;
       return withFix(`${warning}, as it is no longer backed up`, fix);
     });
   return [...restored.sort(), ...empty.sort()];

@@ -16,7 +16,6 @@
  * If node1's last snapshot had `live:shop_db.2` instead, two replicas would each have their own data, and both copies
  * would be live.
  */
-import { isPackaged, optionName } from '../../core/command-line';
 import {
   oldestFirst,
   type Restoration,
@@ -85,8 +84,7 @@ export function recreationWarning(
   );
   const index = history.findIndex(({ id }) => id === snapshot);
   const isLeftOut = ({ tags }: Snapshot): boolean => tags.includes('recreated');
-  const option = ({ time }: Snapshot): string =>
-    `${optionName('before')}${isPackaged() ? ' ' : ''}${formatTime(new Date(time))}`;
+  const option = ({ time }: Snapshot): string => `--before ${formatTime(new Date(time))}`;
   const [chosen, newest] = [history[index], history.at(-1)];
   const earlier = history.slice(0, index).findLast((one) => !isLeftOut(one));
   if (chosen && earlier && tagValues(chosen, 'follows').length > 0)

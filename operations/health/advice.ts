@@ -1,5 +1,5 @@
 /** Advises on risks that aren't problems yet: volumes without backups, unlimited logs, and missing alarms. */
-import { page, subcommandLine } from '../../core/command-line';
+import { commandLine, page } from '../../core/command-line';
 import { normalPath } from '../../core/compose/mounted';
 import { type ServiceSpec } from '../../core/docker/types';
 import { grouped } from '../../core/records';
@@ -56,7 +56,7 @@ export function adviceOn(
   const sendsAlarms = ({ TaskTemplate }: ServiceSpec): boolean =>
     TaskTemplate.ContainerSpec?.Env?.some((variable) => RECEIVER.test(variable)) ?? false;
   if (specs.length > 0 && !specs.some(sendsAlarms)) {
-    const fix = subcommandLine('add visualizer', environment, '--alarms ntfy');
+    const fix = commandLine('add visualizer', environment, '--alarms ntfy');
     findings.push({
       severity: 'advice',
       kind: 'alarms',

@@ -1,5 +1,5 @@
 /** Judges the last backup of each machine, for `status`. */
-import { commandLine, subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import type { Cause } from '../../core/swarm/cause';
 import { unfinishedRestore } from '../../core/swarm/data/restore/loss';
 import { align } from '../../core/text/columns';
@@ -92,7 +92,7 @@ export function backupFindings(environment: string, backups: readonly BackupHeal
   const fixes: Partial<Record<BackupHealth['state'], string>> = {
     stopped: commandLine('up', environment, '--refresh'),
     outdated: commandLine('up', environment),
-    unknown: `check that the node answers and isn’t overloaded, then run: ${subcommandLine('status', environment)}`,
+    unknown: `check that the node answers and isn’t overloaded, then run: ${commandLine('status', environment)}`,
   };
   const failures = backups
     .filter(({ problems }) => problems.length > 0)

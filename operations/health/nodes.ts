@@ -1,5 +1,5 @@
 /** Judges the nodes of a swarm, and compares them with the declared ones. */
-import { commandLine, dockerCommand, subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { type Usage, usageCells } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
@@ -141,7 +141,7 @@ function unitFindings(environment: string, { name, usage = {} }: NodeHealth): Fi
     severity: 'warning',
     kind: 'machine',
     message: `${name}: ${cause}`,
-    fix: subcommandLine('ssh', environment, name, '--', `systemctl enable --now ${unit}`),
+    fix: commandLine('ssh', environment, name, '--', `systemctl enable --now ${unit}`),
   });
   return [
     ...(usage.isDockerDisabled ? [warning('Docker won’t start at the next boot', 'docker')] : []),
@@ -175,7 +175,7 @@ function maintenanceFinding(
 }
 
 export function activateCommand(environment: string, hostname: string): string {
-  return dockerCommand(environment, `node update --availability active ${hostname}`);
+  return commandLine('docker', environment, '--', `node update --availability active ${hostname}`);
 }
 
 export function quorumText({ total, reachable, spare }: Quorum): string {

@@ -1,5 +1,5 @@
 /** Changes a scheduled job between two of its runs: an update would end the current one. */
-import { jobCommand } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import type { EngineApi } from '../../core/docker/engine-api';
 import type { ServiceSpec } from '../../core/docker/types';
 import { changeOf } from '../../core/swarm/releases/change';
@@ -20,7 +20,7 @@ export async function changeBetweenRuns(
   context: StepContext,
   change: (view: ServicesView) => Promise<void>,
 ): Promise<void> {
-  const stop = jobCommand(environment, spec.Name, { stop: true });
+  const stop = commandLine('job', environment, spec.Name, '--stop');
   const wait = {
     machine: subjectName(stack),
     step: `the run of ${spec.Name} to end`,

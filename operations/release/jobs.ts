@@ -1,6 +1,6 @@
 /** Stops the unfinished jobs of a failed deployment, or warns that they still run. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { messageOf } from '../../core/errors';
 import { hasFailedTask, isInFirstAttempt, isRetried, isStoppedJob, stoppedJob } from '../../core/swarm/services/jobs';
 import { isJob } from '../../core/swarm/services/mode';
@@ -86,5 +86,5 @@ async function awaitOtherTasks(
 }
 
 function followUp({ environment }: Jobs): string {
-  return `see ${subcommandLine('status', environment)}; the next deployment waits for a running job, and repeats a failed one`;
+  return `see ${commandLine('status', environment)}; the next deployment waits for a running job, and repeats a failed one`;
 }

@@ -1,5 +1,5 @@
 /** Replaces the tasks of services in a rolling update. */
-import { subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import type { ServiceSpec } from '../../core/docker/types';
 import { currentRelease, historyOfStack } from '../../core/swarm/releases/history';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
@@ -49,7 +49,7 @@ function requestOf(
 ): ReleaseRequest {
   const running = stackIn(swarm, stack).services.filter(({ Spec }) => names.includes(Spec.Name));
   const history = stack === undefined ? { releases: [] } : historyOfStack(stack, swarm.configs);
-  const command = subcommandLine('restart', environment, names[0] ?? '');
+  const command = commandLine('restart', environment, names[0] ?? '');
   return {
     purpose: { kind: 'restart', mayWait: change !== undefined },
     environment,

@@ -1,5 +1,5 @@
 /** Returns a stack to one of its releases. */
-import { subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { routesAmong } from '../../core/https/route-labels';
 import { HTTPS_STACK } from '../../core/https/sites';
@@ -108,7 +108,7 @@ function requestOf(rollback: Rollback, swarm: SwarmState, logins: Logins, enviro
     attempted: {
       machine: `stack ${stack}`,
       step: 'rolling it back (no service was changed)',
-      command: subcommandLine('rollback', environment, stack, '--to', String(to.number)),
+      command: commandLine('rollback', environment, stack, '--to', String(to.number)),
       withoutEdit: 'to keep the data, take your other changes back in the files, and run up',
     },
     specs,

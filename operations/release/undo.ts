@@ -1,5 +1,5 @@
 /** Takes a failed deployment back, unless the compose file sets another failure action. */
-import { followCommand, subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
 import { keepsImageNotice } from '../../core/swarm/releases/downgrades';
@@ -238,7 +238,7 @@ function outcomeOf(back: readonly string[], { discarded, upgraded, paused }: Und
     ...upgraded.map(({ Spec }) => keepsImageNotice(Spec.Name)),
     ...paused.flatMap(({ Spec }) => [
       `the update of ${Spec.Name} stays paused, as going back would replace working tasks`,
-      `after the fix, finish the update: ${subcommandLine('restart', environment, Spec.Name)}`,
+      `after the fix, finish the update: ${commandLine('restart', environment, Spec.Name)}`,
     ]),
   ];
 }
@@ -250,9 +250,9 @@ export function describeBusy(
 ): string[] {
   const lines = [...new Set([...settingUp, ...converting])].flatMap((name) => [
     `${name} ${LEFT_RUNNING}, as it may be ${settingUp.includes(name) ? 'setting up' : 'converting'} its data`,
-    `to follow it: ${followCommand(environment, name)}`,
+    `to follow it: ${commandLine('logs', environment, name, '--follow')}`,
   ]);
-  const rollback = subcommandLine('rollback', environment, stack);
+  const rollback = commandLine('rollback', environment, stack);
   if (converting.length > 0) lines.push(`to go back, at the risk of half-converted data: ${rollback}`);
   return lines;
 }

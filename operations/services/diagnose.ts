@@ -1,5 +1,5 @@
 /** Looks for the reason why a service fails: in its task's container, on its node, in the registry and in the swarm. */
-import { inspectCommand } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { ApiError } from '../../core/docker/engine-api';
 import type { ApiContainer, ApiTask } from '../../core/docker/types';
 import { freeSpaceText, isNearlyFull } from '../../core/hosts/usage';
@@ -55,7 +55,7 @@ export async function diagnose(service: FailingService, investigation: Investiga
     suspect && hasContainer(suspect) ? lastLogLines(suspect.ID, investigation) : [],
   ]);
   if (found) return { ...found, log };
-  const command = inspectCommand(log.length > 0 ? 'logs' : 'tasks', investigation.environment, name);
+  const command = commandLine(log.length > 0 ? 'logs' : 'tasks', investigation.environment, name);
   const unknown =
     suspect && !isEnded(suspect) && errors.length === 0
       ? 'it may still be starting'

@@ -328,7 +328,7 @@ function lostMemberError(machine: string): StepError {
     cause: 'since the restart of Docker it is no longer a node of the swarm',
     fix:
       'correct the data folder of Docker (`docker info`), or let the machine join again: ' +
-      commandLine('up', undefined, '--refresh'),
+      commandLine('up', '--refresh'),
   });
 }
 

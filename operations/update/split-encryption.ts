@@ -2,7 +2,7 @@
  * Handles a split during a rolling update: the time in which old and new versions of Docker exchange no traffic on
  * encrypted networks.
  */
-import { subcommandLine } from '../../core/command-line';
+import { commandLine } from '../../core/command-line';
 import { STACK_LABEL } from '../../core/compose/objects';
 import type { ServiceSpec } from '../../core/docker/types';
 import { messageOf } from '../../core/errors';
@@ -69,7 +69,7 @@ export async function restartAfterSplit(
     const reason = withData.includes(Spec.Name) ? STORES_DATA : reasonNotToRestart(Spec, histories);
     if (reason === undefined) due.push(Spec);
     else if (tasks.some((task) => task.ServiceID === ID && !isEnded(task)))
-      skipped.push(`${Spec.Name} (${reason}): ${subcommandLine('restart', environment, Spec.Name)}`);
+      skipped.push(`${Spec.Name} (${reason}): ${commandLine('restart', environment, Spec.Name)}`);
   }
   // All at once, as the health check of one service may need the name of another.
   const restarts = [...grouped(due, (spec) => stackOf(spec) ?? '')].map(async ([stack, specs]) => {

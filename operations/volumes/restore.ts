@@ -1,5 +1,5 @@
 /** Restores one volume on a running swarm. */
-import { isPackaged, optionName, page } from '../../core/command-line';
+import { page } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { allowingEmptyVolumes, allowsStartWithout } from '../../core/swarm/data/agreement';
@@ -190,7 +190,7 @@ async function plan(
   return { target, handover };
 }
 
-const NAME_A_NODE = `name the node to restore it on (${optionName('node')})`;
+const NAME_A_NODE = 'name the node to restore it on (--node)';
 
 function onlyLiveNode(volume: string, live: readonly ApiNode[]): ApiNode {
   const [only, ...others] = live;
@@ -216,7 +216,7 @@ function backupsOf(snapshots: readonly Snapshot[], request: VolumeRestore, volum
   }
   const meant = nearest(volume, [...new Set(snapshots.flatMap((snapshot) => tagValues(snapshot, 'volume')))]);
   const hint = meant === undefined || meant === volume ? '' : `; the nearest name is ${meant}`;
-  throw refusal(volume, `it ${none}${hint}`, `list the backups (backup ${isPackaged() ? '--list' : 'LIST=1'})`);
+  throw refusal(volume, `it ${none}${hint}`, 'list the backups (backup --list)');
 }
 
 function chooseBackup(snapshots: readonly Snapshot[], request: VolumeRestore, volume: string): Restoration {
@@ -224,5 +224,5 @@ function chooseBackup(snapshots: readonly Snapshot[], request: VolumeRestore, vo
   const chosen = backupFor(request.node, backups);
   if (chosen) return chosen;
   const cause = `${backups.map(({ machine }) => machine).join(', ')} have each backed up a copy that may be the right one`;
-  throw refusal(volume, cause, `name the node whose backup you want (${optionName('from')})`);
+  throw refusal(volume, cause, 'name the node whose backup you want (--from)');
 }

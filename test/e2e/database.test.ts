@@ -49,7 +49,7 @@ describe('a database with a local volume', () => {
 
   it('waits for its node during an update with a reboot', async () => {
     await machines.run(2, ': >/run/reboot-required');
-    const text = await environment.make('update', 'NODES=node2');
+    const text = await environment.command('update', '--nodes', 'node2');
     expect(text).toMatch(/shop_db pauses until this node is back[^]*draining[^]*1 of them rebooted; 0 failed/);
     expect(await machines.run(1, `${DATABASE_NODE}; docker volume ls --quiet`)).toEqual(['node2']);
   });
@@ -62,17 +62,17 @@ describe('a database with a local volume', () => {
   });
 
   it('moves to another node with its volume', async () => {
-    const text = await environment.make('volumes', 'MOVE=shop_data', 'TO=node1');
+    const text = await environment.command('volumes move', 'shop_data', '--to', 'node1');
     expect(text).toMatch(/copied and compared[^]*shop_db runs on node1/);
-    expect(await environment.make('volumes')).toMatch(
+    expect(await environment.command('volumes')).toMatch(
       /^shop_data +node1 +\d+ kB +shop_db +never +pinned; on 2 nodes\nshop_data +node2 +\d+ kB +- +never +old copy; on 2 nodes$/m,
     );
   });
 
   it('gets a deleted row back from the backup of its live copy', async () => {
-    await environment.make('backup');
+    await environment.command('backup');
     await database.deleteRow();
-    const text = await environment.make('restore', 'VOLUME=shop_data');
+    const text = await environment.command('restore', '--volume', 'shop_data');
     expect(text).toMatch(
       /shop_data on node1 has the data of 20\S+ \(\d+ min ago\)\n.*the previous content is kept in \/var\/lib\/docker\//,
     );

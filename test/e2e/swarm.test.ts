@@ -33,13 +33,13 @@ afterAll(() => swarm.end());
 
 describe('make up', () => {
   it('makes the machines and the swarm, and every node answers for each service', async () => {
-    const text = await swarm.environment.make('up');
+    const text = await swarm.environment.command('up');
     expect(text.match(/^node\d +(manager|worker) /gm)).toHaveLength(3);
     expect(text).toMatch(/^e2eswarm: healthy \(/m);
     expect(await swarm.members()).toEqual(swarm.wanted);
     for (const url of swarm.urls()) expect((await swarm.containers(url, 3)).size).toBe(3);
     for (const url of swarm.urls(':8081')) expect((await fetchText(url)).trim()).toBe('v1');
-    expect(await swarm.environment.make('status')).toContain('e2eswarm: healthy;');
+    expect(await swarm.environment.command('status')).toContain('e2eswarm: healthy;');
   });
 
   it('keeps secrets out of the state', async () => {
@@ -84,7 +84,7 @@ describe('an application under load (the long form: matrix/stacks/releases)', ()
 
   it('returns to its first release with its config, and runs no migration for it', async () => {
     const migrations = await swarm.docker('service ps --quiet shop_migrate');
-    await underLoad(() => swarm.environment.make('rollback', 'STACK=shop', 'TO=1'));
+    await underLoad(() => swarm.environment.command('rollback', 'shop', '--to', '1'));
     expect(await versions()).toEqual(['v1', 'VERSION=v1']);
     expect(await swarm.docker('service ps --quiet shop_migrate')).toEqual(migrations);
   });

@@ -19,11 +19,11 @@ it('up finishes a run that was killed when it had just formed the swarm, and und
   };
   // Before the answer: the swarm exists, and the state has only a lock and a pending create.
   simulation.faults.add({ request: 'POST /swarm/init', when: 'after', happens });
-  await expect(environment.make('up')).rejects.toThrow('Error 137');
+  await expect(environment.command('up')).rejects.toThrow('exit status 137');
   // As if the kill had come while Pulumi wrote the state.
   truncateSync(new URL(`${environment.variables.PULUMI_BACKEND_URL}/.pulumi/stacks/swarm/e2e-killed-up.json.attrs`));
 
-  await environment.make('up');
+  await environment.command('up');
 
   expect(simulation.swarm.members.map(({ hostname, spec }) => ({ hostname, ...spec }))).toMatchObject([
     { hostname: 'n1', Role: 'manager', Availability: 'active' },
@@ -42,9 +42,9 @@ it('up finishes a run that was killed when it had just formed the swarm, and und
   nodes.set('n3', { role: 'worker' });
   declare();
   simulation.faults.add({ request: 'POST /swarm/join', when: 'after', happens });
-  await expect(environment.make('up')).rejects.toThrow('Error 137');
+  await expect(environment.command('up')).rejects.toThrow('exit status 137');
   nodes.delete('n3');
   declare();
-  await environment.make('up');
+  await environment.command('up');
   expect(simulation.swarm.members.map(({ hostname }) => hostname)).toEqual(['n1', 'n2']);
 });

@@ -7,29 +7,11 @@ import { parse, stringify } from 'yaml';
 import { upInPasses } from '../../command/deploy/passes';
 import { PREVIEW_OPTIONS, readPreview } from '../../command/project/pulumi/preview';
 import { messageOf } from '../../core/errors';
-import { cutOff, make, type Interruption } from './command/make';
+import { cutOff, runCommand, type Interruption } from './command/clone-command';
 import { emptyOutcome, record, type Outcome } from './pulumi/outcome';
 import { projectRoot } from './plugin';
 import { pulumi } from './pulumi/pulumi';
 import { keeperVariables, SECRETS_PROVIDER } from './pulumi/secrets-keeper';
-
-/** Targets of the Makefile that act on an environment. */
-type Action =
-  | 'up'
-  | 'run'
-  | 'status'
-  | 'logs'
-  | 'tasks'
-  | 'job'
-  | 'update'
-  | 'off'
-  | 'on'
-  | 'volumes'
-  | 'backup'
-  | 'restore'
-  | 'rollback'
-  | 'restart'
-  | 'down';
 
 export interface ExportedState {
   deployment: { resources: { urn: string; type: string }[]; secrets_providers?: { type: string } };
@@ -100,7 +82,7 @@ export class Environment {
     await pulumi(['config', 'set', '--secret', '--path', key, value, ...this.stack], { environment: this.variables });
   }
 
-  /** Runs `pulumi up` as `make up` does, again after a failure. */
+  /** Runs `pulumi up` as the command does, again after a failure. */
   async up(options: RunOptions = {}): Promise<Outcome> {
     const { refresh, replace = [], targets = [], verbosity } = options;
     const args = options.continueOnError ? ['--continue-on-error'] : [];
@@ -143,19 +125,27 @@ export class Environment {
     return this.run(['destroy', '--yes', '--skip-preview']);
   }
 
-  /** Runs a command like `make run CMD=…`. @returns its standard output @throws Error if it fails */
-  async make(target: Action, ...variables: string[]): Promise<string> {
-    return make([target, `ENV=${this.name}`, ...variables], this.variables);
+  /**
+   * Runs a subcommand for this environment, as in `command('volumes move', 'shop_data', '--to', 'node1')`.
+   * @returns its standard output @throws Error if it fails
+   */
+  async command(subcommand: string, ...args: string[]): Promise<string> {
+    return this.commandWith({}, subcommand, ...args);
   }
 
-  /** Runs a command like `make update`, and interrupts it when its output matches, see {@link cutOff}. */
-  async cutOff(target: Action, at: RegExp, by: Interruption, ...variables: string[]): Promise<string> {
-    return cutOff([target, `ENV=${this.name}`, ...variables], this.variables, at, by);
+  /** Runs a subcommand with additional environment variables. */
+  async commandWith(variables: Record<string, string>, subcommand: string, ...args: string[]): Promise<string> {
+    return runCommand([...subcommand.split(' '), this.name, ...args], { ...this.variables, ...variables });
   }
 
-  /** Returns what a target prints; if its exit status isn't 0, with its errors and after a line `failed`. */
-  async makeOrFail(target: Action, ...variables: string[]): Promise<string> {
-    return this.make(target, ...variables).catch((error: unknown) => {
+  /** Runs a subcommand, and interrupts it when its output matches, see {@link cutOff}. */
+  async cutOff(subcommand: string, at: RegExp, by: Interruption, ...args: string[]): Promise<string> {
+    return cutOff([...subcommand.split(' '), this.name, ...args], this.variables, at, by);
+  }
+
+  /** Returns what a subcommand prints; if its exit status isn't 0, with its errors and after a line `failed`. */
+  async commandOrFail(subcommand: string, ...args: string[]): Promise<string> {
+    return this.command(subcommand, ...args).catch((error: unknown) => {
       const { stdout, stderr } = error as { stdout: string; stderr: string };
       return `failed\n${stdout}${stderr}`;
     });

@@ -54,14 +54,14 @@ describe('`make`, which only a clone has,', () => {
     expect(lines.filter((line) => make.test(line))).toEqual([]);
   });
 
-  it('is named in no message, except where isPackaged() chooses another text for the package', () => {
+  it('is named in no message', () => {
     const statements = sources.flatMap((file) =>
       read(file)
         .replaceAll(/^\s*(\/\*\*[^]*?\*\/|\/\/.*)/gm, '')
         .split(';\n')
         .map((statement) => `${file}: ${statement.trim()}`),
     );
-    expect(statements.filter((statement) => make.test(statement) && !statement.includes('isPackaged()'))).toEqual([]);
+    expect(statements.filter((statement) => make.test(statement))).toEqual([]);
   });
 });
 

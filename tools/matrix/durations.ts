@@ -20,7 +20,7 @@ export const DURATIONS: Durations = {
   bucket: 40,
   builds: 1830,
   causes: 900,
-  'clone-drift': 100,
+  'drift-issue': 100,
   'clone-review': 230,
   cluster: 470,
   commands: 180,

@@ -3,7 +3,7 @@
  * each local endpoint, and addresses to open in a browser.
  */
 import { align } from '../../../core/text/columns';
-import { commandLine, dockerCommand } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { type PortStatus, portsText } from '../../../operations/health/network/ports';
 import { type Answers, NO_ANSWER, type Outputs } from './endpoints';
 
@@ -46,10 +46,11 @@ export function renderSummary(
   }
   const unreachable = unreachableManagers(outputs, managers);
   if (unreachable.length > 0) {
-    const refresh = commandLine('up', undefined, '--refresh');
+    const refresh = commandLine('up', environment, '--refresh');
     sections.push(`No SSH connection to ${unreachable.join(', ')}: start these machines, then run: ${refresh}`);
   }
-  if (outputs.nodes.length > 0) sections.push(`Docker on a manager:  ${dockerCommand(environment, 'service ls')}`);
+  if (outputs.nodes.length > 0)
+    sections.push(`Docker on a manager:  ${commandLine('docker', environment, '--', 'service ls')}`);
   const answering = services.filter(({ urls }) => urls.some((url) => !answers.get(url)?.startsWith(NO_ANSWER)));
   const mute = services.filter((service) => service.urls.length > 0 && !answering.includes(service));
   if (mute.length > 0) sections.push(`No answer over HTTP from ${mute.map(({ name }) => name).join(', ')}`);

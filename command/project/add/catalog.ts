@@ -1,6 +1,6 @@
 /** The stacks that `add` copies into a project. None needs a registry: a node builds their images. */
 import { secretSetLine } from '../../../config/file/secret-names';
-import { page, subcommandLine } from '../../../core/command-line';
+import { commandLine, page } from '../../../core/command-line';
 import type { StackPort } from './ports';
 
 export const RECEIVERS = ['webhook', 'ntfy'] as const;
@@ -47,7 +47,7 @@ function visualizer({ environment, alarms }: AddRequest): ShippedStack {
       images: { VISUALIZER_IMAGE: 'visualizer' },
     },
     before: alarms ? [secretSetLine(environment, ['stacks', 'visualizer', 'secrets', `${alarms}-url`])] : [],
-    after: [subcommandLine('tunnel', environment, 'visualizer_visualizer:8080')],
+    after: [commandLine('tunnel', environment, 'visualizer_visualizer:8080')],
     note:
       'The page has no login, so it publishes no port: `tunnel` opens it.' +
       (alarms ? '' : '\nIt shows alarms. To have them sent, see stacks/visualizer/visualizer/README.md.'),
@@ -90,7 +90,7 @@ function wordpress({ environment }: AddRequest): ShippedStack {
       risk: 'anybody could set WordPress up',
     },
     before: [`${secretSetLine(environment, ['stacks', 'wordpress', 'secrets', 'db-password'])} --generate`],
-    after: [subcommandLine('exec', environment, 'wordpress_wordpress -- cat /run/installer-password')],
+    after: [commandLine('exec', environment, 'wordpress_wordpress -- cat /run/installer-password')],
     note:
       'The installer asks for a password, which the last command prints. Open the installer at the address that visitors will use,\n' +
       `as WordPress stores that address: http://<a node>:8000/, or a domain with HTTPS (${page('wordpress.md')}).`,

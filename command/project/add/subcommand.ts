@@ -6,7 +6,7 @@ import { Option, type Command } from 'commander';
 import { valueAt, withItem, withValue, type Keys } from '../../../config/file/edit';
 import { CONFIG_KEY } from '../../../config/file/environment-file';
 import type { MergedSettings } from '../../../config/file/shared';
-import { commandLine, isPackaged, home } from '../../../core/command-line';
+import { commandLine, home, isPackaged } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import { hintAt } from '../../../core/text/suggest';

@@ -1,7 +1,7 @@
 /** Sets up CI for a project, in the repository that contains it. */
 import { spawnSync } from 'node:child_process';
 import * as path from 'node:path';
-import { page, subcommandLine } from '../../../core/command-line';
+import { commandLine, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import type { NamedEnvironment } from '../../target';
@@ -55,7 +55,7 @@ function warnOfIgnoredFiles(stack: NamedEnvironment): void {
         `warning: ${environment} needs files that git ignores, and that CI jobs therefore lack:`,
         ...outermost.map((file) => path.relative(project.folder, file)),
       ],
-      `encrypt their secrets (${page('stacks.md#files-with-secrets')}): ${subcommandLine('secret set', environment, 'stacks.<stack>.variables.<NAME>')}`,
+      `encrypt their secrets (${page('stacks.md#files-with-secrets')}): ${commandLine('secret set', environment, 'stacks.<stack>.variables.<NAME>')}`,
       'commit a file without secrets, or create the file in the CI job',
     ),
   );
@@ -84,7 +84,7 @@ function adviceFor(system: string, settings: WorkflowSettings): string {
     ...(system === 'gitlab' ? ['Merge requests only get a variable if you turn off its "Protect variable".'] : []),
     ...(settings.backend === undefined
       ? [
-          `Jobs that deploy and find drift need a shared state. Move the state:\n  ${subcommandLine('state move <url>')}\nThen run init --ci again.`,
+          `Jobs that deploy and find drift need a shared state. Move the state:\n  ${commandLine('state move <url>')}\nThen run init --ci again.`,
         ]
       : []),
   ].join('\n');

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import * as path from 'node:path';
 import { Option, type Command } from 'commander';
-import { commandLine, PACKAGE, page, subcommandLine } from '../../../core/command-line';
+import { commandLine, PACKAGE, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
 import { requireBytes } from '../../../core/read-text';
@@ -96,7 +96,7 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
       : await draftFromSwarm(projectFolder, environment, { ...options, from });
   if (!isNew && backend !== undefined && backend !== readProjectFile(folder).backend?.url) {
     throw new UsageError(
-      withFix('this project already keeps its state in another backend', subcommandLine('state move <url>')),
+      withFix('this project already keeps its state in another backend', commandLine('state move <url>')),
     );
   }
   const kept = writeAndList(folder, files);

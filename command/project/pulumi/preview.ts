@@ -1,5 +1,5 @@
 /** Asks Pulumi what a run would do. No other file reads the JSON of a preview. */
-import { subcommandLine } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import type { Target } from '../../target';
 import { explainLock } from '../state/lock';
@@ -57,7 +57,7 @@ export async function previewWithNotes(
   errors.forEach(tell);
   if (errors.length > 0) return undefined;
   // The JSON has no violations of policies, for example.
-  const fix = `to see why: ${subcommandLine('preview', environment)}`;
+  const fix = `to see why: ${commandLine('preview', environment)}`;
   tell({ urn: '', severity: 'error', text: withFix(`Pulumi's preview has ended with status ${status}`, fix) });
   return undefined;
 }

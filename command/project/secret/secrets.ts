@@ -10,7 +10,7 @@ import { keysOfSecret, nameOfSecret } from '../../../config/file/secret-names';
 import type { MergedSettings } from '../../../config/file/shared';
 import { schemaProblems } from '../../../config/problems';
 import { environmentSchema } from '../../../config/schema';
-import { subcommandLine } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import { isRecord, mapValues } from '../../../core/records';
@@ -69,9 +69,7 @@ export class Secrets {
     const keys = this.settableKeys(name);
     if (!replaces && valueAt(this.settings, keys) !== undefined) {
       const shared = this.sharedFileOf(keys);
-      const remove = shared
-        ? `remove it from ${shared}`
-        : subcommandLine('secret remove', this.target.environment, name);
+      const remove = shared ? `remove it from ${shared}` : commandLine('secret remove', this.target.environment, name);
       throw new Error(
         withFix(`${name} has a value, which a database or backup may depend on`, `to discard the value: ${remove}`),
       );

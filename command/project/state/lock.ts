@@ -1,5 +1,5 @@
 /** The lock with which Pulumi keeps two runs from changing one state. */
-import { subcommandLine } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { describeTime } from '../../../core/swarm/lock';
 import { formatAge } from '../../../operations/backup/snapshots';
@@ -50,6 +50,6 @@ export function explainLock(environment: string, error: string): string {
   return withFix(
     `${environment} is locked by ${holders.join(', and by ')}`,
     'wait until that run has ended',
-    `if it no longer runs: ${subcommandLine('state unlock', environment)}`,
+    `if it no longer runs: ${commandLine('state unlock', environment)}`,
   );
 }

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { withValue } from '../../../config/file/edit';
-import { subcommandLine } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { resourcesIn, type StoredResource, type ExportedState } from '../../../core/state/exported';
 import { type NamedEnvironment } from '../../target';
@@ -55,7 +55,7 @@ function readForMove(stack: NamedEnvironment): MovedState {
     throw new Error(
       withFix(
         `the state of ${environment} is of an earlier version`,
-        `update it first: ${subcommandLine('up', environment)}`,
+        `update it first: ${commandLine('up', environment)}`,
       ),
     );
   }

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { expandHome } from '../../../config/file/paths';
-import { page, subcommandLine } from '../../../core/command-line';
+import { commandLine, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { type NamedEnvironment } from '../../target';
 import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
@@ -50,7 +50,7 @@ export function stackExists(stack: NamedEnvironment): boolean {
     withFix(
       `the state of ${environment} is in the organization ${others.join(' or ')} of Pulumi Cloud, which is not your default`,
       `run: pulumi org set-default ${others[0] ?? ''}`,
-      `if that is another project of the same name: ${subcommandLine('state new', environment)}`,
+      `if that is another project of the same name: ${commandLine('state new', environment)}`,
     ),
   );
 }
@@ -132,7 +132,7 @@ function requireOwnState(stack: NamedEnvironment): void {
   throw new Error(
     withFix(
       `the state of ${environment} is not in this checkout; it is in the folder .state of the checkout that created it`,
-      `share it from there, and commit Pulumi.yaml: ${subcommandLine('state move <url>')}`,
+      `share it from there, and commit Pulumi.yaml: ${commandLine('state move <url>')}`,
       `or copy that folder here. If it is lost, see ${page('teams.md#if-the-state-is-lost')}`,
     ),
   );
@@ -145,7 +145,7 @@ function requireMovedState(stack: NamedEnvironment): void {
   throw new Error(
     withFix(
       `the state of ${stack.environment} is in the folder .state, but the project is set to use another backend`,
-      `move it there: ${subcommandLine('state move')}`,
+      `move it there: ${commandLine('state move')}`,
     ),
   );
 }
@@ -156,7 +156,7 @@ function requireCloudStack(stack: NamedEnvironment, isSalted: boolean): void {
   if (stackExists(stack) || !(isSalted || readEnvironment(project, environment, hasEncryptedValues))) return;
   const lost = readEnvironment(project, environment, needsKeyOfState)
     ? `so is the key for the file's encrypted values: ${page('teams.md#state-and-outputs')}`
-    : `begin an empty state: ${subcommandLine('state new', environment)}`;
+    : `begin an empty state: ${commandLine('state new', environment)}`;
   throw new Error(
     withFix(
       `${environment} has had a state, but your login to Pulumi Cloud sees none`,

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { hostname } from 'node:os';
 import * as path from 'node:path';
 import { readBegunResources, UNFINISHED_NODE } from '../../../core/begun-resources';
-import { subcommandLine } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import type { StoredResource } from '../../../core/state/exported';
 import type { Target } from '../../target';
@@ -76,7 +76,7 @@ function removeStaleLocks({ project, environment }: Target, locks: readonly Lock
   throw new Error(
     withFix(
       `the lock on environment ${environment} could not be removed`,
-      `run: ${subcommandLine('state unlock', environment)}`,
+      `run: ${commandLine('state unlock', environment)}`,
     ),
   );
 }

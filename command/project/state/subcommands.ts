@@ -1,6 +1,6 @@
 /** The subcommands that decide where a state is (docs/teams.md). */
 import type { Command } from 'commander';
-import { page, subcommandLine } from '../../../core/command-line';
+import { commandLine, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { environmentCommand, targetOf } from '../../target';
 import { readEnvironment, settingsIn } from '../environment-file';
@@ -40,13 +40,13 @@ export function addState(program: Command): void {
         throw new Error(
           withFix(
             `the key for the encrypted values in Pulumi.${environment}.yaml was in its state; a new one can't read them`,
-            `remove each encrypted value, and set it again afterwards: ${subcommandLine('secret remove', environment, '<name>')}`,
+            `remove each encrypted value, and set it again afterwards: ${commandLine('secret remove', environment, '<name>')}`,
           ),
         );
       }
       requirePassphrase(target);
       await initStack(target);
-      console.log(`${environment} has an empty state. To take its swarm over: ${subcommandLine('up', environment)}`);
+      console.log(`${environment} has an empty state. To take its swarm over: ${commandLine('up', environment)}`);
     },
   );
 }

@@ -1,5 +1,5 @@
 /** Advice for the refusals of sudo and of sudo-rs, the default of Ubuntu since 25.10. */
-import { subcommandLine } from '../../command-line';
+import { commandLine } from '../../command-line';
 
 const PASSWORD_REQUIRED = 'sudo(-rs)?: .*(password|interactive authentication) is required';
 
@@ -21,7 +21,7 @@ const REFUSALS: [words: RegExp, fix: (user: string) => string][] = [
     new RegExp(`^${PASSWORD_REQUIRED}`, 'm'),
     (user) =>
       `set the sudoPassword of user ${user}, or allow sudo without one (NOPASSWD in /etc/sudoers.d)\n       ` +
-      `for all nodes: ${subcommandLine('secret set <environment> ssh.sudoPassword')}`,
+      `for all nodes: ${commandLine('secret set <environment> ssh.sudoPassword')}`,
   ],
   [/\bsudo: (command )?not found|Unknown command: sudo/i, () => 'install sudo on the machine, or connect as root'],
 ];

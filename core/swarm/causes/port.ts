@@ -1,5 +1,5 @@
 /** Explains why a published port doesn't take connections on a node. */
-import { subcommandLine } from '../../command-line';
+import { commandLine } from '../../command-line';
 import type { Cause } from '../cause';
 import { type Listener, OVERLAY_FIX } from './route';
 
@@ -155,6 +155,6 @@ export function brokenFromOutside(
 }
 
 function restartFix(environment: string): string {
-  const command = subcommandLine('ssh', environment, NODE_IN_FIX, '--', 'systemctl restart docker');
+  const command = commandLine('ssh', environment, NODE_IN_FIX, '--', 'systemctl restart docker');
   return `restart Docker, and with it the node’s tasks, on one node at a time: ${command}`;
 }

@@ -1,6 +1,6 @@
 /** The one way to let a service that had data start without it. */
 import { agreedNames, hasAgreed, withAgreement } from '../../agreements';
-import { commandLine, subcommandLine } from '../../command-line';
+import { commandLine } from '../../command-line';
 
 /** True if the user gives up any data of the environment. */
 export function allowsEmptyVolumes(environment: string): boolean {
@@ -28,5 +28,5 @@ export function noteOnly(stacks: readonly string[] = []): void {
 export function upCommand(environment: string): string {
   const stacks = process.env[ONLY_VARIABLE]?.match(/\S+/g);
   if (!stacks) return commandLine('up', environment);
-  return subcommandLine('up', environment, stacks.map((stack) => `--only ${stack}`).join(' '));
+  return commandLine('up', environment, stacks.map((stack) => `--only ${stack}`).join(' '));
 }

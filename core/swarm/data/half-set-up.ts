@@ -1,6 +1,6 @@
 /** Finds the volumes and folders whose set-up was cut short, and says how to go on. */
 import { posix } from 'node:path';
-import { subcommandLine } from '../../command-line';
+import { commandLine } from '../../command-line';
 import type { ApiNode, ServiceSpec } from '../../docker/types';
 import { quote } from '../../ssh/shell';
 import { nameOf } from '../nodes';
@@ -49,7 +49,7 @@ export function describeHalfSetUp(
 }
 
 function fixesFor(found: HalfSetUp, environment: string): string[] {
-  const unmark = subcommandLine(
+  const unmark = commandLine(
     'ssh',
     environment,
     nameOf(found.node),

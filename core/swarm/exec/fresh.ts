@@ -5,7 +5,6 @@
  * attachable. The task itself only waits, and the command is executed inside it: swarm can neither delay a task until
  * its output is read, nor close a task's input.
  */
-import { optionName } from '../../command-line';
 import type { ApiMount, ApiNode, ApiService, ApiTask, ServiceSpec } from '../../docker/types';
 import { withFix } from '../../errors';
 import { hasPlatform } from '../data/volumes/choose-nodes';
@@ -136,7 +135,7 @@ export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?
   const templated = volumes.find((volume) => volume.includes('{{'));
   if (templated) throw refuse(`each task has its own volume ${templated}`, 'run the command in a task');
   if (isUnlocated && !named) {
-    const fix = `name it with ${optionName('node')}; the command volumes lists all copies`;
+    const fix = 'name it with --node; the command volumes lists all copies';
     throw refuse(`it is unknown which node has its ${volumesText(volumes)}`, fix);
   }
   if (named && homes.length > 0 && !homes.includes(named)) {

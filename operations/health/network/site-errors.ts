@@ -1,5 +1,5 @@
 /** Finds the sites that have worked at a release, and now answer with a server error. */
-import { inspectCommand } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { routesAmong } from '../../../core/https/route-labels';
 import type { Cause } from '../../../core/swarm/cause';
 import { currentRelease, type History } from '../../../core/swarm/releases/history';
@@ -28,7 +28,7 @@ export async function readSiteErrors(
   const errors = (await tryServers(servers, routes, access)).map(async ({ service: { Spec }, task, reading }) => {
     const [error] = reading ? routes.flatMap((route) => siteError(route, reading, worked) ?? []) : [];
     if (!error) return [];
-    const fix = `${error.fix}: ${inspectCommand('logs', access.environment, Spec.Name)}`;
+    const fix = `${error.fix}: ${commandLine('logs', access.environment, Spec.Name)}`;
     return [{ service: Spec.Name, cause: error.cause, fix, log: await lastLogLines(task.ID, access) }];
   });
   return (await Promise.all(errors)).flat();

@@ -1,5 +1,5 @@
 /** Finds data that is lost, or that a service would lose with its task. */
-import { commandLine, subcommandLine } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { type ApiService } from '../../../core/docker/types';
 import { allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
 import { writtenAt } from '../../../core/swarm/data/carry';
@@ -53,7 +53,7 @@ type Part = Omit<Finding, 'kind' | 'services'>;
 export function dataFindings(environment: string, inventory: Inventory): Finding[] {
   const sorted = inventory.services.toSorted((one, other) => compareNames(one.Spec.Name, other.Spec.Name));
   return sorted.flatMap((service) => {
-    const restart = subcommandLine('restart', environment, service.Spec.Name);
+    const restart = commandLine('restart', environment, service.Spec.Name);
     const lost = lostData(service, inventory, environment, restart);
     const parts = [
       ...(lost.length > 0 ? lost : dataAtRisk(service, inventory, restart)),

@@ -1,5 +1,5 @@
 /** Judges the reports of scheduled jobs, for `status`. */
-import { commandLine, jobCommand } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import type { ApiService, ApiTask } from '../../../core/docker/types';
 import { jobStateOf, tasksOfLastRun } from '../../../core/swarm/schedules/marks';
 import { isFailed, lastOf } from '../../../core/swarm/services/tasks';
@@ -111,9 +111,10 @@ export function jobFindings(environment: string, jobs: readonly JobHealth[]): Fi
 }
 
 function fixOf(environment: string, { name, state, runningSince }: JobHealth): string {
-  if (state === 'failed' || state === 'missed') return `correct that, then run: ${jobCommand(environment, name)}`;
+  if (state === 'failed' || state === 'missed')
+    return `correct that, then run: ${commandLine('job', environment, name)}`;
   if (runningSince === undefined) return commandLine('up', environment, '--refresh');
-  return `wait, or end the run: ${jobCommand(environment, name, { stop: true })}`;
+  return `wait, or end the run: ${commandLine('job', environment, name, '--stop')}`;
 }
 
 /** Returns `2026-12-21 04:15`, as the clocks of the zone show it. */

@@ -1,5 +1,5 @@
 /** Finds tasks whose container is paused. Swarm counts them as running, and the kernel still takes their connections. */
-import { subcommandLine } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { isReady, nameOf } from '../../../core/swarm/nodes';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import type { NodeAccess } from '../../access/on-node';
@@ -41,7 +41,7 @@ export function pausedFindings(
     const message = `${service}: its container on ${node} is paused`;
     if (backups.some((backup) => backup.node === node && backup.isRunning))
       return { severity: 'intended', kind: 'service', message: `${message} for its backup` };
-    const fix = subcommandLine('docker', environment, '--node', node, '--', 'unpause', container);
+    const fix = commandLine('docker', environment, '--node', node, '--', 'unpause', container);
     return { severity: 'problem', kind: 'service', services: [service], message, fix };
   });
 }

@@ -1,5 +1,5 @@
 /** Formats the health of services as a table, and as findings with a fix each. */
-import { commandLine, subcommandLine } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { grouped } from '../../../core/records';
 import { lostVolumeFix } from '../../../core/swarm/data/volumes/advice';
 import { align } from '../../../core/text/columns';
@@ -72,7 +72,7 @@ function fixOf({ name: environment, isOff }: Environment, service: ServiceHealth
     return service.volumeNode === 'down' ? `bring that node back, or ${fix}` : fix;
   }
   if (!problems.some((problem) => problem.startsWith(PAUSED))) return diagnosis?.fix;
-  const finish = `finish the update: ${subcommandLine('restart', environment, name)}`;
+  const finish = `finish the update: ${commandLine('restart', environment, name)}`;
   return diagnosis && !isOnlyPaused(service) ? `${diagnosis.fix}; then ${finish}` : finish;
 }
 

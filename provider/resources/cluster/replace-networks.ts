@@ -1,5 +1,5 @@
 /** Replaces networks of a running swarm, and pauses their services meanwhile. */
-import { commandLine, inspectCommand } from '../../../core/command-line';
+import { commandLine } from '../../../core/command-line';
 import { ApiError } from '../../../core/docker/engine-api';
 import { type NetworkRequest } from '../../../core/docker/requests';
 import { type ApiNetwork, type ApiService, type ServiceSpec, type SwarmSpec } from '../../../core/docker/types';
@@ -174,7 +174,7 @@ export class NetworkReplacement {
       return running.length === 0 || Date.now() > deadline ? { done: unfinished } : { pending: running.join(', ') };
     });
     for (const { name, line, errors } of incomplete) {
-      const fix = `see its log: ${inspectCommand('logs', environmentOf(this.context.urn), name)}`;
+      const fix = `see its log: ${commandLine('logs', environmentOf(this.context.urn), name)}`;
       this.context.warn(
         withFix(
           `a job was restarted for the new networks, and has not completed: ${[line, ...errors].join('; ')}`,

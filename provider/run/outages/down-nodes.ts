@@ -1,5 +1,6 @@
 import { commandLine } from '../../../core/command-line';
 import { type ApiNode } from '../../../core/docker/types';
+import { environmentOf } from '../../../core/state/urn';
 import { addressOf } from '../../../core/swarm/nodes';
 import { type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../run';
@@ -11,7 +12,7 @@ import { type RunParts } from '../run';
 export function warnAboutDownNodes(
   run: RunParts<'environment' | 'notices'>,
   nodes: readonly ApiNode[],
-  { isRefresh, warn }: Pick<OperationContext, 'isRefresh' | 'warn'>,
+  { isRefresh, urn, warn }: Pick<OperationContext, 'isRefresh' | 'urn' | 'warn'>,
 ): void {
   // A refresh shows the state of every node anyway.
   if (isRefresh) return;
@@ -21,6 +22,6 @@ export function warnAboutDownNodes(
     .filter((name) => run.notices.shouldReportDown(name))
     .sort();
   if (dead.length === 0) return;
-  const refresh = commandLine('up', undefined, '--refresh');
+  const refresh = commandLine('up', environmentOf(urn), '--refresh');
   warn(`down in the swarm: ${dead.join(', ')}. Start the machines that are off, then run ${refresh}`);
 }

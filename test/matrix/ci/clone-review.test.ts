@@ -11,7 +11,6 @@ import { machinesForPulumi } from '../../support/simulation/for-pulumi';
 import { runStep, runWorkflow } from '../../support/ci/workflow';
 
 const GOLDEN = path.join(projectRoot, 'test', 'golden', 'review.md');
-const GITLAB = path.join(projectRoot, 'examples', 'ci', 'gitlab-ci.yml');
 const WORKFLOW = path.join(projectRoot, '.github', 'workflows', 'preview.yml');
 
 interface Settings {
@@ -108,27 +107,21 @@ describe('a pull request', () => {
       { GITHUB_API_URL: url, GITHUB_REPOSITORY: 'owner/name', GITHUB_STEP_SUMMARY: summary },
     );
     // The preview of `wrong` fails, and the rest is done all the same.
-    expect(results.map(({ status }) => status)).toEqual([2, 0, 0]);
+    expect(results.map(({ status }) => status)).toEqual([1, 0, 0]);
     const [, comment = { body: '' }] = forge.comments;
     if (process.env.UPDATE_GOLDEN) writeFileSync(GOLDEN, comment.body);
     expect(comment.body).toBe(readFileSync(GOLDEN, 'utf8'));
     expect(readFileSync(summary, 'utf8')).toBe(comment.body);
-
-    const { preview } = parse(readFileSync(GITLAB, 'utf8')) as { preview: { script: string[] } };
-    const { status } = await runStep(preview.script.join('\n'), folder, {
-      ...{ CI_MERGE_REQUEST_DIFF_BASE_SHA: 'main', PULUMI_BACKEND_URL: '', PULUMI_CONFIG_PASSPHRASE: '' },
-      ...{ GITLAB_CI: 'true', CI_API_V4_URL: `${url}/api`, CI_PROJECT_ID: '3', CI_MERGE_REQUEST_IID: '7' },
-      GITLAB_TOKEN: 'token',
-    });
-    expect([status, forge.requests.at(-1)]).toEqual([2, 'PUT /api/projects/3/merge_requests/7/notes/2']);
   });
 
   it('fails for an environment that can’t be previewed at either revision, unless it may', async () => {
     git('rm', 'Pulumi.home.yaml');
-    const { status, output } = await runStep('make review BASE=HEAD', folder, { PULUMI_BACKEND_URL: '' });
+    const { status, output } = await runStep('setup/command review HEAD', folder, { PULUMI_BACKEND_URL: '' });
     expect(output).toMatch(/`home`\n\nIts file is deleted[^]*`wrong`\n\n❓ \*\*Unknown/);
-    expect(status).toBe(2);
-    expect((await runStep('make review BASE=HEAD MAY_FAIL=wrong', folder, { PULUMI_BACKEND_URL: '' })).status).toBe(0);
+    expect(status).toBe(1);
+    expect((await runStep('MAY_FAIL=wrong setup/command review HEAD', folder, { PULUMI_BACKEND_URL: '' })).status).toBe(
+      0,
+    );
   });
 
   it('gets the same comment without a state as from a real preview of the deployed swarm', async () => {
@@ -172,7 +165,7 @@ describe('a pull request', () => {
     });
     write('Pulumi.live.yaml', file);
     const review = async (variables: Record<string, string>): Promise<string> =>
-      (await runStep('make -s review BASE=HEAD 2>/dev/null', folder, variables)).output;
+      (await runStep('setup/command review HEAD 2>/dev/null', folder, variables)).output;
     const [real, assumed] = [await review(state), await review({ PULUMI_BACKEND_URL: '' })];
     expect(assumed).toBe(real);
     expect(real).toContain('- **Managers**: 3 → 1.');

@@ -10,7 +10,7 @@ import { buffer, text } from 'node:stream/consumers';
 import { changesOf, Environment, succeed } from '../../support/environment';
 import { existingEnvironment, LabMachines } from '../../support/existing';
 import { labKeyFile } from '../../support/lab';
-import { make, optionsWith } from '../../support/command/make';
+import { optionsWith } from '../../support/command/clone-command';
 import { SshConfig } from '../../support/hosts/ssh-config';
 import { OnTerminal, Running } from '../../support/command/terminal';
 
@@ -208,7 +208,7 @@ it('tunnel refuses a port that the container does not listen on', async () => {
 
 it('restart replaces one task after the other, and returns when all run', async () => {
   const before = await tasksOf('shop_web');
-  const output = await make(['restart', `ENV=${NAME}`, 'SERVICE=shop_web'], environment.variables);
+  const output = await environment.command('restart', 'shop_web');
   expect(output).toMatch(/done +shop_web: 2 of 2 tasks replaced/);
   expect((await tasksOf('shop_web')).filter((task) => !before.includes(task))).toHaveLength(2);
   expect(await machines.run(1, "docker service inspect shop_web --format '{{.UpdateStatus.State}}'")).toEqual([
@@ -244,13 +244,6 @@ it('restart fails at the first task that does not start, keeps the other, and su
 it('restarts leave neither drift nor a change in the preview', async () => {
   expect(await run('drift')).toEqual([0, `${NAME}: nothing was changed by hand\n`]);
   expect(changesOf(succeed(await environment.preview({ refresh: true })))).toEqual([]);
-});
-
-it('the make targets exec, ssh and docker pass their command on', async () => {
-  const target = (...words: string[]): Promise<string> => make([...words, `ENV=${NAME}`], environment.variables);
-  expect(await target('exec', 'SERVICE=shop_db', `CMD=sh -c 'echo "$PATH  x"'`)).toBe('/bin  x\n');
-  expect(await target('ssh', 'NODE=node2', 'CMD=echo $(hostname)')).toBe('node2\n');
-  expect(await target('docker', 'CMD=stack ls --format {{.Name}}')).toBe('shop\n');
 });
 
 it('the command that restore prints takes all machines out of the swarm', async () => {

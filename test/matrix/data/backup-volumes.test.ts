@@ -82,23 +82,23 @@ describe('backups of a running swarm', () => {
 
   it('go on with the old password after a wrong one was refused, and are listed', async () => {
     environment.configure(configuration('mistyped'));
-    await expect(environment.make('up')).rejects.toThrow(/wrong password[^]*fix: set the password/);
-    const text = await environment.make('backup');
+    await expect(environment.command('up')).rejects.toThrow(/wrong password[^]*fix: set the password/);
+    const text = await environment.command('backup');
     expect(text).toMatch(/: backed up \(.*\)$/m);
     expect(text.match(/done +node2: volume \S+ saved in \d+ s \(\d+B\)$/gm)).toHaveLength(3);
-    expect(await environment.make('backup', 'LIST=1')).toMatch(
+    expect(await environment.command('backup', '--list')).toMatch(
       /^volume files_shared +node2 .* min ago .* restore uses this$/m,
     );
-    await expect(environment.make('status')).rejects.toThrow('the last deployment has left undone');
+    await expect(environment.command('status')).rejects.toThrow('the last deployment has left undone');
     environment.configure(configuration('of a test'));
-    await environment.make('up');
-    expect(await environment.make('status')).toMatch(/^node2 +\d+ min ago +complete$/m);
+    await environment.command('up');
+    expect(await environment.command('status')).toMatch(/^node2 +\d+ min ago +complete$/m);
   });
 
   it('save the volumes of a stack that nobody has listed, until it is removed', async () => {
     const more = { compose: 'test/matrix/data/backup-unlisted.compose.yaml' };
     environment.configure(configuration('of a test', { more }));
-    await environment.make('up');
+    await environment.command('up');
     const [home = ''] = await machines.run(1, "docker service ps --format '{{.Node}}' more_notes");
     const other = home === 'node1' ? 'node2' : 'node1';
     await machines.run(Number(home.slice(-1)), 'echo note >/var/lib/docker/volumes/more_notes/_data/file');
@@ -112,7 +112,7 @@ describe('backups of a running swarm', () => {
         'node2: volume more_slot-1: saved (files)',
       ].sort(),
     );
-    await environment.make('volumes', 'MOVE=more_notes', `TO=${other}`);
+    await environment.command('volumes move', 'more_notes', '--to', other);
     const notes = async (): Promise<string[]> => (await nightly()).filter((line) => !/reports|slot|queue/.test(line));
     const live = expect.stringMatching(`^${other}: volume more_notes: saved \\(\\d+B\\)$`) as string;
     const last = expect.stringMatching(`^${home}: volume more_notes: saved .*not in use`) as string;
@@ -126,13 +126,13 @@ describe('backups of a running swarm', () => {
 
   it('restore a volume on NFS by one command', async () => {
     await machines.run(1, 'echo damaged >/srv/share/file');
-    expect(await environment.make('restore', 'VOLUME=files_shared')).toContain('files_app runs on node2');
+    expect(await environment.command('restore', '--volume', 'files_shared')).toContain('files_app runs on node2');
     expect(await machines.run(2, `${APP} sh -c ': >/tmp/after; cat /shared/file'`)).toEqual(['shared']);
   });
 
   it('make the swarm unhealthy when a hook hangs, or fails in a pipe', async () => {
     await machines.run(2, `${APP} sh -c ': >/tmp/broken; busybox rm /tmp/after'; ${BACK_UP}`);
-    const status = await environment.make('status').catch(String);
+    const status = await environment.command('status').catch(String);
     expect(status).toContain('unhealthy');
     expect(status).toMatch(/volume files_bound: failed: .* its limit is 15 s/);
     expect(status).toMatch(/volume files_plain: failed: .*\/no\/dump.*No such file/);
@@ -164,7 +164,7 @@ describe('backups of a running swarm', () => {
     const definitions = `docker volume inspect --format '{{.Driver}} {{.Options}} {{.Labels}}' ${VOLUMES.join(' ')}`;
     const original = await machines.run(2, definitions);
     await machines.off(2);
-    await expect(environment.make('status', 'JSON=1')).rejects.toThrow(/"node": "node2",\s+"state": "unknown"/);
+    await expect(environment.command('status', '--json')).rejects.toThrow(/"node": "node2",\s+"state": "unknown"/);
     const [, , kept] = await restore(1, VOLUMES);
     expect(await machines.run(1, definitions)).toEqual(original);
     const folders = `{/srv/team/bound,/var/lib/docker/volumes/files_plain/_data,/srv/share,${String(kept)}}`;

@@ -78,7 +78,7 @@ describe('a swarm that is backed up and lost', () => {
     expect(await on(node ?? '', set)).toMatch(/^\+OK/);
     expect(await greeting()).toContain('hello');
     const begin = Date.now();
-    const text = await environment.make('backup', 'VERIFY=1');
+    const text = await environment.command('backup', '--verify');
     process.stderr.write(`  backup after ${Math.round((Date.now() - begin) / 1000)} s\n${text}`);
     expect(text).toMatch(/done +node4: volume shop_data: saved in \d+ s \(\S+B\)$/m);
     expect(text).toMatch(/done +node5: volume shop_data: saved in \d+ s \(\S+B, not in use\)$/m);
@@ -87,23 +87,23 @@ describe('a swarm that is backed up and lost', () => {
     // The key of a test environment is with a key service.
     expect(text).toMatch(/done +project: \d+ MB saved, with the state but not the key of its secrets/m);
     expect(text).toMatch(/done +node4: volume shop_data, on node5: \S+ restored and compared \(\S+Z\)$/m);
-    await expect(environment.make('restore')).rejects.toThrow(/the swarm of e2e-backup still exists/);
+    await expect(environment.command('restore')).rejects.toThrow(/the swarm of e2e-backup still exists/);
   });
 
   it('continues a backup after a machine has lost power in the middle of it', async () => {
     await on('node5', `mkfifo ${HOLD}`);
-    const failed = environment.make('backup').catch(String);
+    const failed = environment.command('backup').catch(String);
     await on('node5', `: >${HOLD}; sync`);
     await lab(['machine', 'off'], settings('node5', 15));
     expect(await failed).toContain('1 of the steps failed');
     shell.renew();
     await machineUp(settings('node5', 15));
-    expect(await environment.make('backup')).toMatch(/note +node5: continued the backup that was interrupted$/m);
+    expect(await environment.command('backup')).toMatch(/note +node5: continued the backup that was interrupted$/m);
   });
 
   it('refuses a storage without room', async () => {
     await shell.run(storage, 'fallocate -l $(($(df --output=avail -B1 /srv | tail -n 1) - 20000000)) /srv/large');
-    const text = await environment.make('backup').catch(String);
+    const text = await environment.command('backup').catch(String);
     await shell.run(storage, 'rm /srv/large');
     expect(text).toMatch(/failed +node4: volume shop_data: the storage has \d+ MB free, but 50 MB are needed/m);
   });
@@ -118,7 +118,7 @@ describe('a swarm that is backed up and lost', () => {
     await environment.cutOff('restore', /volume shop_data: restored from the backup of/, 'SIGKILL');
     await lab(['machine', 'off'], settings('node4', 34));
     await machineUp(settings('node4', 34));
-    expect(await environment.make('restore')).toContain('continuing the restore that was interrupted');
+    expect(await environment.command('restore')).toContain('continuing the restore that was interrupted');
     const missing = async (): Promise<string[]> => {
       return (await greeting().catch(String)).includes('hello') ? [] : ['the page with its data'];
     };

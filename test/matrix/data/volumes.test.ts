@@ -34,7 +34,7 @@ describe('a database with a local volume', () => {
   const place = (): Promise<string[]> => machines.run(1, DATABASE_NODE);
   const untilStatusSays = async (words: string): Promise<void> => {
     const others = async (): Promise<string[]> =>
-      [await environment.make('status').catch(String)].filter((text) => !text.includes(words));
+      [await environment.command('status').catch(String)].filter((text) => !text.includes(words));
     expect(await lasting(others)).toEqual([]);
   };
 
@@ -60,7 +60,7 @@ describe('a database with a local volume', () => {
   it('keeps its data through an update with a reboot, which is killed once', async () => {
     await machines.run(2, ': >/run/reboot-required');
     expect(await environment.cutOff('update', /node2 +waiting for its tasks/, 'SIGKILL')).toContain('shop_db pauses');
-    expect(await environment.make('update')).toContain('1 of them rebooted; 0 failed');
+    expect(await environment.command('update')).toContain('1 of them rebooted; 0 failed');
     machines.shell.renew();
     expect(await place()).toEqual(['node2']);
   });
@@ -74,14 +74,14 @@ describe('a database with a local volume', () => {
   it('keeps its data through off and on, as does a service that was made by hand', async () => {
     const image = '--no-resolve-image registry.lab:5000/swarm/httpd:1';
     await machines.run(1, `docker service create --quiet --name notes --mount source=notes,target=/notes ${image}`);
-    expect(await environment.make('off')).toMatch(/shop_db +stays on node2/);
+    expect(await environment.command('off')).toMatch(/shop_db +stays on node2/);
     const running = async (): Promise<string[]> =>
       (await lab(['status'], { LAB, LAB_SUBNET: SUBNET })).match(/up, node\d/g) ?? [];
     expect(await lasting(running)).toEqual([]);
     machines.shell.renew();
-    await environment.make('on');
+    await environment.command('on');
     expect(await place()).toEqual(['node2']);
-    expect(await environment.make('volumes')).toMatch(/^notes .*not pinned\nshop_data .* {2}pinned$/m);
+    expect(await environment.command('volumes')).toMatch(/^notes .*not pinned\nshop_data .* {2}pinned$/m);
     expect((await machines.run(1, 'docker service inspect notes')).join()).not.toContain('pulumi-swarm');
     await machines.run(1, 'docker service rm notes');
   });
@@ -107,7 +107,7 @@ describe('a database with a local volume', () => {
   it('waits for its node during a power cut', async () => {
     await machines.off(2);
     await untilStatusSays('shop_db: waits for its volume shop_data on node2, which is down');
-    await expect(environment.make('volumes')).rejects.toThrow(/^shop_data +node2 +unknown +shop_db/m);
+    await expect(environment.command('volumes')).rejects.toThrow(/^shop_data +node2 +unknown +shop_db/m);
     await machines.boot(2);
   });
 
@@ -116,45 +116,45 @@ describe('a database with a local volume', () => {
       2,
       `head -c 50M /dev/urandom >${DATA}/large; chown 33:44 ${DATA}/large; chmod 2750 ${DATA}/large`,
     );
-    const text = await environment.cutOff('volumes', /copying shop_data/, 'SIGINT', 'MOVE=shop_data', 'TO=node3');
+    const text = await environment.cutOff('volumes move', /copying shop_data/, 'SIGINT', 'shop_data', '--to', 'node3');
     expect(text).toMatch(/shop_db runs on node2\n[^]*interrupted/);
   });
 
   it('is moved, although the command is killed twice', async () => {
-    const move = ['MOVE=shop_data', 'TO=node3'];
-    await environment.cutOff('volumes', /comparing the copy/, 'SIGKILL', ...move);
+    const move = ['shop_data', '--to', 'node3'];
+    await environment.cutOff('volumes move', /comparing the copy/, 'SIGKILL', ...move);
     await untilStatusSays('shop_db: is stopped for a move or restore');
-    await environment.cutOff('volumes', /copied and compared/, 'SIGKILL', ...move);
-    expect(await environment.make('volumes', ...move)).toContain('shop_db runs on node3');
+    await environment.cutOff('volumes move', /copied and compared/, 'SIGKILL', ...move);
+    expect(await environment.command('volumes move', ...move)).toContain('shop_db runs on node3');
     const file = `stat -c '%u:%g %a %y' ${DATA}/large; sha256sum ${DATA}/large; rm ${DATA}/large`;
     expect(await machines.run(3, file)).toEqual(await machines.run(2, file));
     expect(changesOf(succeed(await environment.up({ refresh: true })))).toEqual([]);
   });
 
   it('gets a deleted row back, although a backup was made after the deletion', async () => {
-    await environment.make('backup');
-    const [, time = 'none'] = /^shop_data +node3 .* (20\S+Z) +pinned/m.exec(await environment.make('volumes')) ?? [];
+    await environment.command('backup');
+    const [, time = 'none'] = /^shop_data +node3 .* (20\S+Z) +pinned/m.exec(await environment.command('volumes')) ?? [];
     await database.deleteRow();
-    await environment.make('backup');
-    const restore = ['VOLUME=shop_data', `BEFORE=${time}`];
+    await environment.command('backup');
+    const restore = ['--volume', 'shop_data', '--before', time];
     await environment.cutOff('restore', /its containers to end/, 'SIGKILL', ...restore);
-    const text = await environment.make('restore', ...restore);
+    const text = await environment.command('restore', ...restore);
     expect(text).toContain(`shop_data on node3 has the data of ${time}`);
     const [, kept = 'nothing'] = /is kept in (\S+)/.exec(text) ?? [];
     expect(await machines.run(3, `grep -rl LREM ${kept}`)).toHaveLength(1);
   });
 
   it('is restored on another node after the loss of its own, which can be removed then', async () => {
-    await environment.make('backup');
+    await environment.command('backup');
     await machines.off(3);
     await untilStatusSays('on node3, which is down');
-    expect((await up({ nodes: [node(1), node(2)] })).text).toMatch(/only copy[^]*VOLUME=shop_data NODE=<node>/);
-    await expect(environment.make('restore', 'VOLUME=shop_data')).rejects.toThrow('its node node3 is down');
-    expect(await environment.make('restore', 'VOLUME=shop_data', 'NODE=node1')).toMatch(
+    expect((await up({ nodes: [node(1), node(2)] })).text).toMatch(/only copy[^]*--volume shop_data --node <node>/);
+    await expect(environment.command('restore', '--volume', 'shop_data')).rejects.toThrow('its node node3 is down');
+    expect(await environment.command('restore', '--volume', 'shop_data', '--node', 'node1')).toMatch(
       /that node3 made[^]*runs on node1/,
     );
     expect(succeed(await up({})).done).toContain('delete Node node3');
-    await environment.make('backup');
+    await environment.command('backup');
     await untilStatusSays(': healthy');
   });
 });

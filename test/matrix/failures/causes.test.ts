@@ -29,13 +29,13 @@ function declare(name: string, service: object, { deploy = {}, seconds = 300, ..
   stacks[name] = { compose, convergeTimeoutSeconds: seconds };
 }
 
-function make(...words: Parameters<Environment['make']>): Promise<string> {
+function command(...words: Parameters<Environment['command']>): Promise<string> {
   environment.configure(existingEnvironment(nodes(), { stacks }));
-  return environment.makeOrFail(...words);
+  return environment.commandOrFail(...words);
 }
 
-async function expectSuccess(...words: Parameters<Environment['make']>): Promise<void> {
-  expect(await make(...words)).not.toMatch(/^failed\n/);
+async function expectSuccess(...words: Parameters<Environment['command']>): Promise<void> {
+  expect(await command(...words)).not.toMatch(/^failed\n/);
 }
 
 beforeAll(async () => {
@@ -52,7 +52,7 @@ afterAll(async () => {
 });
 
 it('status shows memory, disk and load of each node', async () => {
-  const text = await make('status');
+  const text = await command('status');
   expect(text).toContain(': healthy;');
   expect(text.match(/^node\d .* \d+% of \d+ MB +\d+% of [\d.]+ GB +\d+\.\d\d\/\d+$/gm)).toHaveLength(2);
 });
@@ -77,7 +77,7 @@ describe('a failing health check, a memory limit and a full network', () => {
     declare('check', healthcheck('curl', '-f', 'http://localhost:8080/'));
     declare('memory', hungry, limit('24M'));
     declare('full', { networks: ['small'] }, { networks: subnet('small', '10.99.0.0/29') });
-    const text = await make('up');
+    const text = await command('up');
     expect(text).toMatch(CAUSES.check);
     expect(text).toMatch(CAUSES.memory);
     expect(text).not.toMatch(/meant to run once|no progress for/);
@@ -87,13 +87,13 @@ describe('a failing health check, a memory limit and a full network', () => {
     await machines.run(1, 'docker service scale --detach full_app=6');
     // A task that has just been replaced is `running` for a moment.
     const lacking = async (): Promise<RegExp[]> => {
-      const text = await make('status');
+      const text = await command('status');
       return Object.values(CAUSES).filter((cause) => !cause.test(text));
     };
     expect(await lasting(async () => (await lacking()).map(String))).toEqual([]);
-    expect(await make('tasks', 'SERVICE=full_app')).toMatch(CAUSES.full);
+    expect(await command('tasks', 'full_app')).toMatch(CAUSES.full);
     await machines.run(1, 'docker service rm memory_app');
-    expect(await make('restart', 'SERVICE=check_app')).toMatch(CAUSES.check);
+    expect(await command('restart', 'check_app')).toMatch(CAUSES.check);
   });
 
   it('go with their fixes', async () => {
@@ -109,11 +109,11 @@ it('a crash loop fails status and up, also while its task runs, until the task l
   stacks = {};
   const script = '[ ! -e /host/database ] || exec serve; sleep 20; echo cannot reach the database; exit 1';
   declare('loop', { command: ['sh', '-c', script], volumes: ['/srv:/host:ro'] }, { seconds: 40 });
-  await make('up');
+  await command('up');
   const loop = /^failed\n[^]*^loop_app +1\/1[^]*replica 1 has just failed 3 times[^]*cannot reach the database/m;
   const end = Date.now() + 300_000;
-  while (!loop.test(await make('status'))) expect(Date.now()).toBeLessThan(end);
-  expect(await make('up')).toMatch(
+  while (!loop.test(await command('status'))) expect(Date.now()).toBeLessThan(end);
+  expect(await command('up')).toMatch(
     /^failed\n[^]*(failed|crashed) \d times[^]*cannot reach the database[^]*look for the cause in the log/,
   );
   await machines.run(2, 'touch /srv/database');
@@ -124,9 +124,9 @@ it('a crash loop fails status and up, also while its task runs, until the task l
 
 it('a full disk fails status, and is the cause of a failed pull', async () => {
   await machines.run(2, 'fallocate -l 100G /root/fill 2>/dev/null; truncate -s -8M /root/fill; df /');
-  expect(await make('status')).toMatch(/^failed\n[^]*the disk of node2 is nearly full: \d+ [kM]B of/);
+  expect(await command('status')).toMatch(/^failed\n[^]*the disk of node2 is nearly full: \d+ [kM]B of/);
   declare('loop', { image: labImage('mariadb:1'), entrypoint: ['/bin/sh', '-c', 'read -r line </dev/ptmx'] });
-  expect(await make('up')).toMatch(
+  expect(await command('up')).toMatch(
     /cannot pull \S+mariadb.*node2: .*no space left on device\n.*no service was changed[^]*fix: free some space/,
   );
   await machines.run(2, 'rm /root/fill');
@@ -141,15 +141,17 @@ it('a stopped Docker is named, before and after its node is down', async () => {
   const leave = `ip link add $(printf vx-%06x-abcde ${id}) type vxlan id ${id} dstport 4789`;
   await machines.run(2, `ip -details link | grep 'vxlan id ${id} ' || ${leave}`);
   const stopped = 'the machine runs, but Docker is stopped\n  fix: run `systemctl start docker` there';
-  expect(await make('status')).toContain(stopped);
-  expect(await lasting(async () => ((await make('status')).includes('node2: down') ? [] : ['not down']))).toEqual([]);
-  expect(await make('status')).toContain(stopped);
-  await expectSuccess('up', 'ARGS=--refresh');
+  expect(await command('status')).toContain(stopped);
+  expect(await lasting(async () => ((await command('status')).includes('node2: down') ? [] : ['not down']))).toEqual(
+    [],
+  );
+  expect(await command('status')).toContain(stopped);
+  await expectSuccess('up', '--refresh');
 });
 
 it('a clock that is far off fails status', async () => {
   await machines.run(2, "date -s '+5 minutes'");
-  expect(await make('status')).toMatch(/^failed\n[^]*node2: its clock is \d+ s ahead of the others/);
+  expect(await command('status')).toMatch(/^failed\n[^]*node2: its clock is \d+ s ahead of the others/);
   await machines.run(2, "date -s '-5 minutes'");
   stacks = {};
   await expectSuccess('up');
@@ -163,19 +165,19 @@ describe('expired certificates', () => {
   it('of a worker are named, and it joins again', async () => {
     await restartAt(2, '+100 days');
     const named = /node2: down.*its certificate for the swarm has expired[^]*docker swarm leave --force/;
-    expect(await lasting(async () => (named.test(await make('status')) ? [] : ['not named']))).toEqual([]);
+    expect(await lasting(async () => (named.test(await command('status')) ? [] : ['not named']))).toEqual([]);
     await machines.run(2, "docker swarm leave --force; date -s '-100 days'");
-    await expectSuccess('up', 'ARGS=--refresh');
+    await expectSuccess('up', '--refresh');
     await expectSuccess('status');
   });
 
   it('of the manager are named by status and up, and a wrong clock can be corrected', async () => {
     await restartAt(1, '+100 days');
     const named = /node1: its certificate for the swarm has expired[^]*recovery.md#expired-certificates/;
-    expect(await make('status')).toMatch(named);
-    expect(await make('up', 'ARGS=--refresh')).toMatch(named);
+    expect(await command('status')).toMatch(named);
+    expect(await command('up', '--refresh')).toMatch(named);
     await restartAt(1, '-100 days');
-    await expectSuccess('up', 'ARGS=--refresh');
+    await expectSuccess('up', '--refresh');
   });
 
   it('of all nodes take a new swarm, in which the data stays', async () => {
@@ -187,7 +189,7 @@ describe('expired certificates', () => {
     await inApp('echo rows >/data/file');
     await Promise.all([1, 2].map((number) => restartAt(number, '+100 days')));
     for (const number of [1, 2]) await machines.run(number, "docker swarm leave --force; date -s '-100 days'");
-    await expectSuccess('up', 'ARGS=--refresh');
+    await expectSuccess('up', '--refresh');
     expect(await inApp('cat /data/file')).toEqual(['rows']);
   });
 });

@@ -20,11 +20,11 @@ describe('a swarm with autolock is healthy again', () => {
       stacks: { web: { compose: 'test/support/compose/web.yaml', variables: { REPLICAS: '4' } } },
     });
   const problems = (): Promise<string[]> =>
-    environment.make('status').then(
+    environment.command('status').then(
       () => [],
       (error: unknown) => [String(error)],
     );
-  /** Prints the time from the first step until `make status` finds nothing wrong. */
+  /** Prints the time from the first step until `status` finds nothing wrong. */
   const expectHealthyAfter = async (steps: () => Promise<unknown>): Promise<void> => {
     const begin = Date.now();
     await steps();
@@ -39,8 +39,8 @@ describe('a swarm with autolock is healthy again', () => {
     await machines.start();
     await machines.boot(1, 2, 3, 4);
     environment = await Environment.create('e2e-events', configuration([1, 2, 3], machines.node(4, 'worker')));
-    await environment.make('up');
-    await environment.make('run', 'CMD=sync');
+    await environment.command('up');
+    await environment.command('run', '--', 'sync');
   });
 
   afterAll(async () => {
@@ -50,14 +50,14 @@ describe('a swarm with autolock is healthy again', () => {
 
   it('after a power cut', async () => {
     await cutPower(1, 2, 3, 4);
-    await expectHealthyAfter(() => Promise.all([environment.make('on'), machines.boot(1, 2, 3, 4)]));
+    await expectHealthyAfter(() => Promise.all([environment.command('on'), machines.boot(1, 2, 3, 4)]));
   });
 
   it('after lost quorum', async () => {
     await cutPower(1, 2);
     await expectHealthyAfter(async () => {
       await machines.boot(1, 2);
-      expect(await environment.make('up', 'ARGS=--refresh')).not.toContain('has locked itself');
+      expect(await environment.command('up', '--refresh')).not.toContain('has locked itself');
     });
   });
 
@@ -68,7 +68,7 @@ describe('a swarm with autolock is healthy again', () => {
     expect(await lasting(async () => ((await isExplained()) ? [] : ['status doesn’t name the lock']))).toEqual([]);
     await expectHealthyAfter(async () => {
       const [key = ''] =
-        /SWMKEY\S+/.exec(await environment.make('run', 'NODES=node1', 'CMD=docker swarm unlock-key')) ?? [];
+        /SWMKEY\S+/.exec(await environment.command('run', '--nodes', 'node1', '--', 'docker swarm unlock-key')) ?? [];
       await machines.run(2, `echo ${key} | docker swarm unlock`);
     });
   });
@@ -76,9 +76,15 @@ describe('a swarm with autolock is healthy again', () => {
   it('after a full disk', async () => {
     await machines.run(4, 'fallocate -l 9G /srv/large; cat /dev/zero >/srv/rest; true');
     await expectHealthyAfter(async () => {
-      expect(await environment.make('run', 'CMD=df -h /')).toMatch(/^node4 .* 100% /m);
-      await environment.make('run', 'NODES=node4', 'CMD=rm /srv/large /srv/rest && docker image prune --all --force');
-      await environment.make('up', 'ARGS=--refresh');
+      expect(await environment.command('run', '--', 'df -h /')).toMatch(/^node4 .* 100% /m);
+      await environment.command(
+        'run',
+        '--nodes',
+        'node4',
+        '--',
+        'rm /srv/large /srv/rest && docker image prune --all --force',
+      );
+      await environment.command('up', '--refresh');
     });
   });
 
@@ -89,7 +95,7 @@ describe('a swarm with autolock is healthy again', () => {
     environment.configure(configuration([1, 2, 3], machines.node(4, 'worker', MOVED)));
     await expectHealthyAfter(async () => {
       await machines.run(4, 'docker swarm leave');
-      await environment.make('up');
+      await environment.command('up');
     });
     expect(await machines.run(4, "docker info --format '{{.Swarm.NodeAddr}}'")).toEqual([MOVED.address]);
   });
@@ -101,7 +107,7 @@ describe('a swarm with autolock is healthy again', () => {
     const others = [1, 2, 3].filter((number) => number !== dead);
     await cutPower(dead);
     environment.configure(configuration(others, machines.node(4, 'manager', MOVED)));
-    await expectHealthyAfter(() => environment.make('up'));
+    await expectHealthyAfter(() => environment.command('up'));
     expect(await machines.run(4, "docker node ls -f role=manager --format '{{.Hostname}}'")).toEqual(
       [...others, 4].map((number) => `node${number}`),
     );

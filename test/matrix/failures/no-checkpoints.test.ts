@@ -27,7 +27,7 @@ describe('a run without checkpoints that is killed', () => {
       endPulumiOf(process.pid);
     };
     simulation.faults.add({ when: 'after', ...moment, happens });
-    await expect(environment.make('up')).rejects.toThrow('Error 137');
+    await expect(environment.command('up')).rejects.toThrow('exit status 137');
   };
   const expectSwarm = async (roles: Record<string, string>): Promise<void> => {
     const members = simulation.swarm.members.map(({ hostname, spec }) => [hostname, spec.Role, spec.Availability]);
@@ -49,9 +49,9 @@ describe('a run without checkpoints that is killed', () => {
     await killAt({ request: 'POST /swarm/init' });
     await killAt({ request: 'POST /swarm/join' });
     expect(environment.stateFiles()).not.toContain('swarm:index:Cluster');
-    await expect(environment.make('down')).rejects.toThrow('complete it first: make up');
+    await expect(environment.command('down')).rejects.toThrow('complete it first: setup/command up');
     configure({ n1: 'manager' });
-    await expect(environment.make('up')).rejects.toThrow(
+    await expect(environment.command('up')).rejects.toThrow(
       'may have created parts that are no longer in the environment file: node n2\n',
     );
   });
@@ -59,7 +59,7 @@ describe('a run without checkpoints that is killed', () => {
   it('is completed by the next one, which trusts no host key a second time', async () => {
     configure({ n1: 'manager', n2: 'worker' });
     // That advice comes with each key that is trusted on first contact.
-    expect(await environment.make('up')).not.toContain('to verify');
+    expect(await environment.command('up')).not.toContain('to verify');
     await expectSwarm({ n1: 'manager', n2: 'worker' });
   });
 
@@ -68,7 +68,7 @@ describe('a run without checkpoints that is killed', () => {
     await killAt({ request: 'POST /swarm/join' });
     await killAt({ request: 'POST /swarm/leave' });
     await killAt({ request: /^DELETE \/nodes\// });
-    await environment.make('up');
+    await environment.command('up');
     await expectSwarm({ n2: 'worker', n3: 'manager' });
   });
 
@@ -77,7 +77,7 @@ describe('a run without checkpoints that is killed', () => {
     simulation.faults.add({ request: 'exec install', delay: 2000 });
     await environment.cutOff('up', /Engine n4 creating/, 'SIGINT');
     expect(environment.stateFiles()).toContain('swarm:index:Host::n4');
-    await environment.make('down');
+    await environment.command('down');
     expect(simulation.machines.filter(({ membership }) => membership)).toEqual([]);
   });
 });

@@ -103,8 +103,8 @@ describe('a new swarm with Docker 29', () => {
       problem: null,
       state: { nodes: [node, node], summary: { tasks: { desired: 5, running: 5 } } },
     });
-    expect(await environment.make('status')).toMatch(/home_httpd +3\/3/);
-    expect(await environment.make('logs', 'SERVICE=shop_db')).toContain('Ready to accept connections');
+    expect(await environment.command('status')).toMatch(/home_httpd +3\/3/);
+    expect(await environment.command('logs', 'shop_db')).toContain('Ready to accept connections');
   });
 
   it('says what a private registry lacks: trust in its certificate, a login, the image', async () => {
@@ -149,13 +149,13 @@ describe('a new swarm with Docker 29', () => {
       await database.checkAndAddRows();
       const [from] = await machines.run(1, DATABASE_NODE);
       const to = from === 'node1' ? 'node2' : 'node1';
-      expect(await environment.make('volumes', 'MOVE=shop_data', `TO=${to}`)).toContain(`shop_db runs on ${to}`);
+      expect(await environment.command('volumes move', 'shop_data', '--to', to)).toContain(`shop_db runs on ${to}`);
       await database.expectRows();
-      const saved = await environment.make('backup');
+      const saved = await environment.command('backup');
       expect(saved).toMatch(new RegExp(`done +${to}: volume shop_data: saved`, 'm'));
       expect(saved).toContain('state of the swarm: saved');
       await database.deleteRow();
-      expect(await environment.make('restore', 'VOLUME=shop_data')).toContain(`shop_db runs on ${to}`);
+      expect(await environment.command('restore', '--volume', 'shop_data')).toContain(`shop_db runs on ${to}`);
       await database.expectRows();
     } finally {
       await database.stop();

@@ -186,18 +186,18 @@ describe('a swarm of different systems', () => {
   it('backs up a volume and the state of the swarm on node1, and restores the volume', async () => {
     const file = '/var/lib/docker/volumes/web_notes/_data/file';
     await machines.run(1, `echo saved >${file}`);
-    const text = await environment.make('backup');
+    const text = await environment.command('backup');
     expect(text).toMatch(/done +node1: volume web_notes: saved in \d+ s \(\d+B\)$/m);
     expect(text).toMatch(/done +node1: state of the swarm: saved /m);
     await machines.run(1, `echo damaged >${file}`);
-    await environment.make('restore', 'VOLUME=web_notes');
+    await environment.command('restore', '--volume', 'web_notes');
     expect(await machines.run(1, `cat ${file}`)).toEqual(['saved']);
   });
 
   it('is updated with a reboot of both machines with a firewall, whose rules last', async () => {
     const before = await onEach(BOOT_ID);
     await Promise.all(ALL.map((number) => offerUpdate(machines, number, number !== 3)));
-    expect(await environment.make('update')).toContain('3 of 3 nodes updated, 2 of them rebooted; 0 failed');
+    expect(await environment.command('update')).toContain('3 of 3 nodes updated, 2 of them rebooted; 0 failed');
     machines.shell.renew();
     const after = await onEach(BOOT_ID);
     expect(ALL.filter((_, index) => after[index] !== before[index])).toEqual([1, 2]);

@@ -37,28 +37,28 @@ afterAll(async () => {
 });
 
 it('down leaves the firewall on the server', async () => {
-  await staging.make('up');
-  await staging.make('down');
+  await staging.command('up');
+  await staging.command('down');
   expect(await admitted()).toContain('-j DROP');
   expect(await admitted()).not.toContain(`${SUBNET}.11`);
 });
 
 it('the server joins the other environment, and serves through its routing mesh', async () => {
-  const text = await production.make('up');
+  const text = await production.command('up');
   expect(text).toMatch(/nothing answers yet at port 5678\/tcp[^]*e2e-reused: healthy/);
   expect(await admitted()).toContain(`${SUBNET}.11`);
   expect((await machines.run(1, `curl -sI --max-time 10 ${SUBNET}.11:8080`))[0]).toMatch(/^HTTP/);
 });
 
 it('status lists the debugger’s port as unused, without a warning', async () => {
-  const text = await production.make('status');
+  const text = await production.command('status');
   expect(text).toMatch(/^5678\/tcp .* unused$/m);
   expect(text).not.toContain('nothing answers');
 });
 
 it('restart and backup print steps and a result', async () => {
-  const restart = await production.make('restart', 'SERVICE=shop_worker');
-  const backup = await production.make('backup');
+  const restart = await production.command('restart', 'shop_worker');
+  const backup = await production.command('backup');
   expect(restart).toMatch(/done +shop_worker: 1 of 1 task replaced[^]*: healthy \(/);
   expect(backup).toMatch(/done +node1: state of the swarm: saved[^]*done +project: [^]*: backed up \(/);
 });

@@ -1,5 +1,5 @@
 /**
- * `make update` on five real machines, while a client asks a service with two replicas.
+ * `update` on five real machines, while a client asks a service with two replicas.
  * @steps
  */
 import { Environment, succeed } from '../../support/environment';
@@ -61,7 +61,7 @@ describe('the operating systems of a running swarm', () => {
   });
 
   it('are not changed by update --check', async () => {
-    const text = await environment.make('update', 'CHECK=1');
+    const text = await environment.command('update', '--check');
     expect(text).toMatch(/^node1 +1 package +no reboot$/m);
     expect(text).toMatch(/^node2 +up to date$/m);
     expect(await onEach(VERSION, [1, 3, 4])).toEqual(['1', '1', '1']);
@@ -75,8 +75,8 @@ describe('the operating systems of a running swarm', () => {
       expect(await availabilities()).toContainEqual(expect.stringMatching(/drain$/));
       const again = await environment.cutOff('update', /^node\d +updating its packages$/m, 'SIGINT');
       expect(again).toMatch(/^node\d +was left drained by an interrupted update, so it is updated first$/m);
-      expect(again).toContain('interrupted\n  fix: to continue, run: make update ENV=e2e-update');
-      expect(await environment.make('update')).toMatch(/[23] of 5 nodes updated, \d of them rebooted; 0 failed/);
+      expect(again).toContain('interrupted\n  fix: to continue, run: setup/command update e2e-update');
+      expect(await environment.command('update')).toMatch(/[23] of 5 nodes updated, \d of them rebooted; 0 failed/);
     });
     process.stderr.write(`  requests during the update: ${requests}, failed: ${failures.length}\n`);
     expect(failures).toEqual([]);
@@ -97,7 +97,7 @@ describe('the operating systems of a running swarm', () => {
       });
       expect(text).toMatch(/^error: node5: [^]*; 1 failed$/m);
       await machines.boot(5);
-      expect(await environment.make('update')).toMatch(/^node5 +was left drained [^]*1 of 5 nodes updated/m);
+      expect(await environment.command('update')).toMatch(/^node5 +was left drained [^]*1 of 5 nodes updated/m);
     });
     expect(failures).toEqual([]);
     expect(await onEach(`dpkg --audit; ${VERSION}`, [5])).toEqual(['2']);
@@ -105,6 +105,6 @@ describe('the operating systems of a running swarm', () => {
   });
 
   it('have no updates left after that', async () => {
-    expect(await environment.make('update')).toContain('0 of 5 nodes updated');
+    expect(await environment.command('update')).toContain('0 of 5 nodes updated');
   });
 });

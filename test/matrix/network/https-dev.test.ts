@@ -35,12 +35,12 @@ afterAll(async () => {
 });
 
 it('serves home by HTTPS beside its other addresses, and says which authority to trust', async () => {
-  const text = await environment.make('up');
+  const text = await environment.command('up');
   if (process.env.E2E_VERBOSE) process.stderr.write(text);
   expect(text).toContain(`HTTPS, through node1:\n  https://${ADDRESS}/  home_httpd:80  ok\n`);
   expect(text).toContain(`Clients have to trust the internal authority: ${ROOT}`);
   expect(await curl()).toBe(await fetchText(`http://${ADDRESS}/`));
-  expect(await environment.make('status')).toMatch(/^127\.133\.0\.11 +node1 +internal +valid +\d{4}-/m);
+  expect(await environment.command('status')).toMatch(/^127\.133\.0\.11 +node1 +internal +valid +\d{4}-/m);
 });
 
 it('changes nothing in a second run, also after a refresh', async () => {
@@ -48,8 +48,8 @@ it('changes nothing in a second run, also after a refresh', async () => {
 });
 
 it('serves it again after off and on', async () => {
-  await environment.make('off');
-  await environment.make('on');
+  await environment.command('off');
+  await environment.command('on');
   expect(await curl()).toContain('<html');
 });
 
@@ -58,6 +58,6 @@ it('is removed without a change of home, and comes back with a new authority des
   const changes = changesOf(succeed(await environment.up()));
   expect(changes.filter((change) => change.includes(' Stack '))).toEqual(['delete Stack https']);
   environment.configure(config);
-  await environment.make('up');
+  await environment.command('up');
   expect(await curl()).toContain('<html');
 });

@@ -145,7 +145,7 @@ describe('sites with options', () => {
     await swarm.up();
     await swarm.untilServed('https://99.many.home.arpa/');
     await swarm.withoutFailures('restart with 300 names', () =>
-      swarm.environment.make('restart', 'SERVICE=https_tls-proxy'),
+      swarm.environment.command('restart', 'https_tls-proxy'),
     );
     delete https.sites['many.home.arpa'];
   });
@@ -199,7 +199,7 @@ describe('the certificates', () => {
   });
 
   it('are in the backup of each proxy’s node', async () => {
-    await swarm.environment.make('backup');
+    await swarm.environment.command('backup');
     for (const number of [1, 2, 3]) {
       const files = await machines.run(number, 'swarm-backup restic ls latest --tag volume:https_data');
       expect(files.filter((file) => file.endsWith('/shop.test.key'))).toHaveLength(1);

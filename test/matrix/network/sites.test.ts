@@ -48,9 +48,9 @@ function config(): object {
   return existingEnvironment([machines.node(1, 'manager'), machines.node(2, 'worker')], { stacks: { shop }, https });
 }
 
-function make(...words: Parameters<Environment['make']>): Promise<string> {
+function command(...words: Parameters<Environment['command']>): Promise<string> {
   environment.configure(config());
-  return environment.makeOrFail(...words);
+  return environment.commandOrFail(...words);
 }
 
 const ask = (url: string, more: Partial<Request> = {}): Promise<Answer> =>
@@ -88,18 +88,18 @@ afterAll(async () => {
 
 describe('a site whose service the proxy doesn’t reach', () => {
   it('fails up and status, with the wrong port or the listener on loopback', async () => {
-    const text = await make('up');
+    const text = await command('up');
     await connectAndIdle();
     expect(text).toMatch(/^failed\n/);
     expect(text).toContain('no answer from shop_web:80: it listens on port 8080 and 8081, not on 80');
     expect(text).toContain('no answer from shop_local:8080: it listens on port 8080, but only on loopback');
-    expect(await make('status')).toMatch(/^failed\n[^]*stack shop: its last deployment has failed/);
+    expect(await command('status')).toMatch(/^failed\n[^]*stack shop: its last deployment has failed/);
   });
 
   it('works with the fixes', async () => {
     https.sites['wrong.test'] = 'shop_web:8080';
     variables.LISTEN = '0.0.0.0';
-    expect((await make('up')).match(/^ +https:.* ok$/gm)).toHaveLength(5);
+    expect((await command('up')).match(/^ +https:.* ok$/gm)).toHaveLength(5);
     const { access } = await environment.outputs<{ access: { https: { rootCertificate: string } } }>();
     browser.roots.push(access.https.rootCertificate);
     for (const name of ['wrong', 'local']) expect((await ask(`https://${name}.test/`)).status).toBe(200);
@@ -108,9 +108,9 @@ describe('a site whose service the proxy doesn’t reach', () => {
   it('fails status while overlay traffic doesn’t pass between the nodes', async () => {
     const rule = 'INPUT -p udp --dport 4789 -j DROP';
     await machines.run(2, `iptables -w -I ${rule}`);
-    const text = await make('status').finally(() => machines.run(2, `iptables -w -D ${rule}`));
+    const text = await command('status').finally(() => machines.run(2, `iptables -w -D ${rule}`));
     expect(text).toMatch(/^failed\n[^]*on node2, but the overlay network doesn’t carry traffic there\n.*UDP port 4789/);
-    expect(await make('status')).toContain(': healthy;');
+    expect(await command('status')).toContain(': healthy;');
   });
 });
 
@@ -164,7 +164,7 @@ describe('the keepalive', () => {
     const tasks = (): Promise<string[]> => machines.run(1, 'docker service ps -q shop_local');
     const before = await tasks();
     Object.assign(variables, { VERSION: '2' });
-    expect(await make('up', 'ARGS=--refresh')).not.toMatch(/^failed\n/);
+    expect(await command('up', '--refresh')).not.toMatch(/^failed\n/);
     expect(await tasks()).toEqual(before);
     const read = (service: string): string => `docker exec ${container(service)} busybox sysctl -n ${KEEPALIVE}`;
     expect(await machines.run(2, `${read('shop_local')}; ${read('shop_web')}`)).toEqual(['7200', '587']);

@@ -148,8 +148,14 @@ describe('when that node is back', () => {
     expect(own).toHaveLength(3);
     expect(own.map(({ NodeID }) => NodeID)).not.toContain(simulation.machine('n1').membership?.member.id);
     await setPower('n4', 'on');
-    const [line] = /^n1 was down, and lacks .*\n.*/m.exec(await environment.makeOrFail('status')) ?? [];
-    for (const part of ['image shop-web:', 'published ports', 'firewall', 'schedules of report', 'running: make up'])
+    const [line] = /^n1 was down, and lacks .*\n.*/m.exec(await environment.commandOrFail('status')) ?? [];
+    for (const part of [
+      'image shop-web:',
+      'published ports',
+      'firewall',
+      'schedules of report',
+      'running: setup/command up',
+    ])
       expect(line).toContain(part);
   });
 
@@ -180,7 +186,7 @@ describe('a release that moves a port and fails', () => {
     writeStack('shop', { build: 'app', ports: ['8080:81'] });
     sites['shop.localhost'] = 'shop_web:81';
     move(8091, { image: 'broken:1' });
-    expect(await environment.makeOrFail('up')).toMatch(/^failed[^]*rolled back to the previous version: blog_web/);
+    expect(await environment.commandOrFail('up')).toMatch(/^failed[^]*rolled back to the previous version: blog_web/);
     expect(service('blog_web')?.Spec.EndpointSpec?.Ports).toMatchObject([{ PublishedPort: 8090 }]);
     expect(openOn('n4')).toEqual(['8080', '8090', '8091']);
     expect(routeOf('shop.localhost')).toContain('shop_web:81');
@@ -189,7 +195,7 @@ describe('a release that moves a port and fails', () => {
   it('still does after a second failure, which needs no refresh and leaves its own site alone', async () => {
     sites['blog.localhost'] = 'blog_web:82';
     move(8092, { image: 'broken:1' });
-    const text = await environment.makeOrFail('up');
+    const text = await environment.commandOrFail('up');
     expect(text).toMatch(/^failed[^]*the sites stay as they were/);
     expect(text).not.toContain('refresh');
     expect(openOn('n4')).toContain('8090');
@@ -198,13 +204,13 @@ describe('a release that moves a port and fails', () => {
 
   it('closes the old ports with the fix, and status names a node that has missed that', async () => {
     const leftOver = /n\d(?=: closed ports may be open: the node was down)/g;
-    expect((await environment.makeOrFail('status')).match(leftOver)).toBeNull();
+    expect((await environment.commandOrFail('status')).match(leftOver)).toBeNull();
     move(8092, { image: 'blog:2' });
     await setPower('n4', 'off');
     succeed(await environment.up());
     await setPower('n4', 'on');
     expect(openOn('n1')).toEqual(['8080', '8092']);
-    expect((await environment.makeOrFail('status')).match(leftOver)).toEqual(['n4']);
+    expect((await environment.commandOrFail('status')).match(leftOver)).toEqual(['n4']);
   });
 
   it('a refresh completes that node, and leaves no drift', async () => {
@@ -223,7 +229,7 @@ it('the site of a renamed stack follows it, although a later stack fails', async
   sites['blog.localhost'] = 'journal_web:82';
   writeStack('shop', { image: 'broken:1', ports: ['8080:81'] }, { dependsOn: ['journal'] });
   configure();
-  expect(await environment.makeOrFail('up')).toMatch(/^failed[^]*rolled back to the previous version: shop_web/);
+  expect(await environment.commandOrFail('up')).toMatch(/^failed[^]*rolled back to the previous version: shop_web/);
   expect([service('blog_web'), routeOf('blog.localhost')]).toEqual([
     undefined,
     expect.stringContaining('journal_web:82'),

@@ -16,7 +16,7 @@ const NAME = 'e2e-lost-server';
 const TAG = 'registry.lab:5000/swarm/redis:7';
 const [OLD, NEW] = ['a', 'b'].map((digit) => `sha256:${digit.repeat(64)}`) as [string, string];
 const BACKUP = { repository: 'rest:http://127.0.0.1/backups', password: 'open sesame', volumes: { shop_data: {} } };
-const GONE = /is gone, with the volume shop_data[^]*make restore ENV=e2e-lost-server/;
+const GONE = /is gone, with the volume shop_data[^]*setup\/command restore e2e-lost-server/;
 
 const { simulation, lan, key, createEnvironment } = machinesForPulumi();
 let environment: Environment;
@@ -32,7 +32,7 @@ function wipe(name: string): void {
   simulation.swarms.length = 0;
 }
 
-const status = (): Promise<string> => environment.makeOrFail('status');
+const status = (): Promise<string> => environment.commandOrFail('status');
 const images = (): string[] => [...simulation.swarm.workload.services.values()].map(({ Spec }) => imageOf(Spec));
 
 beforeAll(async () => {
@@ -56,7 +56,7 @@ it('a server that does not answer may be lost, and a restore leaves the state al
   simulation.machine('n1').setPower('off');
   expect(await status()).toMatch(GONE);
   expect((await environment.up()).text).toMatch(GONE);
-  expect(await environment.makeOrFail('restore')).toContain('n1: no answer over SSH; nothing was changed');
+  expect(await environment.commandOrFail('restore')).toContain('n1: no answer over SSH; nothing was changed');
   simulation.machine('n1').setPower('on');
 });
 
@@ -69,7 +69,7 @@ it('after a wiped disk, each run leads to restore and forms no swarm', async () 
       text: expect.stringMatching(GONE) as string,
     });
   expect(await status()).toMatch(GONE);
-  expect(await environment.make('backup', 'LIST=1')).toContain('restore uses this');
+  expect(await environment.command('backup', '--list')).toContain('restore uses this');
   expect(simulation.swarms).toEqual([]);
 });
 
@@ -77,23 +77,23 @@ it('a new host key is not accepted by restore either, and is not asked for again
   wipe('n1');
   await lan.reinstall('n1');
   const line = `hostKey: ${lan.connection('n1').hostKey ?? ''}`;
-  for (const text of [(await environment.up()).text, await environment.makeOrFail('restore')])
+  for (const text of [(await environment.up()).text, await environment.commandOrFail('restore')])
     expect([text, text]).toEqual([expect.stringContaining(line), expect.stringMatching(GONE)]);
   environment.configure(settings('n1'));
-  for (const text of [await status(), await environment.makeOrFail('up')])
+  for (const text of [await status(), await environment.commandOrFail('up')])
     expect([text, text]).toEqual([expect.not.stringContaining('hostKey'), expect.stringMatching(GONE)]);
   expect(simulation.machine('n1').installed).toBeUndefined();
 });
 
 it('restore starts nothing without the image that ran, and plain Pulumi does not go around it', async () => {
-  expect(await environment.makeOrFail('restore')).toMatch(/^failed[^]*which can't be pulled/);
+  expect(await environment.commandOrFail('restore')).toMatch(/^failed[^]*which can't be pulled/);
   expect((await environment.up()).text).toContain('is not finished');
   expect(images()).toEqual([]);
 });
 
 it('restore continues with that image, and names the age of the backup', async () => {
   simulation.digests.set(`${TAG}@${OLD}`, OLD);
-  expect(await environment.make('restore')).toMatch(
+  expect(await environment.command('restore')).toMatch(
     /shop_data on n1 has the data of 2026-01-01T03:00:00Z \(\d+ days ago\)/,
   );
   expect(images()).toEqual([`${TAG}@${OLD}`]);
@@ -103,11 +103,11 @@ it('a new address leads to restore too, which starts empty without backups only 
   wipe('n1');
   simulation.machine('n1').setPower('off');
   environment.configure(settings('n2', {}, {}));
-  expect((await environment.preview()).text).toMatch(/its volumes are gone[^]*make restore/);
+  expect((await environment.preview()).text).toMatch(/its volumes are gone[^]*setup\/command restore/);
   expect(await status()).toMatch(GONE);
   expect((await environment.up({ refresh: true })).text).toMatch(GONE);
-  expect(await environment.makeOrFail('restore')).toMatch(/has no backups[^]*to start empty: SWARM_ALLOW/);
-  expect(await environment.make('restore', `SWARM_ALLOW_EMPTY_VOLUMES=${NAME}`)).toContain(
+  expect(await environment.commandOrFail('restore')).toMatch(/has no backups[^]*to start empty: SWARM_ALLOW/);
+  expect(await environment.commandWith({ SWARM_ALLOW_EMPTY_VOLUMES: NAME }, 'restore')).toContain(
     'volume shop_data has started empty',
   );
 });

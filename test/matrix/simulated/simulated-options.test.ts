@@ -103,7 +103,7 @@ describe('a move', () => {
     delete swarm.variables.SWARM_ALLOW_TAKEOVER;
     expect(swarm.openAmong(8081, 8082)).toEqual([8082]);
     await swarm.configure();
-    await expect(swarm.run('up', {})).rejects.toThrow(/was taken back.*\n.*ARGS=--refresh/);
+    await expect(swarm.run('up', {})).rejects.toThrow(/was taken back.*\n.*--refresh/);
     await swarm.run('up', {}, '--refresh');
     swarm.expectRunning();
     await swarm.expectUnchanged();
@@ -190,7 +190,7 @@ describe('an environment with an internal authority', () => {
     await swarm.project.renameStack('live');
     for (const command of ['preview', 'up'] as const)
       await expect(swarm.run(command, { protect: true })).rejects.toThrow(
-        ': SWARM_TAKE_FROM=swarm/prod make up ENV=live',
+        ': SWARM_TAKE_FROM=swarm/prod setup/command up live',
       );
     expect(await keys()).toEqual(before);
     swarm.variables.SWARM_TAKE_FROM = 'swarm/prod';

@@ -57,7 +57,9 @@ describe('a stack with a database behind HTTPS', () => {
       [await environment.up(), false],
     ] as const) {
       expect(outcome.text).toContain(`fix: to keep the data, set ${line}`);
-      expect(outcome.text).toMatch(new RegExp(`to start empty: SWARM_ALLOW_EMPTY_VOLUMES=${NAME}:\\S+ make up`));
+      expect(outcome.text).toMatch(
+        new RegExp(`to start empty: SWARM_ALLOW_EMPTY_VOLUMES=${NAME}:\\S+ setup/command up`),
+      );
       expect(outcome.succeeded).toBe(succeeded);
     }
     expect([databases(), copies()]).toEqual([[running], ['shop_data']]);
@@ -110,7 +112,7 @@ describe('a stack with a database behind HTTPS', () => {
 
   it('gets a question that doesn’t reassure', async () => {
     configure({ stack: 'store', confirm: true });
-    await expect(environment.make('up')).rejects.toThrow(
+    await expect(environment.command('up')).rejects.toThrow(
       /shop_data\n[^]*But store_db would start on an empty volume[^]*`name: shop_data`/,
     );
   });

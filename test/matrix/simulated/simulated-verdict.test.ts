@@ -36,8 +36,8 @@ function writeShop(version: number, worker: object = {}): void {
   writeFileSync(path.join(folder, 'shop.yaml'), JSON.stringify({ services, volumes: { data: {} } }));
 }
 
-const status = (): Promise<string> => environment.makeOrFail('status');
-const up = (...variables: string[]): Promise<string> => environment.makeOrFail('up', ...variables);
+const status = (): Promise<string> => environment.commandOrFail('status');
+const up = (...variables: string[]): Promise<string> => environment.commandOrFail('up', ...variables);
 const service = (name: string) =>
   [...simulation.swarm.workload.services.values()].find(({ Spec }) => Spec.Name === name);
 const failBuild = (): void => {
@@ -61,7 +61,7 @@ afterAll(() => {
 });
 
 it('status prints JSON although there is no swarm yet', async () => {
-  const [printed = ''] = /^\{[^]*^\}/m.exec(await environment.makeOrFail('status', 'JSON=1')) ?? [];
+  const [printed = ''] = /^\{[^]*^\}/m.exec(await environment.commandOrFail('status', '--json')) ?? [];
   expect(JSON.parse(printed)).toEqual({ isHealthy: false, error: expect.stringContaining('has no nodes') as string });
 });
 
@@ -78,8 +78,8 @@ it('a first up that fails leaves a swarm that is unhealthy for its missing node 
 
 it('the next up ends that, and gives its advice once, which status repeats', async () => {
   const advice = /note: volumes without a backup: shop_data\n[^]*note: no alarms are set up/;
-  expect(await environment.make('up')).toContain(`${NAME}: healthy`);
-  expect(await environment.make('status')).toMatch(advice);
+  expect(await environment.command('up')).toContain(`${NAME}: healthy`);
+  expect(await environment.command('status')).toMatch(advice);
 });
 
 it('an edit that was never deployed is no fault, even if up has refused it', async () => {
@@ -99,12 +99,12 @@ it('a removed or scaled-down service fails status and up alike, and up builds a 
   const [before, after] = [await status(), await up()];
   for (const text of [before, after]) {
     expect(text).toMatch(/^failed/);
-    expect(text).toMatch(/shop_worker: is not in the swarm\n +fix: make up ENV=e2e-verdict ARGS=--refresh/);
+    expect(text).toMatch(/shop_worker: is not in the swarm\n +fix: setup\/command up e2e-verdict --refresh/);
     expect(text).toContain('shop_web: was scaled to 1, but is declared with 2');
   }
   expect(before).toMatch(/shop_web: the built image shop-web:\w+ is missing on n1, n2/);
   expect(after).not.toContain('is missing on');
-  expect(await up('ARGS=--refresh')).toContain(`${NAME}: healthy`);
+  expect(await up('--refresh')).toContain(`${NAME}: healthy`);
 });
 
 it('up copies a pruned image from another node', async () => {
@@ -118,13 +118,15 @@ it('a failed build is a problem until the stack is released, also by --only', as
   writeShop(2);
   failBuild();
   expect(await up()).toMatch(/^failed/);
-  const health = JSON.parse(/^\{[^]*^\}/m.exec(await environment.makeOrFail('status', 'JSON=1'))?.[0] ?? '') as Health;
+  const health = JSON.parse(
+    /^\{[^]*^\}/m.exec(await environment.commandOrFail('status', '--json'))?.[0] ?? '',
+  ) as Health;
   expect(health.findings[0]).toMatchObject({
     severity: 'problem',
     message: 'the last deployment has left undone: image shop.web, stack shop',
     details: [expect.stringContaining('no such package: leftpad')],
   });
-  expect(await up('ONLY=shop')).toContain(`${NAME}: healthy`);
+  expect(await up('--only', 'shop')).toContain(`${NAME}: healthy`);
 });
 
 it('or until plain pulumi has deployed everything', async () => {
@@ -167,27 +169,27 @@ it('crashes that begin after a release has passed fail up and status, and the re
 });
 
 it('restart and rollback end with the same verdict, and a rollback is reported as intended', async () => {
-  expect(await environment.make('restart', 'SERVICE=shop_web')).toContain(`${NAME}: healthy`);
-  expect(await environment.make('rollback', 'STACK=shop')).toMatch(
+  expect(await environment.command('restart', 'shop_web')).toContain(`${NAME}: healthy`);
+  expect(await environment.command('rollback', 'shop')).toMatch(
     /^e2e-verdict: rolling back shop\n {2}done +shop_worker: 1 of 1 task replaced.*\n\nshop runs release [^]*: healthy \(/m,
   );
   expect(await status()).toMatch(/^e2e-verdict: healthy;[^]*^on purpose: stack shop is rolled back/m);
 });
 
 it('after off, status says that the environment is off on purpose', async () => {
-  await environment.make('off');
-  expect(await status()).toMatch(/^failed[^]*is off on purpose[^]*fix: to switch it on: make on/);
+  await environment.command('off');
+  expect(await status()).toMatch(/^failed[^]*is off on purpose[^]*fix: to switch it on: setup\/command on/);
 });
 
 it('on says first that it ends the rollback', async () => {
   for (const machine of simulation.machines) machine.setPower('on');
-  expect(await environment.make('on')).toMatch(
+  expect(await environment.command('on')).toMatch(
     /^warning: `on` deploys what the files say, also after an edit or a rollback:\n +~ .*shop\n +is rolled back to release \d+; /m,
   );
 });
 
 it('on wakes the machines although the files can’t be read', async () => {
   environment.configure({ extends: 'missing.yaml' });
-  expect(await environment.makeOrFail('on')).toMatch(/^failed[^]*the changes are unknown[^]*missing.yaml/);
+  expect(await environment.commandOrFail('on')).toMatch(/^failed[^]*the changes are unknown[^]*missing.yaml/);
   expect(readRecord(projectRoot, NAME).unfinished).toBe('on');
 });

@@ -1,6 +1,5 @@
 /** An environment that switches to this computer's ssh, with the real Pulumi engine. */
 import { changesOf, Environment, succeed } from '../../support/environment';
-import { make } from '../../support/command/make';
 import { machinesForPulumi } from '../../support/simulation/for-pulumi';
 import { SshConfig } from '../../support/hosts/ssh-config';
 
@@ -62,7 +61,7 @@ describe('machines behind aliases', () => {
 
   it('are refused by the command once their host keys are revoked, with that as the advice', async () => {
     config.write(aliases(), lan.machines.map(({ hostKey }) => `@revoked * ${hostKey}`).join('\n'));
-    await expect(make(['status', `ENV=${environment.name}`], environment.variables)).rejects.toThrow(
+    await expect(environment.command('status')).rejects.toThrow(
       /is marked @revoked.*\n\s+fix: give the machine new host keys/,
     );
   });

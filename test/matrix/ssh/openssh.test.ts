@@ -9,7 +9,6 @@ import * as path from 'node:path';
 import { changesOf, Environment, succeed } from '../../support/environment';
 import { existingEnvironment, LabMachines } from '../../support/existing';
 import { fetchText } from '../../support/lab';
-import { make } from '../../support/command/make';
 import { SshConfig } from '../../support/hosts/ssh-config';
 
 const harden = (authority: string): string => `set -e
@@ -76,8 +75,10 @@ describe('machines that only ssh reaches', () => {
   });
 
   it('answer the command, without their greeting', async () => {
-    expect(await make(['status', `ENV=${environment.name}`], environment.variables)).toContain('shop_web');
-    const lines = (await environment.make('run', 'CMD=id -u')).split('\n').filter((line) => line.startsWith('node'));
+    expect(await environment.command('status')).toContain('shop_web');
+    const lines = (await environment.command('run', '--', 'id -u'))
+      .split('\n')
+      .filter((line) => line.startsWith('node'));
     expect(lines.sort()).toEqual(['node1  0', 'node2  0']);
   });
 

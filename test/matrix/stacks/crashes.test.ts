@@ -68,5 +68,5 @@ it('a task that is stopped as unhealthy and exits with 0 has crashed, for up and
   const { text } = succeed(await environment.up());
   expect(text).toMatch(/warning: app_web crashed once, and runs now: stopped as unhealthy; its health check fails/);
   expect((await machines.run(1, 'docker service ps app_web')).join()).toContain('Complete');
-  expect(await environment.make('tasks', 'SERVICE=app_web')).toMatch(/ failed .* stopped as unhealthy/);
+  expect(await environment.command('tasks', 'app_web')).toMatch(/ failed .* stopped as unhealthy/);
 });

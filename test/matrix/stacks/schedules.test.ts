@@ -9,7 +9,7 @@ describe('scheduled jobs', () => {
   const { machines, shop } = swarm;
 
   const job = (name: string, ...more: string[]): Promise<string> =>
-    swarm.environment.make('job', `SERVICE=shop_${name}`, ...more);
+    swarm.environment.command('job', `shop_${name}`, ...more);
   const starts = async (): Promise<number[]> => [
     (await swarm.noted('tick')).length,
     (await swarm.noted('everywhere')).length,
@@ -19,7 +19,7 @@ describe('scheduled jobs', () => {
   const holdRun = async (): Promise<void> => {
     const { length } = await swarm.noted('tick');
     await swarm.onAll('touch /var/tmp/hold');
-    const output = await swarm.environment.cutOff('job', /running$/m, 'SIGINT', 'SERVICE=shop_tick');
+    const output = await swarm.environment.cutOff('job', /running$/m, 'SIGINT', 'shop_tick');
     expect(output).toContain('interrupted, but shop_tick keeps running');
     expect(await lasting(async () => ((await swarm.noted('tick')).length > length ? [] : ['no start']))).toEqual([]);
   };
@@ -34,7 +34,7 @@ describe('scheduled jobs', () => {
     expect((await swarm.up()).text).toContain(
       'services.tick.schedule: 0 12 29 2 * => 5 12 29 2 * (from its next run on)',
     );
-    const status = await swarm.environment.make('status');
+    const status = await swarm.environment.command('status');
     expect(status).toMatch(/^shop_tick +5 12 29 2 \* Europe\/Berlin +none yet +scheduled +\d{4}-02-29 12:05$/m);
     expect((await swarm.health('tick'))?.next).toMatch(/-02-29T11:05:00Z$/);
     expect(await starts()).toEqual([0, 0]);
@@ -45,7 +45,7 @@ describe('scheduled jobs', () => {
   it('run now by a command, which is no drift, and keep their log', async () => {
     expect(await job('tick')).toMatch(/^node\d +version 2\n$/);
     expect((await job('everywhere')).match(/^node\d +done$/gm)).toHaveLength(3);
-    expect(await swarm.environment.make('logs', 'SERVICE=shop_tick')).toMatch(/version 2\n$/);
+    expect(await swarm.environment.command('logs', 'shop_tick')).toMatch(/version 2\n$/);
     expect((await swarm.up({ refresh: true })).changes).toEqual({ same: expect.any(Number) as number });
     expect(await swarm.health('tick')).toMatchObject({ state: 'complete', problems: [] });
     expect(await starts()).toEqual([1, 3]);
@@ -57,7 +57,7 @@ describe('scheduled jobs', () => {
     await machines.run(1, 'rm /var/tmp/fail');
     await machines.run(3, 'rm /var/tmp/fail');
     await expect(job('everywhere')).rejects.toThrow('shop_everywhere failed: node2: task: non-zero exit (1)');
-    await expect(swarm.environment.make('status')).rejects.toThrow(
+    await expect(swarm.environment.command('status')).rejects.toThrow(
       /shop_tick: failed\n.*\n +last log lines:\n +version 2/,
     );
     expect(await swarm.alarms(/shop_tick/)).toMatch(/^job shop_tick: failed at .*exit \(3\)$/m);
@@ -88,7 +88,7 @@ describe('scheduled jobs', () => {
 
   it('can be stopped by a command', async () => {
     await holdRun();
-    await job('tick', 'STOP=1');
+    await job('tick', '--stop');
     expect(await swarm.onAll('docker ps --quiet --filter name=shop_tick')).toEqual([]);
     expect(await swarm.health('tick')).toMatchObject({ state: 'failed', problems: ['it was stopped by a command'] });
     await swarm.onAll('rm /var/tmp/hold');
@@ -115,13 +115,13 @@ describe('scheduled jobs', () => {
   });
 
   it('are not started by off and on, and have their schedule again afterwards', async () => {
-    await swarm.environment.make('off');
+    await swarm.environment.command('off');
     const running = async (): Promise<string[]> =>
       (await lab(['status'], { LAB: 'schedules' })).match(/up, node\d/g) ?? [];
     expect(await lasting(running)).toEqual([]);
     machines.shell.renew();
     await machines.boot(...NODES);
-    expect(await swarm.environment.make('on', 'VERBOSE=1')).toMatch(/shop_tick +scheduled/);
+    expect(await swarm.environment.command('on', '--verbose')).toMatch(/shop_tick +scheduled/);
     expect(await swarm.health('everywhere')).toMatchObject({ state: 'complete', next: expect.any(String) as string });
     expect(await starts()).toEqual([7, 9]);
   });

@@ -81,7 +81,7 @@ it('a release starts its tasks after the old ones have ended, and leaves no drif
 });
 
 it('a restart does the same', async () => {
-  await environment.make('restart', 'SERVICE=app_single');
+  await environment.command('restart', 'app_single');
   await expectReplaced('single', '2', '2');
 });
 

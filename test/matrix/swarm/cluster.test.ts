@@ -168,7 +168,7 @@ describe('the swarm of an environment', () => {
     await one(3, 'systemctl start docker');
     expect(await states()).toEqual(['active', 'active', 'locked']);
     environment.configure(config());
-    await environment.make('up');
+    await environment.command('up');
     expect(await states()).toEqual(['active', 'active', 'active']);
     expect(await members()).toEqual(ALL);
   });

@@ -26,7 +26,7 @@ afterAll(() => swarm.end());
 
 describe('make up', () => {
   it('makes all of it, and shows nodes, services and their URLs, which answer', async () => {
-    const text = await swarm.environment.make('up');
+    const text = await swarm.environment.command('up');
     expect(text.match(/^node\d +(manager|worker) /gm)).toHaveLength(5);
     expect(text).toMatch(/^ {2}done +home_httpd: 3 of 3 tasks running /m);
     expect(text).toMatch(/^ {2}done +home_visualizer: 1 of 1 task running /m);
@@ -39,13 +39,13 @@ describe('make up', () => {
   });
 
   it('is followed by a status in which all is well, and by the logs and tasks of each service', async () => {
-    const text = await swarm.environment.make('status');
+    const text = await swarm.environment.command('status');
     expect(text).toContain('e2e: healthy; 3 of 3 managers reachable, 1 more can fail');
     expect(text).toMatch(/^home_httpd +3\/3 +node\d node\d node\d$/m);
-    const log = await swarm.environment.make('logs', 'SERVICE=home_visualizer', 'TAIL=5');
+    const log = await swarm.environment.command('logs', 'home_visualizer', '--tail', '5');
     expect(log).toMatch(/^node\d 1 +visualizer: serving on /m);
-    expect(await swarm.environment.make('logs', 'SERVICE=home')).toMatch(/^home_visualizer +node\d 1 +visualizer: /m);
-    const tasks = await swarm.environment.make('tasks', 'SERVICE=home_httpd');
+    expect(await swarm.environment.command('logs', 'home')).toMatch(/^home_visualizer +node\d 1 +visualizer: /m);
+    const tasks = await swarm.environment.command('tasks', 'home_httpd');
     expect(tasks.match(/^[123] +node\d +running +\d+ [sm] +registry\.lab:5000\/swarm\/httpd:1$/gm)).toHaveLength(3);
   });
 
@@ -87,11 +87,11 @@ describe('make up', () => {
 });
 
 describe('the running swarm', () => {
-  it('has a command run on chosen nodes by `make run`', async () => {
-    const command = "CMD=docker info --format '{{.Name}} {{.Swarm.ControlAvailable}}'";
-    const lines = (await swarm.environment.make('run', command, 'NODES=node1 worker')).trim().split('\n');
+  it('has a command run on chosen nodes by `run`', async () => {
+    const command = "docker info --format '{{.Name}} {{.Swarm.ControlAvailable}}'";
+    const lines = (await swarm.environment.command('run', '--nodes', 'node1 worker', '--', command)).trim().split('\n');
     expect(lines.sort()).toEqual(['node1  node1 true', 'node4  node4 false', 'node5  node5 false']);
-    await expect(swarm.environment.make('run', 'CMD=test $(hostname) != node3')).rejects.toThrow(
+    await expect(swarm.environment.command('run', '--', 'test $(hostname) != node3')).rejects.toThrow(
       /error: the command failed on 1 of 5 nodes/,
     );
   });
@@ -156,7 +156,7 @@ describe('the running swarm', () => {
     if (leader === swarm.manager) swarm.manager = 'node4';
     await swarm.off(leader);
     await swarm.untilDown(leader);
-    await expect(swarm.environment.make('status')).rejects.toMatchObject({
+    await expect(swarm.environment.command('status')).rejects.toMatchObject({
       stdout: expect.stringContaining(`${leader}: down: `) as string,
     });
     swarm.removeNode(leader);
@@ -178,7 +178,7 @@ describe('the running swarm', () => {
 
 describe('make down', () => {
   it('leaves nothing behind', async () => {
-    expect(await swarm.environment.make('down')).toMatch(/^e2e: deleted \(/m);
+    expect(await swarm.environment.command('down')).toMatch(/^e2e: deleted \(/m);
     await expect(swarm.environment.state()).rejects.toThrow('no stack named');
     expect(await lab(['status'], swarm.lab)).not.toMatch(/node\d/);
     expect(existsSync('/run/netns/lab-e2e')).toBe(false);

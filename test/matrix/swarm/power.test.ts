@@ -1,4 +1,4 @@
-/** `make off` and `make on` with three real machines whose power is really off in between. */
+/** `off` and `on` with three real machines whose power is really off in between. */
 import { devInLab } from '../../support/labs/e2e-config';
 import { Environment, succeed } from '../../support/environment';
 import { bootWithDocker, fetchText, lab, machineSettings, Shell, type LabMachine } from '../../support/lab';
@@ -40,10 +40,10 @@ describe('a swarm that is switched off and on', () => {
   it('stops the page before the store that it needs, and leaves no machine running', async () => {
     const cut = await environment.cutOff('off', /^shop_page +stopped$/m, 'SIGINT');
     expect(cut).toContain(
-      'interrupted\n  fix: to continue, run: make off ENV=e2e-power; to undo it: make on ENV=e2e-power',
+      'interrupted\n  fix: to continue, run: setup/command off e2e-power; to undo it: setup/command on e2e-power',
     );
     const begin = Date.now();
-    const text = await environment.make('off');
+    const text = await environment.command('off');
     process.stderr.write(`  off after ${Math.round((Date.now() - begin) / 1000)} s\n`);
     expect(text).toContain('continuing the shutdown that was interrupted');
     expect(text).toMatch(/shop_page +stopped\n[^]*shop_store +stopped\n[^]*node\d +is off/);
@@ -55,7 +55,7 @@ describe('a swarm that is switched off and on', () => {
   it('has all services back afterwards, with the data that the store saved when it was stopped', async () => {
     shell.renew();
     const begin = Date.now();
-    await environment.make('on');
+    await environment.command('on');
     process.stderr.write(`  on after ${Math.round((Date.now() - begin) / 1000)} s\n`);
     expect(await stored()).toBe('saved');
     for (const { forward } of machines)
@@ -75,11 +75,11 @@ describe('a swarm that is switched off and on', () => {
     expect(await environment.cutOff('on', /refreshing/, cutPower)).toContain(
       'continuing the start that was interrupted',
     );
-    await environment.make('on');
+    await environment.command('on');
     shell.renew();
     expect(await stored()).toBe('saved\nsaved');
     const isDown = async () =>
-      environment.make('status').then(
+      environment.command('status').then(
         () => [],
         (error: unknown) => [String(error)],
       );

@@ -54,7 +54,7 @@ describe('a swarm that has lost quorum', () => {
     const outcome = await environment.up();
     expect(outcome.succeeded).toBe(false);
     expect(outcome.text).toMatch(
-      /failed: only node3 can recover the swarm: 3 managers, 1 reachable now, 2 needed\n\s+fix: start the managers that are down, or continue without them .*: SWARM_ALLOW_QUORUM_LOSS=e2e-quorum make up ENV=e2e-quorum/,
+      /failed: only node3 can recover the swarm: 3 managers, 1 reachable now, 2 needed\n\s+fix: start the managers that are down, or continue without them .*: SWARM_ALLOW_QUORUM_LOSS=e2e-quorum setup\/command up e2e-quorum/,
     );
     expect(await machines.run(3, "docker info --format '{{.Swarm.Error}}'")).toEqual([
       expect.stringContaining('does not have a leader'),

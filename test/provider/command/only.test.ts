@@ -49,7 +49,8 @@ describe('stacks that share an image, the proxies and the port filters', () => {
     Object.keys({ ...before, ...services() })
       .filter((name) => before[name] !== services()[name])
       .sort();
-  const only = (names: string, ...more: string[]): Promise<string> => environment.make('up', `ONLY=${names}`, ...more);
+  const only = (names: string, ...more: string[]): Promise<string> =>
+    environment.command('up', ...names.split(' ').flatMap((name) => ['--only', name]), ...more);
   const unfinished = (): string => path.join(projectRoot, '.state/unfinished', environment.name);
 
   beforeAll(async () => {
@@ -120,7 +121,7 @@ describe('stacks that share an image, the proxies and the port filters', () => {
     writeStack('api', 'api');
     configure();
     const before = services();
-    await only('shop blog wiki old', 'YES=1');
+    await only('shop blog wiki old', '--yes');
     expect(changedSince(before)).toEqual(['blog_web', 'https_check', 'https_tls-proxy', 'old_web', 'wiki_web']);
     expect(existsSync(unfinished())).toBe(false);
   });

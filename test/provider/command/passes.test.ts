@@ -40,7 +40,9 @@ describe('a run in which one machine fails', () => {
     configure({ n1: manager, n3: worker, n4: worker });
     fail('n3', 'exec set-up');
     delay('n4', 'exec set-up');
-    await expect(environment.make('up')).rejects.toThrow(/continuing without the set-up of n3[^]*is not deleted yet/);
+    await expect(environment.command('up')).rejects.toThrow(
+      /continuing without the set-up of n3[^]*is not deleted yet/,
+    );
     expect(members()).toEqual(['n1', 'n2', 'n4']);
   });
 

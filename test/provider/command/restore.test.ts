@@ -50,12 +50,12 @@ afterAll(() => {
 
 it('forms no swarm while a machine lacks one of its volumes', async () => {
   simulation.faults.add({ request: 'exec place_volume', refusal: new Refusal(500, 'the backup could not be read') });
-  await expect(environment.make('restore')).rejects.toThrow(/n2: restoring the volume shop_data failed/);
+  await expect(environment.command('restore')).rejects.toThrow(/n2: restoring the volume shop_data failed/);
   expect(events).toEqual(['exec place_folder']);
 });
 
 it('forms the swarm and starts its services once the rest is restored', async () => {
-  expect(await environment.make('restore')).toContain('continuing the restore that was interrupted');
+  expect(await environment.command('restore')).toContain('continuing the restore that was interrupted');
   expect([...new Set(events)]).toEqual([
     'exec place_folder',
     'exec place_volume',
@@ -67,7 +67,7 @@ it('forms the swarm and starts its services once the rest is restored', async ()
 it('is refused while the swarm lives, and changes neither its machines nor its state', async () => {
   events.length = 0;
   const state = environment.stateFiles();
-  await expect(environment.make('restore')).rejects.toThrow(`the swarm of ${NAME} still exists: n1, n2 are in it`);
+  await expect(environment.command('restore')).rejects.toThrow(`the swarm of ${NAME} still exists: n1, n2 are in it`);
   expect(events).toEqual([]);
   expect(environment.stateFiles()).toBe(state);
 });
@@ -77,5 +77,5 @@ it('is refused while the swarm only waits for its unlock key', async () => {
     const info = machine.info();
     jest.spyOn(machine, 'info').mockReturnValue({ ...info, Swarm: { ...info.Swarm, LocalNodeState: 'locked' } });
   }
-  await expect(environment.make('restore')).rejects.toThrow(`the swarm of ${NAME} still exists: n1, n2 are in it`);
+  await expect(environment.command('restore')).rejects.toThrow(`the swarm of ${NAME} still exists: n1, n2 are in it`);
 });

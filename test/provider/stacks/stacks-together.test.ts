@@ -54,7 +54,7 @@ describe('a port or network that one stack has', () => {
 
   it('isn’t taken from its stack without a question in an environment with confirm', async () => {
     environment.configure({ ...settings({ proxy: stack('proxy', [8080], { network: 'front' }) }), confirm: true });
-    await expect(environment.make('up')).rejects.toThrow(/remove +stack web [^]*to agree, add YES=1/);
+    await expect(environment.command('up')).rejects.toThrow(/remove +stack web [^]*to agree, add --yes/);
     expect(running()).toEqual(['web_on-8080']);
   });
 

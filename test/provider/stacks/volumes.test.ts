@@ -43,12 +43,12 @@ describe('a worker that has a volume before the first run', () => {
     const { volumes } = simulation.machine('n2');
     volumes.set('shop_data', volumeNamed('shop_data'));
     const remove = (...more: string[]): Promise<string> =>
-      environment.make('volumes', 'REMOVE=shop_data', 'NODE=n2', ...more);
+      environment.command('volumes remove', 'shop_data', '--node', 'n2', ...more);
     await expect(remove()).rejects.toThrow(
       /shop_data on n2 .*\nThis stays:\n.*on n3 .*used by shop_db[^]*no terminal to ask on/,
     );
     expect(volumes.size).toBe(1);
-    expect(await remove('YES=1')).toContain('shop_data  removed on n2');
+    expect(await remove('--yes')).toContain('shop_data  removed on n2');
     expect(volumes.size).toBe(0);
   });
 

@@ -49,9 +49,9 @@ async function refusal(run: () => Promise<{ succeeded: boolean; text: string }>)
 }
 
 const failing =
-  (environment: Environment, ...args: Parameters<Environment['make']>) =>
+  (environment: Environment, ...args: Parameters<Environment['command']>) =>
   async () =>
-    environment.make(...args).then(
+    environment.command(...args).then(
       (text) => ({ succeeded: true, text }),
       (error: unknown) => ({ succeeded: false, text: String(error) }),
     );
@@ -122,7 +122,7 @@ it('a first up that would harm the swarm is refused with all that it would do, a
     /would restart Docker, to change .*mtu\s+to keep: leave out engine.daemon/,
     /would remove the service blog_front/,
     /would stop tasks of the service web_web\s+to keep: services.web.deploy.replicas: 2/,
-    /accept all these changes: SWARM_ALLOW_TAKEOVER=e2e-production make up/,
+    /accept all these changes: SWARM_ALLOW_TAKEOVER=e2e-production setup\/command up/,
   ]) {
     expect(text).toMatch(line);
   }
@@ -198,7 +198,7 @@ it('down is refused while the swarm has services of others', async () => {
 
 it('can be handed over, after which the former owner changes nothing', async () => {
   staging.configure(fileOf(CAREFUL));
-  await staging.make('up', 'SWARM_TAKE_FROM=swarm/e2e-production');
+  await staging.commandWith({ SWARM_TAKE_FROM: 'swarm/e2e-production' }, 'up');
   expect(simulation.swarm.spec.Labels).toEqual({ [OWNER]: 'swarm/e2e-staging' });
   production.configure(fileOf(CAREFUL, { stacks: { web: WEB }, hosts: { sysctl: { 'vm.swappiness': 1 } } }));
   const runs = [
@@ -207,10 +207,10 @@ it('can be handed over, after which the former owner changes nothing', async () 
     failing(production, 'down'),
     failing(production, 'off'),
     failing(production, 'status'),
-    failing(production, 'run', 'CMD=true'),
+    failing(production, 'run', '--', 'true'),
   ];
   for (const run of runs) expect(await refusal(run)).toContain('in the swarm of the environment e2e-staging');
-  expect(await production.make('down', 'LEAVE=1')).toContain('The swarm stays with swarm/e2e-staging.');
+  expect(await production.command('down', '--leave')).toContain('The swarm stays with swarm/e2e-staging.');
   expect(simulation.swarm.spec.Labels).toEqual({ [OWNER]: 'swarm/e2e-staging' });
 });
 
@@ -219,7 +219,7 @@ it('a destroy with plain Pulumi removes no node while the swarm has services of 
 });
 
 it('down --leave frees the swarm, says what stays, and stops nothing', async () => {
-  const text = await staging.make('down', 'LEAVE=1');
+  const text = await staging.command('down', '--leave');
   expect(text).toMatch(/This stays on the machines:\n +swarm +alpha, beta[^]*docker swarm unlock-key/);
   expect([simulation.swarm.spec.Labels, tasks()]).toEqual([{}, tasksBefore]);
   expect(simulation.swarm.spec.EncryptionConfig).toEqual({ AutoLockManagers: true });

@@ -89,7 +89,7 @@ export class HttpsSwarm {
   }
 
   status(): Promise<string> {
-    return this.environment.makeOrFail('status');
+    return this.environment.commandOrFail('status');
   }
 
   proxyTasks(): Promise<string[]> {

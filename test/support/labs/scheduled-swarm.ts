@@ -70,12 +70,12 @@ export class ScheduledSwarm {
   /** Returns what `status` prints, whether or not the swarm is healthy. */
   status(...variables: string[]): Promise<string> {
     return this.environment
-      .make('status', ...variables)
+      .command('status', ...variables)
       .catch((error: unknown) => (error as { stdout: string }).stdout);
   }
 
   async health(job: string): Promise<JobHealth | undefined> {
-    const { jobs } = JSON.parse(await this.status('JSON=1')) as { jobs: JobHealth[] };
+    const { jobs } = JSON.parse(await this.status('--json')) as { jobs: JobHealth[] };
     return jobs.find(({ name }) => name === `shop_${job}`);
   }
 

@@ -1,8 +1,8 @@
-/** An environment that asks before removals, with a stack on simulated machines, for tests of the Makefile's targets. */
+/** An environment that asks before removals, with a stack on simulated machines, for tests of subcommands. */
 import { rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Environment, succeed } from '../environment';
-import { optionsWith } from '../command/make';
+import { COMMAND, optionsWith } from '../command/clone-command';
 import { projectRoot } from '../plugin';
 import { answering } from '../command/terminal';
 import { simulatedEnvironment, type SimulatedNode } from './environment';
@@ -48,15 +48,15 @@ export class Shop {
     });
   }
 
-  /** Runs a target on a terminal, and types `keys` at its question. */
-  async answer(target: string, keys: string): ReturnType<typeof answering> {
-    return answering(keys, ['make', target, `ENV=${this.name}`], optionsWith(this.environment.variables));
+  /** Runs a subcommand on a terminal, and types `keys` at its question. */
+  async answer(subcommand: string, keys: string): ReturnType<typeof answering> {
+    return answering(keys, [COMMAND, subcommand, this.name], optionsWith(this.environment.variables));
   }
 
-  /** Runs a target without a terminal. @returns its output @throws Error if it succeeds */
-  async failure(...args: Parameters<Environment['make']>): Promise<string> {
-    return this.environment.make(...args).then((text) => {
-      throw new Error(`make ${args.join(' ')} succeeded:\n${text}`);
+  /** Runs a subcommand without a terminal. @returns its output @throws Error if it succeeds */
+  async failure(...args: Parameters<Environment['command']>): Promise<string> {
+    return this.environment.command(...args).then((text) => {
+      throw new Error(`${args.join(' ')} succeeded:\n${text}`);
     }, String);
   }
 }

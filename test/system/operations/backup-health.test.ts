@@ -68,7 +68,7 @@ describe('the backups of a node', () => {
       };
       expect(health('').state).toBe('scheduled');
       const old = health("sed -i '/_SECONDS=/d' /etc/pulumi-swarm/backup/settings");
-      expect(backupHealthText('home', [old])).toMatch(/backup outdated\n.*\n {2}fix: make up ENV=home$/m);
+      expect(backupHealthText('home', [old])).toMatch(/backup outdated\n.*\n {2}fix: setup\/command up home$/m);
     } finally {
       root.remove();
     }

@@ -1,16 +1,15 @@
-/** Messages name what a person has: make and the pages of a clone, or the command and the pages of the npm package. */
+/** Messages name what a person has: the command and the pages of a clone, or those of the npm package. */
 import fs from 'node:fs';
 import { packageProblems } from '../../../config/package';
-import { commandLine, optionName, page } from '../../../core/command-line';
+import { commandLine, page } from '../../../core/command-line';
 
 const lab = { nodes: [{ machine: { kind: 'uml' } }] } as unknown as Parameters<typeof packageProblems>[0];
 
 describe('in a clone', () => {
-  it('commands are those of make', () => {
-    expect(commandLine('up')).toBe('make up');
-    expect(commandLine('up', 'home', '--refresh')).toBe('make up ENV=home ARGS=--refresh');
-    expect(optionName('node')).toBe('NODE=');
-    expect(page('quorum.md')).toBe('docs/quorum.md');
+  it('commands begin with its script', () => {
+    expect(commandLine('up')).toBe('setup/command up');
+    expect(commandLine('up', 'home', '--refresh')).toBe('setup/command up home --refresh');
+    expect(page('volumes.md')).toBe('docs/volumes.md');
   });
 
   it('there are machines of the lab', () => {
@@ -26,8 +25,7 @@ describe('with the npm package', () => {
   it('commands are its own', () => {
     expect(commandLine('up')).toBe('npx pulumi-swarm up');
     expect(commandLine('up', 'home', '--refresh')).toBe('npx pulumi-swarm up home --refresh');
-    expect(optionName('node')).toBe('--node');
-    expect(page('quorum.md')).toBe('node_modules/pulumi-swarm/docs/quorum.md');
+    expect(page('volumes.md')).toBe('node_modules/pulumi-swarm/docs/volumes.md');
   });
 
   it('VirtualBox machines are accepted', () => {

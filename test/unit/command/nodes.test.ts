@@ -1,4 +1,4 @@
-/** On which nodes `make run` runs a command, and how it shows what they say. */
+/** On which nodes `run` runs a command, and how it shows what they say. */
 import { Command } from 'commander';
 import { nodesOption, selectNodes } from '../../../command/nodes/run-on';
 import { nodesAmong, ofOneSwarm } from '../../../command/stored';

@@ -64,7 +64,7 @@ describe('the task that exec and tunnel use', () => {
   it('is missing with an error that says what runs, or where to look', async () => {
     expect(await reach(both, { replica: 3 })).toContain('choose one of: replica 1 on node2, replica 2 on node1');
     expect(await reach([task(1, 'n1', 'failed')])).toMatch(
-      /has no running task\n {2}fix: see why: make tasks ENV=home/,
+      /has no running task\n {2}fix: see why: setup\/command tasks home/,
     );
   });
 });

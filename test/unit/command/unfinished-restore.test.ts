@@ -25,5 +25,5 @@ it.each<[string, (running: RunningEnvironment) => unknown]>([
 ])('%s leads back to restore', async (_, begin) => {
   await expect(
     withEnvironment(target, { resources: [] }, (running) => Promise.resolve(begin(running))),
-  ).rejects.toThrow(/the restore of home is not finished.*\n.*make restore ENV=home$/);
+  ).rejects.toThrow(/the restore of home is not finished.*\n.*setup\/command restore home$/);
 });

@@ -75,5 +75,5 @@ it('restart refuses a scheduled job, and names the command that runs it', () => 
   const service = aService({});
   expect(() => {
     assertRestartable('home', { ...service, Spec: withSchedule(service.Spec, '@daily') });
-  }).toThrow(/is a scheduled job\n {2}fix: to run it now: make job ENV=home/);
+  }).toThrow(/is a scheduled job\n {2}fix: to run it now: setup\/command job home/);
 });

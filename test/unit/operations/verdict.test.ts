@@ -19,7 +19,7 @@ import { stopped } from '../../../operations/services/stop';
 import { healthOf } from '../../support/provider/health';
 import { aNode, aService, aTask, using } from '../core/swarm/builders';
 
-const REFRESH = 'fix: make up ENV=home ARGS=--refresh';
+const REFRESH = 'fix: setup/command up home --refresh';
 const NOW = Date.parse('2026-01-01T01:00:00Z');
 const nodes = [aNode({ name: 'n1', role: 'manager' }), aNode({ name: 'n2', address: '10.0.0.2' })];
 const declare = (name: string, replicas?: number) => ({ name, stack: 'home', replicas });
@@ -107,8 +107,8 @@ describe('a declared service', () => {
     const agent = aService({ name: 'home_agent', mode: { Global: {} } });
     const look = { ...web([]), services: [...web([]).services, { ...agent, Spec: stopped(agent.Spec) }] };
     expect(texts(healthOf(look, { services: [declare('home_web', 2), declare('home_agent')], isOff: true }))).toEqual([
-      'home_agent: was stopped by the command `off`\n  fix: make on ENV=home',
-      'home_web: was stopped by the command `off`\n  fix: make on ENV=home',
+      'home_agent: was stopped by the command `off`\n  fix: setup/command on home',
+      'home_web: was stopped by the command `off`\n  fix: setup/command on home',
     ]);
   });
 

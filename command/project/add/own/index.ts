@@ -6,7 +6,7 @@ import { valueAt, withoutKey, withValue } from '../../../../config/file/edit';
 import { CONFIG_KEY } from '../../../../config/file/environment-file';
 import { secretSetLine } from '../../../../config/file/secret-names';
 import { stackName } from '../../../../config/schema/stack';
-import { commandLine, page, subcommandLine } from '../../../../core/command-line';
+import { commandLine, page } from '../../../../core/command-line';
 import { socketWarnings } from '../../../../core/compose/check/socket';
 import { envFileReferences } from '../../../../core/compose/env-files';
 import { besideCompose, type ComposeFiles, loadComposeFiles, parseWithFiles } from '../../../../core/compose/files';
@@ -150,7 +150,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       ...secrets
         .filter((one) => one.file === undefined)
         .map(({ key }) => secretSetLine(environment, ['stacks', stack, 'secrets', key])),
-      subcommandLine('preview', environment),
+      commandLine('preview', environment),
       commandLine('up', environment),
     ]),
   ];

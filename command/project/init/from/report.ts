@@ -1,6 +1,6 @@
 /** Tells the user what `init --from` has found, what it couldn't write down, and what to do before `up`. */
 import { takeFromHint } from '../../../../core/agreements';
-import { page, subcommandLine } from '../../../../core/command-line';
+import { commandLine, page } from '../../../../core/command-line';
 import { looksSecret } from '../../../../core/compose/from-swarm/variables';
 import { isUserDefined } from '../../../../core/compose/swarm-spec';
 import type { ApiSwarmFile } from '../../../../core/docker/types';
@@ -116,7 +116,7 @@ function beforeUp({ found, plan, owner, needsSudoPassword }: Findings): string[]
     : [];
   const mark = markOf(found.swarm.Spec);
   return [
-    ...passwords.map((key) => `store sudo’s password: ${subcommandLine('secret set', owner.environment, key)}`),
+    ...passwords.map((key) => `store sudo’s password: ${commandLine('secret set', owner.environment, key)}`),
     ...nodes.flatMap(({ name, failure }) =>
       failure === undefined
         ? []

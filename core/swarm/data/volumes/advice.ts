@@ -1,12 +1,10 @@
 /** The commands and settings that messages about volumes recommend. */
-import { commandLine, isPackaged, PACKAGE } from '../../../command-line';
+import { commandLine } from '../../../command-line';
 import type { VolumePolicy } from '../../../settings/values';
 import { isFolder } from './local';
 
 export function moveCommand(environment: string, volume: string, to = '<node>', from?: string): string {
-  return isPackaged()
-    ? `npx ${PACKAGE} volumes move ${environment} ${volume}${from ? ` --from ${from}` : ''} --to ${to}`
-    : `make volumes ENV=${environment} MOVE=${volume}${from ? ` FROM=${from}` : ''} TO=${to}`;
+  return commandLine('volumes move', environment, volume, ...(from ? ['--from', from] : []), '--to', to);
 }
 
 /** Returns the command that makes the copy on a node the live one. */
@@ -16,14 +14,11 @@ export function useCopyCommand(environment: string, volume: string): string {
 
 /** Returns the command that removes the old copy on a node, or with `kept`, what restores and moves have kept there. */
 export function removeCommand(environment: string, volume: string, node: string, { kept = false } = {}): string {
-  return isPackaged()
-    ? `npx ${PACKAGE} volumes remove ${environment} ${volume} --node ${node}${kept ? ' --kept' : ''}`
-    : `make volumes ENV=${environment} REMOVE=${volume} NODE=${node}${kept ? ' KEPT=1' : ''}`;
+  return commandLine('volumes remove', environment, volume, '--node', node, ...(kept ? ['--kept'] : []));
 }
 
 export function restoreCommand(environment: string, volume: string, node = '<node>'): string {
-  const options = isPackaged() ? `--volume ${volume} --node ${node}` : `VOLUME=${volume} NODE=${node}`;
-  return `${commandLine('restore', environment)} ${options}`;
+  return commandLine('restore', environment, '--volume', volume, '--node', node);
 }
 
 /** Returns the line of an environment file that sets a volume's policy. */

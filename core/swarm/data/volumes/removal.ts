@@ -1,5 +1,4 @@
 /** Decides which copies of a volume may be removed. */
-import { optionName } from '../../../command-line';
 import type { ApiListedContainer, ApiNode } from '../../../docker/types';
 import { compareNames, nameOf } from '../../nodes';
 import type { SwarmSnapshot } from '../../snapshot';
@@ -40,7 +39,7 @@ export function assertUnused({ volume, copies, named, declared }: RemovalChoice,
   const old = isLocated ? copies.filter((node) => !inUse.includes(node)) : [];
   if (!named || !old.includes(named)) {
     const afresh = 'to start its services afresh, use `volumes empty` instead';
-    const other = `to remove the old copy on ${nodesText(old)}, name its node (${optionName('node')})`;
+    const other = `to remove the old copy on ${nodesText(old)}, name its node (--node)`;
     throw refusal(volume, `it is used by ${names.join(', ')}`, old.length > 0 ? other : `${fix}; ${afresh}`);
   }
   if (!inUse.some((node) => copies.includes(node))) {

@@ -1,5 +1,5 @@
 /** Tells a refresh of crash loops, which are no difference to the declared services. */
-import { inspectCommand } from '../../../../core/command-line';
+import { commandLine } from '../../../../core/command-line';
 import { withFix } from '../../../../core/errors';
 import { environmentOf } from '../../../../core/state/urn';
 import { crashingServices } from '../../../../core/swarm/services/rollout/crash-loops';
@@ -15,7 +15,7 @@ export async function warnOfCrashLoops(
   // The command's screen ends with a verdict.
   if (context.report) return;
   for (const { name, errors } of crashingServices(await viewStack(api, stack, context.signal), Date.now())) {
-    const logs = inspectCommand('logs', environmentOf(context.urn), name);
+    const logs = commandLine('logs', environmentOf(context.urn), name);
     context.warn(
       withFix(`${name} keeps crashing: ${errors.join('; ')}`, `look for the cause in the log; see: ${logs}`),
     );

@@ -38,7 +38,7 @@ const hasDeployed = (): boolean => clone.takeCalls().some((call) => call.startsW
 it('up refuses without a terminal, even if it removes nothing', () => {
   const { status, stderr } = clone.command('up home');
   expect(stderr).toContain(BEHIND);
-  expect(stderr).toMatch(/no terminal to ask on\n {2}fix: git pull\n +or, to agree, add YES=1/);
+  expect(stderr).toMatch(/no terminal to ask on\n {2}fix: git pull\n +or, to agree, add --yes/);
   expect([status, hasDeployed()]).toEqual([1, false]);
 });
 

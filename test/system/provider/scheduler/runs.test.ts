@@ -154,7 +154,7 @@ describe('status', () => {
       'a run that hangs',
       job({ due: 0, started: -60 }, true),
       601,
-      /running since 2026-12-21 11:59[^]*not ended\n.*STOP=1$/,
+      /running since 2026-12-21 11:59[^]*not ended\n.*--stop$/,
     ],
     [
       'a next time that it cannot find',

@@ -61,7 +61,7 @@ describe('the summary', () => {
     const nodes = [{ name: 'm1', ...manager }, ...outputs.nodes];
     const of = (...managers: boolean[]): string => renderSummary('dev', { nodes, endpoints: {} }, new Map(), managers);
     expect(of(true, false)).toContain(
-      'No SSH connection to manager1: start these machines, then run: make up ARGS=--refresh',
+      'No SSH connection to manager1: start these machines, then run: setup/command up dev --refresh',
     );
     expect(of(false, false) + of(true, true)).not.toContain('No SSH connection');
   });
@@ -73,7 +73,7 @@ describe('the summary', () => {
   });
 
   test('names the command for Docker, which works with every login', () => {
-    expect(lines).toContain("Docker on a manager:  make docker ENV=dev CMD='service ls'");
+    expect(lines).toContain('Docker on a manager:  setup/command docker dev -- service ls');
   });
 
   test('of an environment without stacks shows its nodes only', () => {

@@ -22,7 +22,7 @@ it('a swarm without data is simply formed again', () => {
 
 it('without backups, the answer says so, and how to start empty', () => {
   expect(judgeLoss([outside()], [], { ...HOLDINGS, hasBackups: false })?.message).toContain(
-    'home has no backups; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=home make restore ENV=home',
+    'home has no backups; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=home setup/command restore home',
   );
 });
 

@@ -23,14 +23,14 @@ describe('machines that the swarm sees Down', () => {
   };
   const warningsOf = (of: Run, isRefresh = false): string[] => {
     const warnings: string[] = [];
-    warnAboutDownNodes(of, nodes, { isRefresh, warn: (line) => void warnings.push(line) });
+    warnAboutDownNodes(of, nodes, { urn: 'urn:pulumi:test::swarm::swarm:index:Node::node1', isRefresh, warn: (line) => void warnings.push(line) });
     return warnings;
   };
 
   it('are reported in one line, once', () => {
     const one = run();
     expect(warningsOf(one)).toEqual([
-      expect.stringMatching(/^down in the swarm: node2, node3\. .*make up ARGS=--refresh$/),
+      expect.stringMatching(/^down in the swarm: node2, node3\. .*setup\/command up test --refresh$/),
     ]);
     expect(warningsOf(one)).toEqual([]);
   });

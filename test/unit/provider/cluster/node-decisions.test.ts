@@ -126,7 +126,7 @@ describe('a plan that would lose quorum', () => {
   });
 
   it('is refused, and the fix names the way to accept the loss', () => {
-    expect(permit).toThrow(/2 of 3\n\s+fix: mend it, or .* SWARM_ALLOW_QUORUM_LOSS=home make up ENV=home/);
+    expect(permit).toThrow(/2 of 3\n\s+fix: mend it, or .* SWARM_ALLOW_QUORUM_LOSS=home setup\/command up home/);
   });
 
   it('goes on with a warning when the user accepts the loss for this environment', () => {

@@ -48,7 +48,7 @@ describe('a swarm whose managers are lost for good', () => {
     const refusal = await up('n1');
     expect(refusal).toMatch(/failed: only n1 can recover the swarm: 3 managers, 1 reachable now, 2 needed\n/);
     expect(refusal).toMatch(
-      /fix: start the managers that are down, or continue without them .*: SWARM_ALLOW_QUORUM_LOSS=test make up ENV=test/,
+      /fix: start the managers that are down, or continue without them .*: SWARM_ALLOW_QUORUM_LOSS=test setup\/command up test/,
     );
     expect(steps()).toEqual(before);
     expect(simulation.swarm.forced).toEqual([]);

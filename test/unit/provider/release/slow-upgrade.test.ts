@@ -16,7 +16,7 @@ jest.mock('node:timers/promises', () =>
 
 const CHECK = { healthcheck: { test: 'ready', interval: '5s' } };
 const LEFT =
-  /app_db was left running, as it may be converting its data; to follow it: .*logs.*to go back.*rollback test app\n +fix: to wait for it again: make up/;
+  /app_db was left running, as it may be converting its data; to follow it: .*logs.*to go back.*rollback test app\n +fix: to wait for it again: setup\/command up/;
 const BACK = 'rolled back to the previous version: app_db';
 
 let data: DataScene;

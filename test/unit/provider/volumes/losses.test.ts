@@ -34,7 +34,7 @@ describe('a service with rows in a volume', () => {
     await data.up({ deploy: { replicas: 0 } });
     data.machine('n4').volumes.delete('app_data');
     expect(await data.refusal(() => data.up({ deploy: {} }))).toMatch(
-      /the volume app_data on n4 is gone\n.*restore .*VOLUME=app_data NODE=n4, then run this again; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=test:app_data /,
+      /the volume app_data on n4 is gone\n.*restore .*--volume app_data --node n4, then run this again; to start empty: SWARM_ALLOW_EMPTY_VOLUMES=test:app_data /,
     );
     await data.agreeing(() => data.up());
     await data.release();

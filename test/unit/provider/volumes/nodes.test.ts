@@ -89,7 +89,7 @@ describe.each([
   it('is not removed, unless the volume is disposable', async () => {
     await deploy();
     expect(await app.setWorkers({ n5: {} })).toMatch(
-      /n4 has the only copy of the volume app_data, which app_db uses\n.*MOVE=app_data.*app_data: disposable.*SWARM_ALLOW_VOLUME_LOSS=test/,
+      /n4 has the only copy of the volume app_data, which app_db uses\n.*volumes move test app_data.*app_data: disposable.*SWARM_ALLOW_VOLUME_LOSS=test/,
     );
     expect(app.runsOn()).toEqual(['n4']);
     await app.up({ app_data: 'disposable' });

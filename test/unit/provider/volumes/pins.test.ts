@@ -47,7 +47,7 @@ describe('a service with a local volume', () => {
     await app.up();
     await cutPower('n4');
     expect(await app.status()).toMatch(
-      /app_db: waits for its volume app_data on n4, which is down\n +fix: bring that node back, .*VOLUME=app_data/,
+      /app_db: waits for its volume app_data on n4, which is down\n +fix: bring that node back, .*--volume app_data/,
     );
     app.services.web = { image: 'web:1' };
     await app.up();
@@ -138,7 +138,7 @@ describe('a service with a local volume', () => {
 
   it('is refused if any of several copies may be the live one, until one is chosen', async () => {
     for (const machine of ['n4', 'n5']) plant(machine);
-    await expect(app.up()).rejects.toThrow(/n4, n5 each have a volume app_data.*\n.*FROM=<node> TO=<node>/);
+    await expect(app.up()).rejects.toThrow(/n4, n5 each have a volume app_data.*\n.*--from <node> --to <node>/);
     expect(app.scene.services).toEqual([]);
     await useCopyOn('n5');
     await app.up();
@@ -148,7 +148,7 @@ describe('a service with a local volume', () => {
   it('is refused a constraint that leads away from its data, unless that is disposable', async () => {
     await app.up();
     app.services.db = database(on('node.hostname == n5'), { image: 'db:2' });
-    await expect(app.up()).rejects.toThrow(/app_data is on n4, but the constraints.*\n.*MOVE=app_data/);
+    await expect(app.up()).rejects.toThrow(/app_data is on n4, but the constraints.*\n.*volumes move test app_data/);
     expect(app.copies()).toEqual(['n4']);
     await app.up({ app_data: 'disposable' });
     expect(app.runsOn()).toContain('n5');
@@ -187,7 +187,7 @@ describe('a service that 0.5.0 has not pinned', () => {
     ['beside a new service', { web: { image: 'web:1' } }],
   ])('and that swarm has started on an empty volume, %s,', (_, others) => {
     const BOTH =
-      /app_db has its data in the volume app_data on n4, but swarm has moved it to another copy on n5\n.*FROM=n4 TO=n4.*FROM=n5 TO=n5/;
+      /app_db has its data in the volume app_data on n4, but swarm has moved it to another copy on n5\n.*--from n4 --to n4.*--from n5 --to n5/;
 
     beforeEach(async () => {
       await cutPower('n4');

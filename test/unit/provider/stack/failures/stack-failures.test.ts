@@ -114,7 +114,7 @@ it('no registry is asked about other failures', async () => {
 it('the error of a deployment quotes the last log lines of the failed task', async () => {
   const { message } = await explain('task: non-zero exit (1)', undefined, { lastFailed: 't7' });
   expect(message).toContain('node2: task: non-zero exit (1); last log lines: t7: no such setting | it can not go on\n');
-  expect(message).toMatch(/fix: look for the cause in the log; see: make logs ENV=dev SERVICE=home_web$/);
+  expect(message).toMatch(/fix: look for the cause in the log; see: setup\/command logs dev home_web$/);
 });
 
 describe('a service that an environment overrides', () => {

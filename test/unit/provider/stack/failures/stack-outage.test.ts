@@ -150,7 +150,7 @@ describe('a release that needs the node', () => {
 
   it('is refused for a service whose data is there, with the command that restores it elsewhere', async () => {
     const web = (version: number): object => ({ image: built(version), volumes: ['data:/data'] });
-    expect(await refusalFor(web(1), web(2))).toMatch(/which is down .*\n.* restore .*VOLUME=app_data/);
+    expect(await refusalFor(web(1), web(2))).toMatch(/which is down .*\n.* restore .*--volume app_data/);
   });
 
   it.each([

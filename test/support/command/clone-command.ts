@@ -1,21 +1,24 @@
-/** Runs targets of the Makefile as users do. */
+/** Runs the command of this clone as users do. */
 import { execFile, spawn } from 'node:child_process';
+import * as path from 'node:path';
 import { projectRoot } from '../plugin';
 
 type Variables = Readonly<Record<string, string>>;
 
-/** Without the settings of the `make` that runs the tests. */
+export const COMMAND = path.join(projectRoot, 'setup/command');
+
 export const optionsWith = (environment: Variables) => ({
   cwd: projectRoot,
-  env: { ...process.env, ...environment, MAKEFLAGS: '', MAKELEVEL: '' },
+  env: { ...process.env, ...environment },
 });
 
-/** @returns its standard output @throws Error with all its output if it fails */
-export async function make(args: string[], environment: Variables): Promise<string> {
+/** @returns its standard output @throws Error with its exit status and all its output if it fails */
+export async function runCommand(args: string[], environment: Variables): Promise<string> {
   return new Promise((resolve, reject) => {
-    execFile('make', args, { ...optionsWith(environment), maxBuffer: 2 ** 24 }, (error, stdout, stderr) => {
-      if (error) reject(Object.assign(new Error(`${error.message}\n${stdout}`), { stdout, stderr }));
-      else resolve(stdout);
+    execFile(COMMAND, args, { ...optionsWith(environment), maxBuffer: 2 ** 24 }, (error, stdout, stderr) => {
+      if (!error) return resolve(stdout);
+      const message = `exit status ${error.code ?? error.signal}: ${error.message}\n${stdout}`;
+      reject(Object.assign(new Error(message), { stdout, stderr }));
     });
   });
 }
@@ -28,7 +31,7 @@ export type Interruption = 'SIGINT' | 'SIGKILL' | (() => Promise<unknown>);
  * @returns its output, with standard error
  */
 export async function cutOff(args: string[], environment: Variables, at: RegExp, by: Interruption): Promise<string> {
-  const child = spawn('make', args, { ...optionsWith({ ...environment, SWARM_VERBOSE: '1' }), detached: true });
+  const child = spawn(COMMAND, args, { ...optionsWith({ ...environment, SWARM_VERBOSE: '1' }), detached: true });
   let text = '';
   let interrupted: Promise<unknown> | undefined;
   const read = (chunk: Buffer): void => {
@@ -40,7 +43,7 @@ export async function cutOff(args: string[], environment: Variables, at: RegExp,
   child.stdout.on('data', read);
   child.stderr.on('data', read);
   await new Promise((resolve) => child.once('close', resolve));
-  if (!interrupted) throw new Error(`make ${args.join(' ')} ended before ${String(at)}:\n${text}`);
+  if (!interrupted) throw new Error(`${args.join(' ')} ended before ${String(at)}:\n${text}`);
   await interrupted;
   return text;
 }
