@@ -1,3 +1,3 @@
-export type { Environment, NodeSettings } from './environment';
+export type { Environment } from './environment';
 export { environmentOf, loadEnvironment } from './load';
 export { EnvironmentError } from './problems';

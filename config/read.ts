@@ -38,7 +38,6 @@ import { composeLoader, type LoadCompose, overridesPlaceOf } from './stacks/file
 import { imageProblems } from './stacks/images';
 import { withNetworkDependencies } from './stacks/network-dependencies';
 import { withRegistryDependencies } from './stacks/registry-dependencies';
-import { retiredImageWarnings } from './stacks/retired-images';
 import { imagesByService, repositoryOf } from './stacks/stack-images';
 import { unusedRegistries } from './stacks/unused';
 import { volumePolicies } from './stacks/volumes';
@@ -196,7 +195,6 @@ export function readEnvironment(
     https,
     warnings: [
       ...builds.warnings,
-      ...retiredImageWarnings(entries.images, found.images),
       ...found.warnings,
       ...cycles.map(formatProblem),
       ...[

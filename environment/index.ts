@@ -1,4 +1,4 @@
-/** Exports of the npm package: the complete environment, and the components it consists of. */
+/** Exports of `pulumi-swarm`: the complete environment, and the components it consists of. */
 export { Environment, type EnvironmentOutputs } from './environment';
 export type { EnvironmentAccess } from './access';
 export type { EnvironmentArgs } from './args';
@@ -10,8 +10,6 @@ export {
   type HostSettings,
   type PrepareArgs,
 } from '../components/hosts';
-// oxlint-disable-next-line typescript/no-deprecated -- released programs import it
-export { findFit } from '../components/hosts';
 export { ExistingMachine, type ExistingMachineArgs, type Machine, type NetworkSettings } from '../components/machines';
 export type { ComponentOptions } from '../components/options';
 export { Provider, type ProviderArgs } from '../components/resources';

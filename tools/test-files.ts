@@ -13,7 +13,7 @@ const WITH_PULUMI = ['test/provider/plain-pulumi.test.ts', 'test/provider/killed
 /** With the unit tests and {@link SWARM}, these show each guarantee of test/README.md once. */
 const GUARANTEES = [
   'test/provider/command/restore.test.ts',
-  'test/provider/compatibility/released-programs.test.ts',
+  'test/provider/compatibility/released-labs.test.ts',
   'test/provider/histories.test.ts',
   'test/provider/hosts.test.ts',
   'test/provider/killed.test.ts',

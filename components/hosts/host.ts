@@ -1,13 +1,10 @@
 import * as pulumi from '@pulumi/pulumi';
 import { MEMBERS_SUFFIX } from '../../core/failure-notes';
-import { joinScripts, type HostScript } from '../../core/hosts/script';
-import { isDeferred } from '../deferred';
 import { replacedWith, type Machine } from '../machines';
 import { ALWAYS_DELETABLE, resourceName, type ComponentOptions } from '../options';
 import {
   Engine,
   Host as HostResource,
-  lacksKey,
   PortFilter,
   type EngineArgs,
   type HostParts,
@@ -15,7 +12,6 @@ import {
   type ManagerEndpoint,
   type Preflight,
 } from '../resources';
-import { scriptResource } from './command';
 import type { HostSetup } from './plan';
 
 export interface HostArgs extends Partial<HostSetup> {
@@ -52,13 +48,12 @@ export class Host extends pulumi.ComponentResource {
     super('swarm:hosts:Host', name, {}, options);
     this.resourceName = name;
     const { machine, preflight, engine, managers, after = [], limits } = args;
-    const { parts = whatSwarmNeeds(machine), memberParts, concerns = [], memberConcerns = [] } = args;
+    const { parts = whatSwarmNeeds(machine), memberParts } = args;
     this.machine = machine;
     const child = { parent: this, deletedWith: machine.madeBy, ...replacedWith(machine) };
     const { connection } = machine;
     const host = { name: machine.name, connection, ...(limits && { limits }) };
-    const system = new HostResource(name, { ...host, ...parts }, { ...child, dependsOn: [preflight, ...after] });
-    const setup = concerns.length > 0 ? this.run(name, concerns, limits, system) : system;
+    const setup = new HostResource(name, { ...host, ...parts }, { ...child, dependsOn: [preflight, ...after] });
     // A separate resource, which succeeds while this machine is down: other nodes can still be added and removed.
     if (memberParts) {
       this.memberSetup = new HostResource(
@@ -69,8 +64,6 @@ export class Host extends pulumi.ComponentResource {
       if (memberParts.openSwarmPorts) this.portsOpened = this.memberSetup;
       if (memberParts.firewall) this.firewall = this.memberSetup;
     }
-    if (memberConcerns.length > 0)
-      this.memberSetup = this.run(name + MEMBERS_SUFFIX, memberConcerns, limits, this.memberSetup ?? setup);
     // Before the engine, and so before the node joins and any stack publishes a port.
     this.portFilter =
       args.portFilter &&
@@ -82,46 +75,9 @@ export class Host extends pulumi.ComponentResource {
     );
     this.registerOutputs({});
   }
-
-  /** @deprecated Use {@link memberSetup}. */
-  get told(): Host['memberSetup'] {
-    return this.memberSetup;
-  }
-
-  /** Runs the program's own scripts in one command. */
-  private run(
-    name: string,
-    concerns: readonly pulumi.Input<HostScript>[],
-    limits: Limits | undefined,
-    after: pulumi.Resource,
-  ): pulumi.Resource {
-    const { connection, madeBy, name: machine } = this.machine;
-    const script = isPlain(concerns)
-      ? joinScripts(machine, concerns)
-      : pulumi.output(concerns).apply((known) => joinScripts(machine, known));
-    // A new instance may have the address and the host key of the old one.
-    const triggers = connection.instanceId === undefined ? undefined : [connection.instanceId];
-    return scriptResource(
-      name,
-      { name: machine, connection, script, limits, triggers },
-      {
-        parent: this,
-        deletedWith: madeBy,
-        ...replacedWith(this.machine),
-        dependsOn: after,
-        // Without the key, a preview would show a change of the connection.
-        ...(lacksKey(connection) && { ignoreChanges: ['connection'] }),
-      },
-    );
-  }
 }
 
 /** Returns the settings that every host of a swarm needs. */
 function whatSwarmNeeds({ name }: Machine): HostParts {
   return { hostname: name, kernelModules: [], sysctl: {} };
-}
-
-/** Returns true if all values are plain. Wrapping them in outputs would be slow for thousands of hosts. */
-function isPlain<T>(values: readonly pulumi.Input<T>[]): values is readonly T[] {
-  return !values.some(isDeferred);
 }

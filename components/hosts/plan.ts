@@ -1,6 +1,4 @@
-import type * as pulumi from '@pulumi/pulumi';
 import { FIREWALL_PACKAGE } from '../../core/hosts/firewalls';
-import type { HostScript } from '../../core/hosts/script';
 import { NFS_PORT } from '../../core/hosts/settings';
 import type { Machine } from '../machines';
 import { keepingKey, resourceName, type ComponentOptions } from '../options';
@@ -12,7 +10,6 @@ import {
   type NfsService,
   type NfsSettings,
   type PortFilterArgs,
-  type Preflight,
   type UserKeyArgs,
 } from '../resources';
 
@@ -58,10 +55,6 @@ export interface HostSetup extends Pick<OwnSettings, 'portFilter'> {
   parts?: HostParts;
   /** Settings that depend on other hosts. Default: none. */
   memberParts?: HostParts;
-  /** Additional scripts that run before Docker is installed. */
-  concerns: readonly pulumi.Input<HostScript>[];
-  /** Additional scripts that nothing waits for. */
-  memberConcerns: readonly pulumi.Input<HostScript>[];
 }
 
 /** Determines the settings of each host of an environment, and creates the SSH keys that they need. */
@@ -70,15 +63,11 @@ export class HostPlan {
 
   /**
    * @param environment name of the environment, used in the keys' comments
-   * @param _machines not used any more; the provider knows the machines from the preflight
-   * @param _preflight not used any more
    * @param files file system to mount from if no host exports folders
    */
   constructor(
     environment: string,
     private readonly settings: HostSettings,
-    _machines: readonly Machine[],
-    _preflight: Preflight,
     private readonly files?: NfsService,
     options?: ComponentOptions,
   ) {
@@ -116,8 +105,6 @@ export class HostPlan {
       },
       ...(Object.keys(memberParts).length > 0 && { memberParts }),
       ...(own.portFilter && { portFilter: own.portFilter }),
-      concerns: [],
-      memberConcerns: [],
     };
   }
 

@@ -30,7 +30,7 @@ export function prepareHosts<M extends Unprepared>(
   options?: ComponentOptions,
 ): (M & { host: Host })[] {
   const all = machines.map(({ machine }) => machine);
-  const plan = new HostPlan(environment, settings, all, shared.preflight, files, options);
+  const plan = new HostPlan(environment, settings, files, options);
   const declared = declareMachines(shared.preflight, all);
   const make = ({ name, machine, ...own }: Unprepared, after: HostArgs['after'] = []): Host =>
     new Host(name, { machine, ...shared, after: [declared, ...after], ...plan.of(machine, own) }, options);

@@ -28,9 +28,6 @@ export function runPreflight<C extends Candidate>(
   return { preflight, machines };
 }
 
-/** @deprecated Use {@link runPreflight}. */
-export const findFit = runPreflight;
-
 /** Returns a machine as input for the preflight, with enough connection attempts for one that is still booting. */
 function preflightMachine({ role, machine }: Candidate): PreflightMachine {
   const { name, address, connection, firstContactTries } = machine;

@@ -1,6 +1,8 @@
 import { Provider } from '@pulumi/docker/provider';
 import * as pulumi from '@pulumi/pulumi';
-import { forOtherPlugins, joinScripts, scriptResource, type Host } from '../hosts';
+import { joinScripts } from '../../core/hosts/script';
+import type { Host } from '../hosts';
+import { forOtherPlugins, scriptResource } from './script';
 import { replacedWith } from '../machines';
 import { resourceName, type ComponentOptions } from '../options';
 import type { ConnectionArgs } from '../resources';

@@ -8,7 +8,7 @@ import {
   pathValue,
   trustOnly,
 } from '../../core/ssh/openssh/options';
-import { quote } from '../hosts';
+import { quote } from '../../core/ssh/shell';
 
 /** How a login is authenticated: with a key, or with an agent. */
 interface Proof extends Pick<Connection, 'privateKeyFile' | 'agentSocketPath'> {

@@ -122,7 +122,7 @@ export class UmlMachine extends pulumi.ComponentResource implements Machine {
 }
 
 /** Returns the loopback address of a lab machine, 127.77.0.11 for 10.77.0.11, so that several labs don't collide. */
-export function forwardAddress(address: string): string {
+function forwardAddress(address: string): string {
   return address.replace(/^\d+/, '127');
 }
 

@@ -1,3 +1,3 @@
 export * from './applications';
-export type { ComposeSpecificationArgs, Given } from './specification';
+export type { ComposeSpecificationArgs } from './specification';
 export * from './stack';

@@ -5,7 +5,7 @@ import { swarmActions } from '../../core/text/templates';
 import { isDeferred } from '../deferred';
 
 /** A type whose parts may be outputs or promises. */
-export type Given<Type> = pulumi.Input<Type extends object ? { [Key in keyof Type]: Given<Type[Key]> } : Type>;
+type Given<Type> = pulumi.Input<Type extends object ? { [Key in keyof Type]: Given<Type[Key]> } : Type>;
 
 /** The content of a compose file, in which any value may be an output of a resource. */
 export type ComposeSpecificationArgs = { [Key in keyof ComposeSpecification]: Given<ComposeSpecification[Key]> };

@@ -109,11 +109,6 @@ export class Swarm extends pulumi.ComponentResource {
     this.registerOutputs({ clusterId });
   }
 
-  /** @deprecated Use {@link activeNodeIds}. */
-  get takingTasks(): Swarm['activeNodeIds'] {
-    return this.activeNodeIds;
-  }
-
   private join(
     resource: string,
     member: Member,

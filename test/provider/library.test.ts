@@ -4,6 +4,7 @@ import * as path from 'node:path';
 import { Installation, type Result } from '../support/installation';
 import { projectRoot } from '../support/plugin';
 import { keeperVariables, SECRETS_PROVIDER } from '../support/pulumi/secrets-keeper';
+import { LAST_RELEASE, programOf } from '../support/released/fixtures';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 
 const installation = new Installation();
@@ -54,6 +55,14 @@ beforeAll(async () => {
 });
 afterAll(() => {
   installation.remove();
+});
+
+it('the types accept the programs in the manual of the last release', async () => {
+  cpSync(programOf(LAST_RELEASE, ''), path.join(installation.folder, 'released'), { recursive: true });
+  // The other files of aws/ need the large package of AWS.
+  const files = ['readme.ts', 'parts.ts', 'hetzner.ts', 'aws/visit-counter.ts'].map((file) => `released/${file}`);
+  const options = '--noEmit --strict --target es2020 --module nodenext --skipLibCheck'.split(' ');
+  expect(await installation.run('npx', ['tsc', ...options, ...files])).toMatchObject({ status: 0, text: '' });
 });
 
 describe('the inline example', () => {

@@ -94,14 +94,8 @@ it('every page that a message names exists, with its heading', () => {
   expect(broken.map(([call]) => call)).toEqual([]);
 });
 
-it('the pages that messages and files of released versions name are still there', () => {
-  const released =
-    'backups compose environments images machines odroid pull-requests quorum schedules stacks state virtualbox volumes';
-  expect(released.split(' ').filter((name) => !pages.includes(`docs/${name}.md`))).toEqual([]);
-});
-
-it('the README lists every page that hasn’t moved', () => {
-  const manual = pages.filter((page) => page.startsWith('docs/') && read(page).startsWith('# '));
+it('the README lists every page', () => {
+  const manual = pages.filter((page) => page.startsWith('docs/'));
   const [, list = ''] = read('README.md').split('\n## Manual\n');
   expect(manual.filter((page) => !list.includes(`](${page})`))).toEqual([]);
 });

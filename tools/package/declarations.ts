@@ -17,7 +17,7 @@ const AVAILABLE = /^(@pulumi\/pulumi|node:.*)$/;
 
 /**
  * @param target output folder
- * @param folders folders that can be imported separately, such as `./components/hosts`
+ * @param folders folders that can be imported separately, such as `./components/images`
  * @throws Error if the declarations need a package that users don't have
  */
 export function writeDeclarations(root: string, target: string, folders: readonly string[]): void {
@@ -27,7 +27,7 @@ export function writeDeclarations(root: string, target: string, folders: readonl
     execFileSync(compiler, ['--project', path.join(root, 'tools/package'), '--outDir', emitted], { stdio: 'inherit' });
     writeFileSync(path.join(emitted, `${ENVIRONMENT_ARGS}.d.ts`), environmentArgs());
     const declarations = new Declarations(emitted);
-    const parts = declarations.reachableFrom(folders.map((folder) => path.join(folder, 'index')));
+    const parts = declarations.reachableFrom(folders.map((folder) => path.join(folder, 'exports')));
     for (const [module, text] of [...declarations.reachableFrom([ENTRY], AVAILABLE), ...parts]) {
       const file = path.join(target, `${module}.d.ts`);
       mkdirSync(path.dirname(file), { recursive: true });
@@ -45,7 +45,7 @@ function environmentArgs(): string {
 
 /** Matches `import type { A, type B } from './c';` and the same with export. */
 const NAMED = /^(import|export) (type )?\{([^}]*)\} from '(\.[^']*)';$/gm;
-const PASSED_ON = /^export (\*|type \{[^}]*\}|\{[^}]*\}) from '\.[^']*';$/gm;
+const PASSED_ON = /^export ((?:type )?\*|type \{[^}]*\}|\{[^}]*\}) from '\.[^']*';$/gm;
 /** Matches `export * from './a';` and `import type * as A from './a';`. */
 const TAKEN_WHOLE = /^(?:export|import).* \*(?: as \w+)? from '(\.[^']*)';$/gm;
 const OTHER_MODULES = /(?:from |import\()['"]([^'"]+)['"]/g;

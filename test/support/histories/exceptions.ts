@@ -87,7 +87,7 @@ export const MISTAKES: Record<string, (attempt: Attempt) => boolean> = {
 /** Rule 5: the reasons for which a valid release may fail. */
 export const OBSTACLES: typeof MISTAKES = {
   'the swarm has no quorum': ({ before, earlier }) => !before.swarm && earlier.length > 0,
-  'quorum.md: a change that would lose quorum is refused': ({ now: { files, off }, replaced }) => {
+  'recovery.md: a change that would lose quorum is refused': ({ now: { files, off }, replaced }) => {
     const managers = files.nodes.filter(({ role }) => role === 'manager');
     const absent = managers.filter(({ name }) => off.has(name) || replaced.includes(`Node::${name}`));
     return off.size > 0 && absent.length * 2 > managers.length;

@@ -14,7 +14,7 @@ const FIRST = [
   'provider/histories',
   'provider/library',
   'provider/swarm/takeover',
-  'provider/compatibility/released-programs',
+  'provider/compatibility/released-labs',
   'provider/pulumi-cloud',
   'provider/hosts',
   'provider/command/screens',

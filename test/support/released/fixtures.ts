@@ -17,8 +17,10 @@ export const RELEASED = path.join(projectRoot, 'test/released');
 /** Commits of the released versions. */
 export const RELEASES = foldersIn(RELEASED).filter((name) => /^[0-9a-f]{7,8}$/.test(name));
 
+export const LAST_RELEASE = '14a0a8a3';
+
 /** The releases whose aliases are tested for each change. */
-export const OLDEST_AND_NEWEST = ['fda450f', '14a0a8a3'];
+export const OLDEST_AND_NEWEST = ['fda450f', LAST_RELEASE];
 
 /** The releases before version 0.2.0. */
 export const BEFORE_0_2 = ['fda450f', '1764206', '2900862'];

@@ -3,21 +3,13 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { Host, joinScripts } from '../../../components/hosts';
 import mayUseDocker from '../../../components/images/scripts/may-use-docker.sh';
-import { existingMachine, managerAt, preflightOf } from '../../support/machines';
-import { record } from '../../support/record';
+import { joinScripts } from '../../../core/hosts/script';
+import { shellCommand } from '../../../core/ssh/script';
 
 it('a script of a host is ended at its time limit, and names the step that it was at', async () => {
-  const memberConcerns = [{ script: 'begin "wait for a lock"\necho waiting\nsleep 60\n' }];
-  const hasty = (): Host => {
-    const machine = existingMachine('node2', '10.0.0.2');
-    const managers = [managerAt('node1', '10.0.0.1')];
-    const limits = { installSeconds: 1 };
-    return new Host('node2', { machine, preflight: preflightOf(machine), managers, memberConcerns, limits });
-  };
-  const { create, stdin } = (await record(hasty)).get('remote:Command node2-members').inputs;
-  const { status, stdout, stderr } = spawnSync('sh', ['-c', create as string], { input: stdin as string });
+  const input = joinScripts('node2', [{ script: 'begin "wait for a lock"\necho waiting\nsleep 60\n' }]);
+  const { status, stdout, stderr } = spawnSync('sh', ['-c', shellCommand('bash', 1)], { input });
   expect([status, stdout.toString()]).toEqual([124, 'waiting\n']);
   expect(stderr.toString()).toMatch(
     /^node2: wait for a lock failed: it reached its time limit\n {2}fix: .* limits\.installSeconds$/m,

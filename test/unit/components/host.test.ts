@@ -1,7 +1,5 @@
 import { Host, type HostArgs } from '../../../components/hosts';
 import type { Machine } from '../../../components/machines';
-import { joinScripts, type HostScript } from '../../../core/hosts/script';
-import type { ConnectionArgs } from '../../../components/resources';
 import { existingMachine, labOutputs, managerAt, preflightOf, umlMachine } from '../../support/machines';
 import { record, secret, UNKNOWN } from '../../support/record';
 
@@ -82,60 +80,14 @@ describe('a host', () => {
     for (const type of ['Engine', 'Host']) expect(recording.get(`${type} node2`).inputs.limits).toEqual(limits);
   });
 
-  it('runs the program’s own scripts before Docker is installed, or independently of it', async () => {
-    const own = { concerns: [{ script: 'before\n' }], memberConcerns: [{ script: 'beside\n' }] };
-    const recording = await record(() => hostOf(existingMachine('node2', '10.0.0.2'), own));
-    const [before, beside] = ['node2', 'node2-members'].map((name) => recording.get(`remote:Command ${name}`));
-    expect(before?.inputs.stdin).toBe(joinScripts('node2', own.concerns));
-    expect(beside?.inputs.stdin).toBe(joinScripts('node2', own.memberConcerns));
-    expect([before?.dependsOn, beside?.dependsOn]).toEqual([['Host node2'], ['remote:Command node2']]);
-    expect(recording.get('Engine node2').dependsOn).toEqual(['remote:Command node2']);
-  });
-
-  describe('whose user is not root', () => {
-    const concerns: HostScript[] = [{ script: 'echo\n' }];
-    const commandOn = async (login: Omit<Partial<ConnectionArgs>, 'host'>): Promise<Record<string, unknown>> => {
-      const recording = await record(() => hostOf(existingMachine('node2', '10.0.0.2', login), { concerns }));
-      const { connection } = recording.get('Engine node2').inputs;
-      expect(recording.get('Host node2').inputs.connection).toEqual(connection);
-      return { ...recording.get('remote:Command node2').inputs, ofProvider: connection };
-    };
-
-    it('has scripts run through sudo', async () => {
-      const command = await commandOn({ user: 'odroid', sudo: true });
-      expect(command).toMatchObject({
-        create: "sudo -n -- sh -c 'timeout -k 30 1800 bash --norc -s'",
-        stdin: joinScripts('node2', concerns),
-        connection: { value: { user: 'odroid' } },
-        ofProvider: { user: 'odroid', sudo: true },
+  it('logs in for its set-up and its engine as its machine says, with the password of sudo as a secret', async () => {
+    const login = { user: 'odroid', sudo: true, sudoPassword: 'word' };
+    const recording = await record(() => hostOf(existingMachine('node2', '10.0.0.2', login)));
+    for (const type of ['Engine', 'Host'])
+      expect(recording.get(`${type} node2`).inputs.connection).toMatchObject({
+        ...login,
+        sudoPassword: secret('word'),
       });
-      expect(command).not.toHaveProperty('connection.value.sudo');
-    });
-
-    it.each([{ client: 'openssh' as const }, { privateKeyFile: 'key.pub', agentSocketPath: '/agent' }])(
-      'has scripts run by the provider if the plugin can not log in: %j',
-      async (login) => {
-        const recording = await record(() => hostOf(existingMachine('node2', '10.0.0.2', login), { concerns }));
-        expect(recording.ids.filter((id) => id.includes('Command'))).toEqual([]);
-        const script = joinScripts('node2', concerns);
-        expect(recording.get('Script node2').inputs).toMatchObject({ name: 'node2', connection: login, script });
-        expect(recording.get('Engine node2').dependsOn).toContain('Script node2');
-      },
-    );
-
-    it('gives the plugin no setting that it lacks', async () => {
-      expect(await commandOn({ knownHostsFile: 'hosts' })).not.toHaveProperty('connection.value.knownHostsFile');
-    });
-
-    it('gives sudo its password on standard input, where nothing shows it', async () => {
-      const command = await commandOn({ user: 'odroid', sudo: true, sudoPassword: 'word' });
-      expect(command).toMatchObject({
-        stdin: secret(`word\n\n${joinScripts('node2', concerns)}`),
-        ofProvider: { sudo: true, sudoPassword: secret('word') },
-      });
-      expect(command.create).toMatch(/^sudo -S -p '' -- sh -c '.*; timeout .* bash --norc -s'$/);
-      expect(command).not.toHaveProperty('connection.value.sudoPassword');
-    });
   });
 
   it('waits for its machine, and is deleted and replaced with it', async () => {

@@ -1,6 +1,6 @@
 /** What only programs can do: compose objects, outputs as arguments, separate stacks, and tests with the shipped mocks. */
 import * as pulumi from '@pulumi/pulumi';
-import { SwarmMocks } from '../../../components/testing';
+import { SwarmMocks } from '../../../components/testing/exports';
 import { readEnvironment } from '../../../config/read';
 import { type ComposeSpecificationArgs, ComposeStack, Environment, type EnvironmentArgs } from '../../../environment';
 import { PRIVATE_KEY } from '../../support/environment-file';

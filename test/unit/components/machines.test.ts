@@ -1,4 +1,4 @@
-import { findFit, runPreflight } from '../../../components/hosts';
+import { runPreflight } from '../../../components/hosts';
 import {
   ExistingMachine,
   MachineFactory,
@@ -10,11 +10,6 @@ import { record, secret, UNKNOWN, valueOf } from '../../support/record';
 import { connectionTo, labOutputs, umlMachine } from '../../support/machines';
 
 const node1 = (ports: number[] = [80]) => umlMachine('node1', '10.77.0.11', ports);
-
-it('findFit, the deprecated name of runPreflight, is the same function', () => {
-  // oxlint-disable-next-line typescript/no-deprecated -- released programs use it
-  expect(findFit).toBe(runPreflight);
-});
 
 describe('an existing machine', () => {
   it('is reached where its connection says, and creates no resource', async () => {

@@ -100,12 +100,6 @@ describe('a swarm', () => {
     expect(await valueOf(result.activeNodeIds.node4)).toBe('id-of-node4');
   });
 
-  it('has activeNodeIds under its deprecated name takingTasks, too', async () => {
-    const { result } = await record(formSwarm, { outputs });
-    // oxlint-disable-next-line typescript/no-deprecated -- released programs use it
-    expect(result.takingTasks).toBe(result.activeNodeIds);
-  });
-
   it('lets a node leave before its machine is replaced, and another one join in its place', async () => {
     const swarmOnLab = () => {
       const machine = umlMachine('node1', '10.77.0.11');

@@ -1,3 +1,3 @@
-/** `pulumi-swarm/testing`: unit tests of programs, without Pulumi's engine and without machines. */
+/** Exports of `pulumi-swarm/testing`: unit tests of programs, without Pulumi's engine and without machines. */
 export type { ServiceModel } from '../../core/compose/model';
 export { type MockedNode, type MockedResource, type OwnMocks, type RunOptions, SwarmMocks } from './mocks';

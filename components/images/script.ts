@@ -1,19 +1,23 @@
+/** Runs the scripts of a build for a registry on a node. */
 import { remote } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
 import { usesOpenSsh } from '../../core/ssh/connection';
 import { shellCommand } from '../../core/ssh/script';
 import { asRoot, needsSudo, type RemoteCommand } from '../../core/ssh/shell';
-import { Script, withSecrets, type ConnectionArgs, type Limits, type ScriptArgs } from '../resources';
+import { Script, withSecrets, type ConnectionArgs, type ScriptArgs } from '../resources';
+
+/** Long enough to pull and push the manifests of an image over a slow line. */
+const LIMIT_SECONDS = 1800;
 
 /** Returns the resource that runs a bash script on a machine: a command, unless its plugin can't log in there. */
 export function scriptResource(
   name: string,
-  { triggers, ...args }: Omit<ScriptArgs, 'limits'> & { limits?: Limits } & Pick<remote.CommandArgs, 'triggers'>,
+  args: Omit<ScriptArgs, 'limits'>,
   options: pulumi.CustomResourceOptions,
 ): remote.Command | Script {
-  const { connection, script, limits } = args;
+  const { connection, script } = args;
   if ([connection, connection.proxy].some(needsOwnClient)) return new Script(name, args, options);
-  return new remote.Command(name, { ...commandOf(connection, script, limits), ...(triggers && { triggers }) }, options);
+  return new remote.Command(name, commandOf(connection, script), options);
 }
 
 function needsOwnClient(connection: ConnectionArgs | undefined): boolean {
@@ -24,15 +28,10 @@ function needsOwnClient(connection: ConnectionArgs | undefined): boolean {
  * Returns a command that runs a bash script on a machine as root. The script is passed on standard input, which has no
  * length limit and isn't shown in errors. A timeout on the machine ends the script, because the official plugin
  * `command` ignores `customTimeouts` for running commands.
- * @param limits timeouts. Default: see {@link Limits}
  */
-export function commandOf(
-  machine: ConnectionArgs,
-  script: pulumi.Input<string>,
-  limits: Limits = {},
-): remote.CommandArgs {
+function commandOf(machine: ConnectionArgs, script: pulumi.Input<string>): remote.CommandArgs {
   const { sudo, sudoPassword, ...connection } = withSecrets(withoutClient(forOtherPlugins(machine)));
-  const shell = shellCommand('bash', limits.installSeconds ?? 1800);
+  const shell = shellCommand('bash', LIMIT_SECONDS);
   const command = pulumi.all([sudo, connection.user, sudoPassword]).apply(([sudo, user, password]): RemoteCommand => {
     return needsSudo({ sudo, user }) ? asRoot(shell, password) : { commandLine: shell, preamble: '' };
   });
