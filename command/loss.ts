@@ -1,4 +1,5 @@
 /** Explains a swarm that can't be asked, if it may be lost (core/swarm/data/restore/loss.ts). */
+import { traitsOf } from '../config/machines/kinds';
 import { type EnvironmentFile } from '../config/schema';
 import { HostKeys } from '../config/ssh/host-keys';
 import { withFix } from '../core/errors';
@@ -8,7 +9,6 @@ import { type Access, type AccessContext } from '../operations/access/access';
 import { findLoss } from '../operations/data/loss';
 import { NoManager } from '../operations/no-manager';
 import { readRestoreRecord } from './data/restore-record';
-import { mergedSettingsIn, readEnvironment } from './project/environment-file';
 import { machinesAmong, type StoredNode } from './stored';
 import { type NamedEnvironment } from './target';
 
@@ -27,7 +27,7 @@ export interface PresentMachine extends StoredNode {
 /** Returns the settings of the environment file, not validated; none if it can't be read. */
 export function declaredSettings({ project, environment }: NamedEnvironment): Partial<EnvironmentFile> {
   try {
-    return readEnvironment(project, environment, mergedSettingsIn).value ?? {};
+    return project.fileOf(environment).merged.value ?? {};
   } catch {
     return {};
   }
@@ -35,7 +35,7 @@ export function declaredSettings({ project, environment }: NamedEnvironment): Pa
 
 export function presentMachines(target: NamedEnvironment, resources: readonly StoredResource[]): PresentMachine[] {
   const { nodes, ssh, machines, hosts } = declaredSettings(target);
-  const entries = machines?.kind === 'existing' && Array.isArray(nodes) ? nodes : [];
+  const entries = !traitsOf(machines?.kind).isCreated && Array.isArray(nodes) ? nodes : [];
   const hostKeys = new HostKeys({ ...ssh });
   return machinesAmong(resources).map((stored) => {
     const { name, connection: old } = stored;

@@ -1,6 +1,7 @@
 /** Decides where Pulumi may write the state only at the end of a run (command/project/state/journal.ts). */
 import { page } from '../core/command-line';
 import type { Problem } from '../core/problem';
+import { traitsOf } from './machines/kinds';
 import type { EnvironmentFile } from './schema';
 
 /** From about this number of nodes on, writing the state takes most of the time of a run (docs/measurements.md#many-nodes). */
@@ -24,6 +25,6 @@ export function checkpointWarnings(file: EnvironmentFile): Problem[] {
 
 /** Returns what only the state knows, so that no later run could find it on the machines. */
 function lossAfterKill({ machines, cluster }: EnvironmentFile): string | undefined {
-  if (machines.kind !== 'existing') return 'the machines that it has created';
+  if (traitsOf(machines.kind).isCreated) return 'the machines that it has created';
   return cluster.autolock ? 'the unlock key of cluster.autolock' : undefined;
 }

@@ -3,6 +3,7 @@ import type { HostSettings, OwnSettings } from '../components/hosts';
 import type { Problem } from '../core/problem';
 import { DATA_PATH_PORT } from '../core/settings/cluster';
 import { DATA_ROOT } from '../core/settings/machines';
+import { traitsOf } from './machines/kinds';
 import type { EnvironmentFile, NodeEntry } from './schema';
 import { folder } from './schema/hosts/places';
 
@@ -38,7 +39,7 @@ type Firewall = Exclude<EnvironmentFile['hosts']['firewall'], false | undefined>
  */
 export function firewallOf({ hosts: { firewall }, machines }: EnvironmentFile): Firewall | undefined {
   if (firewall === false) return undefined;
-  return firewall ?? (machines.kind === 'existing' ? { policy: 'accept', allow: [] } : undefined);
+  return firewall ?? (traitsOf(machines.kind).isCreated ? undefined : { policy: 'accept', allow: [] });
 }
 
 /** Leaves out what only concerns the port filters (ports.ts). */

@@ -4,16 +4,17 @@ import { isPackaged } from '../core/command-line';
 import type { Problem } from '../core/problem';
 import { devDependencies } from '../package.json';
 import type { Environment } from './environment';
+import { traitsOf } from './machines/kinds';
 
 export function packageProblems({ nodes }: Pick<Environment, 'nodes'>): Problem[] {
-  const kind = nodes[0]?.machine.kind ?? 'existing';
-  if (isPackaged() && kind === 'uml') {
+  const { needsLab, needsAws } = traitsOf(nodes[0]?.machine.kind);
+  if (isPackaged() && needsLab) {
     const message =
       "lab machines need scripts that the npm package doesn't contain; run this environment in a clone of the " +
       'pulumi-swarm repository, or use the kind containers, existing, virtualbox or aws';
     return [{ path: 'machines.kind', message }];
   }
-  if (kind !== 'aws' || hasPackage('@pulumi/aws')) return [];
+  if (!needsAws || hasPackage('@pulumi/aws')) return [];
   const wanted = `@pulumi/aws@${devDependencies['@pulumi/aws']}`;
   return [
     { path: 'machines.kind', message: `aws needs an npm package that isn't installed; run: npm install ${wanted}` },

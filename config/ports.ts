@@ -27,6 +27,7 @@ import type { FilteredPort } from '../core/settings/values';
 import { firewallOf } from './hosts';
 import type { HttpsSettings } from './https';
 import { type AwsPorts, awsPorts } from './machines/aws-ports';
+import { traitsOf } from './machines/kinds';
 import type { EnvironmentFile } from './schema';
 
 /** A port in a compose file of the environment. */
@@ -63,7 +64,7 @@ export function declarePorts(
   const limited = firewall && !aws ? unprotectedRegistries(ports, written) : [];
   const allow = [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))];
   const onHosts = aws?.onHosts ?? withSites({ ...written, allow }, https?.ports ?? []);
-  const isUndecided = firewall && firewall.publishedPorts === undefined && file.machines.kind === 'existing';
+  const isUndecided = firewall && firewall.publishedPorts === undefined && !traitsOf(file.machines.kind).isCreated;
   const named = [...allow, ...(https?.ports ?? []).map((port) => ({ port }))];
   const portCheck = isUndecided ? { allow: named, mayBePublic: hasPublicMachines(file) } : undefined;
   const filtered = ports.filter((port) => sourcesOf(port, onHosts) !== 'anybody');
@@ -101,7 +102,7 @@ export function hasPublicMachines({
   machines: { kind: unknown };
   nodes: readonly { host?: unknown; address?: unknown }[];
 }): boolean {
-  const names = machines.kind === 'existing' ? nodes.flatMap(({ host, address }) => [host, address]) : [];
+  const names = traitsOf(machines.kind).isCreated ? [] : nodes.flatMap(({ host, address }) => [host, address]);
   return names.some((name) => isDeferred(name) || (typeof name === 'string' && mayBePublic(name)));
 }
 

@@ -4,6 +4,7 @@
  */
 import { knownTexts } from '../components/deferred';
 import { MergedSettings, SharedFileError } from '../config/file/shared';
+import { traitsOf } from '../config/machines/kinds';
 import { environmentSchema, type EnvironmentFile } from '../config/schema';
 import { Connections } from '../config/ssh';
 import { declareBuilds } from '../config/stacks/builds';
@@ -21,7 +22,7 @@ export function importSource(configuration: string | undefined, what: string): I
   if (!file.success) {
     throw refused(what, 'the environment file is missing or invalid', 'describe the machines there first');
   }
-  if (file.data.machines.kind !== 'existing') {
+  if (traitsOf(file.data.machines.kind).isCreated) {
     const cause = `machines of the kind ${file.data.machines.kind} can't be imported, because pulumi up creates them`;
     throw refused(what, cause, 'run `pulumi up`: it adopts a swarm that these machines already form');
   }

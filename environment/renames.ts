@@ -1,6 +1,7 @@
 /** Keeps the resources of a renamed environment. */
 import * as pulumi from '@pulumi/pulumi';
 import type { Environment } from '../config';
+import { traitsOf } from '../config/machines/kinds';
 import { ownerToTakeFrom } from '../core/agreements';
 import { isRecord } from '../core/records';
 
@@ -30,6 +31,6 @@ export function followRenames(
 function formerStackName({ name, nodes }: Pick<Environment, 'name' | 'nodes'>): string | undefined {
   if (name !== pulumi.getStack()) return undefined;
   // Machines that the program creates are named after the environment too, and no alias would keep them.
-  if (nodes.some(({ machine }) => machine.kind !== 'existing')) return undefined;
+  if (nodes.some(({ machine }) => traitsOf(machine.kind).isCreated)) return undefined;
   return ownerToTakeFrom()?.split('/')[1];
 }

@@ -2,7 +2,7 @@
 import { restoreRequest } from '../../core/restore-request';
 import { type StoredResource } from '../../core/state/exported';
 import type { CheckoutStatus } from '../project/checkout';
-import { type CommandSettings, mergedSettingsIn, readEnvironment } from '../project/environment-file';
+import { type CommandSettings } from '../project/settings-file';
 import { previewRun } from '../project/pulumi/preview';
 import { runsOnlyItsFile } from '../project/pulumi/program';
 import { allResourcesOf, encryptedResourcesOf } from '../project/pulumi/state';
@@ -61,7 +61,7 @@ function fixesFor(checkout: CheckoutStatus): [string, ...string[]] {
 /** True if file and state show that a run removes nothing. A preview would take as long as a run without changes. */
 function removesNothing(target: Target): boolean {
   if (target.options.length > 0 || !runsOnlyItsFile(target)) return false;
-  const { value } = readEnvironment(target.project, target.environment, mergedSettingsIn);
+  const { value } = target.project.fileOf(target.environment).merged;
   return keepsEverything(value, encryptedResourcesOf(target));
 }
 

@@ -15,7 +15,7 @@ import { loggingContext } from '../../operations/context';
 import { guardServices } from '../../operations/data/guard';
 import { RUN_VARIABLE } from '../../operations/lock/holder';
 import { withEnvironment, type RunningEnvironment } from '../open';
-import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
+import { type CommandSettings } from '../project/settings-file';
 import { labSharer, removeLab } from '../project/lab';
 import { UsageError } from '../project/project';
 import { runOperation } from '../project/pulumi/operation';
@@ -36,9 +36,6 @@ import { yesOption } from '../terminal/question';
 import { mustAsk, confirmDeletion, confirmDestroy } from './confirm-removals';
 import { leave } from './leave';
 import { whatStays } from './removals';
-
-/** Kinds of machines that are created and deleted with their environment. */
-const CREATED_MACHINES = ['containers', 'uml', 'aws', 'virtualbox'];
 
 const MACHINES_DELETED =
   'The machines are deleted with their disks and all volumes on them. Backups that are stored elsewhere stay.';
@@ -64,7 +61,7 @@ export function addDown(program: Command): void {
 async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions): Promise<void> {
   const { project, environment, options } = target;
   if (leaves && options.length > 0) throw new UsageError(withFix('--leave takes no options for Pulumi', 'remove them'));
-  const settings = readEnvironment(project, environment, settingsIn);
+  const settings = project.fileOf(environment).settings;
   requireState(target);
   requireCompleteState(target);
   // Another environment's machines may be in the lab.
@@ -76,13 +73,13 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
     forgetState(target);
     return;
   }
-  if (settings.kind === 'aws') await installAwsPlugin(project);
+  if (settings.machines.needsAws) await installAwsPlugin(project);
   recover(target);
   const isPreview = options.some((option) => /^--preview-only(=true)?$/.test(option));
   const asks = !isPreview && !yes && mustAsk(settings, options);
   if (leaves) return leave(target, { asks });
   const screen = await openScreen(target, { verbose }, isPreview ? undefined : 'deleting');
-  const deletesMachines = CREATED_MACHINES.includes(settings.kind);
+  const deletesMachines = settings.machines.isCreated;
   if (options.length === 0) {
     // Machines that are deleted aren't asked, so only a question needs the state.
     const all = deletesMachines && !asks ? [] : allResourcesOf(target);
@@ -93,7 +90,7 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
       await running.withLock(REMOVAL_WORK, async () => {
         process.env[RUN_VARIABLE] = running.access.lock.holder.run;
         await secureData(running);
-        if (settings.kind === 'aws' || all.some(isSharedFiles)) releaseSharedFiles(target);
+        if (settings.machines.needsAws || all.some(isSharedFiles)) releaseSharedFiles(target);
         await deleteEnvironment(target, screen, settings, ownsLab);
       });
       if (deletesMachines) print(MACHINES_DELETED);
@@ -150,13 +147,12 @@ function releaseSharedFiles(target: Target): void {
 async function deleteEnvironment(
   target: Target,
   screen: Screen,
-  { kind, lab }: CommandSettings,
+  { machines, lab }: CommandSettings,
   ownsLab: boolean,
 ): Promise<void> {
   const { environment } = target;
-  const deletesMachines = CREATED_MACHINES.includes(kind);
   // Tells the provider that all machines will be deleted, so it needn't clean up on them.
-  if (deletesMachines) process.env.SWARM_MACHINES_GO = environment;
+  if (machines.isCreated) process.env.SWARM_MACHINES_GO = environment;
   const { status, isInterrupted, isRefused } = await runOperation(target, screen, 'destroy', ['--yes']);
   screen.endSteps();
   screen.printFailure();

@@ -1,5 +1,6 @@
 /** Tells without a preview that `up` removes no node and no stack, which is true of nearly every release. */
 import { isDeepStrictEqual } from 'node:util';
+import { traitsOf } from '../../config/machines/kinds';
 import { umlMachines } from '../../config/schema/machines';
 import { HTTPS_STACK } from '../../core/https/sites';
 import { isRecord } from '../../core/records';
@@ -17,9 +18,6 @@ const TYPES = {
 /** Types that are no machine and no file system. */
 const HARMLESS = /^(swarm:|pulumi:|docker:|command:remote:)/;
 
-/** The kinds of machines whose replacement the file shows. For the others, only a preview can tell. */
-const PREDICTABLE_KINDS: readonly unknown[] = ['existing', 'containers', 'uml'];
-
 /**
  * Returns true only if it is certain that the package's program, without a refresh, deletes or replaces no node, stack or
  * machine. The provider replaces a node for another address or swarm, a stack for another swarm, and the swarm only without
@@ -30,7 +28,8 @@ const PREDICTABLE_KINDS: readonly unknown[] = ['existing', 'containers', 'uml'];
 export function keepsEverything(environment: unknown, resources: readonly StoredResource[]): boolean {
   const { machines, cluster, nodes, stacks, https } = fieldsOf(environment);
   const { protect = true } = fieldsOf(cluster);
-  if (!PREDICTABLE_KINDS.includes(fieldsOf(machines).kind) || protect !== true || !Array.isArray(nodes)) return false;
+  const { isCreated, isPredictable } = traitsOf(fieldsOf(machines).kind);
+  if (!isPredictable || protect !== true || !Array.isArray(nodes)) return false;
   const declared = new Map(nodes.map(fieldsOf).map((node) => [node.name, node]));
   const hasSites = Object.keys(fieldsOf(fieldsOf(https).sites)).length > 0;
   const names = new Set([...Object.keys(fieldsOf(stacks)), ...(hasSites ? [HTTPS_STACK] : [])]);
@@ -49,7 +48,7 @@ export function keepsEverything(environment: unknown, resources: readonly Stored
     if (type === 'swarm:index:Stack') return names.has(name) && stored.name === name;
     if (type === 'swarm:index:Cluster') return true;
     // Created machines in place of existing ones may get other addresses.
-    if (fieldsOf(machines).kind !== 'existing' && fieldsOf(inputs).isMade !== true) return false;
+    if (isCreated && fieldsOf(inputs).isMade !== true) return false;
     const node = declared.get(name);
     const address = node && (node.address ?? fieldsOf(fieldsOf(found)[name]).address);
     return typeof address === 'string' && address === stored.address;

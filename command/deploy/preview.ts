@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import { warnIfBehind } from '../project/checkout';
-import { readEnvironment, settingsIn } from '../project/environment-file';
 import { runOperation } from '../project/pulumi/operation';
 import { describeUnfinished } from '../project/state/unfinished';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
@@ -26,7 +25,7 @@ export function addPreview(program: Command): void {
       const target = targetOf(name, more);
       checkOptions(target, only);
       const { project, environment } = target;
-      const settings = readEnvironment(project, environment, settingsIn);
+      const settings = project.fileOf(environment).settings;
       await project.setUp();
       const unfinished = project.needsRefresh(environment) && describeUnfinished(target);
       if (unfinished) printError(`warning: ${unfinished}, so up may change more than the state shows`);

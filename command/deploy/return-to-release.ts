@@ -9,7 +9,6 @@ import { readText } from '../../core/read-text';
 import { isAt } from '../../core/swarm/nodes';
 import { type Rollback, rollBackStack } from '../../operations/release/rollback';
 import type { RunningEnvironment } from '../open';
-import { environmentFile } from '../project/environment-file';
 import { type Screen } from '../screen/screen';
 import { builtImagesAmong, type StoredStack } from '../stored';
 import type { NamedEnvironment } from '../target';
@@ -61,7 +60,7 @@ function refresh({ project, environment }: NamedEnvironment, urn: string): boole
   const folder = mkdtempSync(path.join(tmpdir(), 'swarm-refresh-'));
   const copy = path.join(folder, 'Pulumi.yaml');
   try {
-    const read = readText(environmentFile(project, environment));
+    const read = readText(project.fileOf(environment).path);
     writeFileSync(copy, 'text' in read ? read.text : '');
     const options = ['--stack', environment, '--config-file', copy, '--target', urn, '--yes', '--skip-preview'];
     const { status, stdout, stderr } = project.tryPulumi(['refresh', ...options]);

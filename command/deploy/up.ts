@@ -7,7 +7,7 @@ import { causeIn } from '../../core/swarm/releases/unfinished';
 import { startContainers } from '../../operations/power/wake';
 import type { RunningEnvironment } from '../open';
 import { warnIfBehind } from '../project/checkout';
-import { readEnvironment, settingsIn, type CommandSettings } from '../project/environment-file';
+import { type CommandSettings } from '../project/settings-file';
 import { requireUntrackedPassphrase } from '../project/init/gitignore';
 import { bootLab, labSharer } from '../project/lab';
 import type { RunEvent } from '../project/pulumi/events';
@@ -91,7 +91,7 @@ interface RunOptions {
 /** Creates or updates an environment, which stays marked as unfinished. Prints the errors of a failed run. */
 export async function up(target: Target, screen: Screen, { only, headStart }: RunOptions = {}): Promise<Run> {
   const { project, environment } = target;
-  const settings = readEnvironment(project, environment, settingsIn);
+  const settings = project.fileOf(environment).settings;
   requireUntrackedPassphrase(project);
   await prepareComputer(target, settings);
   const hasBooted = await bootLocalMachines(target, settings);
@@ -183,9 +183,9 @@ async function pulumiUp(
 }
 
 /** Readies plugins and state for `pulumi up` or `preview`. */
-export async function prepareState(target: Target, { kind, lab }: CommandSettings): Promise<{ isNew: boolean }> {
+export async function prepareState(target: Target, { machines, lab }: CommandSettings): Promise<{ isNew: boolean }> {
   const { project, environment } = target;
-  if (kind === 'aws') await installAwsPlugin(project);
+  if (machines.needsAws) await installAwsPlugin(project);
   const sharer = lab === '' ? undefined : labSharer(target, lab);
   if (sharer !== undefined) {
     throw new Error(

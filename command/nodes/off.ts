@@ -19,7 +19,6 @@ import { LIST_HARDWARE_ADDRESSES, type PowerRecord, readRecord, writeRecord } fr
 import { shutDown, shutDownGroups, unreachableError } from '../../operations/power/shut-down';
 import { stopOrder } from '../../operations/power/stop-order';
 import { withEnvironment, type RunningEnvironment } from '../open';
-import { environmentFile, mergedSettingsIn } from '../project/environment-file';
 import { resourcesOf } from '../project/pulumi/state';
 import { stackOrders, nodesAmong } from '../stored';
 import { environmentCommand, targetOf, type Target } from '../target';
@@ -53,11 +52,11 @@ export function addOff(program: Command): void {
 }
 
 function mustAsk({ project, environment }: Target): boolean {
-  const file = environmentFile(project, environment);
-  const read = readText(file);
+  const file = project.fileOf(environment);
+  const read = readText(file.path);
   if ('failure' in read) return true;
   try {
-    return wantsConfirmation(mergedSettingsIn(read.text, file).value);
+    return wantsConfirmation(file.merged.value);
   } catch {
     // A shutdown needs only the state, and must work in an emergency while the file is being edited.
     return !/^[^#\n]*\bconfirm: *false\b/m.test(read.text);

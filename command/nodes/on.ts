@@ -14,7 +14,6 @@ import { wake } from '../../operations/power/wake';
 import { showSummary } from '../deploy/summary/show-summary';
 import { prepareState, up } from '../deploy/up';
 import { withEnvironment, type RunningEnvironment } from '../open';
-import { readEnvironment, settingsIn } from '../project/environment-file';
 import { messagesIn } from '../project/pulumi/messages';
 import { type Preview, previewWithNotes } from '../project/pulumi/preview';
 import { resourcesOf } from '../project/pulumi/state';
@@ -81,7 +80,7 @@ async function tryPreview(target: Target, screen: Screen): Promise<Preview | und
   const { project, environment } = target;
   try {
     await project.setUp();
-    await prepareState(target, readEnvironment(project, environment, settingsIn));
+    await prepareState(target, project.fileOf(environment).settings);
   } catch {
     return undefined;
   }

@@ -7,7 +7,7 @@ import { commandLine, home, isPackaged } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import type { Target } from '../target';
 import { runProgram, statusUnlessInterrupted, supervise } from '../terminal/process';
-import { labOf } from './environment-file';
+import { type Project } from './project';
 import { stackExists } from './state/presence';
 
 const LAB_SCRIPT = path.join(home, 'lab/lab');
@@ -60,4 +60,13 @@ export async function removeLab({ environment }: Target, lab: string): Promise<v
   if ((await runProgram(LAB_SCRIPT, ['down'], { env: { ...process.env, LAB: lab } })) === 0) return;
   const fix = `run this again: ${commandLine('down', environment)}`;
   throw new Error(withFix("the lab's machines could not be removed, see above", fix));
+}
+
+/** Returns the lab of an environment; empty if it has none, or its file is invalid. */
+function labOf(project: Project, environment: string): string {
+  try {
+    return project.fileOf(environment).settings.lab;
+  } catch {
+    return '';
+  }
 }

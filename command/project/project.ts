@@ -11,6 +11,7 @@ import { isAgentGone } from './local-ssh';
 import { withoutChecksumWarnings } from './pulumi/messages';
 import { relayErrors } from './pulumi/output';
 import { pulumiHome, pulumiSettings } from './pulumi/settings';
+import { SettingsFile } from './settings-file';
 import { readUnfinishedRun, type UnfinishedRun, writeUnfinishedRun } from './state/unfinished-record';
 import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } from './toolchain';
 
@@ -23,6 +24,7 @@ export class UsageError extends Error {}
 export class Project {
   private toolchain?: Toolchain;
   private hasAgent?: boolean;
+  private readonly files = new Map<string, SettingsFile>();
 
   /** @param folder contains Pulumi.yaml */
   constructor(readonly folder: string) {}
@@ -41,6 +43,13 @@ export class Project {
   /** Names of all environments, from their files. */
   get environments(): string[] {
     return environmentsAmong(readdirSync(this.folder)).sort();
+  }
+
+  /** Returns the file of an environment, which is read when it is first needed. */
+  fileOf(environment: string): SettingsFile {
+    const file = this.files.get(environment) ?? new SettingsFile(this.folder, environment);
+    this.files.set(environment, file);
+    return file;
   }
 
   /** Returns the path of a file or folder in `.state`. */

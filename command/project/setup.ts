@@ -6,7 +6,7 @@ import { withFix } from '../../core/errors';
 import { devDependencies } from '../../package.json';
 import { environmentCommand, targetOf, type Target } from '../target';
 import { runProgram } from '../terminal/process';
-import { readEnvironment, settingsIn, type CommandSettings } from './environment-file';
+import { type CommandSettings } from './settings-file';
 import { requireLabSupport } from './lab';
 import type { Project } from './project';
 import { pulumiHome } from './pulumi/settings';
@@ -19,16 +19,16 @@ export function addSetup(program: Command): void {
     .option('--check', 'install nothing, but fail if this computer cannot run its machines')
     .action(async (name: string | undefined, { check }: { check?: true }) => {
       const target = targetOf(name);
-      const settings = readEnvironment(target.project, target.environment, settingsIn);
+      const settings = target.project.fileOf(target.environment).settings;
       if (!check) await prepareComputer(target, settings);
-      else if (settings.kind === 'uml') requireLabSupport(target);
+      else if (settings.machines.needsLab) requireLabSupport(target);
     });
 }
 
-export async function prepareComputer(target: Target, { kind }: CommandSettings): Promise<void> {
-  if (kind === 'uml') requireLabSupport(target);
-  process.env.LAB_IMAGES_FOR = path.join(target.project.folder, `Pulumi.${target.environment}.yaml`);
-  await target.project.setUp(...(kind === 'uml' ? ['lab'] : []));
+export async function prepareComputer(target: Target, { machines }: CommandSettings): Promise<void> {
+  if (machines.needsLab) requireLabSupport(target);
+  process.env.LAB_IMAGES_FOR = target.project.fileOf(target.environment).path;
+  await target.project.setUp(...(machines.needsLab ? ['lab'] : []));
 }
 
 /** Installs Pulumi's AWS plugin if it is missing. It is large, and few environments need it. */

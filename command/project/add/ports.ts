@@ -1,6 +1,7 @@
 /** Decides which rule an environment needs for the port of a ready-made stack. */
 import { valueAt, type Keys } from '../../../config/file/edit';
 import type { MergedSettings } from '../../../config/file/shared';
+import { traitsOf } from '../../../config/machines/kinds';
 import { hasPublicMachines } from '../../../config/ports';
 import { withFix } from '../../../core/errors';
 import { namesPort, type PortRule } from '../../../core/hosts/published-ports';
@@ -20,9 +21,7 @@ export interface PortPlan {
 }
 
 const FIREWALL = ['hosts', 'firewall'];
-const ALLOW = [...FIREWALL, 'allow'];
 const POLICY = [...FIREWALL, 'publishedPorts'];
-const PUBLISH = ['machines', 'publish'];
 
 /**
  * Returns the rule to add, if the port needs one. Existing rules are never changed.
@@ -30,22 +29,22 @@ const PUBLISH = ['machines', 'publish'];
  */
 export function planPort(merged: MergedSettings, { port, audience }: StackPort): PortPlan {
   const settings = merged.value;
-  const isAws = valueAt(settings, ['machines', 'kind']) === 'aws';
-  const keys = isAws ? PUBLISH : ALLOW;
-  const list = keys.join('.');
+  const list = traitsOf(valueAt(settings, ['machines', 'kind'])).portRules;
+  const keys = list.split('.');
+  const usesFirewall = list === 'hosts.firewall.allow';
   const sources = sourcesOf(valueAt(settings, keys), port);
   const isOpen = sources.some((source) => source.endsWith('/0'));
   const named = [...new Set(sources)].join(', ');
 
   if (audience === 'everybody') {
-    const isClosed = isAws || valueAt(settings, POLICY) === 'closed' || requiresRules(settings);
+    const isClosed = !usesFirewall || valueAt(settings, POLICY) === 'closed' || requiresRules(settings);
     const note = `Port ${port} is open to everybody.`;
     if (isOpen) return { note };
     if (sources.length > 0) return { note: `Port ${port} is only open to ${named}, as ${list} says.` };
     return isClosed ? { addition: { keys, rule: { port } }, note } : { note };
   }
 
-  if (!isAws && valueAt(settings, FIREWALL) === false) {
+  if (usesFirewall && valueAt(settings, FIREWALL) === false) {
     throw new Error(
       withFix(
         `hosts.firewall in ${merged.fileOf(FIREWALL)} is false, which opens port ${port} to everybody, and this stack has no login`,
@@ -64,7 +63,7 @@ export function planPort(merged: MergedSettings, { port, audience }: StackPort):
   const others = [...new Set(sources)].filter((source) => source !== 'members');
   const note = `Port ${port} is only open to the nodes${others.length > 0 ? `, and by ${list} to ${others.join(', ')}` : ''}.`;
   // Security groups are closed without a rule, and a node always reaches its own ports.
-  if (isAws || sources.includes('members')) return { note };
+  if (!usesFirewall || sources.includes('members')) return { note };
   return { addition: { keys, rule: { port, from: ['members'] } }, note };
 }
 

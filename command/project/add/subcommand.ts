@@ -12,8 +12,6 @@ import { requireBytes } from '../../../core/read-text';
 import { hintAt } from '../../../core/text/suggest';
 import { collect, ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
 import { print } from '../../terminal/print';
-import { editFile } from '../edit-file';
-import { environmentFile, mergedSettingsIn, readEnvironment } from '../environment-file';
 import { writeNewFiles, type NewFile } from '../new-files';
 import { UsageError } from '../project';
 import { CATALOG, RECEIVERS, type AddRequest, type ShippedStack } from './catalog';
@@ -72,7 +70,7 @@ export function addAdd(program: Command): void {
 
 /** @throws UsageError if a program has the settings, which `add` can't edit */
 function requireSettings({ project, environment }: Target): void {
-  if (readEnvironment(project, environment, mergedSettingsIn).own !== undefined) return;
+  if (project.fileOf(environment).merged.own !== undefined) return;
   throw new UsageError(
     withFix(
       `add edits swarm:environment, which Pulumi.${environment}.yaml lacks`,
@@ -82,10 +80,10 @@ function requireSettings({ project, environment }: Target): void {
 }
 
 function add({ project, environment }: Target, name: keyof typeof CATALOG, alarms: AddRequest['alarms']): void {
-  const merged = readEnvironment(project, environment, mergedSettingsIn);
+  const merged = project.fileOf(environment).merged;
   const settings = merged.value;
   const stack = CATALOG[name]({ environment, manager: firstManager(settings, environment), alarms });
-  const file = environmentFile(project, environment);
+  const file = project.fileOf(environment);
   const entries = newEntries(merged, name, stack);
   const { addition, note } = stack.published ? planPort(merged, stack.published) : {};
   // A list in the environment file replaces that of a shared file, so it has to begin with the inherited rules.
@@ -98,17 +96,17 @@ function add({ project, environment }: Target, name: keyof typeof CATALOG, alarm
   const kept = writeNewFiles(path.join(project.folder, folder), files);
   if (kept.length < Object.keys(files).length) print(`wrote ${folder}`);
   if (kept.length > 0) print(`kept  ${folder}: ${kept.length} of its files exist already`);
-  editFile(file, (text) => {
+  file.edit((text) => {
     const changed = [...entries, ...copies].reduce(
       (at, [keys, value]) => withValue(at, ['config', CONFIG_KEY, ...keys], value),
       text,
     );
     return addition ? withItem(changed, ['config', CONFIG_KEY, ...addition.keys], addition.rule) : changed;
   });
-  for (const [keys] of entries) print(`added ${keys.join('.')} to ${path.basename(file)}`);
+  for (const [keys] of entries) print(`added ${keys.join('.')} to ${path.basename(file.path)}`);
   for (const [keys] of copies)
     print(`copied ${keys.join('.')} from ${rulesFile}; later changes of that list don't reach ${environment}`);
-  if (addition) print(`added port ${addition.rule.port} to ${addition.keys.join('.')} in ${path.basename(file)}`);
+  if (addition) print(`added port ${addition.rule.port} to ${addition.keys.join('.')} in ${path.basename(file.path)}`);
   const next = [...stack.before, commandLine('up', environment), ...stack.after];
   print(['', ...(note ? [note] : []), stack.note, '', 'Next:', ...next.map((line) => `  ${line}`)].join('\n'));
 }

@@ -6,7 +6,7 @@ import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import type { NamedEnvironment } from '../../target';
 import { print, printError } from '../../terminal/print';
-import { hasLocalMachines, readEnvironment, settingsIn } from '../environment-file';
+import { type CommandSettings } from '../settings-file';
 import { writeAndList } from '../new-files';
 import type { Project } from '../project';
 import { readProjectFile } from '../pulumi/settings';
@@ -17,14 +17,14 @@ import { canDeploy, stateSecrets, workflowFiles, type CI_SYSTEMS, type WorkflowS
 /** @throws Error if a file exists with other contents, which then stays */
 export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): void {
   const top = repositoryOf(project.folder);
-  const ofKind = (kind: string): string[] =>
-    project.environments.filter((name) => readEnvironment(project, name, settingsIn).kind === kind);
+  const environmentsWith = (test: (settings: CommandSettings) => boolean): string[] =>
+    project.environments.filter((name) => test(project.fileOf(name).settings));
   const settings: WorkflowSettings = {
     folder: path.relative(top, project.folder) || '.',
     backend: readProjectFile(project.folder).backend?.url,
-    environments: project.environments.filter((name) => !hasLocalMachines(project, name)),
-    usesAws: ofKind('aws').length > 0,
-    onContainers: ofKind('containers'),
+    environments: environmentsWith(({ machines }) => !machines.isLocal),
+    usesAws: environmentsWith(({ machines }) => machines.needsAws).length > 0,
+    onContainers: environmentsWith(({ kind }) => kind === 'containers'),
   };
   const files = Object.entries(workflowFiles(system, settings)).map(
     ([file, text]) => [path.relative(project.folder, path.join(top, file)), text] as const,

@@ -11,14 +11,13 @@ import { readSource } from '../../../core/read-text';
 import { dockerfilePath } from '../../../core/docker/build/build-context';
 import { isRecord } from '../../../core/records';
 import type { NamedEnvironment } from '../../target';
-import { environmentFile, mergedSettingsIn, readEnvironment } from '../environment-file';
 
 /** Keys of the environment file that name a file or folder, outside of `stacks`. */
 const PATH_KEYS = ['privateKeyFile', 'certificateFile', 'knownHostsFile', 'context'];
 
 /** Returns absolute paths. For a build, lists only the context and the Dockerfile, not the files that the Dockerfile copies. */
 export function neededFiles({ project, environment }: NamedEnvironment): string[] {
-  const { own, value: settings } = readEnvironment(project, environment, mergedSettingsIn);
+  const { own, value: settings } = project.fileOf(environment).merged;
   const resolved = (places: unknown): string[] => textsIn(places).map((place) => path.resolve(project.folder, place));
   const named = placesOf(settings, (value) => typeof value === 'string')
     .filter((keys) => keys[0] !== 'stacks' && PATH_KEYS.includes(String(keys.at(-1))))
@@ -26,7 +25,7 @@ export function neededFiles({ project, environment }: NamedEnvironment): string[
   const ofStacks = Object.values(fieldsOf(valueAt(settings, ['stacks'])))
     .map(fieldsOf)
     .flatMap((entry) => filesOfStack(entry, resolved(entry.compose), resolved(entry.variablesFrom)));
-  const all = [environmentFile(project, environment), ...resolved(valueAt(own, ['extends'])), ...resolved(named)];
+  const all = [project.fileOf(environment).path, ...resolved(valueAt(own, ['extends'])), ...resolved(named)];
   return [...new Set([...all, ...ofStacks])];
 }
 

@@ -1,5 +1,6 @@
 /** Asks for the servers of a new project. Choices that need knowledge of Pulumi or of this package are only options. */
 import { createInterface } from 'node:readline/promises';
+import { traitsOf } from '../../../config/machines/kinds';
 import { configuredUsers, hasOpenSsh } from '../local-ssh';
 import type { ProjectSettings } from './project-files';
 
@@ -27,7 +28,7 @@ type Answers = Omit<ProjectSettings, 'environment' | 'portOffset'>;
 /** Asks for the missing options. Asks nothing without a terminal, or if the command line names the managers. */
 export async function askForMachines(options: MachineOptions): Promise<Answers> {
   const { kind = 'existing' } = options;
-  if (kind !== 'existing') return createdMachines(kind);
+  if (traitsOf(kind).isCreated) return createdMachines(kind);
   const lacksManagers = options.managers === undefined;
   const terminal = lacksManagers && process.stdin.isTTY ? createInterface(process.stdin, process.stdout) : undefined;
   const answer = async (option: keyof typeof QUESTIONS, otherwise: string): Promise<string> => {

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import * as path from 'node:path';
 import { Option, type Command } from 'commander';
+import { traitsOf } from '../../../config/machines/kinds';
 import { commandLine, PACKAGE, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
@@ -136,7 +137,7 @@ async function draftFromAnswers(folder: ProjectFolder, environment: string, opti
   return {
     backend,
     files: projectFiles(settings, folder),
-    needed: kind === 'existing' ? [...managers, ...workers].filter((at) => !examples.includes(at)) : [kind],
+    needed: traitsOf(kind).isCreated ? [kind] : [...managers, ...workers].filter((at) => !examples.includes(at)),
     notice: portsNotice(kind),
     next: nextSteps(environment, 'edit', settings),
   };
@@ -171,7 +172,7 @@ function sharedBackend(state = LOCAL_STATE): string | undefined {
 }
 
 function checkManagers({ kind, managers }: ProjectSettings): void {
-  if (kind !== 'existing' || managers.length % 2 === 1) return;
+  if (traitsOf(kind).isCreated || managers.length % 2 === 1) return;
   throw new UsageError(
     withFix(
       `${managers.length} managers tolerate no more failures than ${Math.max(managers.length - 1, 0)}`,
@@ -248,14 +249,14 @@ function checkKept(folder: string, kept: readonly string[], words: Record<string
 }
 
 function portsNotice(kind: ProjectSettings['kind']): string | undefined {
-  if (kind === 'containers' || kind === 'virtualbox') return undefined;
-  const list = kind === 'aws' ? 'machines.publish' : 'hosts.firewall.allow';
-  return `\nServices only answer on port 80. To open another port, add a line like\n\`- port: 8080\` under ${list}.`;
+  const { isLocal, portRules } = traitsOf(kind);
+  if (isLocal) return undefined;
+  return `\nServices only answer on port 80. To open another port, add a line like\n\`- port: 8080\` under ${portRules}.`;
 }
 
 /** @param verb what to do with the environment file */
 function nextSteps(environment: string, verb: string, { kind, sudo }: Pick<ProjectSettings, 'kind' | 'sudo'>): string {
-  const aws = kind === 'aws' ? `  npm install @pulumi/aws      # and log in to AWS: aws configure\n` : '';
+  const aws = traitsOf(kind).needsAws ? `  npm install @pulumi/aws      # and log in to AWS: aws configure\n` : '';
   const password = sudo ? `  npx ${PACKAGE} secret set ${environment} ssh.sudoPassword  # if sudo needs one\n` : '';
   return `
 Next: ${verb} Pulumi.${environment}.yaml, then

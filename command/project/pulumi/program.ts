@@ -1,11 +1,10 @@
 /** The programs of `init` and of a clone, which make what the environment file says and nothing else. */
 import * as path from 'node:path';
-import { CONFIG_KEY, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { CONFIG_KEY } from '../../../config/file/environment-file';
 import { home, isPackaged, PACKAGE } from '../../../core/command-line';
 import { readText } from '../../../core/read-text';
 import { isRecord } from '../../../core/records';
 import type { NamedEnvironment } from '../../target';
-import { readEnvironment } from '../environment-file';
 import { readProjectFile } from './settings';
 
 /** Texts of index.js. */
@@ -30,7 +29,7 @@ const OPTION_VARIABLE = /^PULUMI_(CONFIG$|OPTION_(?!SKIP_PLUGIN_PRE_INSTALL$))/;
 /** True if Pulumi runs such a program, with no other settings than those under `swarm:environment`, and no options. */
 export function runsOnlyItsFile({ project, environment }: NamedEnvironment): boolean {
   const described: Record<string, unknown> = readProjectFile(project.folder);
-  const file = readEnvironment(project, environment, parseEnvironmentFile);
+  const file = project.fileOf(environment).document;
   const hasOnly = (keys: readonly string[], value: unknown): boolean =>
     isRecord(value) && Object.keys(value).every((key) => keys.includes(key));
   return (

@@ -5,7 +5,6 @@ import { messageOf, withFix } from '../../../core/errors';
 import { exportArguments, type ExportedState, resourcesIn, type StoredResource } from '../../../core/state/exported';
 import { ofOneSwarm } from '../../stored';
 import { type NamedEnvironment } from '../../target';
-import { readEnvironment } from '../environment-file';
 import { requireState, stateFiles } from '../state/presence';
 
 /** The format of Pulumi's state files. Source: pulumi/pulumi, apitype.DeploymentSchemaVersionCurrent. */
@@ -32,7 +31,7 @@ export function decryptedState(target: NamedEnvironment): ExportedState {
     return exportState(target, { withSecrets: true });
   } catch (error) {
     if (!messageOf(error).startsWith('no stack named')) throw error;
-    readEnvironment(project, environment, String);
+    project.fileOf(environment).assertExists();
     throw new Error(withFix(`${environment} is not deployed`, commandLine('up', environment)), { cause: error });
   }
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { changedAt, placesOf, valueAt, withoutKey, withValue, type Keys } from '../../../config/file/edit';
 import { canBeSecret, encryptedPaths } from '../../../config/file/encrypted';
-import { CONFIG_KEY, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
 import { pathText } from '../../../config/file/places';
 import { keysOfSecret, nameOfSecret } from '../../../config/file/secret-names';
 import type { MergedSettings } from '../../../config/file/shared';
@@ -15,8 +15,7 @@ import { withFix } from '../../../core/errors';
 import { requireBytes } from '../../../core/read-text';
 import { isRecord, mapValues } from '../../../core/records';
 import type { NamedEnvironment } from '../../target';
-import { editFile } from '../edit-file';
-import { environmentFile, mergedSettingsIn, readEnvironment, settingsIn } from '../environment-file';
+import { assertFits, type SettingsFile } from '../settings-file';
 import { UsageError } from '../project';
 import { requireState } from '../state/presence';
 import { ENCRYPTION_KEYS, withEncryptionOf } from '../state/salt';
@@ -38,12 +37,14 @@ export interface ListedSecret {
 }
 
 export class Secrets {
+  private readonly file: SettingsFile;
   private readonly files: MergedSettings;
   /** The settings when the command began, with those of shared files. */
   private readonly settings: unknown;
 
   constructor(private readonly target: NamedEnvironment) {
-    this.files = this.read(mergedSettingsIn);
+    this.file = target.project.fileOf(target.environment);
+    this.files = this.file.merged;
     this.settings = this.files.value;
   }
 
@@ -76,10 +77,9 @@ export class Secrets {
     }
     await createStack(this.target);
     const encrypted = this.encrypt(await getValue());
-    editFile(this.file, (text) => {
+    this.file.edit((text) => {
       const changed = withValue(text, inFile(keys), encrypted);
-      // Checks that Pulumi can still pass the environment on.
-      settingsIn(changed, this.file);
+      assertFits(environmentIn(parseEnvironmentFile(changed)));
       return changed;
     });
   }
@@ -105,7 +105,7 @@ export class Secrets {
       const fix = `remove it there; or, for this environment only, list ${pathText(keys)} under without`;
       throw new Error(withFix(`${name} is in ${shared}, which other environments may use`, fix));
     }
-    editFile(this.file, (text) => withoutKey(text, inFile(keys)));
+    this.file.edit((text) => withoutKey(text, inFile(keys)));
   }
 
   private encrypt(value: string): unknown {
@@ -117,14 +117,6 @@ export class Secrets {
   private sharedFileOf(keys: Keys): string | undefined {
     const file = this.files.fileOf(keys);
     return file === this.files.source ? undefined : file;
-  }
-
-  private get file(): string {
-    return environmentFile(this.target.project, this.target.environment);
-  }
-
-  private read<T>(parse: (text: string, file: string) => T): T {
-    return readEnvironment(this.target.project, this.target.environment, parse);
   }
 
   private existingKeys(name: string): Keys {
@@ -175,9 +167,9 @@ export class Secrets {
   /** Runs `pulumi config` for one key, on a file that is encrypted like the environment's. */
   private configure(config: object, words: readonly string[], input?: string): { stored: unknown; printed: string } {
     const { project, environment } = this.target;
-    const encryption = Object.entries(this.read(parseEnvironmentFile)).filter(([key]) => ENCRYPTION_KEYS.includes(key));
+    const encryption = Object.entries(this.file.document).filter(([key]) => ENCRYPTION_KEYS.includes(key));
     const folder = mkdtempSync(path.join(tmpdir(), 'secret-'));
-    const file = path.join(folder, path.basename(this.file));
+    const file = path.join(folder, path.basename(this.file.path));
     try {
       writeFileSync(file, JSON.stringify({ ...Object.fromEntries(encryption), config }));
       const printed = project.pulumi(
@@ -186,7 +178,7 @@ export class Secrets {
       );
       const written = requireBytes(file).toString();
       // Pulumi adds what the file lacks, as after a checkout that has dropped the salt.
-      editFile(this.file, (text) => withEncryptionOf(text, written));
+      this.file.edit((text) => withEncryptionOf(text, written));
       return { stored: valueAt(parseEnvironmentFile(written), ['config', VALUE_KEY]), printed };
     } finally {
       rmSync(folder, { recursive: true });

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { withFix } from '../../../core/errors';
 import { ProgramFailure } from '../../terminal/process';
-import { MAX_VARIABLE_BYTES } from '../environment-file';
+import { MAX_VARIABLE_BYTES } from '../settings-file';
 import { UsageError } from '../project';
 
 /** Returns 192 random bits, in characters that need no quoting in a URL, a shell or SQL. */

@@ -7,10 +7,11 @@ import * as path from 'node:path';
 import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { CONTINUED } from '../../../core/failure-notes';
+import { isRecord } from '../../../core/records';
 import type { Target } from '../../target';
 import { printError } from '../../terminal/print';
 import { wasKilled, type Exit } from '../../terminal/process';
-import { readEnvironment, removablePartsIn, type CommandSettings } from '../environment-file';
+import { type CommandSettings } from '../settings-file';
 import { isSelectionOption } from '../pulumi/selection';
 
 /** Returns the journal's folder, which exists as long as the state may lack something. */
@@ -63,7 +64,7 @@ export async function upWithJournal(
 function beginJournal(target: Target): void {
   const { project, environment } = target;
   const file = path.join(journalOf(target), 'parts');
-  const parts = readEnvironment(project, environment, removablePartsIn);
+  const parts = removableParts(project.fileOf(environment).merged.value);
   if (hasJournal(target)) {
     const recorded = readFileSync(file, 'utf8').split('\n');
     const gone = recorded.filter((part) => part !== '' && !parts.includes(part));
@@ -81,4 +82,14 @@ function beginJournal(target: Target): void {
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(`${file}.new`, `${parts.join('\n')}\n`, { flush: true });
   renameSync(`${file}.new`, file);
+}
+
+/** Lists the parts of an environment that a run removes from the machines when they leave the file, such as `node n1`. */
+function removableParts(environment: unknown): string[] {
+  const { nodes, stacks, backup } = isRecord(environment) ? environment : {};
+  return [
+    ...(Array.isArray(nodes) ? nodes : []).filter(isRecord).map(({ name }) => `node ${String(name)}`),
+    ...Object.keys(isRecord(stacks) ? stacks : {}).map((name) => `stack ${name}`),
+    ...(backup ? ['backup'] : []),
+  ];
 }

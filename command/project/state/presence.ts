@@ -5,7 +5,6 @@ import { expandHome } from '../../../config/file/paths';
 import { commandLine, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { type NamedEnvironment } from '../../target';
-import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
 import { backendOf, hasOwnBackend, hasPassphrase, ownBackend, readProjectFile } from '../pulumi/settings';
 import { isPulumiCloud } from './backend-url';
 import { hasEncryptedValues, hasSalt, needsKeyOfState } from './salt';
@@ -45,7 +44,7 @@ export function ownStateFile(stack: NamedEnvironment): string {
 export function stackExists(stack: NamedEnvironment): boolean {
   const { project, environment } = stack;
   const { exists, otherOrganizations: others } = findStack(stack);
-  if (exists || others.length === 0 || hasLocalMachines(project, environment)) return exists;
+  if (exists || others.length === 0 || project.fileOf(environment).settings.machines.isLocal) return exists;
   throw new Error(
     withFix(
       `the state of ${environment} is in the organization ${others.join(' or ')} of Pulumi Cloud, which is not your default`,
@@ -82,7 +81,7 @@ export function findStack({ project, environment }: NamedEnvironment): {
 /** @throws Error if the environment has a state or a passphrase that this checkout lacks, or doesn't use */
 export function requireState(stack: NamedEnvironment): void {
   const { project, environment } = stack;
-  const file = environmentFile(project, environment);
+  const file = project.fileOf(environment).path;
   // A program that uses the library needs no file in Pulumi Cloud.
   if (!existsSync(file)) return;
   removeEmptyAttributes(stack);
@@ -100,7 +99,7 @@ export function requireState(stack: NamedEnvironment): void {
 /** False for a file that is being edited and isn't valid: commands that only need the state have to work meanwhile. */
 function isKnownAsLocal({ project, environment }: NamedEnvironment): boolean {
   try {
-    return hasLocalMachines(project, environment);
+    return project.fileOf(environment).settings.machines.isLocal;
   } catch {
     return false;
   }
@@ -109,9 +108,9 @@ function isKnownAsLocal({ project, environment }: NamedEnvironment): boolean {
 /** @throws Error if the environment has encrypted values, in its file or its state, and there is no passphrase */
 export function requirePassphrase(stack: NamedEnvironment): void {
   const { project, environment } = stack;
-  if (hasPassphrase(project.folder) || !hasSalt(environmentFile(project, environment))) return;
+  if (hasPassphrase(project.folder) || !hasSalt(project.fileOf(environment).path)) return;
   const isUnused = hasOwnBackend(project.folder) && !existsSync(ownStateFile(stack));
-  if (isUnused && !readEnvironment(project, environment, hasEncryptedValues)) return;
+  if (isUnused && !hasEncryptedValues(project.fileOf(environment).document)) return;
   throw missingPassphrase(`the passphrase of ${environment} is not in this checkout`);
 }
 
@@ -153,8 +152,8 @@ function requireMovedState(stack: NamedEnvironment): void {
 /** Refuses to begin a second state for a login that doesn't see the first one, of which the file shows traces. */
 function requireCloudStack(stack: NamedEnvironment, isSalted: boolean): void {
   const { project, environment } = stack;
-  if (stackExists(stack) || !(isSalted || readEnvironment(project, environment, hasEncryptedValues))) return;
-  const lost = readEnvironment(project, environment, needsKeyOfState)
+  if (stackExists(stack) || !(isSalted || hasEncryptedValues(project.fileOf(environment).document))) return;
+  const lost = needsKeyOfState(project.fileOf(environment).document)
     ? `so is the key for the file's encrypted values: ${page('teams.md#state-and-outputs')}`
     : `begin an empty state: ${commandLine('state new', environment)}`;
   throw new Error(

@@ -26,17 +26,17 @@ export function withEncryptionOf(text: string, written: string): string {
 
 /** Removes the salt. Files with encrypted values keep the salt, which is needed to decrypt them. */
 export function withoutSalt(text: string): string {
-  return hasEncryptedValues(text) ? text : withoutKey(text, [KEY]);
+  return hasEncryptedValues(parseEnvironmentFile(text)) ? text : withoutKey(text, [KEY]);
 }
 
-export function hasEncryptedValues(text: string): boolean {
-  return JSON.stringify(parseEnvironmentFile(text)).includes('"secure":');
+/** @param file a parsed environment file */
+export function hasEncryptedValues(file: Record<string, unknown>): boolean {
+  return JSON.stringify(file).includes('"secure":');
 }
 
 /** Returns true if the key for a file's encrypted values is only kept with its state, as Pulumi Cloud's own keys are. */
-export function needsKeyOfState(text: string): boolean {
-  const file = parseEnvironmentFile(text);
-  return hasEncryptedValues(text) && !(KEY in file || 'encryptedkey' in file);
+export function needsKeyOfState(file: Record<string, unknown>): boolean {
+  return hasEncryptedValues(file) && !(KEY in file || 'encryptedkey' in file);
 }
 
 /** Returns true if a file has a salt. Searches its text, so that an invalid file counts too. */

@@ -1,12 +1,9 @@
 /** Creates and removes the Pulumi stack of an environment. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
-import { parseEnvironmentFile } from '../../../config/file/environment-file';
 import { type NamedEnvironment } from '../../target';
 import { print } from '../../terminal/print';
 import { ProgramFailure } from '../../terminal/process';
-import { editFile } from '../edit-file';
-import { environmentFile, hasLocalMachines, readEnvironment } from '../environment-file';
 import { type Project, removeRecord } from '../project';
 import { backendOf, createPassphrase, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
 import { exportState, importState } from '../pulumi/state';
@@ -23,7 +20,7 @@ export async function createStack(stack: NamedEnvironment): Promise<{ isNew: boo
     return { isNew: false };
   }
   const lacksPassphrase = !hasPassphrase(project.folder) && secretsProviderOf(stack) === undefined;
-  if (lacksPassphrase && usesPassphrase(project.folder) && !hasLocalMachines(project, environment)) {
+  if (lacksPassphrase && usesPassphrase(project.folder) && !project.fileOf(environment).settings.machines.isLocal) {
     throw missingPassphrase(
       `${environment} needs the passphrase of the other environments, which is not in this checkout`,
     );
@@ -38,14 +35,14 @@ export async function createStack(stack: NamedEnvironment): Promise<{ isNew: boo
  */
 export async function initStack(stack: NamedEnvironment): Promise<void> {
   const { project, environment } = stack;
-  const file = environmentFile(project, environment);
+  const file = project.fileOf(environment);
   const copy = copyOf(stack);
   if (hasOwnBackend(project.folder)) {
     // A salt without a state or secrets may belong to a passphrase that no longer exists.
-    editFile(file, withoutSalt);
+    file.edit(withoutSalt);
     createPassphrase(project.folder);
   }
-  copyProject(project, file, copy);
+  copyProject(project, file.path, copy);
   const args = ['stack', 'init', '--cwd', copy, '--no-select', '--stack', environment, ...encryptionOptions(stack)];
   if (hasPassphrase(project.folder)) project.pulumi(args);
   else {
@@ -67,17 +64,17 @@ function encryptionOptions(stack: NamedEnvironment): string[] {
 }
 
 function secretsProviderOf({ project, environment }: NamedEnvironment): string | undefined {
-  const { secretsprovider: named } = readEnvironment(project, environment, parseEnvironmentFile);
+  const { secretsprovider: named } = project.fileOf(environment).document;
   return typeof named === 'string' ? named : undefined;
 }
 
 /** Completes {@link initStack}, also that of an interrupted run. */
 function takeSalt(stack: NamedEnvironment): void {
   const { project, environment } = stack;
-  const [file, copy] = [environmentFile(project, environment), copyOf(stack)];
+  const [file, copy] = [project.fileOf(environment), copyOf(stack)];
   if (!existsSync(copy)) return;
-  const written = readFileSync(path.join(copy, path.basename(file)), 'utf8');
-  editFile(file, (text) => withEncryptionOf(text, written));
+  const written = readFileSync(path.join(copy, path.basename(file.path)), 'utf8');
+  file.edit((text) => withEncryptionOf(text, written));
   rmSync(copy, { recursive: true });
   project.pulumi(['stack', 'select', environment]);
 }
@@ -104,10 +101,10 @@ function copyProject({ folder }: Project, environmentPath: string, copy: string)
  */
 export function removeState(stack: NamedEnvironment, { force }: { force: boolean }): void {
   const { project, environment } = stack;
-  const text = readEnvironment(project, environment, String);
-  const holdsKey = needsKeyOfState(text);
+  const { document } = project.fileOf(environment);
+  const holdsKey = needsKeyOfState(document);
   // In Pulumi Cloud, a removed stack is indistinguishable from a stack that the login can't see: see requireCloudStack.
-  if (holdsKey || (isPulumiCloud(backendOf(project.folder)) && hasEncryptedValues(text))) {
+  if (holdsKey || (isPulumiCloud(backendOf(project.folder)) && hasEncryptedValues(document))) {
     if (force) emptyState(stack);
     const reason = holdsKey
       ? `has the key for the encrypted values in Pulumi.${environment}.yaml`
@@ -135,7 +132,7 @@ function emptyState(stack: NamedEnvironment): void {
 export function forgetState({ project, environment }: NamedEnvironment): void {
   project.noteFinished(environment);
   for (const folder of ['advice', 'notes']) removeRecord(project.statePath(folder, environment));
-  editFile(environmentFile(project, environment), withoutSalt);
+  project.fileOf(environment).edit(withoutSalt);
   if (!hasOwnBackend(project.folder)) return;
   const stacks = project.statePath('.pulumi/stacks');
   const states = existsSync(stacks) ? readdirSync(stacks, { recursive: true, encoding: 'utf8' }) : [];

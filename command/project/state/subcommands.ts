@@ -3,7 +3,6 @@ import type { Command } from 'commander';
 import { commandLine, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { environmentCommand, targetOf } from '../../target';
-import { readEnvironment, settingsIn } from '../environment-file';
 import { Project, UsageError } from '../project';
 import { backendOf, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
 import { BACKEND_HELP, backendNeeds, backendUrl } from './backend-url';
@@ -34,9 +33,9 @@ export function addState(program: Command): void {
     async (name: string | undefined) => {
       const target = targetOf(name);
       const { project, environment } = target;
-      readEnvironment(project, environment, settingsIn);
+      const { document } = project.fileOf(environment);
       if (findStack(target).exists) throw new Error(`${environment} has a state already`);
-      if (readEnvironment(project, environment, needsKeyOfState)) {
+      if (needsKeyOfState(document)) {
         throw new Error(
           withFix(
             `the key for the encrypted values in Pulumi.${environment}.yaml was in its state; a new one can't read them`,

@@ -5,7 +5,6 @@ import { withFix } from '../../../core/errors';
 import type { Target } from '../../target';
 import { print } from '../../terminal/print';
 import { confirm } from '../../terminal/question';
-import { readEnvironment } from '../environment-file';
 import { backendOf } from '../pulumi/settings';
 import { isPulumiCloud } from './backend-url';
 import { describeLock, type Lock, readLocks } from './lock';
@@ -15,7 +14,7 @@ import { clearPendingCreates, requireEnded } from './recover';
 /** @throws Error if a running Pulumi of this computer has the lock, or the user doesn't agree */
 export async function unlock(target: Target, { yes }: { yes?: true }): Promise<void> {
   const { project, environment } = target;
-  readEnvironment(project, environment, String);
+  project.fileOf(environment).assertExists();
   requireState(target);
   // Pulumi Cloud has no list of locks.
   const locks = isPulumiCloud(backendOf(project.folder)) ? undefined : requireLocks(target);

@@ -1,9 +1,14 @@
 /** What the command reads from environment files, and the line that it adds. */
-import { settingsIn as settingsOfFile } from '../../../command/project/environment-file';
+import { assertFits, commandSettingsOf } from '../../../command/project/settings-file';
 import { withEncryptionOf, withoutSalt } from '../../../command/project/state/salt';
-import { parseEnvironmentFile } from '../../../config/file/environment-file';
+import { environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { traitsOf } from '../../../config/machines/kinds';
 
-const settingsIn = (text: string) => settingsOfFile(text, 'Pulumi.test.yaml');
+function settingsIn(text: string) {
+  const environment = environmentIn(parseEnvironmentFile(text));
+  assertFits(environment);
+  return commandSettingsOf(environment);
+}
 
 const SALT = 'v1:c2FsdA==:v1:bm9uY2U=:Y2hlY2s=';
 
@@ -46,7 +51,11 @@ test.each([
   ['[]', { kind: '', lab: '', autolock: false, checkpoints: true }],
 ])('of %s only what stands in its place counts', (environment, settings) => {
   const braces = /^[[{]/.test(environment) ? environment : `{ ${environment} }`;
-  expect(settingsIn(`config:\n  swarm:environment: ${braces}\n`)).toEqual({ ...settings, confirm: true });
+  expect(settingsIn(`config:\n  swarm:environment: ${braces}\n`)).toEqual({
+    ...settings,
+    machines: traitsOf(settings.kind),
+    confirm: true,
+  });
 });
 
 test('an environment that is too large for Pulumi to start the program on Linux is told so, with what to leave out', () => {

@@ -23,8 +23,6 @@ import { hintAt } from '../../../../core/text/suggest';
 import type { NamedEnvironment } from '../../../target';
 import { print, printError } from '../../../terminal/print';
 import { canAsk, choose } from '../../../terminal/question';
-import { editFile } from '../../edit-file';
-import { environmentFile, hasLocalMachines, mergedSettingsIn, readEnvironment } from '../../environment-file';
 import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
 import { UsageError } from '../../project';
@@ -50,8 +48,8 @@ const MEANINGS: Readonly<Record<MountKind, string>> = {
 /** @param place a compose file or its folder, from the current folder */
 export async function addOwn(target: NamedEnvironment, place: string, options: OwnOptions): Promise<void> {
   const { project, environment } = target;
-  const file = environmentFile(project, environment);
-  const merged = readEnvironment(project, environment, mergedSettingsIn);
+  const file = project.fileOf(environment);
+  const merged = project.fileOf(environment).merged;
   const settings = merged.value;
   const loaded = loadComposeFiles(place, readSource);
   if ('failure' in loaded) throw new UsageError(loaded.failure);
@@ -94,7 +92,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     .at('services')
     .records()
     .flatMap(([, service]) => envFileReferences(service).map((one) => one.path));
-  const passwords: Passwords = hasLocalMachines(project, environment)
+  const passwords: Passwords = project.fileOf(environment).settings.machines.isLocal
     ? { files: [] }
     : findPasswords(parsed, (values) =>
         parse(files, { variables: { ...values, ...variables }, stack, unknown, mounts }),
@@ -109,7 +107,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   };
   const others = stackNames(settings).filter((name) => !isExample || name !== EXAMPLE.stack);
   const keysOf = (name: string): string[] => ['config', CONFIG_KEY, 'stacks', name];
-  editFile(file, (text) => {
+  file.edit((text) => {
     const added = withValue(text, keysOf(stack), entry);
     return isExample && stack !== EXAMPLE.stack ? withoutKey(added, keysOf(EXAMPLE.stack)) : added;
   });
@@ -118,7 +116,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const secretMounts = decided.filter(({ kind }) => kind === 'secret').map((one) => one.path);
   const confidential = ['.env', ...envFiles, ...secretMounts, ...secrets.flatMap((one) => one.file ?? [])];
   const lines = [
-    `added stacks.${stack} to ${path.basename(file)}`,
+    `added stacks.${stack} to ${path.basename(file.path)}`,
     ...(isExample ? [`removed the example stacks.${EXAMPLE.stack} from it; ${EXAMPLE.file} is no longer used`] : []),
     ...section(
       `Mounts (${page('compose.md')}):`,

@@ -1,5 +1,6 @@
 /** Says what a user should know about a stack before its first deployment. */
 import { valueAt } from '../../../../config/file/edit';
+import { traitsOf } from '../../../../config/machines/kinds';
 import { unprotectedRegistries } from '../../../../config/ports';
 import { page } from '../../../../core/command-line';
 import type { StackModel } from '../../../../core/compose/model';
@@ -23,9 +24,10 @@ import { requiresRules } from '../ports';
 
 /** @param settings the value of `swarm:environment` */
 export function portNotes(settings: unknown, stack: string, model: StackModel): string[] {
-  const isAws = valueAt(settings, ['machines', 'kind']) === 'aws';
-  const keys = isAws ? ['machines', 'publish'] : ['hosts', 'firewall', 'allow'];
-  const isClosed = isAws || valueAt(settings, ['hosts', 'firewall', 'publishedPorts']) === 'closed';
+  const { isCreated, portRules } = traitsOf(valueAt(settings, ['machines', 'kind']));
+  const keys = portRules.split('.');
+  const usesFirewall = portRules === 'hosts.firewall.allow';
+  const isClosed = !usesFirewall || valueAt(settings, ['hosts', 'firewall', 'publishedPorts']) === 'closed';
   const written: PortRules = { policy: isClosed ? 'closed' : 'open', allow: rulesIn(valueAt(settings, keys)) };
   const ports = Object.entries(model.services).flatMap(([name, service]) =>
     service.ports.map((port) => ({
@@ -35,8 +37,7 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
     })),
   );
   const firewall = valueAt(settings, ['hosts', 'firewall']);
-  const hasFirewall =
-    firewall === undefined ? valueAt(settings, ['machines', 'kind']) === 'existing' : firewall !== false;
+  const hasFirewall = firewall === undefined ? !isCreated : firewall !== false;
   const limited = hasFirewall ? unprotectedRegistries(ports, written) : [];
   const rules = { ...written, allow: [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))] };
   const lacksRule = (port: ServicePort): boolean =>
@@ -46,17 +47,17 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
   const published = inRanges(ports, (port) => `${port.service} ${accessOf(port)}`).map(({ first: port, numbers }) => {
     const isUnopened = lacksRule(port) || (sourcesOf(port, rules).length === 0 && !port.loopback);
     const rule = ruleFor({ ...port, published: numbers });
-    const hint = isUnopened && port.published !== undefined ? `; to open it, add ${rule} to ${keys.join('.')}` : '';
+    const hint = isUnopened && port.published !== undefined ? `; to open it, add ${rule} to ${portRules}` : '';
     return `${describeRange(port, numbers)}: ${accessOf(port)}${hint}`;
   });
-  const isDropped = isAws || valueAt(settings, ['hosts', 'firewall', 'policy']) === 'drop';
+  const isDropped = !usesFirewall || valueAt(settings, ['hosts', 'firewall', 'policy']) === 'drop';
   const onHost = Object.entries(model.services)
     .filter(([, { networks }]) =>
       Object.entries(model.networks).some(([key, one]) => key in networks && networkName(stack, key, one) === 'host'),
     )
     .map(
       ([name]) =>
-        `every port of ${stack}_${name}, which is on its node's network: open to ${isDropped ? `the sources in ${keys.join('.')}` : 'anybody'}`,
+        `every port of ${stack}_${name}, which is on its node's network: open to ${isDropped ? `the sources in ${portRules}` : 'anybody'}`,
     );
   const hidesClients = ports.some(
     (port) => port.mode !== 'host' && !port.loopback && sourcesOf(port, rules).length > 0,

@@ -1,7 +1,6 @@
 /** Environments that extend shared files, as the program and the commands read them. */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { readEnvironment as readInProject, settingsIn } from '../../../../command/project/environment-file';
 import { Project } from '../../../../command/project/project';
 import { changedSettings, settingsOf } from '../../../../command/review/settings';
 import { changedAt, valueAt } from '../../../../config/file/edit';
@@ -153,7 +152,7 @@ it.each([
 
 describe('the command', () => {
   it('asks nothing if a shared file says so, and names a broken one by itself', () => {
-    const settings = () => readInProject(new Project(folder()), 'test', settingsIn);
+    const settings = () => new Project(folder()).fileOf('test').settings;
     expect(settings()).toMatchObject({ kind: 'existing', confirm: false });
     share('a: [');
     expect(settings).toThrow(/^shared.yaml: line 1: /);
