@@ -10,7 +10,7 @@ import { findLoss } from '../operations/data/loss';
 import { NoManager } from '../operations/no-manager';
 import { readRestoreRecord } from './data/restore-record';
 import { machinesAmong, type StoredNode } from './stored';
-import { type NamedEnvironment } from './target';
+import { agreementsOf, type NamedEnvironment } from './target';
 
 /** The state has no nodes: nothing is deployed yet, a refresh has found the swarm gone, or a restore isn't finished. */
 export class NoNodes extends Error {}
@@ -72,7 +72,7 @@ export async function explainLoss(
     return new Error(withFix(cause, fix), { cause: error });
   }
   if (!(error instanceof NoNodes || (error instanceof NoManager && !error.isLoginRefused))) return error;
-  const holdings = holdingsIn(environment, resources);
+  const holdings = holdingsIn(agreementsOf(running), resources);
   if (error instanceof NoNodes && holdings.data.length === 0) return error;
   const machines = presentMachines(running, resources);
   const isOff = error instanceof NoManager && error.areAllOff && !machines.some(({ hasMoved }) => hasMoved);

@@ -1,4 +1,5 @@
 /** Opens an environment for a command: its state is read once, and one pool of connections serves all of its work. */
+import { type Agreements } from '../core/agreements';
 import { commandLine } from '../core/command-line';
 import { type ApiNode } from '../core/docker/types';
 import { withFix } from '../core/errors';
@@ -18,6 +19,7 @@ import {
 } from '../operations/access/access';
 import type { Mutexes } from '../operations/access/mutex';
 import type { Investigation } from '../operations/access/on-node';
+import { type Caller } from '../operations/access/ownership';
 import { type Logins } from '../operations/access/registry-logins';
 import { type WithLock } from '../operations/lock';
 import { explainLoss, NoNodes } from './loss';
@@ -25,7 +27,7 @@ import { type Project } from './project/project';
 import { readProjectFile } from './project/pulumi/settings';
 import { resourcesOf } from './project/pulumi/state';
 import { type StoredNode, nodesAmong, stacksAmong } from './stored';
-import { type NamedEnvironment } from './target';
+import { agreementsOf, type NamedEnvironment } from './target';
 import { printError } from './terminal/print';
 
 /** Time for an election of a leader. There is no wait for machines that are off. */
@@ -62,6 +64,7 @@ export async function withEnvironment<T>(
 export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Investigation {
   readonly project: Project;
   readonly environment: string;
+  readonly agreements: Agreements;
 
   /** None if the environment has never got so far, or its program only deploys stacks. */
   readonly storedNodes: readonly StoredNode[];
@@ -77,10 +80,11 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
     readonly resources: readonly StoredResource[],
     signal: AbortSignal,
     /** Refuses managers of another environment's swarm. */
-    readonly access = new Access(ownerNamed(target)),
+    readonly access = new Access(callerOf(target)),
   ) {
     this.project = target.project;
     this.environment = target.environment;
+    this.agreements = agreementsOf(target);
     this.storedNodes = nodesAmong(resources);
     this.quietly = { signal: this.signal, status: () => undefined };
     this.stopWith(signal);
@@ -160,6 +164,10 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
       this.stop.abort(reason);
     });
   }
+}
+
+export function callerOf(target: NamedEnvironment): Caller {
+  return { owner: ownerNamed(target), agreements: agreementsOf(target) };
 }
 
 /** Returns an environment as the mark of its swarm names it. */

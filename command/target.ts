@@ -1,5 +1,6 @@
 /** Subcommands for an environment. They take its name first, which is optional if the project has only one. */
 import type { Command } from 'commander';
+import { Agreements } from '../core/agreements';
 import { commandLine } from '../core/command-line';
 import { withFix } from '../core/errors';
 import { Project, UsageError } from './project/project';
@@ -43,6 +44,11 @@ export function targetOf(first: string | undefined, rest: readonly string[] = []
   const environment = isName ? first : onlyEnvironment(project.environments);
   const options = first === undefined || isName ? rest : [first, ...rest];
   return { project, environment, options: [...options] };
+}
+
+/** Returns what the user allows this command. */
+export function agreementsOf({ environment }: Pick<NamedEnvironment, 'environment'>): Agreements {
+  return new Agreements(environment, process.env);
 }
 
 /** @throws UsageError unless there is exactly one name */

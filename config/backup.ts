@@ -2,10 +2,10 @@
 import type { BackupSettings } from '../components/backups';
 import { isDeferred } from '../components/deferred';
 import type { VolumeBackup } from '../components/resources';
+import { Agreements } from '../core/agreements';
 import { checkBackup } from '../core/hosts/backup-rules';
 import type { Problem } from '../core/problem';
 import { restoreRequest } from '../core/restore-request';
-import { allowsEmptyVolumes } from '../core/swarm/data/agreement';
 import type { EnvironmentFile } from './schema';
 
 /** @param environment name of the environment */
@@ -13,7 +13,9 @@ export function backupProblems({ backup, nodes }: EnvironmentFile, environment: 
   if (!backup) {
     const message =
       'missing, but this run restores backups; add this section with the repository and password of the backups';
-    return restoreRequest(environment) && !allowsEmptyVolumes(environment) ? [{ path: 'backup', message }] : [];
+    return restoreRequest(environment) && !new Agreements(environment, process.env).has('SWARM_ALLOW_EMPTY_VOLUMES')
+      ? [{ path: 'backup', message }]
+      : [];
   }
   const names = new Set(nodes.map(({ name }) => name));
   const unknown = Object.entries(backup.folders).flatMap(([path, { nodes: wanted = [] }]) => {

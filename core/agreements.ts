@@ -1,4 +1,5 @@
 /** The environment variables by which a user allows one run what is otherwise refused. */
+import { commandLine } from './command-line';
 import { quote } from './ssh/shell';
 
 /** Each is set to the name of the environment, so that it can't apply to another one by accident. */
@@ -16,19 +17,68 @@ type Agreement = (typeof AGREEMENTS)[number];
 /** Set to the name of a swarm's owner, `project/environment`, to take the swarm from it. */
 const TAKE_FROM = 'SWARM_TAKE_FROM';
 
-export function hasAgreed(agreement: Agreement, environment: string): boolean {
-  return process.env[agreement] === environment;
-}
+/** Tells the provider the stacks of `up --only`. */
+export const ONLY_VARIABLE = 'SWARM_ONLY_STACKS';
 
-/** Lists the things to which an agreement is limited, as in `production:shop_data,shop_files`. */
-export function agreedNames(agreement: Agreement, environment: string): string[] {
-  const value = process.env[agreement] ?? '';
-  return value.startsWith(`${environment}:`)
-    ? value
-        .slice(environment.length + 1)
-        .split(',')
-        .filter(isListable)
-    : [];
+/** What the user allows one run in one environment. The command, the program and the provider each pass theirs down. */
+export class Agreements {
+  /** @param variables those of the process. Default: none, so that nothing is allowed */
+  constructor(
+    readonly environment: string,
+    private readonly variables: Readonly<Record<string, string | undefined>> = {},
+  ) {}
+
+  /** True if the agreement holds for the whole environment. */
+  has(agreement: Agreement): boolean {
+    return this.variables[agreement] === this.environment;
+  }
+
+  /** True if services may start without the data of this volume or folder. */
+  allowsStartWithout(source: string): boolean {
+    return this.has('SWARM_ALLOW_EMPTY_VOLUMES') || this.namesOf('SWARM_ALLOW_EMPTY_VOLUMES').includes(source);
+  }
+
+  /** The owner that this run may take a swarm from; undefined if there is none. */
+  get takeFrom(): string | undefined {
+    const owner = this.variables[TAKE_FROM];
+    return owner === '' ? undefined : owner;
+  }
+
+  /** The command that repeats this `up`. Without its `--only`, an agreement would hold for further stacks. */
+  get upCommand(): string {
+    const stacks = this.variables[ONLY_VARIABLE]?.match(/\S+/g) ?? [];
+    return commandLine('up', this.environment, ...stacks.flatMap((stack) => ['--only', stack]));
+  }
+
+  /**
+   * Returns a command line with an agreement, and with those that this run has: without them, it would be refused earlier.
+   * @param command default: `up` of the whole environment
+   * @param names to which the added agreement is limited. Default: it holds for the whole environment
+   */
+  commandWith(
+    added: Agreement | { takeFrom: string },
+    command = commandLine('up', this.environment),
+    names: readonly string[] = [],
+  ): string {
+    const { environment } = this;
+    const owner = typeof added === 'string' ? this.takeFrom : added.takeFrom;
+    const isLimited = names.length > 0 && names.every(isListable);
+    const variables: string[] = [];
+    for (const agreement of AGREEMENTS) {
+      const isAdded = agreement === added;
+      const listed = new Set([...this.namesOf(agreement), ...(isAdded ? names : [])]);
+      if (this.has(agreement) || (isAdded && !isLimited)) variables.push(`${agreement}=${environment}`);
+      else if (listed.size > 0) variables.push(`${agreement}=${environment}:${[...listed].join(',')}`);
+    }
+    if (owner !== undefined) variables.unshift(takeFromHint(owner));
+    return [...variables, command].join(' ');
+  }
+
+  /** Lists the things to which an agreement is limited, as in `production:shop_data,shop_files`. */
+  private namesOf(agreement: Agreement): string[] {
+    const [value = '', prefix] = [this.variables[agreement], `${this.environment}:`];
+    return value.startsWith(prefix) ? value.slice(prefix.length).split(',').filter(isListable) : [];
+  }
 }
 
 /** True if a name needs no quotes in a shell, and has no comma. */
@@ -36,36 +86,7 @@ function isListable(name: string): boolean {
   return /^[\w./-]+$/.test(name);
 }
 
-/** Returns the owner that this run may take a swarm from; undefined if there is none. */
-export function ownerToTakeFrom(): string | undefined {
-  const owner = process.env[TAKE_FROM];
-  return owner === '' ? undefined : owner;
-}
-
 /** Returns the variable with which a run takes a swarm from this owner. */
 export function takeFromHint(owner: string): string {
-  return `${TAKE_FROM}=${/^[\w./-]+$/.test(owner) ? owner : quote(owner)}`;
-}
-
-/**
- * Returns a command line with an agreement, and with those that this run has: without them, it would be refused earlier.
- * @param names to which the added agreement is limited. Default: it holds for the whole environment
- */
-export function withAgreement(
-  added: Agreement | { takeFrom: string },
-  environment: string,
-  command: string,
-  names: readonly string[] = [],
-): string {
-  const owner = typeof added === 'string' ? ownerToTakeFrom() : added.takeFrom;
-  const isLimited = names.length > 0 && names.every(isListable);
-  const variables: string[] = [];
-  for (const agreement of AGREEMENTS) {
-    const isAdded = agreement === added;
-    const listed = new Set([...agreedNames(agreement, environment), ...(isAdded ? names : [])]);
-    if (hasAgreed(agreement, environment) || (isAdded && !isLimited)) variables.push(`${agreement}=${environment}`);
-    else if (listed.size > 0) variables.push(`${agreement}=${environment}:${[...listed].join(',')}`);
-  }
-  if (owner !== undefined) variables.unshift(takeFromHint(owner));
-  return [...variables, command].join(' ');
+  return `${TAKE_FROM}=${isListable(owner) ? owner : quote(owner)}`;
 }

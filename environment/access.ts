@@ -1,7 +1,7 @@
 import type * as pulumi from '@pulumi/pulumi';
 
 /** Keys and addresses that only some environments have. */
-// oxlint-disable-next-line typescript/consistent-type-definitions -- released programs use it as a Record
+// oxlint-disable-next-line typescript/consistent-type-definitions -- an interface wouldn't be accepted as a Record
 export type EnvironmentAccess = {
   /** On AWS: the SSH key of all machines. Secret. */
   privateKey?: pulumi.Output<string>;

@@ -2,7 +2,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { Environment } from '../config';
 import { traitsOf } from '../config/machines/kinds';
-import { ownerToTakeFrom } from '../core/agreements';
+import { Agreements } from '../core/agreements';
 import { isRecord } from '../core/records';
 
 /**
@@ -32,5 +32,5 @@ function formerStackName({ name, nodes }: Pick<Environment, 'name' | 'nodes'>): 
   if (name !== pulumi.getStack()) return undefined;
   // Machines that the program creates are named after the environment too, and no alias would keep them.
   if (nodes.some(({ machine }) => traitsOf(machine.kind).isCreated)) return undefined;
-  return ownerToTakeFrom()?.split('/')[1];
+  return new Agreements(name, process.env).takeFrom?.split('/')[1];
 }

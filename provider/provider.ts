@@ -10,6 +10,7 @@ import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
 import { WaitAbandoned } from '../operations/failures';
 import { holderFor } from '../operations/lock/holder';
 import { isSwarmLocked, isSwarmUnreachable, NoManager } from '../operations/no-manager';
+import { RETIRED_TYPES, withOldFormats } from './old-formats';
 import { withStoredManagers } from './old-formats/missing-managers';
 import { StoredSwarms } from './old-formats/stored-swarms';
 import { type ProviderDefinition } from './protocol/definition';
@@ -39,7 +40,7 @@ import { withSwarmLock } from './run/changes/lock';
 import { withTakeoverGuard } from './run/changes/takeover-guard';
 import { Importer } from './run/importer';
 import { withLogins } from './run/inputs';
-import { allowsLostManagers, areMachinesDeleted } from './run/outages/override';
+import { areMachinesDeleted } from './run/outages/override';
 import { PowerCheck } from './run/outages/power-check';
 import { withOwnerCheck } from './run/owner-check';
 import { ProviderLogin } from './run/provider-login';
@@ -83,7 +84,10 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     new SchedulerResource(run),
   ];
   const wrap = (resource: AnyResource): AnyResource => {
-    const locked = withSwarmLock(failureRecord.wrap(withSharedFailures(resource, run, power)), run);
+    const locked = withSwarmLock(
+      failureRecord.wrap(withSharedFailures(withOldFormats(resource, run), run, power)),
+      run,
+    );
     const wrapped = Object.assign(withOwnerCheck(locked, run), {
       stateEncoding: withConnectionLines(login.stateEncoding(resource.stateEncoding)),
     } satisfies Pick<AnyResource, 'stateEncoding'>);
@@ -95,7 +99,7 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     version,
     schema: () => schema(version),
     progress,
-    retired: ['swarm:index:AdvertiseAddress'],
+    retired: RETIRED_TYPES,
     resources: (resources as unknown as AnyResource[]).map(wrap),
     functions: {
       [DECLARE_INTENT]: ({ intent }) => {
@@ -148,7 +152,7 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
     read: async (old, context) => {
       const managers = managersOf(old);
       if (run.downNodes.managers.length === 0) run.downNodes.managers = managers;
-      const isGivenUp = areMachinesDeleted(context.urn) || allowsLostManagers(context.urn);
+      const isGivenUp = areMachinesDeleted(context.urn) || context.agreements.has('SWARM_ALLOW_QUORUM_LOSS');
       const isKnown = managers.length > 0 && Object.keys(old.outputs).length > 0 && !isGivenUp;
       // After a run that refused to change the managers, an engine's inputs name only the new ones, which may all be off.
       const own = resource.readsOwnMachine ? [old.inputs as unknown as MachineEndpoint] : [];

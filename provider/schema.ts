@@ -16,8 +16,8 @@ import {
 type Json = Record<string, unknown>;
 
 /**
- * What the provider requires of a type besides. In the argument types of TypeScript it is optional, as programs written for
- * released versions expect.
+ * What the provider requires of a type besides. In the argument types of TypeScript it is optional, as `ExistingMachine`
+ * records a missing host key.
  */
 const ALSO_REQUIRED: Readonly<Record<string, readonly string[]>> = { Connection: ['hostKey'] };
 

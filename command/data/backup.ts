@@ -11,7 +11,7 @@ import { type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { sizeText } from '../../core/text/sizes';
 import { readSwarm } from '../../operations/access/services';
 import { backupList } from '../../operations/backup/list';
-import { BACKUP_PROGRAM, restoreStep } from '../../operations/backup/program';
+import { BACKUP_PROGRAM, restoreStep, START_SCRIPT } from '../../operations/backup/program';
 import {
   type BackupResult,
   mentions,
@@ -20,7 +20,6 @@ import {
   warningsIn,
 } from '../../operations/backup/result';
 import { formatTime, restorationsOf } from '../../operations/backup/snapshots';
-import startScript from '../../operations/backup/start.sh';
 import { replaceBackupNotes } from '../../operations/data/backup-notes';
 import { NodeReader } from '../../operations/data/reader';
 import { readRecords } from '../../operations/data/record';
@@ -161,7 +160,7 @@ async function backUpNode(
   };
   try {
     const ssh = await logIn(node);
-    const { command, stdin } = scriptCall({ shell: 'bash', text: startScript });
+    const { command, stdin } = scriptCall({ shell: 'bash', text: START_SCRIPT });
     const options = { stdin, onStderr, timeoutSeconds: Infinity, signal };
     const result = parseResult(await ssh.run('backing up', command, options));
     if (!result) throw new Error(`${node.name}: its result can't be read`);

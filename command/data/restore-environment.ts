@@ -7,7 +7,6 @@ import { restoreVariables } from '../../core/restore-request';
 import { type StoredResource } from '../../core/state/exported';
 import { withoutMachines } from '../../core/state/forget';
 import { stackEncoding } from '../../core/state/stack-encoding';
-import { allowsEmptyVolumes } from '../../core/swarm/data/agreement';
 import { digestKey } from '../../core/swarm/data/restore/images';
 import { emptyStartCommand, holdingsIn, otherKeysText } from '../../core/swarm/data/restore/loss';
 import { parseRestored, type RestoredData } from '../../core/swarm/data/restore/restored';
@@ -25,7 +24,7 @@ import { exportState, importState, resourcesOf } from '../project/pulumi/state';
 import { requireState, stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { type Screen } from '../screen/screen';
-import { type Target } from '../target';
+import { agreementsOf, type Target } from '../target';
 import { print, printError } from '../terminal/print';
 import { readRestoreRecord, type RestoreRecord, writeRestoreRecord } from './restore-record';
 
@@ -38,8 +37,9 @@ export async function restoreEnvironment(target: Target, screen: Screen, before:
   Object.assign(process.env, restoreVariables(environment, record));
   const run = await up({ ...target, options: ['--refresh'] }, screen);
   if (run.status !== 0) {
-    const again = allowsEmptyVolumes(environment)
-      ? emptyStartCommand(environment)
+    const agreements = agreementsOf(target);
+    const again = agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')
+      ? emptyStartCommand(agreements)
       : commandLine('restore', environment);
     printError(`Not everything is restored. After the fix, continue with: ${again}`);
     process.exitCode = run.status;
@@ -97,9 +97,9 @@ async function inspect(
   running: RunningEnvironment,
   isContinued: boolean,
 ): Promise<Pick<RestoreRecord, 'digests' | 'surviving'> | undefined> {
-  const { environment, resources, storedNodes } = running;
+  const { environment, agreements, resources, storedNodes } = running;
   const machines = presentMachines(running, resources).filter(({ isDeclared }) => isDeclared);
-  const holdings = holdingsIn(environment, resources);
+  const holdings = holdingsIn(agreements, resources);
   const [results, sightings] = await Promise.all([
     // A machine may only have got another address or host key.
     runOn(running, [...storedNodes, ...machines], SWARM_STATE),
@@ -112,10 +112,10 @@ async function inspect(
     throw stillExists(environment, [...new Set(members)]);
   }
   const { nodes, backup } = declaredSettings(running);
-  if (nodes && !backup && !allowsEmptyVolumes(environment)) {
+  if (nodes && !backup && !agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) {
     const fixes = [
       'if there are backups, add that section with their repository and password',
-      `to start empty: ${emptyStartCommand(environment)}`,
+      `to start empty: ${emptyStartCommand(agreements)}`,
     ] as const;
     throw new Error(withFix(`${environment} has no backups: its file has no section backup`, ...fixes));
   }

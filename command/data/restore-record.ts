@@ -1,6 +1,7 @@
 /** The record of a restore that hasn't ended, in the project's folder. A successful run removes it. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { type RestoreRequest } from '../../core/restore-request';
+import { parseRunRecord, writeRunRecord } from '../../core/run-records';
 import { type NamedEnvironment } from '../target';
 
 export interface RestoreRecord extends RestoreRequest {
@@ -11,13 +12,12 @@ export interface RestoreRecord extends RestoreRequest {
 export function readRestoreRecord({ project, environment }: NamedEnvironment): RestoreRecord | undefined {
   const file = project.statePath('restoring', environment);
   if (!existsSync(file)) return undefined;
-  const { before, ...rest } = JSON.parse(readFileSync(file, 'utf8')) as Omit<RestoreRecord, 'before'> & {
+  const { before, ...rest } = parseRunRecord(file, readFileSync(file, 'utf8')) as Omit<RestoreRecord, 'before'> & {
     before?: string;
   };
   return { ...rest, ...(before !== undefined && { before: new Date(before) }) };
 }
 
 export function writeRestoreRecord({ project, environment }: NamedEnvironment, record: RestoreRecord): void {
-  mkdirSync(project.statePath('restoring'), { recursive: true });
-  writeFileSync(project.statePath('restoring', environment), JSON.stringify(record));
+  writeRunRecord(project.statePath('restoring', environment), record);
 }

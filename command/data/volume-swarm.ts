@@ -37,7 +37,10 @@ export async function withVolumes<T>(
         print(message);
       });
       const { access, nodes, managers, environment, resources } = running;
-      return work(new VolumeSwarm(access, nodes, managers, context, environment, stacksAmong(resources)), running);
+      return work(
+        new VolumeSwarm(access, nodes, managers, context, running.agreements, stacksAmong(resources)),
+        running,
+      );
     });
   } catch (error) {
     if (!signal.aborted) throw error;

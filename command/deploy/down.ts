@@ -9,7 +9,7 @@ import { stackOf } from '../../core/swarm/specs';
 import { foreignContents } from '../../core/swarm/takeover/stacks';
 import { type Access } from '../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../operations/access/limits';
-import { allowsServiceLoss, serviceLossError } from '../../operations/access/ownership';
+import { serviceLossError } from '../../operations/access/ownership';
 import { readContents } from '../../operations/access/services';
 import { loggingContext } from '../../operations/context';
 import { guardServices } from '../../operations/data/guard';
@@ -116,13 +116,13 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
  * @throws Error if the swarm is another environment's, or has services that this one didn't make
  */
 async function requireOnlyOwnWork(running: RunningEnvironment, all: readonly StoredResource[]): Promise<void> {
-  const { environment, storedNodes, quietly } = running;
+  const { agreements, storedNodes, quietly } = running;
   if (storedNodes.every(({ isMade }) => isMade)) return;
   const manager = await running.requireOwnSwarm();
-  if (!manager || allowsServiceLoss(environment)) return;
+  if (!manager || agreements.has('SWARM_ALLOW_SERVICE_LOSS')) return;
   const stacks = stacksAmong(all).map(({ name }) => name);
   const foreign = foreignContents(await readContents(manager, quietly), stacks);
-  if (foreign.length > 0) throw serviceLossError(environment, foreign, 'down');
+  if (foreign.length > 0) throw serviceLossError(agreements, foreign, 'down');
 }
 
 /** Saves the files in unnamed volumes. The provider does the same, but a destroy gives it no login for the workers. */

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
+import { ONLY_VARIABLE } from '../../core/agreements';
 import { BEGUN_RESOURCES_VARIABLE } from '../../core/begun-resources';
 import { home } from '../../core/command-line';
 import { withFix } from '../../core/errors';
-import { noteOnly } from '../../core/swarm/data/agreement';
 import { causeIn } from '../../core/swarm/releases/unfinished';
 import { startContainers } from '../../operations/power/wake';
 import type { RunningEnvironment } from '../open';
@@ -103,7 +103,7 @@ export async function up(target: Target, screen: Screen, { only, headStart }: Ru
   const given = [...(mustRefresh ? ['--refresh'] : []), ...target.options];
   const { isNew } = await prepareState(target, settings);
   const checkout = isNew ? 'current' : warnIfBehind(target);
-  noteOnly(only);
+  process.env[ONLY_VARIABLE] = (only ?? []).join(' ');
   const limit = only && (await limitTo(only, { ...target, options: given }, screen, { isNew }));
   const options = [...given, ...(limit?.options ?? [])];
   if (!isNew && mustAskBeforeUp(settings, options)) {

@@ -21,7 +21,7 @@ import { stopOrder } from '../../operations/power/stop-order';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { resourcesOf } from '../project/pulumi/state';
 import { stackOrders, nodesAmong } from '../stored';
-import { environmentCommand, targetOf, type Target } from '../target';
+import { agreementsOf, environmentCommand, type Target, targetOf } from '../target';
 import { machineLog } from '../terminal/node-lines';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
@@ -134,7 +134,7 @@ async function stopAll(
     log('services', `are not stopped in order, but end with their machines: ${messageOf(error)}`);
     return [];
   }
-  const access = { environment, onManager: on, machineOf };
+  const access = { environment, agreements: agreementsOf({ environment }), onManager: on, machineOf };
   const stateful = servicesNeedingPins(snapshot);
   for (const { service, nodes, volumes } of stateful) {
     log(service.Spec.Name, `stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);

@@ -3,12 +3,15 @@
  * with the later one, by the same `diff` and `describe` as in a real preview.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { Agreements } from '../../core/agreements';
 import { diffTrees } from '../../core/compose/diff';
 import { withLogRotation } from '../../core/engine/daemon-file';
 import { StepError } from '../../core/errors';
+import { FORMAT } from '../../core/old-formats/format';
 import { isRecord, mapValues } from '../../core/records';
 import { cluster } from '../../core/settings/cluster';
 import { COMPOSE_INPUTS } from '../../core/state/compose-inputs';
+import { environmentOf } from '../../core/state/urn';
 import { childPath, containsUnknown, UNKNOWN, type PropertyMap, type Value } from '../../core/state/values';
 import { maskFor } from '../../provider/protocol/masking';
 import { type AnyResource, type Diff } from '../../provider/protocol/resource';
@@ -94,10 +97,15 @@ function askProvider(
   const old = {
     id: FOUND,
     inputs: mapValues(inputs, (value) => (value === UNKNOWN ? undefined : value)),
-    outputs: outputsOf(kind, inputs),
+    outputs: { ...outputsOf(kind, inputs), format: FORMAT },
   };
   const secretPaths = new Set([...before.secretPaths, ...resource.secretPaths]);
-  const { changes } = kind.diff(old, news, { urn, secretPaths, warn: () => undefined });
+  const { changes } = kind.diff(old, news, {
+    urn,
+    agreements: new Agreements(environmentOf(urn)),
+    secretPaths,
+    warn: () => undefined,
+  });
   // A setting of a service is unknown as a whole if it contains the digest of an image.
   if (Object.keys(changes).length === 0 && containsUnknown(later.model)) {
     undecided.push(...COMPOSE_INPUTS.filter((key) => !isDeepStrictEqual(earlier[key], later[key])));

@@ -1,6 +1,7 @@
 /** What all records in the configs of a swarm have in common. */
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import type { ApiSwarmFile } from '../docker/types';
+import { RECORD_FORMATS, type RecordLabel, upgradeRecord } from '../old-formats/swarm-records';
 
 /** A config to create. */
 export interface RecordConfig {
@@ -9,7 +10,18 @@ export interface RecordConfig {
   labels: Record<string, string>;
 }
 
-/** Reads a config that holds compressed JSON. */
-export function unpack({ Spec: { Data = '' } }: Pick<ApiSwarmFile, 'Spec'>): unknown {
-  return JSON.parse(gunzipSync(Buffer.from(Data, 'base64')).toString());
+/** Returns the content and the label of a config that holds a record, as compressed JSON. */
+export function pack(
+  label: RecordLabel,
+  record: object,
+  labels: Record<string, string> = {},
+): Omit<RecordConfig, 'name'> {
+  return { data: gzipSync(JSON.stringify(record)), labels: { ...labels, [label]: String(RECORD_FORMATS[label]) } };
+}
+
+/** Returns the record in a config, in today's format; undefined for another kind of config, and for a later format. */
+export function unpack(label: RecordLabel, { Spec: { Data = '', Labels } }: Pick<ApiSwarmFile, 'Spec'>): unknown {
+  const format = Number(Labels?.[label]);
+  if (Number.isNaN(format) || format > RECORD_FORMATS[label]) return undefined;
+  return upgradeRecord(label, format, JSON.parse(gunzipSync(Buffer.from(Data, 'base64')).toString()));
 }

@@ -7,7 +7,6 @@ import { type HostKey } from '../../core/ssh/keys/host-key';
 import { ConnectionPool, type GetOptions } from '../../core/ssh/pool';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
-import { type Owner } from '../../core/swarm/owner';
 import { within } from '../../core/time-limit';
 import { type StepContext } from '../context';
 import { SwarmLock } from '../lock';
@@ -15,7 +14,7 @@ import { isServerError, mayComeBack, NoManager, withEngineError } from '../no-ma
 import { KnownManagers } from './known-managers';
 import { withDefaultLimits, type Limits } from './limits';
 import { Mutexes } from './mutex';
-import { assertOwnedBy, ForeignSwarm } from './ownership';
+import { assertOwnedBy, type Caller, ForeignSwarm } from './ownership';
 
 /** A swarm, identified by its managers and, if known, by its id. Managers of another swarm are refused. */
 export interface SwarmTarget {
@@ -92,11 +91,8 @@ export class Access {
   /** End of the wait for an election, in milliseconds since 1970. All callers with `waitsForElectionsOnly` share it. */
   private electionDeadline: number | undefined;
 
-  /**
-   * @param owner the calling environment. A manager of another environment's swarm is refused with
-   * {@link ForeignSwarm}.
-   */
-  constructor(public owner?: Owner) {}
+  /** @param caller if set, a manager of another environment's swarm is refused with {@link ForeignSwarm} */
+  constructor(public caller?: Caller) {}
 
   async ssh({ name, connection }: MachineEndpoint, context: AccessContext): Promise<SshConnection> {
     const logIn = (signal: AbortSignal): Promise<SshConnection> =>
@@ -211,7 +207,7 @@ export class Access {
     context: AccessContext,
   ): Promise<LiveManager> {
     const live = await this.firstToAnswer(managers, clusterId, context);
-    if (this.owner) assertOwnedBy(this.owner, live.name, live.swarm);
+    if (this.caller) assertOwnedBy(this.caller, live.name, live.swarm);
     this.last = { manager: live, at: Date.now() };
     this.lock.noteAnswer(live.swarm.ID, managers);
     return live;

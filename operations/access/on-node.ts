@@ -1,4 +1,5 @@
 /** Works on a node of the swarm, which may be unreachable or lack a login. */
+import { type Agreements } from '../../core/agreements';
 import type { ApiNode } from '../../core/docker/types';
 import { nameOf } from '../../core/swarm/nodes';
 import { within } from '../../core/time-limit';
@@ -9,6 +10,7 @@ import type { Logins } from './registry-logins';
 export interface Investigation {
   /** For commands in fixes. */
   environment: string;
+  agreements: Agreements;
   onManager: RunOnManager;
   /** Connects to a node. @returns undefined if the environment has no login for it */
   machineOf: (node: ApiNode) => Promise<ConnectedMachine | undefined>;

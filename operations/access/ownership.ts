@@ -1,9 +1,15 @@
 /** Keeps an environment from changing another environment's swarm, and from deleting objects that it didn't create. */
-import { hasAgreed, ownerToTakeFrom, withAgreement } from '../../core/agreements';
+import { type Agreements } from '../../core/agreements';
 import { commandLine } from '../../core/command-line';
 import { type ApiSwarm } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { markOf, ownerName, type Owner } from '../../core/swarm/owner';
+
+/** The environment that wants to use a swarm. */
+export interface Caller {
+  owner: Owner;
+  agreements: Agreements;
+}
 
 /** A swarm has the mark of another environment. */
 export class ForeignSwarm extends Error {
@@ -11,10 +17,11 @@ export class ForeignSwarm extends Error {
     machine: string,
     readonly mark: string,
     owner: Owner,
+    agreements: Agreements,
   ) {
     const { environment } = owner;
     const [project, other] = mark.split('/');
-    const take = withAgreement({ takeFrom: mark }, environment, commandLine('up', environment));
+    const take = agreements.commandWith({ takeFrom: mark });
     super(
       withFix(
         `${machine} is in the swarm of the environment ${other ?? ''} of the project ${project ?? ''}, ` +
@@ -30,22 +37,18 @@ export class ForeignSwarm extends Error {
 }
 
 /** @param machine a manager of the swarm @throws ForeignSwarm */
-export function assertOwnedBy(owner: Owner, machine: string, { Spec }: Pick<ApiSwarm, 'Spec'>): void {
+export function assertOwnedBy({ owner, agreements }: Caller, machine: string, { Spec }: Pick<ApiSwarm, 'Spec'>): void {
   const mark = markOf(Spec);
-  if (mark === undefined || mark === ownerName(owner) || mark === ownerToTakeFrom()) return;
-  throw new ForeignSwarm(machine, mark, owner);
-}
-
-/** Returns true if the user allows removing the swarm together with objects that the environment didn't create. */
-export function allowsServiceLoss(environment: string): boolean {
-  return hasAgreed('SWARM_ALLOW_SERVICE_LOSS', environment);
+  if (mark === undefined || mark === ownerName(owner) || mark === agreements.takeFrom) return;
+  throw new ForeignSwarm(machine, mark, owner, agreements);
 }
 
 /**
  * @param foreign the objects that the environment didn't create, such as `service notes`
  * @param action the refused command
  */
-export function serviceLossError(environment: string, foreign: readonly string[], action: 'up' | 'down'): Error {
+export function serviceLossError(agreements: Agreements, foreign: readonly string[], action: 'up' | 'down'): Error {
+  const { environment } = agreements;
   const count = foreign.length === 1 ? '1 object' : `${foreign.length} objects`;
   const [keep, again] =
     action === 'down'
@@ -58,7 +61,7 @@ export function serviceLossError(environment: string, foreign: readonly string[]
     withFix(
       `removing the swarm would delete ${count} that ${environment} didn’t create: ${foreign.join(', ')}; no node was removed`,
       keep,
-      `or accept the loss: ${withAgreement('SWARM_ALLOW_SERVICE_LOSS', environment, again)}`,
+      `or accept the loss: ${agreements.commandWith('SWARM_ALLOW_SERVICE_LOSS', again)}`,
     ),
   );
 }

@@ -47,8 +47,8 @@ interface Copy {
  * Returns the newest backup of a volume's live copy, whichever machine made it; an empty list if the volume has no
  * backup. If the service was stopped, the copy that was used last counts as live.
  *
- * Returns several backups, oldest first, if several copies were live at once, or if the backups are from an earlier
- * pulumi-swarm, which didn't record usage (see `Restoration.usage`).
+ * Returns several backups, oldest first, if several copies were live at once, or if the backups don't say
+ * which one was (see `Restoration.usage`).
  * @param before later backups don't count. Without it, those of a volume that has lost its data don't (`recreated` in
  * program/tags.sh)
  */

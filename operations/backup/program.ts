@@ -3,6 +3,8 @@ import { StepError } from '../../core/errors';
 import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { type Cause } from '../../core/swarm/cause';
+import installedProgram from './old-formats/installed-program.sh';
+import oldSnapshots from './old-formats/snapshots.sh';
 import common from './program/common.sh';
 import definition from './program/definition.sh';
 import hooks from './program/hooks.sh';
@@ -16,13 +18,34 @@ import tags from './program/tags.sh';
 import volumes from './program/volumes.sh';
 import { warningsIn } from './result';
 import { parseSnapshots, type Restoration, type Snapshot } from './snapshots';
+import start from './start.sh';
+import state from './state.sh';
 
 /** Path of the installed program. On Red Hat's systems, this folder isn't in sudo's PATH. */
 export const BACKUP_PROGRAM = '/usr/local/sbin/swarm-backup';
 
-export const PROGRAM_TEXT = [common, repository, definition, volumes, selection, tags, hooks, save, run, restore, main]
+export const PROGRAM_TEXT = [
+  common,
+  repository,
+  definition,
+  volumes,
+  selection,
+  tags,
+  hooks,
+  save,
+  run,
+  restore,
+  oldSnapshots,
+  main,
+]
   .join('\n')
   .trimEnd();
+
+/** Makes a backup with the installed program. */
+export const START_SCRIPT = installedProgram + start;
+
+/** Prints the state of a machine's backups. */
+export const STATE_SCRIPT = installedProgram + state;
 
 /** A connection to a machine whose backups are set up. */
 export type BackupMachine = Pick<SshConnection, 'run' | 'machine'>;

@@ -1,5 +1,6 @@
 /** Reads the list of snapshots. */
 import { isRecord } from '../../core/records';
+import { UNRECORDED, upgradeTags } from './old-formats/snapshots';
 
 /** A snapshot, as `restic snapshots --json` lists it. */
 export interface Snapshot {
@@ -10,7 +11,7 @@ export interface Snapshot {
   hostname: string;
   tags: readonly string[];
   paths: readonly string[];
-  /** Size of its files. Unknown if a release up to 0.3.0 has made it with a restic before 0.17. */
+  /** Size of its files. Absent if neither a tag nor restic tells it, which does from 0.17 on. */
   bytes?: number;
 }
 
@@ -25,7 +26,7 @@ export interface Restoration {
   /** Name of the machine that made the backup. */
   machine: string;
   time: Date;
-  /** Whether a container ran on the volume. Unknown for folders, and for backups of earlier releases. */
+  /** Whether a container ran on the volume. Unknown for folders, and if the snapshot doesn't say. */
   usage: 'in use' | 'not in use' | 'unknown';
   /** Set if its files have no content. */
   isEmpty?: true;
@@ -42,7 +43,7 @@ export function parseSnapshots(json: string): Snapshot[] {
     id: String(entry.id),
     time: String(entry.time),
     hostname: String(entry.hostname),
-    tags: Array.isArray(entry.tags) ? entry.tags.map(String) : [],
+    tags: upgradeTags(String(entry.id), Array.isArray(entry.tags) ? entry.tags.map(String) : []),
     paths: Array.isArray(entry.paths) ? entry.paths.map(String) : [],
     bytes: bytesOf(entry),
   }));
@@ -86,7 +87,7 @@ export function restorationOf(snapshot: Snapshot): Restoration | undefined {
   const [name] = tagValues(snapshot, kind);
   const source = snapshot.paths.find((path) => !path.startsWith(DEFINITIONS));
   if (name === undefined || source === undefined) return undefined;
-  const withoutContainer = has('written') ? 'not in use' : 'unknown';
+  const withoutContainer = kind === 'folder' || snapshot.tags.includes(UNRECORDED) ? 'unknown' : 'not in use';
   const usage = has('live') ? 'in use' : withoutContainer;
   return {
     kind,

@@ -3,8 +3,7 @@
 cd /var/lib/pulumi-swarm/backup || exit
 is_running() { [[ $(systemctl is-active swarm-backup) == *activating ]]; }
 
-# The settings of release 1764206 lack this variable.
-grep -qs '^HOOK_SECONDS=' /etc/pulumi-swarm/backup/settings ||
+! is_program_outdated ||
   echo 'warning: the backup program of an earlier release keeps only one backup a day; fix: run up' >&2
 : >>progress
 tail --pid=$$ --sleep-interval=0.2 --lines=0 --follow progress >&2 2>/dev/null &
@@ -18,5 +17,4 @@ if [ "$(stat --format=%y result 2>/dev/null)" = "$previous" ]; then
   exit 1
 fi
 cat result
-# Programs up to 0.3.0 lack this command.
-bash /usr/local/sbin/swarm-backup check_disk 2>/dev/null </dev/null || true
+check_disk

@@ -81,7 +81,7 @@ export class DataGuard implements StackData {
   /** Reads the data of a stack, and the images that its services are about to get. Changes nothing, but may pull those. */
   static async read(
     change: GuardedChange,
-    { environment, onManager, machineOf }: DataAccess,
+    { environment, agreements, onManager, machineOf }: DataAccess,
     context: StepContext,
   ): Promise<DataGuard> {
     const { record, snapshot: swarm, specs, touched, attempted, logins = {} } = change;
@@ -93,7 +93,7 @@ export class DataGuard implements StackData {
     );
     const pullFailure = pulls.find((one) => one !== undefined);
     await readNextPlaces(specs, inventory, reader);
-    const access = { environment, onManager, machineOf, reader };
+    const access = { environment, agreements, onManager, machineOf, reader };
     const read = { ...inventory, disks: new Map(reader.disks) };
     return new DataGuard(change, read, planData(change, inventory), pullFailure, access, context);
   }
@@ -101,7 +101,7 @@ export class DataGuard implements StackData {
   /** Reads, and rules on what was read. @throws ChangeRefusal if a service would start without its data */
   static async check(change: GuardedChange, access: DataAccess, context: StepContext): Promise<DataGuard> {
     const guard = await DataGuard.read(change, access, context);
-    enforce(ruleOnData(guard, change.attempted, access.environment), context);
+    enforce(ruleOnData(guard, change.attempted, access.agreements), context);
     return guard;
   }
 
@@ -200,7 +200,7 @@ export class DataGuard implements StackData {
     const isAccepted = (service: string, now: Inventory): boolean =>
       attempted !== undefined &&
       touched.has(service) &&
-      (isLossAgreed(service, now, access.environment) || hasPassedCheck(service, inventory, now));
+      (isLossAgreed(service, now, access.agreements) || hasPassedCheck(service, inventory, now));
     const isRemoved = (service: string): boolean => touched.has(service) && !specs.some(({ Name }) => Name === service);
     return recordData(record, { isAccepted, isRemoved }, access.onManager, access.reader).catch((error: unknown) => {
       if (!context.signal.aborted)

@@ -10,7 +10,7 @@ import type { Investigation } from '../access/on-node';
 import { ignoreNotFound } from '../access/services';
 import { inspectPaths } from './files';
 
-export type DataAccess = Pick<Investigation, 'environment' | 'onManager' | 'machineOf'>;
+export type DataAccess = Pick<Investigation, 'environment' | 'agreements' | 'onManager' | 'machineOf'>;
 
 /** A node that is down, or doesn't answer, is left out. The functions that judge treat it as unknown. */
 export class NodeReader {

@@ -35,7 +35,7 @@ export function unknownBackup(node: string, reason: string): BackupHealth {
   return { node, state: 'unknown', problems: [reason] };
 }
 
-/** Compares only times of the machine's own clock. @param output of backup-state.sh */
+/** Compares only times of the machine's own clock. @param output of ../backup/state.sh */
 export function backupHealthOf(node: string, output: string): BackupHealth {
   const [, now, due, timer, activity, program, stored = ''] =
     /^(\d{1,11})\n(\d{0,11})\n(.*)\n(.*)\n(.*)\n([^]*)$/.exec(withoutWarnings(output)) ?? [];

@@ -11,10 +11,10 @@ import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type ConnectedMachine, type SwarmAccess } from '../access/access';
 import type { Investigation } from '../access/on-node';
 import { readSwarm } from '../access/services';
+import { STATE_SCRIPT } from '../backup/program';
 import { runScheduler } from '../schedules/program';
 import { diagnose, lastLogLines } from '../services/diagnose';
 import { markUnhealthy } from '../services/unhealthy';
-import stateScript from './backup-state.sh';
 import { type BackupHealth, backupHealthOf, unknownBackup } from './backups';
 import { type FilterProblem } from './network/ports';
 import { type JobHealth, jobHealthOf } from './workloads/jobs';
@@ -73,7 +73,7 @@ const STATE_SECONDS = 20;
 export async function readBackupHealth(node: MachineEndpoint, { logIn, signal }: SwarmAccess): Promise<BackupHealth> {
   try {
     const ssh = await logIn(node);
-    const { command, stdin } = scriptCall({ shell: 'bash', text: stateScript });
+    const { command, stdin } = scriptCall({ shell: 'bash', text: STATE_SCRIPT });
     const options = { stdin, timeoutSeconds: STATE_SECONDS, signal };
     return backupHealthOf(node.name, await ssh.run('reading the result of its backup', command, options));
   } catch (error) {

@@ -1,6 +1,7 @@
 /** Stores what `on` has to know of machines while they are off. `off` writes it; the addresses stay for a later power cut. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
+import { parseRunRecord, writeRunRecord } from '../../core/run-records';
 
 export interface PowerRecord {
   /** The command that has begun and not ended. */
@@ -18,15 +19,14 @@ export const LIST_HARDWARE_ADDRESSES = 'cat $(ls -d /sys/class/net/*/device | se
 
 /** @param folder of the project */
 export function writeRecord(folder: string, environment: string, record: PowerRecord): void {
-  const file = recordFile(folder, environment);
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, JSON.stringify(record, undefined, 2));
+  writeRunRecord(recordFile(folder, environment), record);
 }
 
 /** Returns an empty record if the environment was never switched off by `off`. */
 export function readRecord(folder: string, environment: string): PowerRecord {
+  const file = recordFile(folder, environment);
   try {
-    return JSON.parse(readFileSync(recordFile(folder, environment), 'utf8')) as PowerRecord;
+    return parseRunRecord(file, readFileSync(file, 'utf8')) as PowerRecord;
   } catch {
     return { hardwareAddresses: {} };
   }

@@ -34,7 +34,7 @@ export function restartServices(
   const { names, registries = {} } = restart;
   return withSwarmForRelease(`a restart of ${names.join(', ')}`, access, context, async (swarm) => {
     const logins = await access.onManager((manager) => loginsFor(manager, registries, context));
-    const request = requestOf(restart, swarm, logins, access.environment);
+    const request = requestOf(restart, swarm, logins, access);
     const passed = await execute(await planOrRefuse(request, swarm, access, context), access, context);
     await unpinServices(passed, access.onManager, context);
     return passed.services.filter(({ name }) => names.includes(name));
@@ -45,7 +45,7 @@ function requestOf(
   { stack, names, limits, change }: Restart,
   swarm: SwarmState,
   logins: Logins,
-  environment: string,
+  { environment, agreements }: ReleaseAccess,
 ): ReleaseRequest {
   const running = stackIn(swarm, stack).services.filter(({ Spec }) => names.includes(Spec.Name));
   const history = stack === undefined ? { releases: [] } : historyOfStack(stack, swarm.configs);
@@ -53,6 +53,7 @@ function requestOf(
   return {
     purpose: { kind: 'restart', mayWait: change !== undefined },
     environment,
+    agreements,
     stack,
     attempted: { machine: names.join(', '), step: 'restarting it (nothing was changed)', command },
     specs: running.map(({ Spec }) => withoutUpdateStop(change?.(Spec) ?? Spec)),

@@ -85,7 +85,7 @@ export async function rollBackStack(rollback: Rollback, access: ReleaseAccess, c
     onManager((manager) => markRolledBack(manager, stack, number, context));
   await withSwarmForRelease(rollbackWork(stack), access, context, async (swarm) => {
     const logins = await onManager((manager) => loginsFor(manager, registries, context));
-    const release = await planOrRefuse(requestOf(rollback, swarm, logins, access.environment), swarm, access, context);
+    const release = await planOrRefuse(requestOf(rollback, swarm, logins, access), swarm, access, context);
     try {
       // Mark the stack before the first change, as swarm continues an update even if this command is interrupted.
       await mark(to === history.releases[0] ? undefined : to.number);
@@ -97,13 +97,19 @@ export async function rollBackStack(rollback: Rollback, access: ReleaseAccess, c
   });
 }
 
-function requestOf(rollback: Rollback, swarm: SwarmState, logins: Logins, environment: string): ReleaseRequest {
+function requestOf(
+  rollback: Rollback,
+  swarm: SwarmState,
+  logins: Logins,
+  { environment, agreements }: ReleaseAccess,
+): ReleaseRequest {
   const { stack, history, to, limits } = rollback;
   const { specs, removed } = planRollback(to, runningStackIn(swarm, stack), rollback);
   const mayLack = new Map(specs.map(imageOf).map((image) => [image, nodesThatMayLack(image, swarm.nodes, rollback)]));
   return {
     purpose: { kind: 'rollback', mayLack },
     environment,
+    agreements,
     stack,
     attempted: {
       machine: `stack ${stack}`,

@@ -1,7 +1,6 @@
 /** Brings the services of a stack to new specs in the order of their dependencies, and back if one fails. */
 import type { ApiService, ServiceSpec } from '../../core/docker/types';
 import { ChangeRefusal, StepError } from '../../core/errors';
-import { upCommand } from '../../core/swarm/data/agreement';
 import { excludes } from '../../core/swarm/releases/change';
 import { databasesFirst } from '../../core/swarm/releases/databases-first';
 import { crashesBeside } from '../../core/swarm/releases/first-start';
@@ -163,7 +162,7 @@ export class Rollout {
     const parts = { ...error.parts, cause: [cause, ...outcome].join('; '), report: [...report, ...outcome] };
     if (failed.length === 0) return outcome.length > 0 ? new StepError(parts) : error;
     if (failed.every(({ name }) => busy.includes(name)))
-      parts.fix = `to wait for it again: ${upCommand(this.access.environment)}`;
+      parts.fix = `to wait for it again: ${this.access.agreements.upCommand}`;
     if (failed.every(({ early }) => early)) return new EarlyTasksError(parts);
     return new ServicesFailed({ parts }, failed);
   }
@@ -229,8 +228,15 @@ export class Rollout {
   }
 
   private get investigation(): Investigation {
-    const { environment, onManager, machineOf } = this.access;
-    return { environment, onManager, machineOf, logins: this.release.request.logins, signal: this.context.signal };
+    const { environment, agreements, onManager, machineOf } = this.access;
+    return {
+      environment,
+      agreements,
+      onManager,
+      machineOf,
+      logins: this.release.request.logins,
+      signal: this.context.signal,
+    };
   }
 
   private get unproven(): string[] {

@@ -1,4 +1,5 @@
 /** Changes the engine of a machine; if it is a member of a swarm, without interrupting services. */
+import { Agreements } from '../../core/agreements';
 import { commandLine } from '../../core/command-line';
 import type { ApiInfo, ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
@@ -157,7 +158,7 @@ export class EngineUpdater {
   }
 
   get environment(): string {
-    return this.access.owner?.environment ?? '<environment>';
+    return this.access.caller?.owner.environment ?? '<environment>';
   }
 
   private async activate(
@@ -183,6 +184,7 @@ export class EngineUpdater {
   private accessAround(change: ChangedEngine, nodeId: string, context: StepContext): ReleaseAccess {
     return {
       environment: this.environment,
+      agreements: this.access.caller?.agreements ?? new Agreements(this.environment),
       onManager: this.onOtherManagers(change, context),
       machineOf: async (node) =>
         node.ID === nodeId ? this.access.connect(change.machine, context) : change.machineOf?.(node),

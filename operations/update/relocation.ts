@@ -79,8 +79,15 @@ export class Relocation {
     context: StepContext,
   ): Promise<readonly ServiceConvergence[]> {
     if (names.length === 0) return [];
-    const { environment, onManager, machineOf } = access;
-    const investigation = { environment, onManager, machineOf, logins: this.logins, signal: context.signal };
+    const { environment, agreements, onManager, machineOf } = access;
+    const investigation = {
+      environment,
+      agreements,
+      onManager,
+      machineOf,
+      logins: this.logins,
+      signal: context.signal,
+    };
     const limitSeconds = startSecondsOf(limits);
     const wait = { services: new Set(names), before, touched: new Map(), limitSeconds, lasting: true, investigation };
     const { services } = await judgeTasks(wait, asBefore(this.baseline, limits), access, context);

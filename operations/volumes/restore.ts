@@ -2,7 +2,6 @@
 import { page } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
-import { allowingEmptyVolumes, allowsStartWithout } from '../../core/swarm/data/agreement';
 import { suggestsDatabase } from '../../core/swarm/data/paths';
 import { contentOf } from '../../core/swarm/data/places';
 import { policyLine, removeCommand, restoreCommand } from '../../core/swarm/data/volumes/advice';
@@ -91,14 +90,16 @@ async function assertFoldersThere(
   { folders = [] }: Handover,
   target: ApiNode,
 ): Promise<void> {
-  const { environment } = swarm;
+  const { environment, agreements } = swarm;
   const reader = new NodeReader(swarm.machineOf, swarm.context.signal);
-  for (const source of folders.filter((folder) => !allowsStartWithout(folder, environment))) {
+  for (const source of folders.filter((folder) => !agreements.allowsStartWithout(folder))) {
     const place = { kind: 'folder', source } as const;
     await reader.readDisks([target], [place]);
     if (contentOf(place, reader.disks.get(target.ID)) === 'files') continue;
     const node = swarm.nameOf(target);
-    const command = allowingEmptyVolumes(environment, restoreCommand(environment, volume, node), [source]);
+    const command = agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', restoreCommand(environment, volume, node), [
+      source,
+    ]);
     throw refusal(
       volume,
       `its service also writes to the folder ${source}, which has no files on ${node}`,

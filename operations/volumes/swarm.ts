@@ -1,4 +1,5 @@
 /** The swarm that a command on volumes works with. */
+import { type Agreements } from '../../core/agreements';
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf, withFix } from '../../core/errors';
 import { type ManagerEndpoint, type NodeEndpoint } from '../../core/swarm/endpoints';
@@ -29,8 +30,7 @@ export class VolumeSwarm {
     private readonly machines: readonly NodeEndpoint[],
     private readonly managers: ManagerEndpoint[],
     readonly context: StepContext,
-    /** For the commands that messages name. */
-    readonly environment: string,
+    readonly agreements: Agreements,
     readonly stacks: readonly DeployedStack[] = [],
   ) {}
 
@@ -39,7 +39,12 @@ export class VolumeSwarm {
   /** Returns the same swarm for cleaning up, which has to go on after Ctrl-C. */
   uninterrupted(): VolumeSwarm {
     const context = { ...this.context, signal: new AbortController().signal };
-    return new VolumeSwarm(this.access, this.machines, this.managers, context, this.environment, this.stacks);
+    return new VolumeSwarm(this.access, this.machines, this.managers, context, this.agreements, this.stacks);
+  }
+
+  /** For the commands that messages name. */
+  get environment(): string {
+    return this.agreements.environment;
   }
 
   snapshot(): Promise<SwarmSnapshot> {

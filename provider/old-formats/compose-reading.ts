@@ -2,19 +2,17 @@
  * Up to 0.5.0, a compose file meant what it means to docker stack deploy. Where today's reading would change what a running
  * service gets, the first update of its stack is refused, with the line that keeps the present behaviour.
  */
-import { hasAgreed, withAgreement } from '../../core/agreements';
+import { type Agreements } from '../../core/agreements';
 import type { StackModel } from '../../core/compose/model';
 import { ChangeRefusal } from '../../core/errors';
 import { isRecordOrList, ownValue } from '../../core/records';
 import { isBuiltOnNodes } from '../../core/registries';
 import { UNKNOWN } from '../../core/state/values';
 import { type Cause, joinCauses } from '../../core/swarm/cause';
-import { upCommand } from '../../core/swarm/data/agreement';
 import { swarmActions, withoutEscapes } from '../../core/text/templates';
 import type { Existing, PreviewInputs } from '../protocol/resource';
 import { parseDeclared } from '../resources/stack/state/parse';
 import type { StackInputs, StackOutputs } from '../resources/stack/state/properties';
-import { hasOldDefaults } from './stack-defaults';
 
 /** A text in the model of a stack, which an update would change. */
 interface ChangedText {
@@ -27,15 +25,14 @@ interface ChangedText {
 export function assertSameReading(
   news: PreviewInputs<StackInputs>,
   old: Existing<StackInputs, StackOutputs>,
-  environment: string,
+  agreements: Agreements,
 ): void {
-  if (!hasOldDefaults(old)) return;
   const { name, model } = old.inputs;
   const changes = changedTexts(model, news.model);
   const causes = [
     ...describeRawValues(changes, news, old.inputs),
     ...describeTemplates(changes, name),
-    ...(hasAgreed('SWARM_ALLOW_BUILD', environment) ? [] : describeNewBuilds(changes, name, environment)),
+    ...(agreements.has('SWARM_ALLOW_BUILD') ? [] : describeNewBuilds(changes, name, agreements)),
   ];
   if (causes.length === 0) return;
   const work = { machine: `stack ${name}`, step: 'upgrading it (no service was changed)' };
@@ -80,11 +77,11 @@ function describeTemplates(changes: ChangedText[], stack: string): Cause[] {
 }
 
 /** Describes the services that have both `build` and `image`, and have run the pulled image. */
-function describeNewBuilds(changes: ChangedText[], stack: string, environment: string): Cause[] {
+function describeNewBuilds(changes: ChangedText[], stack: string, agreements: Agreements): Cause[] {
   return changes.flatMap(({ keys: [section, service, key], before, after }) => {
     const isImage = section === 'services' && key === 'image' && typeof after === 'string';
     if (!isImage || isBuiltOnNodes(before) || !isBuiltOnNodes(after)) return [];
-    const building = withAgreement('SWARM_ALLOW_BUILD', environment, upCommand(environment));
+    const building = agreements.commandWith('SWARM_ALLOW_BUILD', agreements.upCommand);
     return {
       cause: `${stack}_${service} runs a pulled image, and would now be built from this checkout, as it has \`build\``,
       fix: `to go on pulling, set stacks.${stack}.services.${service}.image to its \`image\`; to build from now on, run once: ${building}`,

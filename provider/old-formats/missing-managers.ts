@@ -9,6 +9,12 @@ export function withStoredManagers(resource: AnyResource, stored: Pick<StoredSwa
   const swarmOf = async ({ managers, clusterId }: PropertyMap, urn: string): Promise<StoredSwarm | undefined> =>
     managers === undefined && typeof clusterId === 'string' ? stored.of(clusterId, urn) : undefined;
   return Object.assign(Object.create(resource) as AnyResource, {
+    // A diff can't wait for the state, and knows at most the node itself.
+    diff: (old, news, context) => {
+      const { name, address, connection, managers } = old.inputs;
+      const known = managers ?? (old.outputs.role === 'manager' ? [{ name, address, connection }] : []);
+      return resource.diff({ ...old, inputs: { ...old.inputs, managers: known } }, news, context);
+    },
     read: async (old, context) => {
       const swarm = await swarmOf(old.inputs, context.urn);
       if (!swarm) return resource.read(old, context);

@@ -2,11 +2,22 @@
 import { ChangeRefusal } from '../../core/errors';
 import { ruleFor } from '../../core/hosts/published-ports';
 import type { PreflightInputs } from '../../core/settings/values';
-import type { PreviewInputs } from '../protocol/resource';
+import { type AnyResource, type PreviewInputs } from '../protocol/resource';
 import { getResolved } from '../run/inputs';
+
+export function withOpenRegistryCheck(resource: AnyResource): AnyResource {
+  return Object.assign(Object.create(resource) as AnyResource, {
+    verify: async (old, news, context) => {
+      if (old.isOldFormat)
+        assertNoPortCloses(old.inputs as unknown as PreflightInputs, news as PreviewInputs<PreflightInputs>);
+      await resource.verify?.(old, news, context);
+    },
+  } satisfies Partial<AnyResource>);
+}
 
 /** @throws ChangeRefusal with the rule that keeps the ports open, and the rule that accepts the change */
 export function assertNoPortCloses(old: PreflightInputs, news: PreviewInputs<PreflightInputs>): void {
+  // Pulumi stores new inputs also without an update, which alone would store the number of the format.
   const ports = old.limitedPorts === undefined ? (getResolved(news.limitedPorts) ?? []) : [];
   if (ports.length === 0) return;
   const line = (from?: string): string => {

@@ -11,7 +11,7 @@ export interface ProviderDefinition {
   resources: AnyResource[];
   /** Keeps a run with failures from deleting resources. Default: Pulumi alone decides. */
   progress?: Progress;
-  /** Resource types of earlier versions without any effect: they are removed from the state silently. */
+  /** Resource types that are removed from the state silently. */
   retired?: readonly string[];
   /** Returns why a type outside of `resources` is not supported. Default: it doesn't exist. */
   refusal?(token: string): string;

@@ -1,8 +1,9 @@
 /** The operations of the ResourceProvider service on resources: check, diff, create, read, update and delete. */
 import { Empty } from 'google-protobuf/google/protobuf/empty_pb';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
+import { Agreements } from '../../core/agreements';
 import { CANCELLED } from '../../core/failure-notes';
-import { typeOf } from '../../core/state/urn';
+import { environmentOf, typeOf } from '../../core/state/urn';
 import { containsUnknown, UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { type ProviderDefinition } from './definition';
 import { diffResponse } from './diff-response';
@@ -78,7 +79,7 @@ export class Operations {
     const news = readProperties(resource, request.getNews());
     const old = existing(resource, request.getId(), request.getOldInputs(), request.getOlds());
     const secretPaths = new Set([...old.secretPaths, ...news.secretPaths]);
-    const diff = resource.diff(old, news.value, { urn, warn, secretPaths });
+    const diff = resource.diff(old, news.value, { urn, agreements: agreementsFor(urn), warn, secretPaths });
     const response = diffResponse(diff, request.getIgnorechangesList(), request.getNews());
     // Pulumi compares the dependents of a resource that it is about to delete, with the inputs from it unknown.
     const isReplaced = response.getReplacesList().length > 0 || news.value.connection === UNKNOWN;
@@ -228,7 +229,7 @@ export class Operations {
     const { end, ...lines } = linesTo(this.log, request.getUrn(), mask);
     try {
       return await cancellable(this.cancellation.signal, request.getTimeout(), (signal) =>
-        work({ urn: request.getUrn(), signal, reveal, mask, ...lines }),
+        work({ urn: request.getUrn(), agreements: agreementsFor(request.getUrn()), signal, reveal, mask, ...lines }),
       );
     } catch (error) {
       throw operationError(error, { resource, inputs, mask });
@@ -236,6 +237,10 @@ export class Operations {
       await end();
     }
   }
+}
+
+function agreementsFor(urn: string): Agreements {
+  return new Agreements(environmentOf(urn), process.env);
 }
 
 function existing(resource: AnyResource, id: string, inputs: Encoded, outputs: Encoded): ExistingWithSecrets {

@@ -1,4 +1,5 @@
 /** The interface of a resource type in a native Pulumi provider. */
+import { type Agreements } from '../../core/agreements';
 import { type Readable } from '../../core/compose/hidden-values';
 import { type PropertyMap, type PropertyPath, type Unknown, type StateEncoding } from '../../core/state/values';
 import { type StepContext } from '../../operations/context';
@@ -62,6 +63,7 @@ export interface Diff {
 /** What `diff` receives besides the properties. */
 export interface DiffContext {
   urn: string;
+  agreements: Agreements;
   /** Shows a warning, in the preview and again in the update. */
   warn: (message: string) => void;
   /** Paths of the secrets in the old and new inputs. Default none. */
@@ -71,6 +73,7 @@ export interface DiffContext {
 /** What an operation receives besides the properties. */
 export interface OperationContext extends StepContext {
   urn: string;
+  agreements: Agreements;
   /** True during a refresh. Default false. */
   isRefresh?: boolean;
   /** Keeps further public names readable, besides those of the resource's `readable`. */
@@ -88,6 +91,8 @@ export interface Existing<Inputs, Outputs> {
   id: string;
   inputs: Inputs;
   outputs: Outputs;
+  /** Set if an earlier release has made its last update. Only for old-formats/. */
+  isOldFormat?: true;
 }
 
 /**

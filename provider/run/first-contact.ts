@@ -22,7 +22,7 @@ export class FirstContact {
   readonly newMachines = new Set<string>();
   /** The check of the owner, which all resources share. */
   ownerCheck: Promise<unknown> | undefined;
-  /** True if the state has the swarm, which proves ownership: earlier versions of pulumi-swarm didn't mark their swarms. */
+  /** True if the state has the swarm, which proves ownership also where the swarm has no mark. */
   isStored = false;
   /** True if the swarm is replaced without the user having asked for it. */
   isRepairingSwarm = false;

@@ -116,7 +116,7 @@ export function identityDiff(
 ): Changes {
   if (old === undefined || wanted === UNKNOWN) return {};
   const { hostKey, instanceId } = wanted;
-  // States of earlier releases have no instance ids.
+  // An id that appears or disappears is no sign of another machine.
   const hasIds = old.instanceId !== undefined && typeof instanceId === 'string';
   return {
     ...(hostKey !== UNKNOWN && valueDiff('connection.hostKey', old.hostKey, hostKey)),

@@ -30,6 +30,7 @@ export function dataAccess(
     swarm.managers.find((manager) => isAt(node, manager));
   return {
     environment: environmentOf(context.urn),
+    agreements: context.agreements,
     onManager: (work) => access.onManager(swarm, context, work),
     machineOf: async (node) => {
       const machine = await connect(access, endpointOf(node), context);

@@ -3,7 +3,7 @@ import { isOfEnvironment, ownerOf, typeOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
 import { guestStackRefusal } from '../../core/swarm/owner';
-import { ForeignSwarm } from '../../operations/access/ownership';
+import { type Caller, ForeignSwarm } from '../../operations/access/ownership';
 import { type AnyResource, type OperationContext } from '../protocol/resource';
 import { aroundChanges } from './changes/wrap';
 import { withLogins } from './inputs';
@@ -18,7 +18,7 @@ export function withOwnerCheck(
   run: RunParts<'access' | 'checked' | 'firstContact'>,
 ): AnyResource {
   const guarded = aroundChanges(resource, async ({ inputs, context, changesMachines }, work) => {
-    run.access.owner = ownerOf(context.urn);
+    run.access.caller = callerOf(context);
     if (changesMachines) {
       await checkOnce(run, inputs, context).catch((error: unknown) => {
         if (!(error instanceof ForeignSwarm) || !isGuest(run, inputs, context)) throw error;
@@ -29,10 +29,14 @@ export function withOwnerCheck(
   });
   return Object.assign(guarded, {
     read: (old, context) => {
-      run.access.owner = ownerOf(context.urn);
+      run.access.caller = callerOf(context);
       return resource.read(old, context);
     },
   } satisfies Partial<AnyResource>);
+}
+
+export function callerOf({ urn, agreements }: OperationContext): Caller {
+  return { owner: ownerOf(urn), agreements };
 }
 
 /** True for a stack, or one of its timers, in a program that doesn't declare the swarm. */

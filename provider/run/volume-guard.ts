@@ -1,16 +1,13 @@
 /** Keeps nodes in the swarm that have the only copy of a volume in use. */
-import { withAgreement } from '../../core/agreements';
-import { commandLine } from '../../core/command-line';
+import { type Agreements } from '../../core/agreements';
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { environmentOf } from '../../core/state/urn';
 import { folderMove, moveCommand, policyLine, restoreCommand } from '../../core/swarm/data/volumes/advice';
 import { isFolder, policyOf, type VolumePolicies, volumesText } from '../../core/swarm/data/volumes/local';
 import { nodesText, servicesWithDataOnlyOn, type StatefulService } from '../../core/swarm/data/volumes/location';
 import { isReady } from '../../core/swarm/nodes';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type OperationContext } from '../protocol/resource';
-import { allowsVolumeLoss } from './outages/override';
 
 /** Nodes that are about to leave the swarm. */
 export interface Departure {
@@ -30,7 +27,7 @@ export interface Departure {
 export function assertNoVolumeLeaves(
   snapshot: SwarmSnapshot,
   { nodeIds, step, policies, returns = () => false }: Departure,
-  { urn, warn }: Pick<OperationContext, 'urn' | 'warn'>,
+  { agreements, warn }: Pick<OperationContext, 'agreements' | 'warn'>,
 ): StatefulService[] {
   const matters = (volume: string): boolean => policyOf(volume, policies) !== 'disposable';
   const affected = servicesWithDataOnlyOn(nodeIds, snapshot).filter(({ volumes }) => volumes.some(matters));
@@ -48,18 +45,19 @@ export function assertNoVolumeLeaves(
       return `${nodesText(nodes)} has the only copy of the ${volumesText(volumes)}, which ${service.Spec.Name} uses`;
     })
     .join('; ');
-  if (allowsVolumeLoss(urn)) {
+  if (agreements.has('SWARM_ALLOW_VOLUME_LOSS')) {
     warn(`continuing as requested, and services wait for a restore: ${cause}`);
     return affected;
   }
-  const fix = waysOut(environmentOf(urn), first.volumes[0] ?? '', first.nodes);
+  const fix = waysOut(agreements, first.volumes[0] ?? '', first.nodes);
   throw new StepError({ machine: nodesText(first.nodes), step, cause, fix });
 }
 
-function waysOut(environment: string, volume: string, nodes: readonly ApiNode[]): string {
+function waysOut(agreements: Agreements, volume: string, nodes: readonly ApiNode[]): string {
+  const { environment } = agreements;
   const save = nodes.every(isReady)
     ? `move the volume first (${moveCommand(environment, volume)})`
     : `start the machine and move the volume, or restore its backup on another node if it has one (${restoreCommand(environment, volume)})`;
-  const override = withAgreement('SWARM_ALLOW_VOLUME_LOSS', environment, commandLine('up', environment));
+  const override = agreements.commandWith('SWARM_ALLOW_VOLUME_LOSS');
   return `${isFolder(volume) ? folderMove(volume) : save}; or give up its data with ${policyLine(volume, 'disposable')}; or continue now and restore it later (${override})`;
 }

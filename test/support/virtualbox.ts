@@ -4,6 +4,7 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
 import { hardwareAddresses, metaData, networkConfig, userData } from '../../components/machines/virtualbox/seed';
+import { Agreements } from '../../core/agreements';
 import { KeyPairResource } from '../../provider/resources/key-pair/resource';
 import { Run } from '../../provider/run/run';
 import { skipFor } from './needs';
@@ -169,7 +170,10 @@ export interface MachineSettings {
 
 /** Returns the settings and user data that the program passes to the script for a machine. */
 export async function machineSettings(name: string, address: string): Promise<MachineSettings> {
-  const { outputs: hostKey } = await new KeyPairResource(new Run()).create({ comment: name }, { urn: '' });
+  const { outputs: hostKey } = await new KeyPairResource(new Run()).create(
+    { comment: name },
+    { urn: '', agreements: new Agreements('') },
+  );
   const mac = hardwareAddresses(address);
   const settings = {
     ...GROUP,

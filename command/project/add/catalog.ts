@@ -22,7 +22,7 @@ export interface ShippedStack {
   /** Its entry for `stacks`. */
   entry: Readonly<Record<string, unknown>>;
   published?: StackPort;
-  /** Files that protect it, with a word that they lack in copies of earlier releases. */
+  /** Files that protect it, with a word that shows whether a project's copy of them does so. */
   protection?: { files: readonly string[]; word: string; risk: string };
   /** Commands to run before `up`, and after it. */
   before: readonly string[];

@@ -12,6 +12,7 @@ import { UsageError, type Project } from '../project';
 import { ownBackend } from '../pulumi/settings';
 import { exportState, importState } from '../pulumi/state';
 import { requireCompleteState } from './journal';
+import { isBoundToBackend } from './old-formats';
 import { ownStateFile, requirePassphrase, requireState, stackExists } from './presence';
 import { recover } from './recover';
 import { initStack } from './stack';
@@ -50,8 +51,7 @@ function readForMove(stack: NamedEnvironment): MovedState {
   requireCompleteState(target);
   recover(target);
   const resources = storedResources(stack);
-  // Only a folder or a bucket lets the provider read the managers of these nodes: CHANGELOG.md.
-  if (resources.some(({ type, inputs = {} }) => type === 'swarm:index:Node' && !('managers' in inputs))) {
+  if (isBoundToBackend(resources)) {
     throw new Error(
       withFix(
         `the state of ${environment} is of an earlier version`,

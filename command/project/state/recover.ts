@@ -5,6 +5,7 @@ import * as path from 'node:path';
 import { readBegunResources, UNFINISHED_NODE } from '../../../core/begun-resources';
 import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
+import { FORMAT } from '../../../core/old-formats/format';
 import type { StoredResource } from '../../../core/state/exported';
 import type { Target } from '../../target';
 import { printError } from '../../terminal/print';
@@ -127,8 +128,8 @@ function asFailedResource(resource: StoredResource): StoredResource[] {
   const outputs =
     resource.type === 'swarm:index:Node'
       ? { ...UNFINISHED_NODE, name, clusterId, address, role }
-      : { name, clusterId, file, services: {}, deployed: {} };
-  return [{ ...resource, id: name, outputs }];
+      : { name, clusterId, file, services: {}, deployed: {}, data: '[]' };
+  return [{ ...resource, id: name, outputs: { ...outputs, format: FORMAT } }];
 }
 
 /** A lock that can't be read, such as one that is just being removed, counts as that of another computer. */

@@ -1,7 +1,8 @@
 /** The file in which a checkout records that its last run has left an environment unfinished. */
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import * as path from 'node:path';
+import { readFileSync, statSync } from 'node:fs';
+import { parseRunRecord, writeRunRecord } from '../../../core/run-records';
 import { readRecord, recordFile } from '../../../operations/power/record';
+import { upgradeUnfinishedRun } from './old-formats';
 
 export interface UnfinishedRun {
   /**
@@ -16,8 +17,7 @@ export interface UnfinishedRun {
 }
 
 export function writeUnfinishedRun(file: string, run: UnfinishedRun): void {
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(file, `${JSON.stringify(run)}\n`);
+  writeRunRecord(file, run);
 }
 
 /** @param folder of the project @returns undefined if the last run has succeeded */
@@ -25,13 +25,9 @@ export function readUnfinishedRun(file: string, folder: string, environment: str
   const since = changeTime(file);
   if (since === undefined) return undefined;
   const text = readFileSync(file, 'utf8');
-  if (text.endsWith('}\n')) return JSON.parse(text) as UnfinishedRun;
-  // Up to 0.3.0, the file had this line or none, and `off` showed only in that its own record was newer.
-  if (text === 'failed release\n') return { kind: 'failed release', since };
-  const { unfinished, switchedOff = [] } = readRecord(folder, environment);
-  const isNewer = (changeTime(recordFile(folder, environment)) ?? 0) >= since;
-  const isOff = unfinished === 'off' || switchedOff.length > 0;
-  return { kind: isNewer && isOff ? 'off' : 'begun', since };
+  if (text.endsWith('}\n')) return parseRunRecord(file, text) as UnfinishedRun;
+  const isPowerNewer = (changeTime(recordFile(folder, environment)) ?? 0) >= since;
+  return upgradeUnfinishedRun(text, since, isPowerNewer ? readRecord(folder, environment) : undefined);
 }
 
 /** Returns milliseconds since 1970; undefined if the file doesn't exist. */

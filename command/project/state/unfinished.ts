@@ -1,7 +1,6 @@
 /** Tells what this checkout knows of a run that has left an environment off, or its state incomplete. */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import * as path from 'node:path';
 import { readText } from '../../../core/read-text';
+import { parseRunRecord, writeRunRecord } from '../../../core/run-records';
 import { DEPLOYMENT_WORK, describeHolder, type Holder } from '../../../core/swarm/lock';
 import type { RunningChange } from '../../../operations/health/declared';
 import { holderFor, mayRunHere } from '../../../operations/lock/holder';
@@ -31,7 +30,7 @@ export function unfinishedKind(target: NamedEnvironment): UnfinishedRun['kind'] 
   return run && !hasSucceededSince(target, run.since, { withChanges: run.kind === 'off' }) ? run.kind : undefined;
 }
 
-/** The first line of a deployment's record. Up to 0.3.0, it had none. */
+/** The first line of a deployment's record. A record without it counts from the time of its file. */
 interface BegunRun {
   holder: Holder;
   since: string;
@@ -49,9 +48,8 @@ export async function withPendingRun<T extends { status: number }>(
   const record = project.pendingRunFile(environment);
   // Only a complete deployment ends the record of an earlier run.
   if (hasPendingRun({ project, environment })) return deploy(record);
-  mkdirSync(path.dirname(record), { recursive: true });
   const begun: BegunRun = { holder: holderFor(process.pid), since: new Date().toISOString() };
-  writeFileSync(record, `${JSON.stringify(begun)}\n`);
+  writeRunRecord(record, begun);
   let result: T | undefined;
   try {
     return (result = await deploy(record));
@@ -80,7 +78,7 @@ export function runningDeployment({ project, environment }: NamedEnvironment): R
 function readBegunRun(file: string): BegunRun | undefined {
   const read = readText(file);
   const line = 'text' in read ? /^\{.*\}\n/.exec(read.text)?.[0] : undefined;
-  return line === undefined ? undefined : (JSON.parse(line) as BegunRun);
+  return line === undefined ? undefined : (parseRunRecord(file, line) as BegunRun);
 }
 
 /** Returns a function that puts the record of an unfinished run back as it is now. */

@@ -1,8 +1,8 @@
 /** Decides what the record says after a look at the nodes. */
+import { type Agreements } from '../../agreements';
 import type { ApiService } from '../../docker/types';
 import { isAnyJob } from '../services/mode';
 import { isComplete } from '../services/tasks';
-import { allowsStartWithout } from './agreement';
 import { dataOf, type Inventory, recordedFor } from './inventory';
 import { missingData, type MissingData } from './missing';
 import { contentOf, type Disks, isInspected, isMarkedOn, isSamePlace, rootsOf } from './places';
@@ -41,8 +41,8 @@ export function entriesToRecord(service: ApiService, inventory: Inventory, isAcc
 }
 
 /** True if the user gives up all the data that a service misses. */
-export function isLossAgreed(service: string, inventory: Inventory, environment: string): boolean {
-  return missingData(service, inventory).every(({ entry }) => allowsStartWithout(entry.source, environment));
+export function isLossAgreed(service: string, inventory: Inventory, agreements: Agreements): boolean {
+  return missingData(service, inventory).every(({ entry }) => agreements.allowsStartWithout(entry.source));
 }
 
 /**

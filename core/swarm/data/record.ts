@@ -3,15 +3,13 @@
  * copy, which outlives the swarm.
  */
 import { randomUUID } from 'node:crypto';
-import { gzipSync } from 'node:zlib';
 import type { ApiSwarmFile } from '../../docker/types';
-import { type RecordConfig, unpack } from '../record-configs';
+import { pack, type RecordConfig, unpack } from '../record-configs';
 import type { Place } from './places';
 import type { VolumePolicies } from './volumes/local';
 
 /** Label of a config with a record; its value is the version of the format. */
 export const DATA_LABEL = 'pulumi-swarm.data';
-const FORMAT = '1';
 
 /** The data that a service has at one path. */
 export interface DataEntry extends Place {
@@ -42,14 +40,13 @@ export interface DataRecord {
 export function recordConfig(record: DataRecord): RecordConfig {
   return {
     name: `${DATA_LABEL}.${randomUUID().slice(0, 8)}`,
-    data: gzipSync(JSON.stringify(record)),
-    labels: { [DATA_LABEL]: FORMAT },
+    ...pack(DATA_LABEL, record),
   };
 }
 
 /** Returns undefined for another config, and for a later format. */
 export function recordIn(config: Pick<ApiSwarmFile, 'Spec'>): DataRecord | undefined {
-  return config.Spec.Labels?.[DATA_LABEL] === FORMAT ? (unpack(config) as DataRecord) : undefined;
+  return unpack(DATA_LABEL, config) as DataRecord | undefined;
 }
 
 /** Returns the newest record of each stack. */

@@ -1,9 +1,9 @@
 /** Decides whether a change may go on, given what it means for the data of its services. */
+import { type Agreements } from '../../agreements';
 import { type FailureParts, withFix } from '../../errors';
 import { nearest } from '../../text/suggest';
 import { type Cause, joinCauses } from '../cause';
 import { isReady, isStaleJoin } from '../nodes';
-import { allowingEmptyVolumes, allowsStartWithout } from './agreement';
 import { describeLoss, optOutHint } from './describe';
 import type { Inventory } from './inventory';
 import type { Loss } from './judge';
@@ -56,10 +56,10 @@ export interface StackData {
 }
 
 /** @param attempted undefined for work that must go on in any case, as a shutdown or a restore */
-export function ruleOnData(data: StackData, attempted: AttemptedChange | undefined, environment: string): Ruling {
+export function ruleOnData(data: StackData, attempted: AttemptedChange | undefined, agreements: Agreements): Ruling {
   const { inventory, plan, keys = new Map<string, string>(), pullFailure } = data;
   const describe = (loss: Loss): DescribedLoss => {
-    const { cause, fix } = describeLoss(loss, inventory, environment, keys);
+    const { cause, fix } = describeLoss(loss, inventory, agreements.environment, keys);
     const keeping = loss.reason === 'mount' ? (attempted?.withoutEdit ?? fix) : fix;
     return { cause, fix: keeping + optOutHint(loss.entry, inventory.record.stack), sources: [loss.entry.source] };
   };
@@ -71,7 +71,7 @@ export function ruleOnData(data: StackData, attempted: AttemptedChange | undefin
   if (!attempted) return { notices: warnings };
   if (pullFailure) return { refusal: { ...attempted, ...pullFailure }, notices: [] };
   const losses = plan.losses.filter(({ reason }) => reason !== 'target');
-  const ruling = ruleOnLosses(losses.map(describe), attempted, environment);
+  const ruling = ruleOnLosses(losses.map(describe), attempted, agreements);
   if (ruling.refusal) return ruling;
   const emptied = losses
     .filter(({ entry, reason }) => entry.kind === 'volume' && ['missing', 'replaced'].includes(reason))
@@ -86,15 +86,15 @@ export function ruleOnData(data: StackData, attempted: AttemptedChange | undefin
 export function ruleOnLosses(
   losses: readonly DescribedLoss[],
   { command, machine, step }: AttemptedChange,
-  environment: string,
+  agreements: Agreements,
 ): Ruling {
   if (losses.length === 0) return { notices: [] };
-  const refused = losses.filter(({ sources }) => !sources.every((source) => allowsStartWithout(source, environment)));
+  const refused = losses.filter(({ sources }) => !sources.every((source) => agreements.allowsStartWithout(source)));
   if (refused.length === 0)
     return { notices: [{ level: 'warn', text: `continuing as requested: ${joinCauses(losses).cause}` }] };
   const sources = refused.flatMap((loss) => loss.sources);
   const { cause, fix } = joinCauses(refused);
-  const agreement = `to start empty: ${allowingEmptyVolumes(environment, command, sources)}`;
+  const agreement = `to start empty: ${agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', command, sources)}`;
   return { refusal: { machine, step, cause, fix: `${fix}; ${agreement}` }, notices: [] };
 }
 

@@ -1,6 +1,7 @@
 /**
  * Describes each part of a service's API spec under its key in a compose file. The descriptions are stored in Pulumi
  * states and compared with later ones: changing their text would show a difference for every service.
+ * A new part needs a new format of the state, whose upgrade calls `withComposeKeys`.
  */
 import { formatDuration } from '../../compose/units';
 import { NANOSECONDS_PER_SECOND, type ApiMount, type ApiPort } from '../../docker/types';
@@ -55,6 +56,16 @@ export const PARTS: readonly Part[] = [
   [`${CONTAINER}.Hosts`, 'extra_hosts', set],
   [`${CONTAINER}.DNSConfig.Nameservers`, 'dns', list],
   [`${CONTAINER}.DNSConfig.Search`, 'dns_search', list],
+  [`${CONTAINER}.DNSConfig.Options`, 'dns_opt', set],
+  [`${CONTAINER}.Groups`, 'group_add', set],
+  [`${CONTAINER}.Privileges.NoNewPrivileges`, 'security_opt.no_new_privileges', text],
+  [`${CONTAINER}.Privileges.Seccomp.Mode`, 'security_opt.seccomp', text],
+  [`${CONTAINER}.Privileges.AppArmor.Mode`, 'security_opt.apparmor', text],
+  ...['Disable', 'User', 'Role', 'Type', 'Level'].map((field): Part => [
+    `${CONTAINER}.Privileges.SELinuxContext.${field}`,
+    `security_opt.label.${field.toLowerCase()}`,
+    text,
+  ]),
   [`${CONTAINER}.Mounts`, 'volumes', mounts],
   [`${CONTAINER}.Configs`, 'configs', files],
   [`${CONTAINER}.Secrets`, 'secrets', files],

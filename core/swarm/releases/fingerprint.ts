@@ -45,6 +45,19 @@ export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Rec
   return print as Fingerprint;
 }
 
+/** Moves the settings under `other` that have a key in a compose file to that key. */
+export function withComposeKeys({ other, ...known }: Fingerprint): Fingerprint {
+  const print: Tree = structuredClone(known);
+  const rest = new Map(Object.entries((other ?? {}) as Record<string, string>));
+  for (const [from, to, describe] of PARTS) {
+    const json = rest.get(from);
+    const description = json === undefined ? undefined : describe(JSON.parse(json));
+    if (description !== undefined) setAt(print, to.split('.'), description);
+    rest.delete(from);
+  }
+  return { ...print, ...(rest.size > 0 && { other: Object.fromEntries(rest) }) } as Fingerprint;
+}
+
 /**
  * Returns the fingerprint of a network, without the encryption that the swarm's setting adds: the Cluster compares that.
  * @param subnets true if the user chose them; subnets that swarm assigned are left out

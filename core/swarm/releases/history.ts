@@ -4,13 +4,12 @@
  * can read configs can also inspect the services.
  */
 import { createHash, randomUUID } from 'node:crypto';
-import { gzipSync } from 'node:zlib';
 import { STACK_LABEL, type SwarmObject } from '../../compose/objects';
 import type { ApiSwarmFile, ServiceSpec } from '../../docker/types';
 import { grouped } from '../../records';
 import type { Place } from '../data/places';
 import { withoutMarks } from '../data/volumes/marks';
-import { type RecordConfig, unpack } from '../record-configs';
+import { pack, type RecordConfig, unpack } from '../record-configs';
 import { runningOnce } from '../services/jobs';
 import { stackOf } from '../specs';
 import { type Fingerprint, fingerprintService, isSame } from './fingerprint';
@@ -20,7 +19,6 @@ export const KEPT_RELEASES = 6;
 
 /** Label of a config with a release; its value is the version of the format. */
 export const RELEASE_LABEL = 'pulumi-swarm.release';
-const FORMAT = '1';
 /** Label of the config that marks a stack as rolled back; its value is the number of the release. */
 export const ROLLBACK_LABEL = 'pulumi-swarm.rolled-back-to';
 
@@ -29,7 +27,6 @@ const BEGUN_LABEL = 'pulumi-swarm.begun';
 
 /** Label of the record of the set-ups that no release has completed; its value is the version of the format. */
 const SET_UPS_LABEL = 'pulumi-swarm.set-ups';
-const SET_UPS_FORMAT = '2';
 
 /** A deployment that has succeeded. */
 export interface Release {
@@ -45,11 +42,11 @@ export interface Release {
   waves: string[][];
   /** With the names of networks, as their ids can change. */
   services: ServiceSpec[];
-  /** The URLs of its sites that have answered without a server error, then or at an earlier release. Absent up to 0.3.0. */
+  /** The URLs of its sites that have answered without a server error, then or at an earlier release. Default: none. */
   workingUrls?: string[];
-  /** The ports that weren't open to all, such as `8080/tcp`. Absent up to 0.3.0. */
+  /** The ports that weren't open to all, such as `8080/tcp`. Absent if unknown, as for a stack that was found running. */
   privatePorts?: string[];
-  /** Ids of the TCP ports that have never answered (unused-ports.ts). Absent up to 0.4.0. */
+  /** Ids of the TCP ports that have never answered (unused-ports.ts). Absent if unknown. */
   unusedPorts?: string[];
   /** Ids of the tasks, of any stack, that have crashed while the release was starting another service. Default: none. */
   excusedTasks?: string[];
@@ -69,14 +66,6 @@ export interface SetUp extends NewDatabase {
   taskId: string;
 }
 
-/** As 0.4.0 has recorded it. Only databases have `folders`, and `places` are by the id of the node. */
-interface SetUpOfFormat1 {
-  service: string;
-  folders?: Place[];
-  places: Record<string, Place[]>;
-  firstTasks?: { id: string; nodeId: string; isFinished?: boolean }[];
-}
-
 export interface History {
   /** The newest first. */
   releases: Release[];
@@ -89,8 +78,7 @@ export interface History {
 export function releaseConfig(stack: string, release: Release): RecordConfig {
   return {
     name: configName(stack, `release.${release.number}`),
-    data: gzipSync(JSON.stringify(release)),
-    labels: { [STACK_LABEL]: stack, [RELEASE_LABEL]: FORMAT },
+    ...pack(RELEASE_LABEL, release, { [STACK_LABEL]: stack }),
   };
 }
 
@@ -107,31 +95,19 @@ export function begunConfig(stack: string): RecordConfig {
   return {
     name: configName(stack, 'begun'),
     data: Buffer.from(stack),
-    labels: { [STACK_LABEL]: stack, [BEGUN_LABEL]: FORMAT },
+    labels: { [STACK_LABEL]: stack, [BEGUN_LABEL]: '1' },
   };
 }
 
 export function setUpsConfig(stack: string, setUps: readonly SetUp[]): RecordConfig {
   return {
     name: configName(stack, `set-ups.${randomUUID().slice(0, 8)}`),
-    data: gzipSync(JSON.stringify(setUps)),
-    labels: { [STACK_LABEL]: stack, [SET_UPS_LABEL]: SET_UPS_FORMAT },
+    ...pack(SET_UPS_LABEL, setUps, { [STACK_LABEL]: stack }),
   };
 }
 
 export function hasSetUps({ Spec }: Pick<ApiSwarmFile, 'Spec'>): boolean {
   return Spec.Labels?.[SET_UPS_LABEL] !== undefined;
-}
-
-function setUpsIn(config: ApiSwarmFile): SetUp[] {
-  const format = config.Spec.Labels?.[SET_UPS_LABEL];
-  if (format === SET_UPS_FORMAT) return unpack(config) as SetUp[];
-  if (format !== '1') return [];
-  return (unpack(config) as SetUpOfFormat1[]).flatMap(({ service, folders, places, firstTasks = [] }) => {
-    const first = firstTasks.find(({ isFinished }) => !isFinished);
-    if (!folders || !first) return [];
-    return [{ service, folders, places: places[first.nodeId] ?? [], taskId: first.id }];
-  });
 }
 
 /** A name has at most 64 characters (swarmkit controlapi). */
@@ -168,13 +144,13 @@ export function historyOf(configs: readonly ApiSwarmFile[]): History {
   return {
     releases,
     ...(mark && { rolledBackTo: Number(mark.Spec.Labels?.[ROLLBACK_LABEL]) }),
-    ...(setUps && { setUps: setUpsIn(setUps) }),
+    ...(setUps && { setUps: (unpack(SET_UPS_LABEL, setUps) ?? []) as SetUp[] }),
   };
 }
 
 /** Returns undefined for another config, and for a release in a later format. */
 export function releaseIn(config: Pick<ApiSwarmFile, 'Spec'>): Release | undefined {
-  return config.Spec.Labels?.[RELEASE_LABEL] === FORMAT ? (unpack(config) as Release) : undefined;
+  return unpack(RELEASE_LABEL, config) as Release | undefined;
 }
 
 /** Returns the release that should run now. */

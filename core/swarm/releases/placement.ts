@@ -106,7 +106,9 @@ function placeDeployment(
   }
   const added = pins.filter(({ running }) => !running || !pinOf(running.Spec));
   const { inventory } = seen.data ?? {};
-  const contradictions = inventory ? added.flatMap((pin) => describeContradictions(pin, inventory, environment)) : [];
+  const contradictions = inventory
+    ? added.flatMap((pin) => describeContradictions(pin, inventory, wanted.agreements))
+    : [];
   if (contradictions.length > 0)
     return { kind: 'refused', refusal: { machine, step, ...joinCauses(contradictions) }, notices };
   const labels = labelsOfPlacements(specs, pins);

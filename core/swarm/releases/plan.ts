@@ -95,11 +95,11 @@ export function startsOf(
 
 /** The first refusal counts. */
 function rulingsOnData(wanted: WantedRelease, { allDisks, touched }: Observation, data: StackData): Ruling[] {
-  const { purpose, attempted, environment } = wanted;
-  const rulings = [ruleOnRisks(wanted, touched, data), ruleOnData(data, attempted, environment)];
+  const { purpose, attempted, agreements } = wanted;
+  const rulings = [ruleOnRisks(wanted, touched, data), ruleOnData(data, attempted, agreements)];
   if (purpose.kind === 'deployment' && allDisks) {
     const added = newExternalVolumes(purpose.externalVolumes, data.inventory);
-    rulings.push(ruleOnLosses(missingVolumes(added, data.inventory, allDisks), attempted, environment));
+    rulings.push(ruleOnLosses(missingVolumes(added, data.inventory, allDisks), attempted, agreements));
   }
   if (purpose.kind === 'deployment') rulings.push({ notices: describeAddedMounts(data) });
   return [...rulings, ruleOnSetUps(wanted, data)];

@@ -1,4 +1,5 @@
 /** The inputs of the planner (plan.ts): what a release should do, and what was seen before it. */
+import { type Agreements } from '../../agreements';
 import type { Cursor } from '../../compose/yaml/cursor';
 import type { ApiNetwork, ServiceSpec } from '../../docker/types';
 import type { FailureParts } from '../../errors';
@@ -14,6 +15,7 @@ export interface WantedRelease {
   purpose: DeploymentPurpose | RollbackPurpose | RestartPurpose;
   /** For commands in messages. */
   environment: string;
+  agreements: Agreements;
   /** Undefined for a service that belongs to no stack. */
   stack: string | undefined;
   attempted: AttemptedChange;

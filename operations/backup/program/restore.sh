@@ -168,9 +168,6 @@ place_volume() {
   end_restore "$stage"
 }
 
-# recreate_volume NAME DEFINITION: backups of earlier releases have no definition.
-recreate_volume() { if [ -e "$2" ]; then create_volume <"$2"; else docker volume create "$1" >/dev/null; fi; }
-
 # swap_volume FROM TARGET KEPT
 swap_volume() {
   if [ "$(findmnt --output TARGET --target "${1%/*}")" = "$(findmnt --output TARGET --target "$2")" ]; then

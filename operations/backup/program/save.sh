@@ -8,7 +8,7 @@ SWARM_ARCHIVE=swarm.tar.gz.enc
 # snapshot SECONDS TAGS PATH...: one try to store paths, with a time limit unless SECONDS is 0.
 snapshot() {
   local status=0
-  restic_within "$1" backup --json --quiet --host "$MACHINE" --tag "$ENVIRONMENT,$2" -- "${@:3}" \
+  restic_within "$1" backup --json --quiet --host "$MACHINE" --tag "$ENVIRONMENT,$2,format:$FORMAT" -- "${@:3}" \
     >"$scratch/summary" 2>"$scratch/errors" || status=$?
   sed -E 's/^\{.*"item":"(.*)"\}$/\1 could not be read/; s/^\{.*"message":"(.*)"\}$/\1/' "$scratch/errors" >&2
   # restic has stored a snapshot without the files that it couldn't read.

@@ -35,8 +35,7 @@ lineage_tags() {
   [ ! -e "${2%/*}/pulumi-swarm.saved" ] || return 0
   list=$(reconnecting restic snapshots --no-lock --json --host "$MACHINE" --tag "$ENVIRONMENT,volume:$1") || return
   last=$(grep -v '"recreated"' <<<"${list//'{"time"'/$'\n{"time"'}" | tail -n 1)
-  # Releases up to 0.3.0 wrote neither this tag nor the file.
-  [[ $last == *'"size:'* ]] || return 0
+  has_lineage "$last" || return 0
   printf ',follows:%s' "$(field short_id <<<"$last")"
   time=$(date --utc --date="@$(($(date --date="$(field time <<<"$last")" +%s) + 1))" +%FT%TZ)
   if [[ $last == *'"marked"'* && ! -e $marker ]]; then

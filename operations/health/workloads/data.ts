@@ -1,7 +1,7 @@
 /** Finds data that is lost, or that a service would lose with its task. */
+import { type Agreements } from '../../../core/agreements';
 import { commandLine } from '../../../core/command-line';
 import { type ApiService } from '../../../core/docker/types';
-import { allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
 import { writtenAt } from '../../../core/swarm/data/carry';
 import { describeMissing, optOutHint, placeText } from '../../../core/swarm/data/describe';
 import { unnamedPaths, useOf } from '../../../core/swarm/data/image-volumes';
@@ -38,23 +38,23 @@ import { type Finding } from '../findings';
 export async function readDataFindings(
   stacks: readonly string[],
   snapshot: SwarmSnapshot,
-  { environment, onManager, machineOf, signal }: Investigation,
+  { agreements, onManager, machineOf, signal }: Investigation,
 ): Promise<Finding[]> {
   const records = await readRecords(onManager, signal);
   const reader = new NodeReader(machineOf, signal);
   const inventories = stacks
     .toSorted(compareNames)
     .map((stack) => takeInventory(records.get(stack) ?? blankRecord(stack, snapshot), snapshot, reader));
-  return (await Promise.all(inventories)).flatMap((inventory) => dataFindings(environment, inventory));
+  return (await Promise.all(inventories)).flatMap((inventory) => dataFindings(agreements, inventory));
 }
 
 type Part = Omit<Finding, 'kind' | 'services'>;
 
-export function dataFindings(environment: string, inventory: Inventory): Finding[] {
+export function dataFindings(agreements: Agreements, inventory: Inventory): Finding[] {
   const sorted = inventory.services.toSorted((one, other) => compareNames(one.Spec.Name, other.Spec.Name));
   return sorted.flatMap((service) => {
-    const restart = commandLine('restart', environment, service.Spec.Name);
-    const lost = lostData(service, inventory, environment, restart);
+    const restart = commandLine('restart', agreements.environment, service.Spec.Name);
+    const lost = lostData(service, inventory, agreements, restart);
     const parts = [
       ...(lost.length > 0 ? lost : dataAtRisk(service, inventory, restart)),
       ...unclearPaths(service, inventory),
@@ -65,7 +65,8 @@ export function dataFindings(environment: string, inventory: Inventory): Finding
   });
 }
 
-function lostData(service: ApiService, inventory: Inventory, environment: string, restart: string): Part[] {
+function lostData(service: ApiService, inventory: Inventory, agreements: Agreements, restart: string): Part[] {
+  const { environment } = agreements;
   const { Spec } = service;
   const losses = oncePerSource(missingData(Spec.Name, inventory));
   const sources = losses.map(({ entry }) => entry.source);
@@ -75,7 +76,7 @@ function lostData(service: ApiService, inventory: Inventory, environment: string
     // The refresh finds a service that was scaled to 0, or a node that was drained, by hand.
     const up = commandLine('up', environment, '--refresh');
     const start = homesOf(service, inventory).every(takesTasks) ? restart : `${up} (with its node active)`;
-    const agreement = allowingEmptyVolumes(environment, hasTasks ? start : up, sources);
+    const agreement = agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', hasTasks ? start : up, sources);
     return {
       severity: hasTasks || missing.reason !== 'missing' ? 'problem' : 'warning',
       message: `${Spec.Name}: is without its data: ${cause}`,

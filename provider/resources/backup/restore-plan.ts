@@ -1,6 +1,7 @@
 /** Decides what the restore of a whole environment puts on which machine. */
 import { liveBackupsOf, recreationWarning } from '../../../operations/backup/live-copies';
 import { type BackupInputs } from '../../../core/settings/values';
+import { describeUnrecorded } from '../../../operations/backup/old-formats/snapshots';
 import {
   currentVolumes,
   formatTime,
@@ -100,12 +101,7 @@ export function planRestore(
     const recreation = backup && recreationWarning(backup, snapshots);
     if (recreation) warn(recreation);
     if (unused && !unused.isEmpty) warn(`left out ${describeCopy(unused)}, as the live copy was on ${owners}`);
-    if (backup?.usage === 'unknown') {
-      const copies = live.length > 1 ? `, nor which of the copies on ${owners} was live` : '';
-      warn(
-        `its backup was made by an earlier version of pulumi-swarm, which didn't record the volume's driver and options${copies}`,
-      );
-    }
+    if (backup?.usage === 'unknown') warn(describeUnrecorded(live.map((one) => one.machine)));
     if (!isFirst) continue;
     if (live.length === 0) warn('not restored, as it has no backup');
     for (const lost of live.filter((one) => !one.isEmpty && machines?.has(one.machine) === false)) {

@@ -2,7 +2,6 @@
 import { StepError } from '../../../core/errors';
 import { type RestoreRequest } from '../../../core/restore-request';
 import { type BackupInputs } from '../../../core/settings/values';
-import { allowsEmptyVolumes } from '../../../core/swarm/data/agreement';
 import { emptyStartCommand } from '../../../core/swarm/data/restore/loss';
 import { type RestoredData } from '../../../core/swarm/data/restore/restored';
 import { type BackupMachine, listSnapshots, restoreStep } from '../../../operations/backup/program';
@@ -21,20 +20,26 @@ export async function restoreMachine(
   settings: Pick<BackupInputs, 'environment' | 'volumes' | 'excludedVolumes' | 'folders'>,
   { id, before }: RestoreRequest,
   machines: ReadonlySet<string> | undefined,
-  { signal, status, info, warn }: Pick<OperationContext, 'signal' | 'status' | 'info' | 'warn'>,
+  {
+    agreements,
+    signal,
+    status,
+    info,
+    warn,
+  }: Pick<OperationContext, 'agreements' | 'signal' | 'status' | 'info' | 'warn'>,
 ): Promise<RestoredData> {
   const { environment } = settings;
   const step = 'looking for its backups';
   status(step);
   const snapshots = snapshotsUntil(await listSnapshots(ssh, signal), before);
   if (snapshots.length === 0) {
-    if (allowsEmptyVolumes(environment)) return { backups: [], unlisted: [] };
+    if (agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) return { backups: [], unlisted: [] };
     const cause = `the repository has no backups of ${environment}${before ? ` until ${before.toISOString()}` : ''}`;
     throw new StepError({
       machine: ssh.machine,
       step,
       cause,
-      fix: `correct backup.repository${before ? ', or choose a later time' : ''}; to start empty: ${emptyStartCommand(environment)}`,
+      fix: `correct backup.repository${before ? ', or choose a later time' : ''}; to start empty: ${emptyStartCommand(agreements)}`,
     });
   }
   const wanted = wantedOf(settings, snapshots);

@@ -1,6 +1,7 @@
 /** The files that make a machine back itself up. */
 import { createHash } from 'node:crypto';
 import { type HostScript } from '../../../core/hosts/script';
+import { FORMAT } from '../../../core/old-formats/format';
 import { backup, keep as retention } from '../../../core/settings/backup';
 import { defaultsOf } from '../../../core/settings/definition';
 import { type BackupInputs } from '../../../core/settings/values';
@@ -120,6 +121,7 @@ function settingsFile(
   const folderWords = sorted(folders).flatMap(([path, { before = '', after = '' }]) => [path, before, after]);
   return [
     '# Written by Pulumi.',
+    `FORMAT=${FORMAT}`,
     `MACHINE=${quote(name)}`,
     `ENVIRONMENT=${quote(environment)}`,
     `SCHEDULE=${quote(schedule)}`,

@@ -1,5 +1,5 @@
 /** Decisions of the Cluster resource, without any access to machines. */
-import { ownerToTakeFrom } from '../../../core/agreements';
+import { type Agreements } from '../../../core/agreements';
 import { type SwarmRotation } from '../../../core/docker/engine-api';
 import { mapValues } from '../../../core/records';
 import { clusterSpec } from '../../../core/settings/cluster';
@@ -9,7 +9,6 @@ import { type ClusterSettings } from '../../../core/swarm/cluster-settings';
 import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
 import { type Diff, type Existing, type PreviewInputs, type WithUnknowns } from '../../protocol/resource';
 import { getResolved, isResolved, valueDiff } from '../../run/inputs';
-import { allowsLostManagers } from '../../run/outages/override';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 
 /** Returns the path of the input with a setting that the rules for a cluster check. */
@@ -50,14 +49,18 @@ export function locksDiff({ locked = [] }: ClusterOutputs): Diff['changes'] {
  * Returns a change if the user allows the loss of managers: lost quorum is not visible in any property, so an update
  * has to check it.
  */
-export function quorumDiff(urn: string): Diff['changes'] {
-  return allowsLostManagers(urn) ? { quorum: { kind: 'add', input: false } } : {};
+export function quorumDiff(agreements: Agreements): Diff['changes'] {
+  return agreements.has('SWARM_ALLOW_QUORUM_LOSS') ? { quorum: { kind: 'add', input: false } } : {};
 }
 
 /** Returns a change unless the swarm is known to have this environment's mark. */
-export function ownerDiff({ owner }: ClusterOutputs, news: PreviewInputs<ClusterInputs>): Diff['changes'] {
+export function ownerDiff(
+  { owner }: ClusterOutputs,
+  news: PreviewInputs<ClusterInputs>,
+  agreements: Agreements,
+): Diff['changes'] {
   // The state doesn't know that another environment has taken the swarm since.
-  return ownerToTakeFrom() !== undefined ? { owner: { kind: 'update' } } : valueDiff('owner', owner, news.owner);
+  return agreements.takeFrom !== undefined ? { owner: { kind: 'update' } } : valueDiff('owner', owner, news.owner);
 }
 
 /** Returns which tokens and keys have to be rotated because their setting has changed; undefined if none. */

@@ -34,7 +34,7 @@ export async function assertTransition(
   const back = missing.length > 0 ? `bring ${missing.join(', ')} back first` : 'remove fewer managers at once';
   const parts = { machine: node, step: `changing the managers of ${name}`, cause };
   run.membership.refuseManagerChange(clusterId, cause);
-  throw new StepError({ ...parts, fix: canGiveUp ? back + overrideHint(context.urn) : back });
+  throw new StepError({ ...parts, fix: canGiveUp ? back + overrideHint(context.agreements) : back });
 }
 
 /** Returns true if the machine has a new host key: then it was reinstalled and is no longer in the swarm. */

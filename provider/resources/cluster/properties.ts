@@ -16,7 +16,7 @@ export type FixedSettings = Required<Pick<ClusterInputs, 'defaultAddressPools' |
 export interface ClusterOutputs extends FixedSettings {
   name: string;
   clusterId: string;
-  /** The environment whose mark the swarm has, as `project/environment`. Absent in a swarm of an earlier release. */
+  /** The environment whose mark the swarm has, as `project/environment`. Absent if it has no mark. */
   owner?: string;
   /** Time when the swarm was created, RFC 3339. */
   createdAt: string;

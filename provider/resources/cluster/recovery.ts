@@ -60,7 +60,7 @@ async function recover(
   const survivors = [first, ...others].map(({ name }) => name).join(', ');
   const cause = `only ${survivors} can recover the swarm: ${plan.reason}`;
   if (!allowsQuorumLoss(cause, context)) {
-    const fix = `start the managers that are down${overrideHint(context.urn)}`;
+    const fix = `start the managers that are down${overrideHint(context.agreements)}`;
     throw new StepError({ ...failure.parts, cause, fix });
   }
   await recoverFrom(plan.on, run.access, swarm, context);

@@ -1,6 +1,6 @@
 /** Explains renames and moves in a preview, in which Pulumi announces a new swarm. */
-import { ownerToTakeFrom, withAgreement } from '../../../core/agreements';
-import { commandLine, page } from '../../../core/command-line';
+import { type Agreements } from '../../../core/agreements';
+import { page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { environmentOf, nameOf, ownerOf } from '../../../core/state/urn';
 import { ownerName } from '../../../core/swarm/owner';
@@ -12,11 +12,11 @@ import { type ExportedResource } from '../../run/stored-state';
 /** Looks for the predecessor of a new Cluster in the state. @throws Error if the Pulumi stack was renamed */
 export async function explainNewCluster(
   run: RunParts<'firstContact' | 'state'>,
-  { urn, warn }: Pick<OperationContext, 'urn' | 'warn'>,
+  { urn, agreements, warn }: Pick<OperationContext, 'urn' | 'agreements' | 'warn'>,
 ): Promise<void> {
   // The real run doesn't need the state: it asks the swarm.
   const stored = await run.state.read(urn).catch(() => []);
-  assertNotRenamed(stored, urn);
+  assertNotRenamed(stored, urn, agreements);
   if (!onSameMachines(run, stored).some((one) => isCluster(one) && one.urn !== urn)) return;
   warn(
     withFix(
@@ -30,16 +30,16 @@ export async function explainNewCluster(
 /** Warns if a Cluster has kept its own name through a rename of its Pulumi stack. @param owner as the state has it */
 export function warnOfFormerOwner(
   owner: string | undefined,
-  { urn, warn }: Pick<OperationContext, 'urn' | 'warn'>,
+  { urn, agreements, warn }: Pick<OperationContext, 'urn' | 'agreements' | 'warn'>,
 ): void {
-  if (owner === undefined || owner === ownerName(ownerOf(urn)) || ownerToTakeFrom() !== undefined) return;
-  warn(withFix(`\`up\` will be refused, as the swarm still belongs to ${owner}`, finishingFix(owner, urn)));
+  if (owner === undefined || owner === ownerName(ownerOf(urn)) || agreements.takeFrom !== undefined) return;
+  warn(withFix(`\`up\` will be refused, as the swarm still belongs to ${owner}`, finishingFix(owner, agreements)));
 }
 
 /** @throws Error if the Cluster is named after the Pulumi stack, and the state has it under the stack's former name */
-function assertNotRenamed(stored: readonly ExportedResource[], urn: string): void {
+function assertNotRenamed(stored: readonly ExportedResource[], urn: string, agreements: Agreements): void {
   const environment = environmentOf(urn);
-  if (nameOf(urn) !== environment || ownerToTakeFrom() !== undefined) return;
+  if (nameOf(urn) !== environment || agreements.takeFrom !== undefined) return;
   for (const cluster of stored.filter(isCluster)) {
     const former = nameOf(cluster.urn);
     const { owner, clusterId } = cluster.outputs ?? {};
@@ -47,14 +47,13 @@ function assertNotRenamed(stored: readonly ExportedResource[], urn: string): voi
     const hasMadeMachines = stored.some(({ inputs = {} }) => inputs.clusterId === clusterId && inputs.isMade === true);
     const fix = hasMadeMachines
       ? `its machines are named after it, and would be replaced with all their data; go back: pulumi stack rename ${former} --stack ${environment}`
-      : finishingFix(owner, urn);
+      : finishingFix(owner, agreements);
     throw new Error(withFix(`${former} was renamed to ${environment}, but its swarm still belongs to ${owner}`, fix));
   }
 }
 
-function finishingFix(owner: string, urn: string): string {
-  const environment = environmentOf(urn);
-  return `finish the rename: ${withAgreement({ takeFrom: owner }, environment, commandLine('up', environment))}`;
+function finishingFix(owner: string, agreements: Agreements): string {
+  return `finish the rename: ${agreements.commandWith({ takeFrom: owner })}`;
 }
 
 function isCluster({ type }: ExportedResource): boolean {

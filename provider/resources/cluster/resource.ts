@@ -111,12 +111,12 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
       ...valueDiff('name', outputs.name, news.name),
       ...deepDiff('managerAddresses', addressesOf(inputs.managers), addressesOf(news.managers)),
       ...deepDiff('spec', outputs.spec, expectedSpec(news.spec, old)),
-      ...ownerDiff(outputs, news),
+      ...ownerDiff(outputs, news, context.agreements),
       ...valueDiff('rotateJoinTokens', outputs.rotateJoinTokens, news.rotateJoinTokens),
       ...valueDiff('rotateUnlockKey', outputs.rotateUnlockKey, news.rotateUnlockKey),
       ...encryptionDiff(old, news.encryptNetworks),
       ...locksDiff(outputs),
-      ...quorumDiff(context.urn),
+      ...quorumDiff(context.agreements),
       ...fixed,
     };
     return { changes, deleteBeforeReplace: isRebuilt };

@@ -8,7 +8,7 @@ import { type EngineUpdater } from '../../../operations/update/engine-updater';
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { type OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
-import { allowsTakeover, assertHarmless } from '../../run/outages/override';
+import { assertHarmless } from '../../run/outages/override';
 import { requireMachine } from '../../run/outages/unreachable';
 import { type RunParts } from '../../run/run';
 import { assertDataStays } from './data-root';
@@ -85,8 +85,9 @@ async function assertCareful(
   harms: readonly Harm[],
   context: OperationContext,
 ): Promise<void> {
-  const { urn, signal } = context;
-  if (harms.length === 0 || allowsTakeover(urn) || !run.firstContact.mayBeInUse(inputs.name, urn)) return;
+  const { urn, agreements, signal } = context;
+  if (harms.length === 0 || agreements.has('SWARM_ALLOW_TAKEOVER') || !run.firstContact.mayBeInUse(inputs.name, urn))
+    return;
   const { ContainersRunning, Swarm } = await (await run.access.connect(inputs, context)).api.info({ signal });
   const isInUse = ContainersRunning > 0 || Swarm.LocalNodeState !== 'inactive';
   if (isInUse) assertHarmless(harms, `Docker on ${inputs.name} was not changed`, context);

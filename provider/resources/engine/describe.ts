@@ -25,10 +25,7 @@ export function describeEngine(
   return [
     ...lines.map((line, index) => (rank !== undefined && index === lines.length - 1 ? `${line}, ${effect}` : line)),
     ...describeIdentity(inputs.connection, news.connection, 'it is set up again'),
-    // States of older versions don't have this output.
-    ...((outputs.answers as boolean | undefined) === false
-      ? ['Docker did not answer in the last run: it is started if it is stopped']
-      : []),
+    ...(!outputs.answers ? ['Docker did not answer in the last run: it is started if it is stopped'] : []),
   ];
 }
 

@@ -26,8 +26,7 @@ export function engineChanges(
     // Somebody has released the packages. `held` is undefined if they were never pinned.
     ...(version !== undefined && outputs.held === false ? valueDiff('held', false, true, { input: false }) : {}),
     ...daemonChanges(outputs, news),
-    // States of older versions don't have this output.
-    ...((outputs.answers as boolean | undefined) === false ? valueDiff('answers', false, true, { input: false }) : {}),
+    ...(!outputs.answers ? valueDiff('answers', false, true, { input: false }) : {}),
   };
 }
 

@@ -60,7 +60,7 @@ function partLines<Name extends keyof HostParts>(name: Name, before: HostParts[N
   if (known === undefined || known === UNKNOWN) return [`${name}: [unknown]`];
   const [old, wanted] = [settingsOf({ [name]: before }), settingsOf({ [name]: known })];
   const paths = [...new Set([...Object.keys(old), ...Object.keys(wanted)])].filter((key) => old[key] !== wanted[key]);
-  // An empty part, whose settings another resource or an earlier version has made.
+  // An empty part, whose settings another resource has made.
   if (paths.length === 0 && before === undefined) return [`${name}: removing the existing settings`];
   return paths.map((path) => changeLine(path, old[path], wanted[path] ?? LEFT[partOf(path)], false));
 }

@@ -2,7 +2,6 @@
 import { StepError } from '../../../core/errors';
 import { UNKNOWN, type PropertyPath, type Unknown } from '../../../core/state/values';
 import { withDefaultLimits } from '../../../operations/access/limits';
-import { gainsOnlyFirewallPackage } from '../../old-formats/default-firewall';
 import {
   type CheckResult,
   type Diff,
@@ -31,7 +30,8 @@ import { setUp } from './set-up';
 const HOSTS_NOT_UPDATED =
   'the next run updates its data about the other hosts, as long as the machine is in the environment file';
 
-const HOST_NOT_CHECKED = 'the next run checks its host settings, as long as the machine is in the environment file';
+export const HOST_NOT_CHECKED =
+  'the next run checks its host settings, as long as the machine is in the environment file';
 
 /**
  * A host. The id of the resource is the name of the machine. Several resources can manage different parts of one
@@ -69,18 +69,8 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     return { name, found: Object.fromEntries(settings), told: membersDigest };
   }
 
-  /**
-   * Succeeds for an unreachable machine that passed preflight in an earlier run: an earlier version of this program,
-   * which had no Host resources, has set it up with a command. If the machine is in no swarm yet, its engine resource
-   * fails.
-   */
   async create(inputs: HostInputs, context: OperationContext): Promise<{ id: string; outputs: HostOutputs }> {
-    const { name: id } = inputs;
-    const mayBeUnreachable = this.run.environment.hasPassedEarlier(id);
-    if (mayBeUnreachable && (await isUnreachable(this.run, inputs, HOST_NOT_CHECKED, context))) {
-      return { id, outputs: { name: id, found: {}, isUnchecked: true } };
-    }
-    return { id, outputs: await this.converge(inputs, context) };
+    return { id: inputs.name, outputs: await this.converge(inputs, context) };
   }
 
   /**
@@ -94,11 +84,6 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
   ): Promise<HostOutputs> {
     const changes = Object.keys(this.diff(old, inputs).changes);
     const mayWait = (path: string): boolean => path === OTHER_HOSTS || path === UNCHECKED;
-    const onlyPackages = changes.every((path) => mayWait(path) || path === 'packages');
-    if (onlyPackages && gainsOnlyFirewallPackage(old.inputs, inputs)) {
-      if (await isUnreachable(this.run, inputs, HOST_NOT_CHECKED, context))
-        return { ...old.outputs, isUnchecked: true };
-    }
     const canWait = changes.every(mayWait);
     const consequence = changes.includes(UNCHECKED) ? HOST_NOT_CHECKED : HOSTS_NOT_UPDATED;
     if (canWait && (await isUnreachable(this.run, inputs, consequence, context))) return old.outputs;

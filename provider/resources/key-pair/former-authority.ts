@@ -1,16 +1,18 @@
 /** An authority's key exists only in the state, so a resource with a new name or parent can't take it over. */
 import { page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import { allowsTakeover, takeoverHint } from '../../run/outages/override';
+import { type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../../run/run';
 import { onSameMachines } from '../../run/stored-environment';
 
 /**
- * @param urn of a new authority
  * @throws Error if the state has another authority for the machines of this environment
  */
-export async function assertNoFormerAuthority(run: RunParts<'firstContact' | 'state'>, urn: string): Promise<void> {
-  if (run.firstContact.sshAddresses.size === 0 || allowsTakeover(urn)) return;
+export async function assertNoFormerAuthority(
+  run: RunParts<'firstContact' | 'state'>,
+  { urn, agreements }: Pick<OperationContext, 'urn' | 'agreements'>,
+): Promise<void> {
+  if (run.firstContact.sshAddresses.size === 0 || agreements.has('SWARM_ALLOW_TAKEOVER')) return;
   const stored = await run.state.read(urn).catch(() => []);
   const authorities = onSameMachines(run, stored).filter(({ inputs }) => inputs?.use === 'authority');
   if (authorities.every((authority) => authority.urn === urn)) return;
@@ -21,7 +23,7 @@ export async function assertNoFormerAuthority(run: RunParts<'firstContact' | 'st
       'under its new name or parent, the environment would get a new internal authority, which no device trusts',
       `give the environment an alias (${page('library.md')}, "Options and names"); ` +
         `if this was no preview, first take the change back for one \`up --refresh\`${unprotect}`,
-      `or accept a new authority: ${takeoverHint(urn)}`,
+      `or accept a new authority: ${agreements.commandWith('SWARM_ALLOW_TAKEOVER')}`,
     ),
   );
 }

@@ -49,16 +49,16 @@ export class KeyPairResource implements Resource<KeyPairInputs, KeyPairOutputs> 
     return { comment, publicKey: UNKNOWN, privateKey: UNKNOWN };
   }
 
-  async warnInPreview({ use }: PreviewInputs<KeyPairInputs>, _old: unknown, { urn }: OperationContext): Promise<void> {
-    if (use === 'authority') await assertNoFormerAuthority(this.run, urn);
+  async warnInPreview({ use }: PreviewInputs<KeyPairInputs>, _old: unknown, context: OperationContext): Promise<void> {
+    if (use === 'authority') await assertNoFormerAuthority(this.run, context);
   }
 
   async create(
     { comment, use }: KeyPairInputs,
-    { urn }: Pick<OperationContext, 'urn'>,
+    context: Pick<OperationContext, 'urn' | 'agreements'>,
   ): Promise<{ id: string; outputs: KeyPairOutputs }> {
     if (use === 'authority') {
-      await assertNoFormerAuthority(this.run, urn);
+      await assertNoFormerAuthority(this.run, context);
       const { certificate, privateKey } = createRoot(comment);
       const id = new X509Certificate(certificate).fingerprint256;
       return { id, outputs: { comment, publicKey: certificate, privateKey } };

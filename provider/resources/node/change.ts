@@ -1,7 +1,6 @@
 /** Updates a node: labels, role, availability, or its membership after the machine was down or replaced. */
 import { type ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
-import { upCommand } from '../../../core/swarm/data/agreement';
 import { missingManagers, planUpdate } from '../../../core/swarm/membership/plan';
 import { isReady } from '../../../core/swarm/nodes';
 import { type RunOnManager, type ConnectedMachine } from '../../../operations/access/access';
@@ -58,7 +57,7 @@ export async function changeMember(
       ? change(wanted, known)
       : changeManagersAlone(run.access, inputs, context, () => change(wanted));
   const access = accessAround(run, inputs, nodeId, context);
-  const attempted = { machine: inputs.name, step: 'changing its availability', command: upCommand(access.environment) };
+  const attempted = { machine: inputs.name, step: 'changing its availability', command: access.agreements.upCommand };
   if (found?.Spec.Availability !== 'active' && (inputs.availability ?? 'active') === 'active')
     await restockNodes(access, context);
   if (isDrained === wasDrained) {

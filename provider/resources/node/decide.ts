@@ -69,12 +69,12 @@ export function allowedSteps(
   plan: MembershipPlan,
   machine: string,
   step: string,
-  context: Pick<OperationContext, 'urn' | 'warn'>,
+  context: Pick<OperationContext, 'agreements' | 'warn'>,
 ): MembershipStep[] {
   if (plan.allowed) return plan.steps;
   const { cause, fix, overridden } = plan;
   if (overridden && allowsQuorumLoss(cause, context)) return overridden;
-  throw new StepError({ machine, step, cause, fix: overridden ? fix + overrideHint(context.urn) : fix });
+  throw new StepError({ machine, step, cause, fix: overridden ? fix + overrideHint(context.agreements) : fix });
 }
 
 /** Returns true if a node is the only manager left. */

@@ -14,7 +14,7 @@ import { changeManagersAlone } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { IncompleteError, type OperationContext } from '../../protocol/resource';
-import { allowsTakeover, assertHarmless } from '../../run/outages/override';
+import { assertHarmless } from '../../run/outages/override';
 import type { RunParts } from '../../run/run';
 import { swarmIdOf } from './certificate';
 import { allowedSteps, reachableManagers, refuseOtherSwarm, wantedNode, withDefaults } from './decide';
@@ -96,7 +96,7 @@ async function assertCareful(
   inputs: NodeInputs,
   context: OperationContext,
 ): Promise<void> {
-  if (allowsTakeover(context.urn)) return;
+  if (context.agreements.has('SWARM_ALLOW_TAKEOVER')) return;
   const swarm = await readSwarm((work) => access.onManager(inputs, context, work), context);
   assertHarmless(memberHarms(node, withDefaults(inputs), swarm), `the node ${inputs.name} was not changed`, context);
 }

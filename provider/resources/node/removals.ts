@@ -1,7 +1,6 @@
 /** Removes nodes from the swarm; the last one removes the swarm. */
 import { type ApiNode } from '../../../core/docker/types';
 import { firstLineOf, isConnectionFailure, messageOf, StepError } from '../../../core/errors';
-import { environmentOf } from '../../../core/state/urn';
 import { planRemoval } from '../../../core/swarm/membership/plan';
 import { type MembershipStep } from '../../../core/swarm/membership/steps';
 import { stackOf } from '../../../core/swarm/specs';
@@ -9,7 +8,7 @@ import { foreignContents } from '../../../core/swarm/takeover/stacks';
 import { type RunOnManager, type ConnectedMachine, type SwarmTarget } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS, withDefaultLimits } from '../../../operations/access/limits';
 import { waitDown, changeManagersAlone } from '../../../operations/access/nodes';
-import { allowsServiceLoss, serviceLossError } from '../../../operations/access/ownership';
+import { serviceLossError } from '../../../operations/access/ownership';
 import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { guardNode } from '../../../operations/data/guard';
@@ -180,12 +179,12 @@ async function assertNothingForeign(
   action: 'up' | 'down',
   context: OperationContext,
 ): Promise<void> {
-  const environment = environmentOf(context.urn);
-  if (allowsServiceLoss(environment)) return;
+  const { agreements } = context;
+  if (agreements.has('SWARM_ALLOW_SERVICE_LOSS')) return;
   const contents = await access.onManager(swarm, context, (manager) => readContents(manager, context));
   // The environment's stacks are usually gone by now. Those that a program doesn't order after the nodes may not be.
   const hasStacks = contents.services.some(({ Spec }) => stackOf(Spec) !== undefined);
   const own = hasStacks ? await new StoredStacks(state).namesIn(context.urn, swarm.clusterId).catch(() => []) : [];
   const foreign = foreignContents(contents, own);
-  if (foreign.length > 0) throw serviceLossError(environment, foreign, action);
+  if (foreign.length > 0) throw serviceLossError(agreements, foreign, action);
 }

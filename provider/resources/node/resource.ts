@@ -114,7 +114,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     // A machine that this environment creates is replaced for a new address; an interrupted run may already have done
     // so.
     if ('address' in identity && living && isResolved(news.address) && news.isMade !== true) {
-      const former = formerManagers({ inputs, outputs }).map(({ address }) => address);
+      const former = withLogins(inputs).managers.map(({ address }) => address);
       const haveAllMoved = getResolved(news.managers)?.every(({ address }) => !former.includes(address));
       throw addressChangeError(
         outputs.name,
@@ -123,7 +123,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
         haveAllMoved ? context && environmentOf(context.urn) : undefined,
       );
     }
-    this.run.access.knownManagers.addFormer(outputs.clusterId, formerManagers({ inputs, outputs }));
+    this.run.access.knownManagers.addFormer(outputs.clusterId, withLogins(inputs).managers);
     if (isLost(outputs)) this.run.notices.markBusy(outputs.name);
     // The node was not reachable when the swarm was replaced.
     if ('clusterId' in identity && isPresent(news.clusterId)) this.run.membership.markAsReplaced(outputs.clusterId);
@@ -236,13 +236,6 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   private isRenamed({ address, name }: NodeOutputs): boolean {
     return (this.run.environment.machineAt(address) ?? name) !== name;
   }
-}
-
-/** Returns the managers that a stored node knows of. In state format 2 (old-formats/), that is at most itself. */
-function formerManagers({ inputs, outputs }: Omit<Existing<NodeInputs, NodeOutputs>, 'id'>): NodeInputs['managers'] {
-  const { name, address, connection } = inputs;
-  const { managers } = withLogins<Partial<NodeInputs>>(inputs);
-  return managers ?? (outputs.role === 'manager' ? [{ name, address, connection }] : []);
 }
 
 function oneOf(property: string, value: unknown, choices: unknown[]): CheckFailure[] {

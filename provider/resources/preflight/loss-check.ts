@@ -1,10 +1,8 @@
 /** Stops a run before its first change if the swarm is lost with all its data: a new swarm would be in the way of a restore. */
 import { existsSync } from 'node:fs';
-import { commandLine } from '../../../core/command-line';
+import { type Agreements } from '../../../core/agreements';
 import { withFix } from '../../../core/errors';
 import { restoreRequest } from '../../../core/restore-request';
-import { environmentOf } from '../../../core/state/urn';
-import { allowsEmptyVolumes, allowingEmptyVolumes } from '../../../core/swarm/data/agreement';
 import { holdingsIn, ifLostForGood, unfinishedRestore } from '../../../core/swarm/data/restore/loss';
 import { findLoss } from '../../../operations/data/loss';
 import { NoManager } from '../../../operations/no-manager';
@@ -32,15 +30,15 @@ export class LossCheck {
     context: OperationContext,
   ): Promise<string | undefined> {
     const { access, firstContact } = this.run;
-    const environment = environmentOf(context.urn);
+    const { agreements } = context;
     // The intent is missing in a preview, which contacts no machine.
-    if (this.isDone || !firstContact.intent || restoreRequest(environment)) return undefined;
+    if (this.isDone || !firstContact.intent || restoreRequest(agreements.environment)) return undefined;
     const failure = await this.askManagers(machines, context);
     if (failure?.areAllOff) return `${failure.message}\n       ${await this.hint(context)}`;
     this.isDone = true;
     if (!failure || failure.isLoginRefused) return undefined;
     const resources = await this.resources(context);
-    const holdings = holdingsIn(environment, resources);
+    const holdings = holdingsIn(agreements, resources);
     const loss = await findLoss(access, machines, holdings, context);
     if (!loss || loss.kind === 'unreachable') return undefined;
     if (loss.kind === 'other key') throw new Error(loss.message);
@@ -52,14 +50,14 @@ export class LossCheck {
     if (nodes.some(({ outputs }) => outputs?.role === 'manager' && !names.includes(outputs.name))) return undefined;
     // This run mounts the disk, and the next one sees what is on it.
     if (holdings.hasDockerDisk && replaced.length > 0) return undefined;
-    if (loss.kind === 'everything' && !allowsEmptyVolumes(environment)) throw new Error(loss.message);
+    if (loss.kind === 'everything' && !agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) throw new Error(loss.message);
     firstContact.isSwarmGone = true;
     return nodes.length > 0 ? loss.message : undefined;
   }
 
   /** Returns what to do if the managers stay off. */
   async hint(context: OperationContext): Promise<string> {
-    return ifLostForGood(holdingsIn(environmentOf(context.urn), await this.resources(context)));
+    return ifLostForGood(holdingsIn(context.agreements, await this.resources(context)));
   }
 
   /** Without the state, the guard of each stack still keeps its services from starting empty. */
@@ -96,16 +94,17 @@ function isSame(one: PreflightMachine, other: PreflightMachine): boolean {
 }
 
 /** During a restore, the state no longer knows what had data. @throws Error unless the user agrees to empty starts */
-export function refuseDuringRestore(environment: string): void {
+export function refuseDuringRestore(agreements: Agreements): void {
+  const { environment } = agreements;
   // Pulumi starts the provider in the project's folder, where the command keeps this record.
   const isUnfinished = existsSync(`.state/restoring/${environment}`);
-  if (!isUnfinished || restoreRequest(environment) || allowsEmptyVolumes(environment)) return;
+  if (!isUnfinished || restoreRequest(environment) || agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) return;
   const { cause, fix } = unfinishedRestore(environment);
   throw new Error(
     withFix(
       `${cause}, so services could start without their data, or with other images`,
       fix,
-      `or give it up: ${allowingEmptyVolumes(environment, commandLine('up', environment))}`,
+      `or give it up: ${agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES')}`,
     ),
   );
 }

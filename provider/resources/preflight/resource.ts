@@ -6,7 +6,6 @@ import { isIPv4 } from 'node:net';
 import { dockerArchitecture } from '../../../core/docker/architectures';
 import { isConnectionFailure, withFix } from '../../../core/errors';
 import { isPublicAddress } from '../../../core/ip-addresses';
-import { environmentOf } from '../../../core/state/urn';
 import { UNKNOWN } from '../../../core/state/values';
 import { checkAddress } from '../../../core/swarm/membership/rules';
 import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
@@ -14,7 +13,6 @@ import { engineVersionFindings } from '../../../core/swarm/preflight/engine-vers
 import { type Finding, hasDocker, hasErrors, type MachineState } from '../../../core/swarm/preflight/machine';
 import { countOf, findingsTable } from '../../../core/swarm/preflight/table';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
-import { assertNoPortCloses } from '../../old-formats/open-registries';
 import {
   type CheckFailure,
   type CheckResult,
@@ -86,8 +84,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     news: PreviewInputs<PreflightInputs>,
     context: OperationContext,
   ): Promise<void> {
-    if (this.run.firstContact.intent) refuseDuringRestore(environmentOf(context.urn));
-    assertNoPortCloses(old.inputs, news);
+    if (this.run.firstContact.intent) refuseDuringRestore(context.agreements);
     const machines = getResolved(news.machines);
     if (!machines || old.outputs.areOff) return;
     const warning = await this.loss.check(old.inputs.machines, machines, context);
@@ -120,7 +117,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   }
 
   async create(inputs: PreflightInputs, context: OperationContext): Promise<{ id: string; outputs: PreflightOutputs }> {
-    refuseDuringRestore(environmentOf(context.urn));
+    refuseDuringRestore(context.agreements);
     return { id: 'preflight', outputs: await this.checkMachines(inputs, undefined, context) };
   }
 

@@ -3,7 +3,6 @@ import { EngineApi } from '../../../core/docker/engine-api';
 import type { ApiInfo, ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { Slots } from '../../../core/ssh/slots';
-import { ownerOf } from '../../../core/state/urn';
 import { type Candidate as FormationCandidate, decideFormation } from '../../../core/swarm/membership/formation';
 import { isAt } from '../../../core/swarm/nodes';
 import { assertNoDowntime } from '../../../core/swarm/takeover/encryption';
@@ -15,7 +14,8 @@ import type { ConnectedMachine, LiveManager } from '../../../operations/access/a
 import { assertOwnedBy } from '../../../operations/access/ownership';
 import { readSwarmState } from '../../../operations/access/services';
 import type { Existing, OperationContext } from '../../protocol/resource';
-import { allowsTakeover, assertHarmless, takeoverHint } from '../../run/outages/override';
+import { assertHarmless } from '../../run/outages/override';
+import { callerOf } from '../../run/owner-check';
 import type { RunParts } from '../../run/run';
 import { collectFacts } from '../engine/facts';
 import { planFor } from '../engine/plan';
@@ -69,7 +69,7 @@ export async function meetMachines(
     context,
     async (one) => ({ ...one, swarm: await one.api.swarmInspect({ signal: context.signal }) }),
   );
-  for (const { name, swarm } of leading) assertOwnedBy(ownerOf(context.urn), name, swarm);
+  for (const { name, swarm } of leading) assertOwnedBy(callerOf(context), name, swarm);
   const known = newcomers.some(isInUse)
     ? await run.access.checkOwner(knownManagers(examined, before), context)
     : undefined;
@@ -174,7 +174,7 @@ function assertOneSwarm(managers: readonly Newcomer[]): void {
 function assertComparable(
   { name, info, swarmId }: Newcomer,
   { manager, mayHaveSwarm }: Encounter,
-  { urn }: OperationContext,
+  { agreements }: OperationContext,
 ): void {
   if (info && (swarmId === undefined || swarmId === manager?.swarm.ID)) return;
   if (info && swarmId !== undefined && (manager !== undefined || !mayHaveSwarm)) {
@@ -184,7 +184,7 @@ function assertComparable(
       info.Swarm.RemoteManagers?.map(({ Addr }) => Addr),
     );
   }
-  if (allowsTakeover(urn)) return;
+  if (agreements.has('SWARM_ALLOW_TAKEOVER')) return;
   const [reason, fix] = info
     ? [
         'no manager confirms that this is the environment’s swarm',
@@ -195,7 +195,7 @@ function assertComparable(
     machine: name,
     step: 'checking what runs on the machine (no machine was changed)',
     cause: `it belongs to a swarm, but ${reason}`,
-    fix: `${fix}; or skip this check: ${takeoverHint(urn)}`,
+    fix: `${fix}; or skip this check: ${agreements.commandWith('SWARM_ALLOW_TAKEOVER')}`,
   });
 }
 

@@ -16,8 +16,6 @@ import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/value
 import { declaredMounts, localNames, policyOf } from '../../../core/swarm/data/volumes/local';
 import { type Fingerprint } from '../../../core/swarm/releases/fingerprint';
 import { isForeignKey } from '../../../core/swarm/specs';
-import { isProxyCorrection } from '../../old-formats/proxy-configuration';
-import { storedModel, upgradeNotes } from '../../old-formats/stack-defaults';
 import { type Existing, type PreviewInputs, type PropertyChange, type Diff } from '../../protocol/resource';
 import { changedBy } from '../../run/drift';
 import { deepDiff, isResolved } from '../../run/inputs';
@@ -60,8 +58,7 @@ export function stackChanges(
 }
 
 export function modelChanges(old: ExistingStack, model: object): StackChange[] {
-  const changes = diffStacks(storedModel(old) ?? {}, model);
-  return changes.every((change) => isProxyCorrection(old.inputs.name, change)) ? [] : changes;
+  return diffStacks(old.inputs.model ?? {}, model);
 }
 
 /** Returns a change at the path of the value in the state that contains it. */
@@ -121,7 +118,6 @@ export function describeStack(
     ...tagLines(old, news, isSecret),
     ...volumeLines(old, news),
     ...hostnameLines(old, news),
-    ...(hasFailed ? [] : upgradeNotes(old)),
   ];
   return limited([...new Set(lines)]);
 }

@@ -53,7 +53,7 @@ export async function requestOf(
   deployment: Deployment,
   swarm: SwarmState,
   run: RequestingRun,
-  { environment, onManager }: DataAccess,
+  { environment, agreements, onManager }: DataAccess,
   context: OperationContext,
 ): Promise<DeploymentRequest> {
   const { name, model, root, predecessors = [], limits, limitSeconds, startFirst = false } = deployment;
@@ -88,8 +88,9 @@ export async function requestOf(
       leaving: findLeavingNodes(interim.specs, found, run),
     },
     environment,
+    agreements,
     stack: name,
-    attempted: attemptedChange(name, 'deploying it (no service was changed)', environment),
+    attempted: attemptedChange(name, 'deploying it (no service was changed)', agreements),
     specs: interim.specs,
     waves: wavesOf(model.services).map((wave) => wave.map(inSwarm)),
     unwanted: found.services

@@ -6,7 +6,6 @@ import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { formatProblem } from '../../../core/compose/yaml/source';
 import { ChangeRefusal } from '../../../core/errors';
 import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
-import { environmentOf } from '../../../core/state/urn';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
 import type { DataRecord } from '../../../core/swarm/data/record';
 import { outlineOf } from '../../../core/swarm/data/volumes/outline';
@@ -15,8 +14,6 @@ import { nameInStack } from '../../../core/swarm/specs';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
 import { readHistory } from '../../../operations/release/history';
 import { ServicesFailed } from '../../../operations/release/rollout';
-import { assertSameReading } from '../../old-formats/compose-reading';
-import { assertQueuesKept, hasOldDefaults, STACK_FORMAT } from '../../old-formats/stack-defaults';
 import {
   IncompleteError,
   type CheckContext,
@@ -64,7 +61,6 @@ import { removeStack } from './remove';
 import { secretOutputs } from './secrets';
 import { appliedInputs } from './state/applied';
 import { warnOfCrashLoops } from './state/crash-loops';
-import { FormerSecrets } from './state/former-secrets';
 import { asFound, importStack } from './state/import';
 import { observeStack, withoutNewPins } from './state/observe';
 import { parseDeclared, parseResolved } from './state/parse';
@@ -83,7 +79,6 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   readonly mayTakeOver = true;
   /** The stacks that this run has deleted. In a replacement, Pulumi shows the new stack nothing of the old one. */
   private readonly deleted: Existing<StackInputs, StackOutputs>[] = [];
-  private readonly formerSecrets = new FormerSecrets();
 
   constructor(
     private readonly run: RunParts<
@@ -109,9 +104,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   }
 
   check(inputs: PreviewInputs<StackInputs>, context: CheckContext): CheckResult {
-    const { urn } = context;
-    const stillSecret = this.formerSecrets.among(inputs.variables, context);
-    const secretPaths = new Set([...context.secretPaths, ...stillSecret]);
+    const { urn, secretPaths } = context;
     const { configs = {}, secrets = {}, managers } = inputs;
     const failures = [
       ...machineFailures(managers, 'managers'),
@@ -124,7 +117,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     if (isResolved(inputs)) this.run.stacks.addSettings(inputs.name, inputs);
     for (const problem of read.problems) failures.push({ property: '', reason: formatProblem(problem) });
     const warnings = read.warnings.map(formatProblem);
-    if (model === undefined) return { failures, warnings, derivedSecretPaths: stillSecret };
+    if (model === undefined) return { failures, warnings };
     if (isResolved(inputs.name)) {
       const { ports } = exposureOf({ ...inputs, model }, new Set(read.secretPaths));
       const others = this.run.stacks.addPorts(urn, { stack: inputs.name, swarm: getResolved(inputs.clusterId), ports });
@@ -141,18 +134,18 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       ...(hiddenValues.length > 0 && { hiddenValues }),
     };
     const hiddenPaths = hiddenValues.map((_, index) => childPath('hiddenValues', index));
-    return { failures, warnings, derived, derivedSecretPaths: [...stillSecret, ...read.secretPaths, ...hiddenPaths] };
+    return { failures, warnings, derived, derivedSecretPaths: [...read.secretPaths, ...hiddenPaths] };
   }
 
   diff(
     old: Existing<StackInputs, StackOutputs>,
     news: PreviewInputs<StackInputs>,
-    { secretPaths = new Set(), warn, urn }: DiffContext,
+    { secretPaths = new Set(), warn, agreements }: DiffContext,
   ): Diff {
     // Here and not in `describe`, as rules may change while the stack doesn't.
     const exposure = exposureLines(old.inputs, news, secretPaths);
     if (exposure.length > 0) warn(exposure.join('\n'));
-    const changes = { ...this.changesToDeploy(old, news, secretPaths), ...recordChanges(old, urn) };
+    const changes = { ...this.changesToDeploy(old, news, secretPaths), ...recordChanges(old, agreements) };
     if (news.claims === UNKNOWN) this.run.handOver.markLeaving(old.outputs.name);
     // Unknown values may turn out to be changes.
     if (isResolved(news) && Object.keys(changes).length === 0) this.run.handOver.markFinished(old.outputs.name);
@@ -186,7 +179,6 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       rebalanced,
       nameKey,
       data: UNKNOWN,
-      format: STACK_FORMAT,
     };
   }
 
@@ -197,7 +189,6 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   ): Promise<void> {
     assertFilterDeclared(String(getResolved(news.name)), newLoopbackPorts(old?.inputs, news), this.run);
     assertOneWriter(news, old);
-    if (old) assertSameReading(news, old, environmentOf(context.urn));
     return this.renames.warn(news, old?.inputs, context);
   }
 
@@ -217,22 +208,19 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   ): Promise<StackOutputs> {
     const isEmpty = (changes: Diff['changes']): boolean => Object.keys(changes).length === 0;
     const isOnlyRecord =
-      !isEmpty(recordChanges(old, context.urn)) && isEmpty(this.changesToDeploy(old, inputs, new Set()));
+      !isEmpty(recordChanges(old, context.agreements)) && isEmpty(this.changesToDeploy(old, inputs, new Set()));
     return this.run.handOver.track(inputs.name, async () => {
-      assertSameReading(inputs, old, environmentOf(context.urn));
-      const access = dataAccess(this.run, inputs, context);
-      if (hasOldDefaults(old)) await assertQueuesKept(inputs, storedRecord(inputs, old), access, context);
       if (!isOnlyRecord) return this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old);
       // A deployment would also end a rollback, and undo changes made by hand.
-      const accepted = idleServicesToAccept(old, context.urn);
+      const accepted = idleServicesToAccept(old, context.agreements);
       const { entries } = await surveyData(
         storedRecord(inputs, old),
         accepted,
-        access,
+        dataAccess(this.run, inputs, context),
         inputs.registries ?? {},
         context,
       );
-      return { ...old.outputs, data: JSON.stringify(entries), format: STACK_FORMAT };
+      return { ...old.outputs, data: JSON.stringify(entries), needsSurvey: undefined };
     });
   }
 
@@ -257,7 +245,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     if (Object.keys(running).length === 0) return withoutServices();
     const isImported = outputs.nameKey === undefined && outputs.deployed === undefined;
     const before = isImported
-      ? { ...asFound(found.inputs, running), nameKey: newNameKey(), data: '[]', format: STACK_FORMAT }
+      ? { ...asFound(found.inputs, running), nameKey: newNameKey(), data: '[]' }
       : (outputs as StackOutputs);
     const observed = withoutNewPins(running, before.deployed);
     const isAsDeployed = isDeepStrictEqual(observed, before.deployed);
@@ -341,7 +329,6 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       file,
       services: summarize(model) as StackOutputs['services'],
       nameKey,
-      format: STACK_FORMAT,
     };
     const stored = storedRecord(inputs, old, this.deleted);
     const lost = await this.renames.lostVolumes(inputs, [...new Set(this.run.handOver.replacedBy(name))], context);

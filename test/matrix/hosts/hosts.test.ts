@@ -1,5 +1,6 @@
 /** Hosts are made ready as an environment file says, on two lab machines, by the real Pulumi engine. */
 import { readFileSync } from 'node:fs';
+import { Agreements } from '../../../core/agreements';
 import { type SshConnection } from '../../../core/ssh/session';
 import { Access } from '../../../operations/access/access';
 import { StaticAddressResource, type StaticAddressInputs } from '../../../provider/resources/static-address/resource';
@@ -128,7 +129,14 @@ describe('the hosts of an environment', () => {
     const addresses = new StaticAddressResource(access, 10);
     const said: string[] = [];
     const say = (message: string): void => void said.push(message);
-    const context = { urn: '', signal: new AbortController().signal, status: say, info: say, warn: say };
+    const context = {
+      urn: '',
+      agreements: new Agreements(''),
+      signal: new AbortController().signal,
+      status: say,
+      info: say,
+      warn: say,
+    };
     /** Node 1, through node 2: the lab forwards to the address that it has had so far. */
     const inputs = (address: string): StaticAddressInputs => {
       const privateKey = readFileSync(labKeyFile, 'utf8');

@@ -2,6 +2,7 @@
 import * as fs from 'node:fs';
 import * as aws from '../../../components/machines/aws/machine';
 import * as virtualbox from '../../../components/machines/virtualbox/seed';
+import { Agreements } from '../../../core/agreements';
 import { KeyPairResource } from '../../../provider/resources/key-pair/resource';
 import { Run } from '../../../provider/run/run';
 import { describeWithVirtualBox } from '../../support/virtualbox';
@@ -11,7 +12,9 @@ describeWithVirtualBox('cloud-init', (computer) => {
     fs.writeFileSync(computer.at('told'), text);
     return computer.inspect('cloud-init', 'schema', '--config-file', '/mnt/told', '--schema-type', type);
   };
-  const keyPair = async () => (await new KeyPairResource(new Run()).create({ comment: 'node1' }, { urn: '' })).outputs;
+  const keyPair = async () =>
+    (await new KeyPairResource(new Run()).create({ comment: 'node1' }, { urn: '', agreements: new Agreements('') }))
+      .outputs;
 
   it('accepts the user data of a machine on AWS', async () => {
     expect(check(aws.userData(await keyPair()))).toContain('Valid schema');

@@ -4,9 +4,7 @@ import pushIndex from '../../../components/images/scripts/push-index.sh';
 import { type HostScript, joinScripts } from '../../../core/hosts/script';
 import { type SshConnection } from '../../../core/ssh/session';
 import { type Access } from '../../../operations/access/access';
-import { PROGRAM_TEXT as backupProgram } from '../../../operations/backup/program';
-import startBackup from '../../../operations/backup/start.sh';
-import backupState from '../../../operations/health/backup-state.sh';
+import { PROGRAM_TEXT as backupProgram, START_SCRIPT, STATE_SCRIPT } from '../../../operations/backup/program';
 import portCounters from '../../../operations/health/network/port-counters.sh';
 import reachability from '../../../operations/health/network/reachability.sh';
 import routes from '../../../operations/health/network/routes.sh';
@@ -106,8 +104,8 @@ export async function machineScripts(): Promise<Record<string, string>> {
     // The program reads its settings from a file.
     'backup program': `${trySettings(backup).variables?.SETTINGS ?? ''}\n${backupProgram}\n`,
     scheduler: `${scheduler}\n`,
-    'starting a backup': startBackup,
-    'state of backups': backupState,
+    'starting a backup': START_SCRIPT,
+    'state of backups': STATE_SCRIPT,
     'files of volumes': volumeFiles,
     relay,
     reachability: withVariables(empty('WAIT_SECONDS'), reachability),

@@ -1,7 +1,9 @@
 /** Simulates a swarm and the engines of its managers, as far as the resource Cluster needs them. */
+import { Agreements } from '../../../core/agreements';
 import { ApiError, type EngineApi, type SwarmRotation } from '../../../core/docker/engine-api';
 import { type ApiInfo, type ApiNode, type ApiSwarm, type SwarmSpec } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
+import { environmentOf } from '../../../core/state/urn';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../../core/swarm/endpoints';
 import { Access, type ConnectedMachine } from '../../../operations/access/access';
 import { type OperationContext } from '../../../provider/protocol/resource';
@@ -140,5 +142,13 @@ export function contextOf(environment: string): OperationContext & { said: strin
     said.push(message);
   };
   const urn = `urn:pulumi:${environment}::swarm::swarm:index:Cluster::${environment}`;
-  return { urn, signal: new AbortController().signal, status: say, info: say, warn: say, said };
+  return {
+    urn,
+    agreements: new Agreements(environmentOf(urn), process.env),
+    signal: new AbortController().signal,
+    status: say,
+    info: say,
+    warn: say,
+    said,
+  };
 }

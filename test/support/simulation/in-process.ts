@@ -1,7 +1,9 @@
 /** Runs the provider's resources with simulated machines in this process, without SSH. */
 import { duplexPair, type Duplex } from 'node:stream';
+import { Agreements } from '../../../core/agreements';
 import { StepError } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';
+import { environmentOf } from '../../../core/state/urn';
 import { type PropertyMap } from '../../../core/state/values';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { importSource } from '../../../environment/import-source';
@@ -186,7 +188,14 @@ function withoutKey({ connection, ...manager }: PropertyMap): PropertyMap {
 function contextOf({ token }: AnyResource, name: string): OperationContext {
   const nothing = (): void => undefined;
   const urn = `urn:pulumi:test::swarm::${token}::${name}`;
-  return { urn, signal: new AbortController().signal, status: nothing, info: nothing, warn: nothing };
+  return {
+    urn,
+    agreements: new Agreements(environmentOf(urn), process.env),
+    signal: new AbortController().signal,
+    status: nothing,
+    info: nothing,
+    warn: nothing,
+  };
 }
 
 /** Runs `work` for all items in parallel. @returns the errors */

@@ -2,11 +2,13 @@
  * Deploys stacks on a simulated swarm of three managers and two workers. Its time is simulated too, see
  * simulated-time.ts.
  */
+import { Agreements } from '../../../core/agreements';
 import type { Overrides } from '../../../core/compose/merge/overrides';
 import { parseCompose } from '../../../core/compose/parse';
 import type { ApiService } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import type { RegistryLogin } from '../../../core/registries';
+import { environmentOf } from '../../../core/state/urn';
 import { type History, isOfHistory } from '../../../core/swarm/releases/history';
 import { releaseBefore, type RollbackLimits } from '../../../core/swarm/releases/rollback';
 import type { ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
@@ -46,6 +48,9 @@ export class Scene {
   };
   readonly context: OperationContext = {
     urn: 'urn',
+    get agreements() {
+      return new Agreements(environmentOf(this.urn), process.env);
+    },
     signal: new AbortController().signal,
     status: (text) => this.statuses.push(text),
     info: () => undefined,

@@ -1,7 +1,10 @@
 /** Runs the operations of a Stack resource on a simulated swarm, in the order of Pulumi runs. */
+import { Agreements } from '../../../core/agreements';
 import { type ServiceSpec } from '../../../core/docker/types';
+import { environmentOf } from '../../../core/state/urn';
 import { type PropertyMap } from '../../../core/state/values';
 import { importSource } from '../../../environment/import-source';
+import { withOldFormats } from '../../../provider/old-formats';
 import { IncompleteError, type AnyResource, type Existing } from '../../../provider/protocol/resource';
 import { StackResource } from '../../../provider/resources/stack/resource';
 import { Importer } from '../../../provider/run/importer';
@@ -47,7 +50,11 @@ export class StackRun {
 
   /** Returns the paths that an update would change. */
   preview(compose: string, more: PropertyMap = {}): string[] {
-    const context = { urn: this.urn, warn: (line: string) => this.lines.push(line) };
+    const context = {
+      urn: this.urn,
+      agreements: new Agreements(environmentOf(this.urn), process.env),
+      warn: (line: string) => this.lines.push(line),
+    };
     if (!this.state) throw new Error('it is not deployed');
     const news = this.check(compose, more);
     this.lines.push(...(this.resource.describe?.(news, this.state, new Set()) ?? []));
@@ -94,10 +101,8 @@ export class StackRun {
   }
 
   private get resource(): AnyResource {
-    return new StackResource(
-      this.scene.run,
-      new Importer(() => Promise.resolve(importSource)),
-    ) as unknown as AnyResource;
+    const stack = new StackResource(this.scene.run, new Importer(() => Promise.resolve(importSource)));
+    return withOldFormats(stack as unknown as AnyResource, this.scene.run);
   }
 
   private get clusterId(): string {

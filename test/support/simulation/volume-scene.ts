@@ -1,4 +1,5 @@
 /** A stack with volumes on a simulated swarm. Each task creates its volumes, so a second copy shows a start without data. */
+import { Agreements } from '../../../core/agreements';
 import { type ApiTask } from '../../../core/docker/types';
 import { mapValues } from '../../../core/records';
 import { type PropertyMap } from '../../../core/state/values';
@@ -49,7 +50,7 @@ export class VolumeScene {
   get volumeSwarm(): VolumeSwarm {
     const { run, swarm, context } = this.scene;
     const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
-    return new VolumeSwarm(run.access, machines, swarm.managers, context, 'test');
+    return new VolumeSwarm(run.access, machines, swarm.managers, context, new Agreements('test', process.env));
   }
 
   up(volumes?: VolumePolicies, more: PropertyMap = {}): Promise<string[]> {

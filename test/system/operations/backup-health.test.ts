@@ -1,6 +1,6 @@
 import fc from 'fast-check';
+import { STATE_SCRIPT } from '../../../operations/backup/program';
 import { unmentionedVolumes } from '../../../operations/backup/result';
-import stateScript from '../../../operations/health/backup-state.sh';
 import {
   type BackupHealth,
   backupHealthOf,
@@ -64,7 +64,7 @@ describe('the backups of a node', () => {
       root.install('systemctl', 'echo active');
       const health = (before: string): BackupHealth => {
         const due = 'date +%s >/var/lib/pulumi-swarm/backup/due';
-        return backupHealthOf('node1', root.run([due, before, stateScript].join('\n')).stdout);
+        return backupHealthOf('node1', root.run([due, before, STATE_SCRIPT].join('\n')).stdout);
       };
       expect(health('').state).toBe('scheduled');
       const old = health("sed -i '/_SECONDS=/d' /etc/pulumi-swarm/backup/settings");
@@ -80,7 +80,7 @@ describe('the backups of a node', () => {
       root.setUp();
       root.install('systemctl', 'echo active');
       const text = (before: string): string =>
-        backupHealthText('home', [backupHealthOf('node1', root.run(`${before}\n${stateScript}`).stdout)]);
+        backupHealthText('home', [backupHealthOf('node1', root.run(`${before}\n${STATE_SCRIPT}`).stdout)]);
       expect(text('')).toMatch(/scheduled, with warnings\nwarning: node1: backup.repository: it is on the same disk/);
       expect(text('mount -t tmpfs none /var/lib/repository')).toMatch(/scheduled$/);
     } finally {

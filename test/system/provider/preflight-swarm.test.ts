@@ -1,5 +1,5 @@
 /** Machines that are in a swarm when preflight meets them; they are simulated. */
-import { environmentOf } from '../../../core/state/urn';
+import { Agreements } from '../../../core/agreements';
 import { Access } from '../../../operations/access/access';
 import { type PreflightInputs, type PreflightMachine } from '../../../provider/resources/preflight/properties';
 import { PreflightResource } from '../../../provider/resources/preflight/resource';
@@ -60,7 +60,7 @@ describe('the manager of a swarm that was made by hand', () => {
     first?.setPower('off');
     const update = () => preflight.update({ id: 'preflight', inputs, outputs }, inputsOf('n1'), context);
     await expect(update()).rejects.toThrow(/n3: .* no manager confirms that this is the environment’s swarm/);
-    jest.replaceProperty(process, 'env', { ...process.env, SWARM_ALLOW_TAKEOVER: environmentOf(context.urn) });
+    context.agreements = new Agreements('test', { SWARM_ALLOW_TAKEOVER: 'test' });
     expect(Object.keys((await update()).found)).toContain('n3');
   });
 

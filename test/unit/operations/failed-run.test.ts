@@ -1,3 +1,4 @@
+import { Agreements } from '../../../core/agreements';
 import { type ApiService } from '../../../core/docker/types';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { describeFailedRun } from '../../../operations/schedules/failed-run';
@@ -12,6 +13,7 @@ function describeRun(error: string, image = IMAGE): Promise<string> {
   const manager = { api: { tasks: () => Promise.resolve([task]) } } as unknown as ConnectedMachine;
   return describeFailedRun(job, {
     environment: 'production',
+    agreements: new Agreements('production'),
     onManager: (work) => work(manager),
     machineOf: () => Promise.resolve(undefined),
     logins: {},

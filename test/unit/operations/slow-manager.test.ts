@@ -1,5 +1,6 @@
 /** Questions that can do without an answer still wait for a manager that is only busy. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Agreements } from '../../../core/agreements';
 import { ApiError, EngineApi } from '../../../core/docker/engine-api';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { withMark } from '../../../core/swarm/owner';
@@ -14,7 +15,10 @@ jest.mock('node:timers/promises', () =>
 );
 
 const managers = [{ name: 'node1', address: '10.0.0.1', connection: { host: 'node1' } }];
-const access = new Access({ project: 'shop', environment: 'staging' });
+const access = new Access({
+  owner: { project: 'shop', environment: 'staging' },
+  agreements: new Agreements('staging'),
+});
 
 const after = (seconds: number, answer: object) => () => sleep(seconds * 1000, answer as never);
 

@@ -1,12 +1,13 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { utils } from 'ssh2';
+import { Agreements } from '../../../core/agreements';
 import { createRoot } from '../../../core/https/root-certificate';
 import { KeyPairResource, type KeyPairOutputs } from '../../../provider/resources/key-pair/resource';
 import { Run } from '../../../provider/run/run';
 
 const keyPairs = new KeyPairResource(new Run());
 const make = async (): Promise<{ id: string; outputs: KeyPairOutputs }> =>
-  keyPairs.create({ comment: 'root@node1' }, { urn: '' });
+  keyPairs.create({ comment: 'root@node1' }, { urn: '', agreements: new Agreements('') });
 
 describe('a key pair', () => {
   it('is always accepted by SSH', async () => {
@@ -62,7 +63,7 @@ describe('the key pair of an authority', () => {
 
   it('stays, unless it becomes a pair for SSH', async () => {
     const [keys, inputs] = [new KeyPairResource(new Run()), { comment: 'home', use: 'authority' as const }];
-    const old = { ...(await keys.create(inputs, { urn: '' })), inputs };
+    const old = { ...(await keys.create(inputs, { urn: '', agreements: new Agreements('') })), inputs };
     expect(new X509Certificate(old.outputs.publicKey).subject).toBe('CN=home');
     expect(keys.diff(old, inputs).changes).toEqual({});
     expect(keys.diff(old, { comment: 'home' }).changes).toMatchObject({ use: { replace: true } });

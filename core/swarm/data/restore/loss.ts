@@ -1,4 +1,5 @@
 /** Decides whether a swarm is lost with its data, and says how to get both back. */
+import { type Agreements } from '../../../agreements';
 import { commandLine } from '../../../command-line';
 import { withFix } from '../../../errors';
 import { HTTPS_STACK } from '../../../https/sites';
@@ -7,13 +8,13 @@ import { type StoredResource } from '../../../state/exported';
 import { stackEncoding } from '../../../state/stack-encoding';
 import { type PropertyMap, SIGNATURE_KEY } from '../../../state/values';
 import { type Cause } from '../../cause';
-import { allowingEmptyVolumes } from '../agreement';
 import { isFolder, policyOf, type VolumePolicies, volumesText } from '../volumes/local';
 import { outlineOf } from '../volumes/outline';
 
 /** What an environment had, according to its state. */
 export interface Holdings {
   environment: string;
+  agreements: Agreements;
   /** Names of the volumes with data on the nodes. Without any, the paths of the folders with data. */
   data: string[];
   hasBackups: boolean;
@@ -35,7 +36,7 @@ export interface Loss {
 }
 
 /** @param resources whose secrets may be encrypted */
-export function holdingsIn(environment: string, resources: readonly StoredResource[]): Holdings {
+export function holdingsIn(agreements: Agreements, resources: readonly StoredResource[]): Holdings {
   const inputsOf = (type: string): PropertyMap[] =>
     resources.filter((one) => one.type === `swarm:index:${type}`).map(({ inputs }) => ({ ...inputs }));
   const [stacks, backups] = [inputsOf('Stack'), inputsOf('Backup')];
@@ -63,7 +64,8 @@ export function holdingsIn(environment: string, resources: readonly StoredResour
   // A folder proves less, as a new system may have files there too.
   const volumes = all.filter((name) => !isFolder(name));
   return {
-    environment,
+    environment: agreements.environment,
+    agreements,
     data: volumes.length > 0 ? volumes : all,
     hasBackups: backups.length > 0,
     hasDockerDisk: inputsOf('Host').some(({ dockerDisk }) => dockerDisk !== undefined),
@@ -122,15 +124,15 @@ export function otherKeysText(machines: readonly Sighting[], holdings: Holdings)
   );
 }
 
-function wayBack({ environment, hasBackups }: Pick<Holdings, 'environment' | 'hasBackups'>): string {
+function wayBack({ environment, agreements, hasBackups }: Holdings): string {
   return hasBackups
     ? `to bring everything back from the backups: ${commandLine('restore', environment)}`
-    : `${environment} has no backups; to start empty: ${emptyStartCommand(environment)}`;
+    : `${environment} has no backups; to start empty: ${emptyStartCommand(agreements)}`;
 }
 
 /** Unlike `up`, `restore` takes the lost machines out of the state. */
-export function emptyStartCommand(environment: string): string {
-  return allowingEmptyVolumes(environment, commandLine('restore', environment));
+export function emptyStartCommand(agreements: Agreements): string {
+  return agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', commandLine('restore', agreements.environment));
 }
 
 function withData(data: readonly string[]): string {

@@ -1,8 +1,8 @@
 /** Says why a service can't be pinned, and what the user can do. */
+import { type Agreements } from '../../../agreements';
 import type { ApiNode } from '../../../docker/types';
 import type { Cause } from '../../cause';
 import { nameOf } from '../../nodes';
-import { allowingEmptyVolumes, allowsStartWithout, upCommand } from '../agreement';
 import { homesOf, type Inventory, nodesOf, nodesThatMayHave, recordedFor } from '../inventory';
 import { moveCommand, policyLine, useCopyCommand } from './advice';
 import { isFolder, volumesText } from './local';
@@ -32,8 +32,9 @@ export function describePinRefusal({ reason, service, volume, nodes }: PinRefusa
 export function describeContradictions(
   { spec, volumes, nodes, running }: Placement,
   inventory: Inventory,
-  environment: string,
+  agreements: Agreements,
 ): Cause[] {
+  const { environment } = agreements;
   const isPinnedTo = ({ ID }: ApiNode): boolean => nodes.some((node) => node.ID === ID);
   const [used] = running ? homesOf(running, inventory).filter(isPinnedTo) : [];
   if (!used) return [];
@@ -41,7 +42,7 @@ export function describeContradictions(
   for (const entry of recordedFor(spec.Name, inventory)) {
     const { source } = entry;
     const recorded = nodesOf(entry, inventory);
-    if (!volumes.includes(source) || allowsStartWithout(source, environment)) continue;
+    if (!volumes.includes(source) || agreements.allowsStartWithout(source)) continue;
     if (recorded.length === 0 || recorded.some(isPinnedTo)) continue;
     const [home] = nodesThatMayHave(entry, inventory);
     if (!home) continue;
@@ -49,7 +50,7 @@ export function describeContradictions(
     const [back, stay] = isFolder(source)
       ? [
           `give it the constraint node.hostname == ${old}`,
-          allowingEmptyVolumes(environment, upCommand(environment), [source]),
+          agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', agreements.upCommand, [source]),
         ]
       : [moveCommand(environment, source, old, old), moveCommand(environment, source, next, next)];
     causes.set(source, {

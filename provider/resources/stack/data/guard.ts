@@ -1,7 +1,6 @@
 /** Applies the guard for data (operations/data/guard.ts) to the stacks of a program. */
+import { type Agreements } from '../../../../core/agreements';
 import { withFix } from '../../../../core/errors';
-import { environmentOf } from '../../../../core/state/urn';
-import { upCommand } from '../../../../core/swarm/data/agreement';
 import type { Inventory } from '../../../../core/swarm/data/inventory';
 import type { DataRecord } from '../../../../core/swarm/data/record';
 import type { AttemptedChange } from '../../../../core/swarm/data/refusals';
@@ -12,8 +11,8 @@ import { readRecords, removeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
 import type { OperationContext } from '../../../protocol/resource';
 
-export function attemptedChange(stack: string, step: string, environment: string): AttemptedChange {
-  return { machine: `stack ${stack}`, step, command: upCommand(environment) };
+export function attemptedChange(stack: string, step: string, agreements: Agreements): AttemptedChange {
+  return { machine: `stack ${stack}`, step, command: agreements.upCommand };
 }
 
 /**
@@ -37,7 +36,7 @@ export function currentRecord(
 export function reportData(inventory: Inventory, context: OperationContext): void {
   // The command's screen ends with these findings.
   if (context.report) return;
-  for (const { severity, message, fix = '' } of dataFindings(environmentOf(context.urn), inventory))
+  for (const { severity, message, fix = '' } of dataFindings(context.agreements, inventory))
     context[severity === 'advice' ? 'info' : 'warn'](withFix(message, fix));
 }
 
@@ -49,7 +48,7 @@ export async function secureBeforeRemoval(
   context: OperationContext,
 ): Promise<void> {
   const { stack } = stored;
-  const { environment, onManager } = access;
+  const { agreements, onManager } = access;
   const { signal } = context;
   const [records, snapshot] = await Promise.all([
     readRecords(onManager, signal),
@@ -57,7 +56,7 @@ export async function secureBeforeRemoval(
   ]);
   const record = currentRecord(stored, records);
   const touched = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
-  const attempted = isDestroy ? undefined : attemptedChange(stack, 'removing it (it keeps running)', environment);
+  const attempted = isDestroy ? undefined : attemptedChange(stack, 'removing it (it keeps running)', agreements);
   const guard = await DataGuard.check({ record, snapshot, specs: [], touched, attempted }, access, context);
   if (await guard.secure({ leavesStopped: true })) await guard.writeRecord();
   await removeRecord(stack, snapshot, onManager, new NodeReader(access.machineOf, signal));

@@ -1,7 +1,6 @@
 /** Says how a user gets past the guard for renames (renames.ts). */
 import { messageOf, StepError } from '../../../../core/errors';
 import { environmentOf, isOfSeparateStack } from '../../../../core/state/urn';
-import { allowingEmptyVolumes, allowsEmptyVolumes, upCommand } from '../../../../core/swarm/data/agreement';
 import type { StackOutlines } from '../../../../core/swarm/data/volumes/outline';
 import {
   keepingLine,
@@ -11,9 +10,8 @@ import {
 } from '../../../../core/swarm/data/volumes/switches';
 import type { OperationContext } from '../../../protocol/resource';
 
-export function overrideCommand({ urn }: OperationContext, sources?: readonly string[]): string {
-  const environment = environmentOf(urn);
-  return allowingEmptyVolumes(environment, upCommand(environment), sources);
+export function overrideCommand({ agreements }: OperationContext, sources?: readonly string[]): string {
+  return agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', agreements.upCommand, sources);
 }
 
 export function keepingFix(switches: readonly VolumeSwitch[], { urn }: OperationContext): string {
@@ -41,7 +39,7 @@ export function revealNames(switches: readonly VolumeSwitch[], context: Operatio
 /** Returns the handler for a state that can't be read. */
 export function unlessAllowed(stack: string, context: OperationContext): (error: unknown) => StackOutlines {
   return (error) => {
-    if (allowsEmptyVolumes(environmentOf(context.urn))) return {};
+    if (context.agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) return {};
     throw new StepError({
       machine: `stack ${stack}`,
       step: 'reading from the state whether it replaces a stack with data (nothing was changed)',

@@ -12,8 +12,6 @@ import { STACK_LABEL } from '../../../../core/compose/objects';
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../../../core/docker/types';
 import { messageOf, withFix } from '../../../../core/errors';
 import { ownValue } from '../../../../core/records';
-import { environmentOf } from '../../../../core/state/urn';
-import { allowsStartWithout } from '../../../../core/swarm/data/agreement';
 import { mountedData } from '../../../../core/swarm/data/inventory';
 import { isWithin } from '../../../../core/swarm/data/paths';
 import { mayHaveFiles, type Place, placeIn } from '../../../../core/swarm/data/places';
@@ -91,7 +89,7 @@ export class RenameGuard {
     const switches = switchesToNewVolumes({ ...others, ...own }, this.declared, getResolved(news.volumes));
     for (const one of switches.filter(({ to }) => to.stack === name)) {
       revealNames([one], context);
-      const result = allowsStartWithout(one.from.volume, environmentOf(context.urn))
+      const result = context.agreements.allowsStartWithout(one.from.volume)
         ? 'that is allowed in this run'
         : `\`up\` refuses that, unless ${one.to.volume} has data already`;
       context.warn(
@@ -245,7 +243,7 @@ export class RenameGuard {
     const entries = records.filter(({ stack }) => stack === inputs.name).flatMap((record) => this.orphansIn(record));
     const access = dataAccess(this.run, inputs, context);
     const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
-    const attempted = attemptedChange(inputs.name, step, access.environment);
+    const attempted = attemptedChange(inputs.name, step, access.agreements);
     for (const [stack, outline] of Object.entries(this.declared)) {
       const specs = heirsIn(stack, outline, entries, snapshot).filter(({ Name }) => !serviceNamed(Name, snapshot));
       if (stack === inputs.name || specs.length === 0) continue;
@@ -280,7 +278,7 @@ export class RenameGuard {
   ): Promise<LabelledNodes> {
     if (switches.length === 0) return new Map();
     const { nodes } = snapshot;
-    const { environment, machineOf } = dataAccess(this.run, inputs, context);
+    const { agreements, machineOf } = dataAccess(this.run, inputs, context);
     const reader = new NodeReader(machineOf, context.signal);
     const placeOf = ({ volume }: Use): Place => ({ kind: isFolder(volume) ? 'folder' : 'volume', source: volume });
     await reader.readDisks(
@@ -308,7 +306,7 @@ export class RenameGuard {
         fix: keepingFix(losses, context),
         sources: losses.map(({ from }) => from.volume),
       };
-      enforce(ruleOnLosses([loss], attemptedChange(inputs.name, step, environment), environment), context);
+      enforce(ruleOnLosses([loss], attemptedChange(inputs.name, step, agreements), agreements), context);
     }
     return new Map(switches.map(({ to }) => [to.volume, filledOn(to)] as const).filter(([, { length }]) => length > 0));
   }

@@ -1,12 +1,10 @@
 /** The copy of a stack's record of data in the state, which outlives the swarm. */
+import { type Agreements } from '../../../../core/agreements';
 import { dataVolumeKey, normalPath } from '../../../../core/compose/mounted';
-import { environmentOf } from '../../../../core/state/urn';
-import { allowsStartWithout } from '../../../../core/swarm/data/agreement';
 import { isOfSystem } from '../../../../core/swarm/data/paths';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
 import { policyOf, type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
 import { outlineOf, sourcesIn } from '../../../../core/swarm/data/volumes/outline';
-import { hasOldDefaults } from '../../../old-formats/stack-defaults';
 import { type Diff, type Existing } from '../../../protocol/resource';
 import { type StackInputs, type StackOutputs } from '../state/properties';
 
@@ -26,46 +24,22 @@ export function storedRecord(
   return { stack: name, policies: policiesOf(inputs), entries: [...(old ? storedEntries(old) : []), ...inherited] };
 }
 
-/** A state of 0.3.0 or earlier has no record. Its services are known to have had their declared volumes. */
-export function storedEntries({
-  inputs: { name, model, volumes },
-  outputs: { data, deployed },
-}: ExistingStack): DataEntry[] {
-  if (data !== undefined) return JSON.parse(data) as DataEntry[];
-  return Object.entries(outlineOf(name, model) ?? {}).flatMap(([key, { mounts = [] }]) => {
-    const service = model?.services[key];
-    if (!Object.hasOwn(deployed, key) || service?.deploy.mode !== 'replicated' || service.deploy.replicas === 0)
-      return [];
-    const isWritten = (path: string): boolean =>
-      service.volumes.some(({ target, read_only }) => target === path && !read_only);
-    return mounts
-      .filter(
-        ({ volume, target, hasDevice }) =>
-          !hasDevice && isWritten(target) && policyOf(volume, volumes) !== 'disposable',
-      )
-      .map(({ volume, target }): DataEntry => ({
-        kind: 'volume',
-        source: volume,
-        service: `${name}_${key}`,
-        path: target,
-        image: service.image,
-        nodes: [],
-      }));
-  });
+export function storedEntries({ outputs }: ExistingStack): DataEntry[] {
+  return JSON.parse(outputs.data) as DataEntry[];
 }
 
-/** A stack is updated for its record alone if an earlier version has written it, or if the user gives up data that may be missing. */
-export function recordChanges(old: ExistingStack, urn: string): Diff['changes'] {
-  if (hasOldDefaults(old)) return { format: { kind: 'add', input: false } };
-  return idleServicesToAccept(old, urn).length > 0 ? { data: { kind: 'update', input: false } } : {};
+/** A stack is updated for its record alone if that needs a survey, or if the user gives up data that may be missing. */
+export function recordChanges(old: ExistingStack, agreements: Agreements): Diff['changes'] {
+  if (old.outputs.needsSurvey) return { format: { kind: 'add', input: false } };
+  return idleServicesToAccept(old, agreements).length > 0 ? { data: { kind: 'update', input: false } } : {};
 }
 
 /**
  * Lists the jobs and the services without replicas that have data, if the user agrees to empty starts. Other services get
  * the agreement when their tasks start, if only by `restart`.
  */
-export function idleServicesToAccept(old: ExistingStack, urn: string): string[] {
-  const givenUp = storedEntries(old).filter(({ source }) => allowsStartWithout(source, environmentOf(urn)));
+export function idleServicesToAccept(old: ExistingStack, agreements: Agreements): string[] {
+  const givenUp = storedEntries(old).filter(({ source }) => agreements.allowsStartWithout(source));
   if (givenUp.length === 0) return [];
   const { name, model } = old.inputs;
   return Object.entries(model?.services ?? {})

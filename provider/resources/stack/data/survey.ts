@@ -34,7 +34,7 @@ export async function surveyData(
   logins: Logins,
   context: OperationContext,
 ): Promise<DataRecord> {
-  const { environment, onManager, machineOf } = access;
+  const { environment, agreements, onManager, machineOf } = access;
   const { signal } = context;
   const reader = new NodeReader(machineOf, signal);
   const [records, snapshot] = await Promise.all([readRecords(onManager, signal), readSwarm(onManager, context)]);
@@ -43,7 +43,7 @@ export async function surveyData(
   const specs = inventory.services.map(({ Spec }) => Spec);
   await readNextPlaces(specs, inventory, reader);
   await pinInPlace(inventory, snapshot, access, context);
-  const accepted = idle.filter((name) => isLossAgreed(name, inventory, environment));
+  const accepted = idle.filter((name) => isLossAgreed(name, inventory, agreements));
   for (const missing of oncePerSource(accepted.flatMap((name) => missingData(name, inventory))))
     context.warn(`continuing as requested: ${describeMissing(missing, inventory, environment).cause}`);
   // A volume that was created again may lack the subfolder for an image's `VOLUME`.
@@ -61,7 +61,7 @@ export async function surveyData(
 async function pinInPlace(
   inventory: Inventory,
   swarm: SwarmSnapshot,
-  { environment, onManager }: DataAccess,
+  { agreements, onManager }: DataAccess,
   context: OperationContext,
 ): Promise<void> {
   const { services, disks, record } = inventory;
@@ -69,7 +69,7 @@ async function pinInPlace(
   const copies = new Map([...disks].map(([id, { volumes }]) => [id, volumes]));
   const { placements } = planPins({ name: record.stack, specs, policies: record.policies, disks }, swarm, copies);
   const due = placements.filter((placement) => isDue(placement, inventory));
-  const contradictions = due.flatMap((placement) => describeContradictions(placement, inventory, environment));
+  const contradictions = due.flatMap((placement) => describeContradictions(placement, inventory, agreements));
   if (contradictions.length > 0) {
     const work = { machine: `stack ${record.stack}`, step: 'pinning its services (no service was changed)' };
     throw new ChangeRefusal({ ...work, ...joinCauses(contradictions) });

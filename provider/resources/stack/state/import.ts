@@ -32,7 +32,10 @@ export async function importStack(
 }
 
 /** Returns the outputs of an imported stack: what runs counts as deployed. */
-export function asFound(inputs: StackInputs, deployed: Record<string, Fingerprint>): Omit<StackOutputs, 'nameKey'> {
+export function asFound(
+  inputs: StackInputs,
+  deployed: Record<string, Fingerprint>,
+): Omit<StackOutputs, 'nameKey' | 'data'> {
   const { clusterId, name, file } = inputs;
   const { model } = parseResolved(inputs);
   return { clusterId, name, file, services: (model ? summarize(model) : {}) as StackOutputs['services'], deployed };

@@ -38,10 +38,10 @@ export interface StackOutputs extends Checked {
   rolledBackTo?: number;
   /** Triggers for rebalancing that were already applied. */
   rebalanced?: Triggers;
-  /** Number of the state's format. Absent in states of 0.5.0 and earlier. */
-  format?: number;
-  /** The entries of the record of its data, as JSON. Absent in states of 0.3.0 and earlier. */
-  data?: string;
+  /** The entries of the record of its data, as JSON. */
+  data: string;
+  /** True if nobody has looked for its data on the nodes yet, or pinned its services there. Never stored. */
+  needsSurvey?: true;
   /** True if a refresh has found that its swarm is gone. The stack stays in the state for the sake of `data`. */
   isLost?: true;
   /** Key of the hashes in the names of secrets. Absent if the stack's first deployment was killed. */

@@ -1,5 +1,5 @@
 /** The program that backs up a machine, with real restic. test/matrix/data/backup-restic.test.ts repeats this with other versions. */
-import startScript from '../../../../operations/backup/start.sh';
+import { START_SCRIPT } from '../../../../operations/backup/program';
 import { BackupRoot, VOLUME } from '../../../support/hosts/backup-root';
 
 let root: BackupRoot;
@@ -37,7 +37,7 @@ describe('a backup', () => {
   it('tells the command `backup` what it is doing before its result', () => {
     root.setUp();
     root.install('systemctl', '[ "$1" != start ] || { sleep 0.3; bash swarm-backup run >/dev/null; sleep 0.3; }');
-    root.install('start', startScript);
+    root.install('start', START_SCRIPT);
     expect(root.shell('bash $LOG/bin/start 2>&1 | cat')).toMatch(/^saving the volume shop_database\n[^]*saved in/m);
   });
 

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { consequences } from '../../../../command/data/remove-volume';
+import { Agreements } from '../../../../core/agreements';
 import type { ApiListedContainer } from '../../../../core/docker/types';
 import { handoverConfig } from '../../../../core/swarm/releases/data-images';
 import { listVolumes } from '../../../../operations/volumes/list';
@@ -39,7 +40,7 @@ beforeEach(async () => {
   await app.up();
   const { run, context, simulation } = app.scene;
   const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
-  swarm = new VolumeSwarm(run.access, machines, app.scene.swarm.managers, context, 'test');
+  swarm = new VolumeSwarm(run.access, machines, app.scene.swarm.managers, context, new Agreements('test', process.env));
   root = mkdtempSync(path.join(tmpdir(), 'docker root-'));
   for (const folder of [...KEPT, ...OTHERS]) {
     mkdirSync(path.join(root, folder), { recursive: true });

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { backupList } from '../../../../operations/backup/list';
 import { liveBackupsOf } from '../../../../operations/backup/live-copies';
+import { upgradeTags } from '../../../../operations/backup/old-formats/snapshots';
 import { formatTime, type Snapshot } from '../../../../operations/backup/snapshots';
 import { mismatchOf, planRestore, wantedOf } from '../../../../provider/resources/backup/restore-plan';
 
@@ -11,7 +12,7 @@ const saved = (id: string, ...tags: string[]): Snapshot => ({
   id,
   hostname: id.charAt(0),
   time: day(Number(id.slice(1))).toISOString(),
-  tags: ['home', 'volume:db', ...tags],
+  tags: upgradeTags(id, ['home', 'volume:db', ...tags]),
   paths: ['/var/lib/pulumi-swarm/backup/definitions/db', '/volumes/db'],
 });
 const live = (id: string, slot = '1'): Snapshot => saved(id, `live:db.${slot}`);

@@ -1,8 +1,15 @@
 /** When a swarm counts as lost. matrix/simulated/simulated-lost-server.test.ts has the commands. */
+import { Agreements } from '../../../../core/agreements';
 import { judgeLoss, type Sighting } from '../../../../core/swarm/data/restore/loss';
 import { backupHealthOf, backupsTable } from '../../../../operations/health/backups';
 
-const HOLDINGS = { environment: 'home', data: ['a', 'b'], hasBackups: true, hasDockerDisk: false };
+const HOLDINGS = {
+  environment: 'home',
+  agreements: new Agreements('home'),
+  data: ['a', 'b'],
+  hasBackups: true,
+  hasDockerDisk: false,
+};
 const outside = (...data: string[]): Sighting => ({ name: 'n', kind: 'no manager', data });
 const OFF: Sighting = { name: 'n', kind: 'unreachable' };
 

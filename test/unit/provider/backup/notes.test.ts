@@ -1,4 +1,5 @@
 /** The notes that tell the nodes which volumes to back up, on a simulated swarm. */
+import { Agreements } from '../../../../core/agreements';
 import { requiredVolumes } from '../../../../core/swarm/data/backup-notes';
 import { planHandover } from '../../../../core/swarm/data/volumes/handover';
 import { readSwarm } from '../../../../operations/access/services';
@@ -84,7 +85,7 @@ it('the volume of a job is saved on the node that a move has given it', async ()
   await deploy({ report: { image: 'web:1', volumes: ['data:/data'], deploy: { mode: 'replicated-job' } } });
   const { run, context, swarm } = scene;
   const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
-  const volumes = new VolumeSwarm(run.access, machines, swarm.managers, context, 'test');
+  const volumes = new VolumeSwarm(run.access, machines, swarm.managers, context, new Agreements('test', process.env));
   const snapshot = await volumes.snapshot();
   const to = noteOn('n4')?.includes('save app_data') ? 'n5' : 'n4';
   const target = volumes.nodeNamed(to, snapshot);

@@ -1,4 +1,5 @@
 /** What a Node resource decides before it touches anything. */
+import { Agreements } from '../../../../core/agreements';
 import { type ApiNode } from '../../../../core/docker/types';
 import { AVAILABILITY_LABEL } from '../../../../core/swarm/membership/labels';
 import { type ConnectedMachine } from '../../../../operations/access/access';
@@ -118,7 +119,7 @@ describe('a plan that would lose quorum', () => {
     fix: 'mend it',
     overridden: [{ kind: 'waitLeader' as const }],
   };
-  const context = { urn: 'urn:pulumi:home::swarm::swarm:index:Node::node1', warn: jest.fn() };
+  const context = { agreements: new Agreements('home', process.env), warn: jest.fn() };
   const permit = (plan: Parameters<typeof allowedSteps>[0] = refused) =>
     allowedSteps(plan, 'node1', 'changing the node', context);
   afterEach(() => {

@@ -1,4 +1,5 @@
 /** What is kept of an engine, and what becomes of it when its machine is down: in a refresh, and in the run after it. */
+import { Agreements } from '../../../../core/agreements';
 import { Access } from '../../../../operations/access/access';
 import { writeOutputs } from '../../../../provider/protocol/properties';
 import { type AnyResource } from '../../../../provider/protocol/resource';
@@ -29,6 +30,7 @@ describe('the engine of a machine that does not answer', () => {
   const warnings: string[] = [];
   const context = {
     urn: 'urn',
+    agreements: new Agreements('test'),
     signal: new AbortController().signal,
     status: () => undefined,
     info: () => undefined,

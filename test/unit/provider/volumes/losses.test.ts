@@ -1,5 +1,4 @@
 /** Changes after which a service would start without its data, on a simulated swarm. */
-import { noteOnly } from '../../../../core/swarm/data/agreement';
 import { pinOf, withReplicasBeforeStop } from '../../../../core/swarm/data/volumes/marks';
 import { stopped } from '../../../../operations/services/stop';
 import type * as simulatedTime from '../../../support/simulated-time';
@@ -99,8 +98,10 @@ describe('a service with rows in a volume', () => {
   });
 
   it('keeps --only in the command that agrees', async () => {
-    noteOnly(['app']);
-    const refusal = await data.refusal(() => data.up({ volumes: [] })).finally(noteOnly);
+    process.env.SWARM_ONLY_STACKS = 'app';
+    const refusal = await data
+      .refusal(() => data.up({ volumes: [] }))
+      .finally(() => delete process.env.SWARM_ONLY_STACKS);
     expect(refusal).toMatch(/=test:app_data \S+ up test --only app$/);
   });
 

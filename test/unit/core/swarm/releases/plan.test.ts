@@ -1,5 +1,6 @@
 /** The planner of releases, on random stacks: three nodes of which some are down, services with volumes and constraints. */
 import fc from 'fast-check';
+import { Agreements } from '../../../../../core/agreements';
 import type { ApiNode, ApiService, ServiceSpec } from '../../../../../core/docker/types';
 import type { Inventory } from '../../../../../core/swarm/data/inventory';
 import type { Disk } from '../../../../../core/swarm/data/places';
@@ -89,6 +90,7 @@ function wantedIn({ kind, services }: Case): WantedRelease {
   return {
     purpose: purposeOf(kind),
     environment: 'production',
+    agreements: new Agreements('production'),
     stack: 'app',
     attempted: { machine: 'stack app', step: 'trying it (no service was changed)', command: 'up' },
     specs,

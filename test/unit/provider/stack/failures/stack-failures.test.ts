@@ -1,4 +1,5 @@
 /** Why a stack has failed, when its images can't be pulled: what the registry says to the manager's engine. */
+import { Agreements } from '../../../../../core/agreements';
 import type { ServiceOverride } from '../../../../../core/compose/merge/overrides';
 import { parseCompose } from '../../../../../core/compose/parse';
 import type { Cursor } from '../../../../../core/compose/yaml/cursor';
@@ -58,6 +59,7 @@ function explain(
   } as ServiceConvergence;
   const done = explainFailures({ stack: 'home', root: at }, [service], {
     environment: 'dev',
+    agreements: new Agreements('dev'),
     onManager: (work) => work({ api } as ConnectedMachine),
     machineOf: () => Promise.resolve(undefined),
     logins,

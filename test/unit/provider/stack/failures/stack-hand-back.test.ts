@@ -1,4 +1,5 @@
 /** What has answered before a failed run still answers, when sites and ports change hands. On a simulated swarm. */
+import { Agreements } from '../../../../../core/agreements';
 import { mapValues } from '../../../../../core/records';
 import { type Intent } from '../../../../../core/swarm/takeover/intent';
 import { outlineOf } from '../../../../../core/swarm/data/volumes/outline';
@@ -164,7 +165,11 @@ describe('a stack that is replaced', () => {
   const diffOf = (name: string, from: string, stack: string, urn = CLAIM): Diff => {
     const old = { name, stack: from, stacks: {} };
     const news = { name, stack, stacks: { [stack]: [] } };
-    return new ClaimResource(scene.run).diff({ id: name, inputs: old, outputs: old }, news, { urn, warn: jest.fn() });
+    return new ClaimResource(scene.run).diff({ id: name, inputs: old, outputs: old }, news, {
+      urn,
+      agreements: new Agreements('test'),
+      warn: jest.fn(),
+    });
   };
   const replace = (from: string, to: string, text: string, stack = new StackRun(scene, to)): Promise<string[]> => {
     scene.beginRun();

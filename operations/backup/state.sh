@@ -7,11 +7,9 @@ activity=idle
 if [ -e running ]; then
   if [[ $(systemctl is-active swarm-backup) == *activating ]]; then activity=running; elif [ -e running ]; then activity=interrupted; fi
 fi
-# The settings of release 1764206 lack this variable.
-program=outdated
-! grep -qs '^HOOK_SECONDS=' /etc/pulumi-swarm/backup/settings || program=current
+program=current
+! is_program_outdated || program=outdated
 printf '%s\n' "$(date +%s)" "$(cat due 2>/dev/null)" "$(systemctl is-active swarm-backup.timer)" "$activity" "$program"
 [ ! -e result ] || cat result
 grep -qs "^export RESTIC_REPOSITORY='/" /etc/pulumi-swarm/backup/settings || exit 0
-# Programs up to 0.3.0 lack this command.
-bash /usr/local/sbin/swarm-backup check_disk 2>/dev/null </dev/null || true
+check_disk

@@ -1,8 +1,8 @@
 /** Releases up to 0.3.0 made all variables of a program secret, so a program may pass a password without marking it. */
-import { looksSecret } from '../../../../core/compose/from-swarm/variables';
-import { isRecord } from '../../../../core/records';
-import { childPath, type PropertyPath } from '../../../../core/state/values';
-import { type CheckContext } from '../../../protocol/resource';
+import { looksSecret } from '../../core/compose/from-swarm/variables';
+import { isRecord } from '../../core/records';
+import { childPath, type PropertyPath } from '../../core/state/values';
+import { type CheckContext } from '../protocol/resource';
 
 export class FormerSecrets {
   /** By URN. Pulumi checks a stack that it replaces a second time, without its stored inputs. */

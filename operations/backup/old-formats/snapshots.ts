@@ -1,0 +1,20 @@
+/** Turns the snapshots of earlier releases into today's. A snapshot has its number as a tag, such as `format:8`. */
+import { isOldFormat } from '../../../core/old-formats/format';
+
+/** Tag of a volume's snapshot that says neither whether the volume was in use, nor how it was defined. */
+export const UNRECORDED = 'unrecorded';
+
+/** Returns the tags of a snapshot in today's format. @throws Error for a later format */
+export function upgradeTags(id: string, tags: readonly string[]): readonly string[] {
+  const has = (key: string): boolean => tags.some((tag) => tag.startsWith(`${key}:`));
+  const format = tags.find((tag) => /^format:\d+$/.test(tag))?.slice('format:'.length);
+  if (!isOldFormat(`the backup ${id.slice(0, 8)}`, format && Number(format))) return tags;
+  // Format 2 had no such tags.
+  return has('volume') && !has('live') && !has('written') ? [...tags, UNRECORDED] : tags;
+}
+
+/** Returns what a restore says about such a snapshot. @param owners the machines that have a backup of the volume */
+export function describeUnrecorded(owners: readonly string[]): string {
+  const copies = owners.length > 1 ? `, nor which of the copies on ${owners.join(', ')} was live` : '';
+  return `its backup was made by an earlier version of pulumi-swarm, which didn't record the volume's driver and options${copies}`;
+}

@@ -1,0 +1,79 @@
+/** Turns the properties that a release up to 0.5.0 has stored into today's. */
+import type { ServiceModel } from '../../core/compose/model';
+import { mapValues } from '../../core/records';
+import { type PropertyMap } from '../../core/state/values';
+import type { DataEntry } from '../../core/swarm/data/record';
+import { policyOf } from '../../core/swarm/data/volumes/local';
+import { outlineOf } from '../../core/swarm/data/volumes/outline';
+import { withComposeKeys } from '../../core/swarm/releases/fingerprint';
+import type { StackInputs, StackOutputs } from '../resources/stack/state/properties';
+
+interface Properties<Inputs = PropertyMap, Outputs = PropertyMap> {
+  inputs: Inputs;
+  outputs: Outputs;
+}
+
+/** Releases up to 0.3.0 stored no record of a stack's data. */
+type OldStack = Properties<StackInputs, Omit<StackOutputs, 'data'> & { data?: string }>;
+
+/** Changes nothing when it is applied again: a refresh stores its result, but not the new number. */
+export function upgradeProperties(type: string, stored: Properties): Properties {
+  if (type === 'swarm:index:Stack') return upgradeStack(stored as unknown as OldStack) as unknown as Properties;
+  // The first releases failed if Docker didn't answer, and so stored nothing about that.
+  if (type === 'swarm:index:Engine') return { ...stored, outputs: { answers: true, ...stored.outputs } };
+  return stored;
+}
+
+function upgradeStack({ inputs, outputs }: OldStack): Properties<StackInputs, StackOutputs> {
+  const { model, stableHostnames } = inputs;
+  const { deployed, observed, data = JSON.stringify(assumedEntries({ inputs, outputs })) } = outputs;
+  return {
+    inputs:
+      model && stableHostnames
+        ? { ...inputs, model: { ...model, services: mapValues(model.services, withoutAddedNames) } }
+        : inputs,
+    outputs: {
+      ...outputs,
+      data,
+      // Fingerprints had group_add, dns_opt and security_opt under their names in the Engine API.
+      deployed: mapValues(deployed, withComposeKeys),
+      ...(observed && { observed: mapValues(observed, withComposeKeys) }),
+    },
+  };
+}
+
+/**
+ * With `stableHostnames`, 0.5.0 has written host names into the model, which a deployment now adds. A host name that is the
+ * service's own name stays in the model, so that its tasks are replaced.
+ */
+function withoutAddedNames(service: ServiceModel, name: string): ServiceModel {
+  const { hostname, ...unnamed } = service;
+  const base = name.replaceAll(/[_.]/g, '-').slice(0, 37);
+  const isAdded = hostname !== name && [base, `${base}-{{.Task.Slot}}`].includes(hostname ?? '');
+  const extra_hosts = service.extra_hosts.filter((entry) => entry !== `${name}:127.0.0.1`);
+  return { ...(isAdded ? unnamed : service), extra_hosts };
+}
+
+/** The deployed services are known to have had their declared volumes. */
+function assumedEntries({ inputs: { name, model, volumes }, outputs: { deployed } }: OldStack): DataEntry[] {
+  return Object.entries(outlineOf(name, model) ?? {}).flatMap(([key, { mounts = [] }]) => {
+    const service = model?.services[key];
+    if (!Object.hasOwn(deployed, key) || service?.deploy.mode !== 'replicated' || service.deploy.replicas === 0)
+      return [];
+    const isWritten = (path: string): boolean =>
+      service.volumes.some(({ target, read_only }) => target === path && !read_only);
+    return mounts
+      .filter(
+        ({ volume, target, hasDevice }) =>
+          !hasDevice && isWritten(target) && policyOf(volume, volumes) !== 'disposable',
+      )
+      .map(({ volume, target }): DataEntry => ({
+        kind: 'volume',
+        source: volume,
+        service: `${name}_${key}`,
+        path: target,
+        image: service.image,
+        nodes: [],
+      }));
+  });
+}
