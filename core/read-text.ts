@@ -1,6 +1,5 @@
 import * as fs from 'node:fs';
 import { MOST_BYTES, MOST_TEXT_BYTES, tooLarge } from './input-limits';
-import { decodeText } from './text/text-encoding';
 
 /** Why a file can't be read; `failure` continues a sentence that starts with the file's name. */
 export interface Unread {
@@ -18,9 +17,28 @@ export type ReadBytes = { bytes: Buffer } | Unread;
 export function readText(file: string, most = MOST_BYTES): Read {
   const read = readBytes(file, most);
   if ('failure' in read) return read;
-  const decoded = decodeText(read.bytes);
-  return decoded ? { text: decoded.text } : { failure: 'not UTF-8 text; save it with that encoding' };
+  return decodeText(read.bytes);
 }
+
+/** Reads a text file that the caller can't do without. @throws Error that names the file */
+export function requireText(file: string): string {
+  const read = readText(file);
+  if ('failure' in read) throw new Error(`${file}: ${read.failure}`);
+  return read.text;
+}
+
+/** Turns bytes in UTF-8 into text, without a byte-order mark. */
+export function decodeText(bytes: Uint8Array): Read {
+  try {
+    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    // No text has this character, but UTF-16 and binary data are full of it.
+    return text.includes('\0') ? NOT_TEXT : { text };
+  } catch {
+    return NOT_TEXT;
+  }
+}
+
+const NOT_TEXT: Unread = { failure: 'not UTF-8 text; save it with that encoding' };
 
 /** Reads a text file that is going to be parsed, for which the limit of size is lower. */
 export function readSource(file: string): Read {

@@ -1,5 +1,6 @@
 /** Time limits and cancellation. */
 import { setMaxListeners } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Limits of one operation. */
 export interface TimeLimit {
@@ -72,15 +73,6 @@ export function whenAborted(signal: AbortSignal | undefined, callback: (reason: 
 
 /** Waits for some seconds. Throws the signal's reason as soon as it is aborted. */
 export async function pause(seconds: number, signal?: AbortSignal): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  try {
-    await untilAborted(
-      signal,
-      new Promise<void>((resolve) => {
-        timer = setTimeout(resolve, seconds * 1000);
-      }),
-    );
-  } finally {
-    clearTimeout(timer);
-  }
+  // By itself, the timer would throw an AbortError in place of the reason.
+  await untilAborted(signal, sleep(seconds * 1000, undefined, { signal }));
 }

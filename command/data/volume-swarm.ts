@@ -36,7 +36,7 @@ export async function withVolumes<T>(
       const context = loggingContext('', running.signal, (_machine, message) => {
         print(message);
       });
-      const { access, nodes, managers, environment, resources } = running;
+      const { access, nodes, managers, resources } = running;
       return work(
         new VolumeSwarm(access, nodes, managers, context, running.agreements, stacksAmong(resources)),
         running,

@@ -3,13 +3,12 @@ import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import { valueAt } from '../../config/file/edit';
 import { PACKAGE } from '../../core/command-line';
-import { requireBytes } from '../../core/read-text';
+import { requireText } from '../../core/read-text';
 
 /** Returns the package's entry under `dependencies` in package.json, or an empty string. */
 export function packageSource(folder: string): string {
   const manifest = path.join(folder, 'package.json');
-  const source =
-    existsSync(manifest) && valueAt(JSON.parse(requireBytes(manifest).toString()), ['dependencies', PACKAGE]);
+  const source = existsSync(manifest) && valueAt(JSON.parse(requireText(manifest)), ['dependencies', PACKAGE]);
   return typeof source === 'string' ? source : '';
 }
 

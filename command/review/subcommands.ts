@@ -1,7 +1,7 @@
 /** The subcommands for CI (docs/teams.md). Their code is loaded on demand, as it includes the whole provider. */
 import type { Command } from 'commander';
 import { messageOf } from '../../core/errors';
-import { requireBytes } from '../../core/read-text';
+import { requireText } from '../../core/read-text';
 import { Project } from '../project/project';
 import { environmentCommand, targetOf } from '../target';
 
@@ -20,7 +20,7 @@ export function addReview(program: Command): void {
     .description('post the output of `review` to the pull request on GitHub or GitLab, in place of the previous one')
     .action(async (file: string) => {
       const [{ publishComment }, { forgeOf }] = await Promise.all([import('./publish'), import('./forge')]);
-      await publishComment(forgeOf(process.env), requireBytes(file).toString());
+      await publishComment(forgeOf(process.env), requireText(file));
     });
   environmentCommand(program, 'drift', 'report manual changes (drift) without changing anything').action(
     async (name: string | undefined) => {

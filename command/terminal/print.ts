@@ -1,15 +1,15 @@
 /** Prints messages: wrapped and coloured on a terminal, and as plain, whole lines in a log. */
-import { stripVTControlCharacters } from 'node:util';
+import { stripVTControlCharacters, styleText } from 'node:util';
 import { printable } from '../../core/text/printable';
 import { splitTables } from './tables';
 import { wrap } from './wrap';
 
-/** The words that get a colour, by its ANSI code: red, green and yellow. */
-const COLOURED = {
-  31: /^error:|(?<=^ {2})(failed|-\+?)(?= )/gm,
-  32: /(?<=^ {2})(done|\+)(?= )|(?<=^\S+: )healthy/gm,
-  33: /^warning:|(?<=^ {2})(skipped|stopped|~)(?= )|(?<=^\S+: )unhealthy/gm,
-};
+/** The words that get a colour. */
+const COLOURED = [
+  ['red', /^error:|(?<=^ {2})(failed|-\+?)(?= )/gm],
+  ['green', /(?<=^ {2})(done|\+)(?= )|(?<=^\S+: )healthy/gm],
+  ['yellow', /^warning:|(?<=^ {2})(skipped|stopped|~)(?= )|(?<=^\S+: )unhealthy/gm],
+] as const;
 
 type Output = Pick<NodeJS.WriteStream, 'isTTY' | 'columns'>;
 
@@ -33,8 +33,8 @@ export function formatFor(output: Output, text: string): string {
   if (!isTerminal(output)) return plain;
   const wrapped = wrap(splitTables(plain, output.columns), output.columns);
   if (process.env.NO_COLOR) return wrapped;
-  return Object.entries(COLOURED).reduce(
-    (all, [code, words]) => all.replaceAll(words, `\x1b[${code}m$&\x1b[39m`),
+  return COLOURED.reduce(
+    (all, [colour, words]) => all.replaceAll(words, styleText(colour, '$&', { validateStream: false })),
     wrapped,
   );
 }

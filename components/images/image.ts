@@ -8,7 +8,7 @@ import { withImages } from '../../core/docker/build/dockerfile-images';
 import { type ImageSource, tagOfSource } from '../../core/docker/build/image-source';
 import { makeStateFolder, STATE_FOLDER } from '../../core/state-folder';
 import { messageOf } from '../../core/errors';
-import { requireBytes } from '../../core/read-text';
+import { requireText } from '../../core/read-text';
 import { mapValues } from '../../core/records';
 import { registryOf } from '../../core/registries';
 import { joinScripts } from '../../core/hosts/script';
@@ -172,7 +172,7 @@ export function dockerfileForPlugin(
   { args = {}, bases = {} }: Pick<ImageSource, 'args' | 'bases'> = {},
 ): string {
   const original = dockerfilePath(context, dockerfile);
-  const text = Object.keys(bases).length === 0 ? undefined : withImages(requireBytes(original).toString(), args, bases);
+  const text = Object.keys(bases).length === 0 ? undefined : withImages(requireText(original), args, bases);
   const rules = stricterRules(context, dockerfile) ?? (text && readRules(context, dockerfile));
   if (rules === undefined) return original;
   // The path is an input of the image, so it has to be the same in every checkout.

@@ -10,7 +10,7 @@ import { buildsOf, type ServiceBuild } from '../../core/compose/read/build';
 import { type ComposeProblem, formatProblem, type Use } from '../../core/compose/yaml/source';
 import { dockerfilePath } from '../../core/docker/build/build-context';
 import { isSamePlatform } from '../../core/docker/platform';
-import { readBytes } from '../../core/read-text';
+import { readBytes, readText } from '../../core/read-text';
 import { mapValues, ownValue } from '../../core/records';
 import { isBuiltOnNodes } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';
@@ -274,8 +274,8 @@ function dockerfileProblems(
   const planned = images.find(({ name }) => name === runs[stack]?.[service]);
   if (!planned) return [];
   const file = dockerfilePath(planned.build.context, planned.build.dockerfile);
-  const read = readBytes(file);
-  if ('bytes' in read) return [];
+  const read = readText(file);
+  if ('text' in read) return [];
   const pulling = image === '' ? '' : `; to pull its image instead, set stacks.${stack}.services.${service}.image`;
   return [at.problem(`${file}: ${read.failure}${pulling}`)];
 }

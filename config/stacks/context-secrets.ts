@@ -12,7 +12,7 @@ import { copiesOf } from '../../core/docker/build/dockerfile';
 import { IgnoreRules } from '../../core/docker/build/ignore-file';
 import { realPath } from '../../core/docker/build/withheld';
 import { withFix } from '../../core/errors';
-import { isRegularFile, requireBytes } from '../../core/read-text';
+import { isRegularFile, requireText } from '../../core/read-text';
 import { STATE_FOLDER } from '../../core/state-folder';
 import { expandHome } from '../file/paths';
 import { DEFAULT_KEY_FILE } from '../ssh';
@@ -53,7 +53,7 @@ function leakedFiles({ ofStacks, keys }: SecretFiles, context: string, dockerfil
   const root = realPath(path.resolve(process.cwd(), context));
   try {
     const rules = new IgnoreRules(readRules(context, dockerfile));
-    const isCopied = copiedBy(requireBytes(dockerfilePath(context, dockerfile)).toString());
+    const isCopied = copiedBy(requireText(dockerfilePath(context, dockerfile)));
     return contextPaths(context, dockerfile).filter((place) => {
       const file = `${root}/${place}`;
       const isSecret = ofStacks.has(file) || (isOwnDotenv(place) && isRegularFile(file));

@@ -2,7 +2,7 @@ import type { ConnectionArgs } from '../../components/resources';
 import { isImageReference } from '../../core/compose/image';
 import { dockerfilePath } from '../../core/docker/build/build-context';
 import type { Problem } from '../../core/problem';
-import { readBytes } from '../../core/read-text';
+import { readText } from '../../core/read-text';
 import { hasRegistry } from '../../core/registries';
 import { usesOpenSsh } from '../../core/ssh/connection';
 import { suggest } from '../../core/text/suggest';
@@ -55,8 +55,8 @@ function mistypedNames(stacks: EnvironmentFile['stacks'], names: readonly string
 
 function contextProblems({ context, dockerfile }: ImageEntry, at: string): Problem[] {
   const file = dockerfilePath(context, dockerfile);
-  const read = readBytes(file);
-  return 'bytes' in read ? [] : [{ path: `${at}.context`, message: `${file}: ${read.failure}` }];
+  const read = readText(file);
+  return 'text' in read ? [] : [{ path: `${at}.context`, message: `${file}: ${read.failure}` }];
 }
 
 const BEFORE_STACKS = 'without a registry, images are built before any stack is deployed';

@@ -166,10 +166,7 @@ export type EnvLine = { line: number } & ({ name: string; value?: string } | { p
  * a private key, would be read as names.
  */
 export function parseEnvFile(text: string): EnvLine[] {
-  const lines = text
-    .replace(/^\ufeff/, '')
-    .split('\n')
-    .map((written) => written.replace(/\r$/, '').replace(/^\p{White_Space}+/u, ''));
+  const lines = text.split('\n').map((written) => written.replace(/\r$/, '').replace(/^\p{White_Space}+/u, ''));
   const parsed: EnvLine[] = [];
   for (let index = 0; index < lines.length; index++) {
     const line = lines[index] ?? '';

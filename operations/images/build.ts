@@ -10,7 +10,7 @@ import { EngineApi } from '../../core/docker/engine-api';
 import { type ImageSource, tagOfSource } from '../../core/docker/build/image-source';
 import { isConnectionFailure, messageOf, StepError } from '../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
-import { requireBytes } from '../../core/read-text';
+import { requireText } from '../../core/read-text';
 import { isBuiltOnNodes, READ_CLIENT_CONFIGURATION, type RegistryLogin, withLogins } from '../../core/registries';
 import type { ExecResult } from '../../core/ssh/channel';
 import { lastLines } from '../../core/ssh/output';
@@ -82,7 +82,7 @@ export async function buildImage(
     clientConfiguration(ssh, build, signal),
     ImageStore.of(ssh).version(signal),
   ]);
-  const text = requireBytes(file).toString();
+  const text = requireText(file);
   assertUnchanged(build);
   const pulls = pullsOf(build, text, Version);
   const variables = {
@@ -163,7 +163,7 @@ function optionsOf(build: Build): string[] {
 
 function assertNeedsNoBuildKit(machine: string, { context, dockerfile, secrets = {} }: Build, reason: string): void {
   const file = dockerfilePath(context, dockerfile);
-  const features = buildKitFeatures(requireBytes(file).toString());
+  const features = buildKitFeatures(requireText(file));
   if (Object.keys(secrets).length > 0) features.push('build secrets');
   if (features.length === 0) return;
   throw new StepError({

@@ -8,7 +8,7 @@ import { CONFIG_KEY } from '../../../config/file/environment-file';
 import type { MergedSettings } from '../../../config/file/shared';
 import { commandLine, home, isPackaged } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import { requireBytes } from '../../../core/read-text';
+import { requireBytes, requireText } from '../../../core/read-text';
 import { hintAt } from '../../../core/text/suggest';
 import { collect, ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
 import { print } from '../../terminal/print';
@@ -116,7 +116,7 @@ function checkProtection(projectFolder: string, folder: string, { protection }: 
   if (!protection) return;
   const lacking = protection.files.filter((file) => {
     const place = path.join(projectFolder, folder, file);
-    return existsSync(place) && !requireBytes(place).includes(protection.word);
+    return existsSync(place) && !requireText(place).includes(protection.word);
   });
   if (lacking.length === 0) return;
   throw new Error(

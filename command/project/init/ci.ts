@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import * as path from 'node:path';
 import { commandLine, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import { requireBytes } from '../../../core/read-text';
+import { requireText } from '../../../core/read-text';
 import type { NamedEnvironment } from '../../target';
 import { print, printError } from '../../terminal/print';
 import { type CommandSettings } from '../settings-file';
@@ -33,7 +33,7 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
   for (const environment of settings.environments) warnOfIgnoredFiles({ project, environment });
   print(adviceFor(system, settings));
   const others = files.filter(
-    ([file, text]) => kept.includes(file) && requireBytes(path.join(project.folder, file)).toString() !== text,
+    ([file, text]) => kept.includes(file) && requireText(path.join(project.folder, file)) !== text,
   );
   if (others.length === 0) return;
   throw new Error(

@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, realpathSync } from 'node:fs';
 import * as path from 'node:path';
 import { page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import { requireBytes } from '../../../core/read-text';
+import { requireText } from '../../../core/read-text';
 import { quote } from '../../../core/ssh/shell';
 import type { Project } from '../project';
 
@@ -23,14 +23,7 @@ function missingLines(text: string): string[] {
 /** Adds the missing lines to the .gitignore of a folder, with its own line ends. @returns those lines */
 export function completeGitignore(folder: string): string[] {
   const file = path.join(folder, '.gitignore');
-  const bytes = requireBytes(file);
-  if (bytes.includes(0)) {
-    throw new Error(
-      withFix('.gitignore is in UTF-16, which git does not read', 'save it as UTF-8, then run this again'),
-    );
-  }
-  // Git reads bytes, so comments may be in any encoding.
-  const text = bytes.toString('latin1').replace(/^\xef\xbb\xbf/, '');
+  const text = requireText(file);
   const missing = missingLines(text);
   const end = text.includes('\r\n') ? '\r\n' : '\n';
   const lines = [...(text === '' || text.endsWith('\n') ? [] : ['']), ...missing];

@@ -1,7 +1,7 @@
 /** Lets `npm ci` of other checkouts and CI jobs install the package from its URL. */
 import { appendFileSync, existsSync } from 'node:fs';
 import * as path from 'node:path';
-import { requireBytes } from '../../../core/read-text';
+import { requireText } from '../../../core/read-text';
 import { print } from '../../terminal/print';
 import { npmPermission } from '../package-source';
 
@@ -9,7 +9,7 @@ import { npmPermission } from '../package-source';
 export function allowPackageSource(folder: string): void {
   const [key, file] = [npmPermission(folder), path.join(folder, '.npmrc')];
   if (key === undefined) return;
-  const text = existsSync(file) ? requireBytes(file).toString() : '';
+  const text = existsSync(file) ? requireText(file) : '';
   if (new RegExp(`^\\s*${key}\\s*=`, 'm').test(text)) return;
   appendFileSync(file, `${/(^|\n)$/.test(text) ? '' : '\n'}${key}=root\n`);
   print(`wrote ${key}=root to .npmrc: npm 12 needs it to install the package`);

@@ -6,7 +6,7 @@ import { traitsOf } from '../../../config/machines/kinds';
 import { commandLine, PACKAGE, page } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
-import { requireBytes } from '../../../core/read-text';
+import { requireText } from '../../../core/read-text';
 import { print } from '../../terminal/print';
 import { type NewFile, writeAndList } from '../new-files';
 import { Project, UsageError } from '../project';
@@ -184,7 +184,7 @@ function checkManagers({ kind, managers }: ProjectSettings): void {
 /** Collects what the files of the project depend on. @throws UsageError if the package isn't installed */
 function inspectFolder(folder: string): ProjectFolder {
   const own = path.join(folder, 'package.json');
-  const isModule = existsSync(own) && (JSON.parse(requireBytes(own).toString()) as { type?: string }).type === 'module';
+  const isModule = existsSync(own) && (JSON.parse(requireText(own)) as { type?: string }).type === 'module';
   return {
     // Project names of Pulumi may contain letters, digits, dots and hyphens.
     project: path.basename(folder).replace(/[^\w.-]+/g, '-') || 'swarm',
@@ -236,7 +236,7 @@ function checkKept(folder: string, kept: readonly string[], words: Record<string
     ...words,
   };
   for (const file of kept) {
-    const text = requireBytes(path.join(folder, file)).toString();
+    const text = requireText(path.join(folder, file));
     const missing = (needed[file] ?? []).filter((word) => !text.includes(word));
     if (missing.length === 0) continue;
     throw new Error(

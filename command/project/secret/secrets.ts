@@ -12,7 +12,7 @@ import { schemaProblems } from '../../../config/problems';
 import { environmentSchema } from '../../../config/schema';
 import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import { requireBytes } from '../../../core/read-text';
+import { requireText } from '../../../core/read-text';
 import { isRecord, mapValues } from '../../../core/records';
 import type { NamedEnvironment } from '../../target';
 import { assertFits, type SettingsFile } from '../settings-file';
@@ -176,7 +176,7 @@ export class Secrets {
         ['config', ...words, VALUE_KEY, '--stack', environment, '--config-file', file],
         input,
       );
-      const written = requireBytes(file).toString();
+      const written = requireText(file);
       // Pulumi adds what the file lacks, as after a checkout that has dropped the salt.
       this.file.edit((text) => withEncryptionOf(text, written));
       return { stored: valueAt(parseEnvironmentFile(written), ['config', VALUE_KEY]), printed };

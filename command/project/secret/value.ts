@@ -1,8 +1,8 @@
 /** Gets the value of a secret without it appearing on the screen or in a list of arguments. */
-import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { withFix } from '../../../core/errors';
+import { decodeText } from '../../../core/read-text';
 import { ProgramFailure } from '../../terminal/process';
 import { MAX_VARIABLE_BYTES } from '../settings-file';
 import { UsageError } from '../project';
@@ -24,11 +24,10 @@ export async function readValue(name: string): Promise<string> {
 
 /** Drops the line break that `echo` and editors add to a single line. Several lines, as of a key, stay as they are. */
 export function valueIn(bytes: Buffer): string {
-  if (!isUtf8(bytes) || bytes.includes(0)) {
+  const read = decodeText(bytes);
+  if ('failure' in read)
     throw new UsageError(withFix('the value is not text in UTF-8', 'encode it, for example with base64'));
-  }
-  // Editors on Windows begin a file with a byte order mark.
-  const text = bytes.toString().replace(/^\uFEFF/, '');
+  const { text } = read;
   const value = /^([^\r\n]*)\r?\n$/.exec(text)?.[1] ?? text;
   if (value === '')
     throw new UsageError(withFix('the value is empty', 'give a value on standard input, or add --generate'));

@@ -1,6 +1,7 @@
 /** Creates and removes the Pulumi stack of an environment. */
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
+import { requireText } from '../../../core/read-text';
 import { type NamedEnvironment } from '../../target';
 import { print } from '../../terminal/print';
 import { ProgramFailure } from '../../terminal/process';
@@ -73,7 +74,7 @@ function takeSalt(stack: NamedEnvironment): void {
   const { project, environment } = stack;
   const [file, copy] = [project.fileOf(environment), copyOf(stack)];
   if (!existsSync(copy)) return;
-  const written = readFileSync(path.join(copy, path.basename(file.path)), 'utf8');
+  const written = requireText(path.join(copy, path.basename(file.path)));
   file.edit((text) => withEncryptionOf(text, written));
   rmSync(copy, { recursive: true });
   project.pulumi(['stack', 'select', environment]);

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import { requireBytes } from '../../read-text';
+import { requireBytes, requireText } from '../../read-text';
 import { STATE_FOLDER } from '../../state-folder';
 import { FileDigests } from './file-digests';
 import { IgnoreRules } from './ignore-file';
@@ -71,7 +71,8 @@ export function readContext(folder: string, dockerfile: string): Pick<ImageConte
     if (kind === 'link') return [{ path: place, kind, mode: LINK_MODE, digest: sha256(content) }];
     return kind === 'file' ? [{ path: place, kind, mode: mode & 0o755, digest: content }] : [];
   });
-  return { files, dockerfile: requireBytes(dockerfilePath(folder, dockerfile)).toString() };
+  // With a byte-order mark, if it has one: without it, the tag would change, and its services would restart.
+  return { files, dockerfile: requireBytes(dockerfilePath(folder, dockerfile)).toString('utf8') };
 }
 
 /** Reads the files, links and folders of a context. Sockets, pipes and devices are left out. @throws Error of the file system */
@@ -159,7 +160,7 @@ function select(folder: string, dockerfile: string): { included: string[]; atRis
 /** Returns the text of the ignore file that counts for a build. */
 export function readRules(folder: string, dockerfile: string): string {
   const file = ignoreFileOf(folder, dockerfile);
-  return fs.existsSync(file) ? requireBytes(file).toString() : '';
+  return fs.existsSync(file) ? requireText(file) : '';
 }
 
 /** Docker passes over an ignored folder that it may not read, such as the data of a local database. */

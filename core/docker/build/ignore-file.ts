@@ -21,7 +21,7 @@ export class IgnoreRules {
 
   /** @param file for messages @throws Error with the line of an invalid pattern */
   constructor(text: string, file = '.dockerignore') {
-    const lines = text.replace(/^\ufeff/, '').split('\n');
+    const lines = text.split('\n');
     this.rules = lines.flatMap((line, index) => {
       // A # after spaces starts a pattern, not a comment.
       if (line.startsWith('#') || line.trim() === '') return [];

@@ -47,7 +47,7 @@ export function fingerprintService(spec: ServiceSpec, networkNames: Readonly<Rec
 
 /** Moves the settings under `other` that have a key in a compose file to that key. */
 export function withComposeKeys({ other, ...known }: Fingerprint): Fingerprint {
-  const print: Tree = structuredClone(known);
+  const print = JSON.parse(JSON.stringify(known)) as Tree;
   const rest = new Map(Object.entries((other ?? {}) as Record<string, string>));
   for (const [from, to, describe] of PARTS) {
     const json = rest.get(from);

@@ -2,7 +2,6 @@
 import { X509Certificate } from 'node:crypto';
 import { utils } from 'ssh2';
 import { StepError } from '../../../core/errors';
-import { createRoot } from '../../../core/https/root-certificate';
 import { type KeyPairInputs } from '../../../core/settings/values';
 import { UNKNOWN, type PropertyPath } from '../../../core/state/values';
 import {
@@ -59,7 +58,9 @@ export class KeyPairResource implements Resource<KeyPairInputs, KeyPairOutputs> 
   ): Promise<{ id: string; outputs: KeyPairOutputs }> {
     if (use === 'authority') {
       await assertNoFormerAuthority(this.run, context);
-      const { certificate, privateKey } = createRoot(comment);
+      // Loaded on demand, as few runs need its large library.
+      const { createRoot } = await import('../../../core/https/root-certificate');
+      const { certificate, privateKey } = await createRoot(comment);
       const id = new X509Certificate(certificate).fingerprint256;
       return { id, outputs: { comment, publicKey: certificate, privateKey } };
     }

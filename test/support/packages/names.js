@@ -9,6 +9,7 @@ const BUNDLE = path.resolve(__dirname, '../../../dist/packages/bundle.js');
 const names = [
   '@balena/dockerignore',
   '@grpc/grpc-js',
+  '@peculiar/x509',
   '@pulumi/command',
   '@pulumi/docker/image',
   '@pulumi/docker/provider',
@@ -28,7 +29,9 @@ const names = [
   'google-protobuf/google/protobuf/empty_pb',
   'google-protobuf/google/protobuf/struct_pb',
   'ipaddr.js',
+  'reflect-metadata',
   'ssh2',
+  'tar-stream',
   'yaml',
   'zod',
 ];

@@ -8,7 +8,6 @@ import { parseCompose } from '../../../core/compose/parse';
 import type { ApiService } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import type { RegistryLogin } from '../../../core/registries';
-import { environmentOf } from '../../../core/state/urn';
 import { type History, isOfHistory } from '../../../core/swarm/releases/history';
 import { releaseBefore, type RollbackLimits } from '../../../core/swarm/releases/rollback';
 import type { ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
@@ -48,9 +47,7 @@ export class Scene {
   };
   readonly context: OperationContext = {
     urn: 'urn',
-    get agreements() {
-      return new Agreements(environmentOf(this.urn), process.env);
-    },
+    agreements: new Agreements('urn', process.env),
     signal: new AbortController().signal,
     status: (text) => this.statuses.push(text),
     info: () => undefined,

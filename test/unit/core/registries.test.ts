@@ -13,7 +13,10 @@ import { recordedCertificate } from '../../support/https/recorded-certificates';
 
 const login = { username: 'puller', password: 'a:word' };
 
-const authority = createRoot('test').certificate;
+let authority: string;
+beforeAll(async () => {
+  authority = (await createRoot('test')).certificate;
+});
 
 describe('the registry of an image', () => {
   it.each([

@@ -145,7 +145,7 @@ describe('a drained node', () => {
     const health = healthOf(look, { services });
     expect([health.isHealthy, health.findings.flatMap((finding) => finding.services ?? [])]).toEqual([false, []]);
     expect(texts(health).join('\n')).toMatch(
-      /fix: after the maintenance: .*active n1'\non purpose: n1 was drained by hand/,
+      /fix: after the maintenance: .*active n1\non purpose: n1 was drained by hand/,
     );
   });
 });

@@ -50,8 +50,8 @@ describe('a key pair', () => {
 });
 
 describe('the key pair of an authority', () => {
-  it.each([2026, 2040])('has a root certificate that signs itself for 20 years from %d', (year) => {
-    const { certificate, privateKey } = createRoot('ä'.repeat(100), new Date(Date.UTC(year, 5, 2)));
+  it.each([2026, 2040])('has a root certificate that signs itself for 20 years from %d', async (year) => {
+    const { certificate, privateKey } = await createRoot('ä'.repeat(100), new Date(Date.UTC(year, 5, 2)));
     const root = new X509Certificate(certificate);
     expect([root.ca, root.verify(root.publicKey), root.checkPrivateKey(createPrivateKey(privateKey))]).toEqual([
       true,

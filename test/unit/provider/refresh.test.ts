@@ -28,7 +28,7 @@ describe('a refresh of a swarm of which no manager answers', () => {
   });
 
   it('shows the stacks in their last known state and as unchecked, and says why', async () => {
-    const outputs = { name: 'web', nameKey: 'key', services: {} };
+    const outputs = { name: 'web', nameKey: 'key', services: {}, deployed: {} };
     expect(await read('Stack', outputs)).toEqual({ ...outputs, isUnchecked: true });
     expect(context.said.join('\n')).toMatch(/node3: nothing answers\n {2}fix: .*\n {2}showing the last known state/);
   });

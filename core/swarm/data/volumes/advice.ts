@@ -4,7 +4,7 @@ import type { VolumePolicy } from '../../../settings/values';
 import { isFolder } from './local';
 
 export function moveCommand(environment: string, volume: string, to = '<node>', from?: string): string {
-  return commandLine('volumes move', environment, volume, ...(from ? ['--from', from] : []), '--to', to);
+  return `${commandLine('volumes move', environment, volume)}${from ? ` --from ${from}` : ''} --to ${to}`;
 }
 
 /** Returns the command that makes the copy on a node the live one. */
@@ -14,7 +14,7 @@ export function useCopyCommand(environment: string, volume: string): string {
 
 /** Returns the command that removes the old copy on a node, or with `kept`, what restores and moves have kept there. */
 export function removeCommand(environment: string, volume: string, node: string, { kept = false } = {}): string {
-  return commandLine('volumes remove', environment, volume, '--node', node, ...(kept ? ['--kept'] : []));
+  return `${commandLine('volumes remove', environment, volume, '--node', node)}${kept ? ' --kept' : ''}`;
 }
 
 export function restoreCommand(environment: string, volume: string, node = '<node>'): string {

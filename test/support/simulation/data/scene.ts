@@ -1,5 +1,6 @@
 /** A database with rows on a simulated swarm, whose volumes have only the files that a test writes. */
 import { setTimeout } from 'node:timers/promises';
+import { Agreements } from '../../../../core/agreements';
 import { type PropertyMap } from '../../../../core/state/values';
 import { type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
 import { findingText } from '../../../../operations/health/findings';
@@ -26,6 +27,7 @@ export class DataScene {
   private constructor(readonly app: VolumeScene) {
     const { simulation, context } = app.scene;
     context.urn = APP_URN;
+    context.agreements = new Agreements('test', process.env);
     for (const { image, volumes, env } of POPULAR_IMAGES) this.addImage(image, volumes, { Env: env });
     for (const machine of simulation.machines) machine.emptyVolumes.has = () => true;
   }

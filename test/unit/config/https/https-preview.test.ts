@@ -22,7 +22,7 @@ describe('a preview', () => {
     const old = inputs({ sites: { ...same, ...SHOP, 'gone.example.org': 'blog_web:80' } });
     const shop = { service: 'shop_api:80', users: { ann: 'secret' }, allow: ['10.0.0.0/8'] };
     const news = inputs({ sites: { ...same, 'shop.example.org': shop, 'new.example.org': 'blog_web:80' } });
-    const outputs = { deployed: { check: {} } } as unknown as StackOutputs;
+    const outputs = { deployed: { check: {} }, data: '[]' } as unknown as StackOutputs;
     expect(routes(describeStack(news, { id: 'https', inputs: old, outputs }, new Set()))).toEqual([
       'route https://gone.example.org/: blog_web:80 => none',
       'route https://new.example.org/: none => blog_web:80',

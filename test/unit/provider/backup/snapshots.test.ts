@@ -1,9 +1,10 @@
 import fc from 'fast-check';
+import { upgradeTags } from '../../../../operations/backup/old-formats/snapshots';
 import { parseSnapshots, restorationsOf, snapshotsUntil, type Snapshot } from '../../../../operations/backup/snapshots';
 import { mismatchOf } from '../../../../provider/resources/backup/restore-plan';
 
 const snapshot = (id: string, time: string, hostname: string, ...tags: string[]): Snapshot => ({
-  ...{ id, time, hostname, tags: ['home', ...tags] },
+  ...{ id, time, hostname, tags: upgradeTags(id, ['home', ...tags]) },
   paths: [`/data/${id}`],
 });
 const SNAPSHOTS = [

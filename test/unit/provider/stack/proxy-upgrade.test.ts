@@ -46,6 +46,10 @@ it('proxies with the configuration of 0.4.0 are only replaced by a change of the
     .replace(/"match":\[\{"not".*?(?="handle")/, '');
   expect(released).not.toMatch(/Forwarded-Port|Range/);
   await proxies.up(compose(released));
-  expect([proxies.preview(compose(configuration('shop.test'))), proxies.lines]).toEqual([[], []]);
-  expect(proxies.preview(compose(configuration('store.test')))).toHaveLength(1);
+  proxies.rewriteOutputs(({ format: _format, ...outputs }) => outputs);
+  expect([proxies.preview(compose(configuration('shop.test'))), proxies.lines]).toEqual([
+    ['format'],
+    [expect.stringContaining('restarts no task')],
+  ]);
+  expect(proxies.preview(compose(configuration('store.test')))).toEqual(['model.configs.caddy.content', 'format']);
 });

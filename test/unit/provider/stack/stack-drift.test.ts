@@ -93,7 +93,8 @@ describe('drift of a stack', () => {
         'environment.B': (spec) => (container(spec).Env = ['A=1', 'B=2']),
         'networks.app_front': ({ TaskTemplate }) =>
           (TaskTemplate.Networks = TaskTemplate.Networks?.map(({ Target }) => ({ Target }))),
-        'other["TaskTemplate.ContainerSpec.Groups"]': (spec) => (container(spec).Groups = ['admin']),
+        'other["TaskTemplate.ContainerSpec.Privileges.CredentialSpec.File"]': (spec) =>
+          (container(spec).Privileges = { CredentialSpec: { File: 'a' } }),
       },
     ],
   ])('is found and repaired in a service: %s', async (_what, changes) => {

@@ -1,6 +1,7 @@
 /** What the provider knows of a program's other stacks, and of a stack's earlier inputs. */
 import { type PropertyMap } from '../../../../core/state/values';
-import { type CheckContext, type CheckResult } from '../../../../provider/protocol/resource';
+import { withOldFormats } from '../../../../provider/old-formats';
+import { type AnyResource, type CheckContext, type CheckResult } from '../../../../provider/protocol/resource';
 import { StackResource } from '../../../../provider/resources/stack/resource';
 import { type StackInputs } from '../../../../provider/resources/stack/state/properties';
 import { StoredStacks } from '../../../../provider/resources/stack/state/stored-stacks';
@@ -10,7 +11,9 @@ import { connection } from '../../../support/provider/swarm-inputs';
 
 let resource: StackResource;
 beforeEach(() => {
-  resource = new StackResource(new Run(), undefined as unknown as Importer);
+  const run = new Run();
+  const plain = new StackResource(run, undefined as unknown as Importer);
+  resource = withOldFormats(plain as unknown as AnyResource, run) as unknown as StackResource;
 });
 
 function check(name: string, web: PropertyMap, more: object = {}, context: Partial<CheckContext> = {}): CheckResult {

@@ -1,5 +1,5 @@
 /** A stack that 0.5.0 has deployed gets no other value or image unasked, although its files are now read differently. */
-import { environmentOf } from '../../../../core/state/urn';
+import { Agreements } from '../../../../core/agreements';
 import type { PropertyMap } from '../../../../core/state/values';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { Scene } from '../../../support/simulation/scene';
@@ -101,6 +101,6 @@ it('a service that has run its pulled image is built only after the printed agre
   await deployAsBefore(compose);
   expect(await refusalOf(compose, built)).toMatch(/set stacks.app.services.web.image[^]*SWARM_ALLOW_BUILD=/);
   await run.checkInPreview(compose, { overrides: { web: { image: 'web:1' } } });
-  jest.replaceProperty(process, 'env', { ...process.env, SWARM_ALLOW_BUILD: environmentOf(scene.context.urn) });
+  scene.context.agreements = new Agreements('test', { SWARM_ALLOW_BUILD: 'test' });
   await run.checkInPreview(compose, built);
 });

@@ -78,7 +78,7 @@ describe('a scheduled job', () => {
     await scene.deploy(compose(), every('@daily'));
     setRunning(true);
     const refusal = await refusalOf(scene.deploy(compose('report:2'), { ...every('@daily'), limitSeconds: 1 }));
-    expect(refusal).toMatch(/waiting for the run of app_job to end[^]*job test app_job --stop/);
+    expect(refusal).toMatch(/waiting for the run of app_job to end[^]*job \S+ app_job --stop/);
     expect(jobStateOf(spec()).isRunning).toBe(true);
   });
 

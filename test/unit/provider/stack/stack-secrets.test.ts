@@ -121,7 +121,7 @@ describe('a secret variable of a stack', () => {
         fc.pre(was !== undefined && is !== undefined);
         const [from, to] = [was, is] as [Checked, Checked];
         const services = (from.inputs.model?.services ?? {}) as unknown as StackOutputs['deployed'];
-        const outputs = { deployed: services, observed: {} } as StackOutputs;
+        const outputs = { deployed: services, observed: {}, data: '[]' } as StackOutputs;
         const existing: Existing<StackInputs, StackOutputs> = { id: 'home', inputs: from.inputs, outputs };
         const paths = new Set([...from.secretPaths, ...to.secretPaths]);
         const lines = resource.describe(to.inputs, existing, paths).join('\n');

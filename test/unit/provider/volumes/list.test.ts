@@ -1,4 +1,5 @@
 /** The last backups in the list of volumes, on a simulated swarm. */
+import { Agreements } from '../../../../core/agreements';
 import { type Snapshot } from '../../../../operations/backup/snapshots';
 import { lastBackupText, listVolumes } from '../../../../operations/volumes/list';
 import { VolumeSwarm } from '../../../../operations/volumes/swarm';
@@ -19,7 +20,7 @@ function backup(hostname: string, day: number, replica = 1): Snapshot {
 async function list(app: VolumeScene, snapshots: Snapshot[]) {
   const { run, context, swarm } = app.scene;
   const machines = [...run.checked.nodesSoFar].map(([address, machine]) => ({ ...machine, address }));
-  const volumes = new VolumeSwarm(run.access, machines, swarm.managers, context, 'test');
+  const volumes = new VolumeSwarm(run.access, machines, swarm.managers, context, new Agreements('test'));
   return (await listVolumes(volumes, () => Promise.resolve(snapshots))).copies;
 }
 

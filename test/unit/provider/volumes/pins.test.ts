@@ -148,7 +148,7 @@ describe('a service with a local volume', () => {
   it('is refused a constraint that leads away from its data, unless that is disposable', async () => {
     await app.up();
     app.services.db = database(on('node.hostname == n5'), { image: 'db:2' });
-    await expect(app.up()).rejects.toThrow(/app_data is on n4, but the constraints.*\n.*volumes move test app_data/);
+    await expect(app.up()).rejects.toThrow(/app_data is on n4, but the constraints.*\n.*volumes move \S+ app_data/);
     expect(app.copies()).toEqual(['n4']);
     await app.up({ app_data: 'disposable' });
     expect(app.runsOn()).toContain('n5');

@@ -1,4 +1,5 @@
 /** The images and the judge of drains, removals, updates and moves, on a simulated swarm. */
+import { Agreements } from '../../../../core/agreements';
 import { EngineApi } from '../../../../core/docker/engine-api';
 import { takesTasks } from '../../../../core/swarm/nodes';
 import { withDefaultLimits } from '../../../../operations/access/limits';
@@ -68,7 +69,7 @@ function move(): Promise<string> {
   const { run, swarm, context } = app.scene;
   machine('n5').volumes.set('app_data', volumeNamed('app_data'));
   const machines = [...run.checked.nodesSoFar].map(([address, endpoint]) => ({ ...endpoint, address }));
-  const volumes = new VolumeSwarm(run.access, machines, swarm.managers, context, 'test', [
+  const volumes = new VolumeSwarm(run.access, machines, swarm.managers, context, new Agreements('test'), [
     { name: 'app', convergeTimeoutSeconds: 17 },
   ]);
   return errorOf(moveVolume(volumes, { volume: 'app_data', from: 'n5', to: 'n5' }));

@@ -198,9 +198,10 @@ describe('drift of a service', () => {
     ['a user', (_, on) => (on.User = 'root'), 'services.web.user: root => 1000 (was changed by hand)'],
     [
       'what no compose file can say',
-      (_, on) => (on.Groups = ['admin']),
-      'services.web.other.TaskTemplate.ContainerSpec.Groups: ["admin"] => none (was changed by hand)',
+      (_, on) => (on.Privileges = { CredentialSpec: { File: 'a' } }),
+      'services.web.other.TaskTemplate.ContainerSpec.Privileges.CredentialSpec.File: "a" => none (was changed by hand)',
     ],
+    ['a group', (_, on) => (on.Groups = ['admin']), 'services.web.group_add: removed admin (was changed by hand)'],
   ])('is reported with its place: %s', (_what, change, line) => {
     expect(driftAfter(change)).toContain(line);
   });
