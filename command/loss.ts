@@ -2,7 +2,7 @@
 import { traitsOf } from '../config/machines/kinds';
 import { type EnvironmentFile } from '../config/schema';
 import { HostKeys } from '../config/ssh/host-keys';
-import { withFix } from '../core/errors';
+import { Failure, hasCode } from '../core/errors';
 import { type StoredResource } from '../core/state/exported';
 import { holdingsIn, ifLostForGood, unfinishedRestore } from '../core/swarm/data/restore/loss';
 import { type Access, type AccessContext } from '../operations/access/access';
@@ -11,9 +11,6 @@ import { NoManager } from '../operations/no-manager';
 import { readRestoreRecord } from './data/restore-record';
 import { machinesAmong, type StoredNode } from './stored';
 import { agreementsOf, type NamedEnvironment } from './target';
-
-/** The state has no nodes: nothing is deployed yet, a refresh has found the swarm gone, or a restore isn't finished. */
-export class NoNodes extends Error {}
 
 /** A machine of the state, with the address and the host key that the user has declared since. */
 export interface PresentMachine extends StoredNode {
@@ -67,13 +64,13 @@ export async function explainLoss(
   running: NamedEnvironment & { access: Access; quietly: AccessContext; resources: readonly StoredResource[] },
 ): Promise<unknown> {
   const { environment, access, quietly, resources } = running;
-  if (error instanceof NoNodes && readRestoreRecord(running)) {
+  if (hasCode(error, 'no-nodes') && readRestoreRecord(running)) {
     const { cause, fix } = unfinishedRestore(environment);
-    return new Error(withFix(cause, fix), { cause: error });
+    return new Failure({ cause, fix }, { cause: error });
   }
-  if (!(error instanceof NoNodes || (error instanceof NoManager && !error.isLoginRefused))) return error;
+  if (!(hasCode(error, 'no-nodes') || (error instanceof NoManager && !error.isLoginRefused))) return error;
   const holdings = holdingsIn(agreementsOf(running), resources);
-  if (error instanceof NoNodes && holdings.data.length === 0) return error;
+  if (hasCode(error, 'no-nodes') && holdings.data.length === 0) return error;
   const machines = presentMachines(running, resources);
   const isOff = error instanceof NoManager && error.areAllOff && !machines.some(({ hasMoved }) => hasMoved);
   const loss = isOff ? undefined : await findLoss(access, machines, holdings, quietly);

@@ -1,7 +1,7 @@
 /** The command `pulumi-swarm`. Exit status: 0; 2 for usage errors; 1 or Pulumi's status for other failures. */
 import { Command, CommanderError } from 'commander';
 import { PACKAGE, page } from '../core/command-line';
-import { messageOf } from '../core/errors';
+import { hasCode, messageOf } from '../core/errors';
 import { description, version } from '../package.json';
 import { addBackup } from './data/backup';
 import { addRestore } from './data/restore';
@@ -20,7 +20,6 @@ import { addAdd } from './project/add/subcommand';
 import { addEnv } from './project/env';
 import { addInit } from './project/init/subcommand';
 import { addOutputs } from './project/outputs';
-import { UsageError } from './project/project';
 import { addSecret } from './project/secret/subcommands';
 import { addSetup } from './project/setup';
 import { addState } from './project/state/subcommands';
@@ -98,6 +97,6 @@ export async function main(words: readonly string[]): Promise<void> {
       return;
     }
     printError(`error: ${messageOf(error)}`);
-    process.exitCode = error instanceof UsageError ? 2 : 1;
+    process.exitCode = hasCode(error, 'usage') ? 2 : 1;
   }
 }

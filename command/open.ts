@@ -2,7 +2,7 @@
 import { type Agreements } from '../core/agreements';
 import { commandLine } from '../core/command-line';
 import { type ApiNode } from '../core/docker/types';
-import { withFix } from '../core/errors';
+import { Failure } from '../core/errors';
 import { type SshConnection } from '../core/ssh/session';
 import { type StoredResource } from '../core/state/exported';
 import { type ManagerEndpoint, type MachineEndpoint } from '../core/swarm/endpoints';
@@ -22,7 +22,7 @@ import type { Investigation } from '../operations/access/on-node';
 import { type Caller } from '../operations/access/ownership';
 import { type Logins } from '../operations/access/registry-logins';
 import { type WithLock } from '../operations/lock';
-import { explainLoss, NoNodes } from './loss';
+import { explainLoss } from './loss';
 import { type Project } from './project/project';
 import { readProjectFile } from './project/pulumi/settings';
 import { resourcesOf } from './project/pulumi/state';
@@ -93,7 +93,11 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   /** @throws Error if there are none */
   get nodes(): readonly StoredNode[] {
     if (this.storedNodes.length > 0) return this.storedNodes;
-    throw new NoNodes(withFix(`${this.environment} has no nodes`, commandLine('up', this.environment)));
+    throw new Failure({
+      code: 'no-nodes',
+      cause: `${this.environment} has no nodes`,
+      fix: commandLine('up', this.environment),
+    });
   }
 
   get mutexes(): Mutexes {

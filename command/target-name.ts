@@ -1,8 +1,8 @@
 /** Fills in the environment's name on a command line that leaves it out. */
 import type { Command } from 'commander';
-import { withFix } from '../core/errors';
+import { Failure, withFix } from '../core/errors';
 import { suggest } from '../core/text/suggest';
-import { Project, UsageError } from './project/project';
+import { Project } from './project/project';
 import { findStack } from './project/state/presence';
 import { onlyEnvironment } from './target';
 
@@ -20,7 +20,7 @@ interface KnownEnvironments {
  * The name counts as left out if one argument is missing, and the first argument is no environment. A command for
  * the nodes has any number of words, so it must then follow `--`. Otherwise `run stagin reboot` would run on production.
  * @param words all arguments of the command
- * @throws UsageError if the name is left out, and there isn't exactly one environment
+ * @throws Failure with the code `usage` if the name is left out, and there isn't exactly one environment
  */
 export function withEnvironmentName(
   program: Command,
@@ -53,7 +53,7 @@ export function withEnvironmentName(
     `name the environment: ${typed} ${onlyEnvironment(names)} ${usage}`,
     ...(lacksOne ? [] : [`or put -- before the command: ${typed} ${usage}`]),
   );
-  throw isComplete ? new Error(message) : new UsageError(message);
+  throw isComplete ? new Error(message) : new Failure({ code: 'usage', cause: message });
 }
 
 /**

@@ -2,8 +2,8 @@
 import type { Command } from 'commander';
 import { Agreements } from '../core/agreements';
 import { commandLine } from '../core/command-line';
-import { withFix } from '../core/errors';
-import { Project, UsageError } from './project/project';
+import { Failure } from '../core/errors';
+import { Project } from './project/project';
 
 export interface NamedEnvironment {
   project: Project;
@@ -35,7 +35,7 @@ export function collect(value: string, earlier: string[] = []): string[] {
 }
 
 /**
- * Parses the arguments of such a subcommand. @throws UsageError if the name is missing and there isn't exactly one
+ * Parses the arguments of such a subcommand. @throws Failure with the code `usage` if the name is missing and there isn't exactly one
  * environment
  */
 export function targetOf(first: string | undefined, rest: readonly string[] = []): Target {
@@ -51,10 +51,18 @@ export function agreementsOf({ environment }: Pick<NamedEnvironment, 'environmen
   return new Agreements(environment, process.env);
 }
 
-/** @throws UsageError unless there is exactly one name */
+/** @throws Failure with the code `usage` unless there is exactly one name */
 export function onlyEnvironment([only, ...others]: readonly string[]): string {
   if (only !== undefined && others.length === 0) return only;
   if (only === undefined)
-    throw new UsageError(withFix('there is no environment yet', `create one: ${commandLine('init')}`));
-  throw new UsageError(withFix('no environment is given', `name one of them: ${[only, ...others].join(', ')}`));
+    throw new Failure({
+      code: 'usage',
+      cause: 'there is no environment yet',
+      fix: `create one: ${commandLine('init')}`,
+    });
+  throw new Failure({
+    code: 'usage',
+    cause: 'no environment is given',
+    fix: `name one of them: ${[only, ...others].join(', ')}`,
+  });
 }

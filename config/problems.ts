@@ -20,18 +20,26 @@ export class EnvironmentError extends RunError {
  * Messages never quote values, which may be secret, except where one of a fixed set of words is expected.
  */
 export function schemaProblems(schema: z.ZodType, value: unknown): Problem[] {
-  const result = schema.safeParse(value, { error: describeIssue });
+  const result = schema.safeParse(value, { error: describeIssue, reportInput: true });
   if (result.success) return [];
   return result.error.issues
     .flatMap((issue) => issuesWithin(issue, schema, value))
-    .flatMap((issue) => {
-      if (issue.code !== 'unrecognized_keys') return [{ path: pathText(issue.path), message: messageOf(issue) }];
+    .flatMap((issue): Problem[] => {
+      if (issue.code !== 'unrecognized_keys')
+        return [{ path: pathText(issue.path), message: messageOf(issue), ...codeOf(issue) }];
       const known = knownKeys(schema, value, issue.path);
       return issue.keys.map((key) => ({
         path: pathText([...issue.path, key]),
         message: `unknown key ${suggestion(key, known)}`.trim(),
+        code: 'unknown-key',
       }));
     });
+}
+
+function codeOf(issue: z.core.$ZodIssue): Pick<Problem, 'code'> {
+  const [own = issue] = issue.code === 'invalid_union' ? (issue.errors[0] ?? []) : [];
+  if (own.code !== 'invalid_type') return {};
+  return { code: issue.input === undefined ? 'missing' : 'wrong-type' };
 }
 
 /** For a mapping that could also have been written in a short form, returns what is wrong with it as a mapping. */

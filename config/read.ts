@@ -4,6 +4,7 @@ import type { RegistryLoginArgs } from '../components/resources';
 import type { StackDeclaration } from '../components/stacks';
 import { formatProblem, type Path } from '../core/compose/yaml/source';
 import { withLogRotation } from '../core/engine/daemon-file';
+import { hasCode } from '../core/errors';
 import type { Problem } from '../core/problem';
 import { pickUnchanged } from '../core/settings/stack';
 import { addressWarnings } from './addresses';
@@ -13,11 +14,11 @@ import type { Environment, NodeSettings } from './environment';
 import { addedVariables, misplacedSecrets } from './esc';
 import { withDatesAsWritten } from './file/dates';
 import { asMissingSecret, encryptedPaths, encryptedProblems, missingSecret } from './file/encrypted';
-import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from './file/environment-file';
+import { environmentIn, parseEnvironmentFile } from './file/environment-file';
 import { neededNames } from './file/names';
 import { withHomeFolder } from './file/paths';
 import { placeIn } from './file/places';
-import { MergedSettings, SharedFileError } from './file/shared';
+import { MergedSettings } from './file/shared';
 import { dockerDiskOf, firewallOf, hostSettings, unusualDataRoot } from './hosts';
 import { declareHttps } from './https';
 import { declareMachine } from './machines';
@@ -217,7 +218,7 @@ function withSharedFiles(file: string, value: unknown): MergedSettings {
   try {
     return new MergedSettings(file, value);
   } catch (error) {
-    throw error instanceof SharedFileError ? new EnvironmentError([error.message]) : error;
+    throw hasCode(error, 'shared-file') ? new EnvironmentError([error.message]) : error;
   }
 }
 
@@ -225,7 +226,7 @@ function parseFile(file: string, fileText: string): Record<string, unknown> {
   try {
     return parseEnvironmentFile(fileText);
   } catch (error) {
-    if (error instanceof EnvironmentFileError) throw new EnvironmentError([`${file}: ${error.message}`]);
+    if (hasCode(error, 'environment-file')) throw new EnvironmentError([`${file}: ${error.message}`]);
     throw error;
   }
 }

@@ -36,6 +36,3 @@ export const CONTINUED = 'SWARM_CONTINUED';
 
 /** The cause of a failed image on every node but the first, as all of them wait for the same build. */
 export const SEE_OTHER_NODE = 'see the error of another node’s image';
-
-/** The cause of each step that Ctrl-C has stopped. */
-export const CANCELLED = 'cancelled; run it again to continue';

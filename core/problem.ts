@@ -2,4 +2,6 @@
 export interface Problem {
   path: string;
   message: string;
+  /** Only for the problems that a caller tells apart. */
+  code?: 'missing' | 'unknown-key' | 'wrong-type' | 'missing-env-file' | 'undecided-mount';
 }

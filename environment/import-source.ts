@@ -3,13 +3,14 @@
  * described in the environment file, which Pulumi passes to the provider as configuration. Loaded only for imports.
  */
 import { knownTexts } from '../components/deferred';
-import { MergedSettings, SharedFileError } from '../config/file/shared';
+import { MergedSettings } from '../config/file/shared';
 import { traitsOf } from '../config/machines/kinds';
 import { environmentSchema, type EnvironmentFile } from '../config/schema';
 import { Connections } from '../config/ssh';
 import { declareBuilds } from '../config/stacks/builds';
 import { composeLoader, composeOf } from '../config/stacks/files';
 import { listingsOf, textsOf } from '../core/compose/load/reading';
+import { hasCode } from '../core/errors';
 import { type ImportSource, refused } from '../core/state/import-source';
 
 /**
@@ -93,7 +94,7 @@ function withSharedFiles(own: unknown, what: string): unknown {
   try {
     return new MergedSettings('the environment file', own).value;
   } catch (error) {
-    throw error instanceof SharedFileError ? refused(what, error.message, 'correct that file') : error;
+    throw hasCode(error, 'shared-file') ? refused(what, error.message, 'correct that file') : error;
   }
 }
 

@@ -1,12 +1,9 @@
 /** Records the failures of a run, so that no resource waits for another resource that has failed. */
-import { StepError } from '../core/errors';
+import { hasStepFailed, StepError } from '../core/errors';
 import { appendNote, readNotes, type FailureNote } from '../core/failure-notes';
 import { NoManager } from './no-manager';
 
 type Kind = FailureNote['kind'];
-
-/** Thrown by a resource that hasn't failed itself, but waited for one that Pulumi may no longer start. */
-export class WaitAbandoned extends StepError {}
 
 export class Failures {
   /** Messages by kind and name. */
@@ -32,8 +29,7 @@ export class Failures {
    * then needs no refresh. After other errors, such as a lost connection, only a refresh shows the damage.
    */
   recordContained(urn: string, error: unknown): void {
-    if (error instanceof StepError && error.kind === 'failed' && !(error instanceof NoManager))
-      this.record('contained', urn);
+    if (hasStepFailed(error) && !(error instanceof NoManager)) this.record('contained', urn);
   }
 
   /** Lists what has failed, the earliest first. */
@@ -46,12 +42,13 @@ export class Failures {
     return this.known.get('machine')?.get(name);
   }
 
-  /** Ends a wait for other resources once the run is ending. @throws WaitAbandoned */
+  /** Ends a wait for other resources once the run is ending. @throws StepError `wait-abandoned` */
   abandonWaitIfEnding(wait: { machine: string; step: string }, { urn }: { urn: string }): void {
     if (!this.isRunEnding) return;
     this.record('wait', urn);
-    throw new WaitAbandoned({
-      machine: wait.machine,
+    throw new StepError({
+      code: 'wait-abandoned',
+      subject: wait.machine,
       step: `waiting for ${wait.step}`,
       cause: 'another resource has failed, which ends this run of Pulumi',
       fix: 'see the error of that resource',

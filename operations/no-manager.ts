@@ -1,7 +1,8 @@
 /** Errors for a swarm without a working manager, and whether it makes sense to wait. */
 import { page } from '../core/command-line';
 import { ApiError, type EngineApi, isLocked } from '../core/docker/engine-api';
-import { isConnectionFailure, messageOf, StepError, type FailureParts } from '../core/errors';
+import { type FailureParts, isConnectionFailure, messageOf, StepError } from '../core/errors';
+import { CONNECTING } from '../core/ssh/errors/dial-errors';
 import { invalidCertificate } from '../core/swarm/causes/node';
 import { type MachineEndpoint } from '../core/swarm/endpoints';
 import { TimeLimitError } from '../core/time-limit';
@@ -23,14 +24,14 @@ export class NoManager extends StepError {
       return `${managers[index]?.name ?? '?'}: ${cause.split('\n')[0] ?? ''}`;
     });
     super({
-      machine: managers.map(({ name }) => name).join(', '),
+      subject: managers.map(({ name }) => name).join(', '),
       step: `looking for a manager that answers${isAboutQuorum(errors) ? ' and has quorum' : ''}`,
       ...whyNone(errors),
       cause: causes.join('; '),
     });
     this.mayBeElection = errors.some(isServerError);
     this.areAllOff = errors.every(isUnreachable);
-    this.isLoginRefused = errors.some((error) => isRefusal(error) && error.kind !== 'host-key');
+    this.isLoginRefused = errors.some((error) => isRefusal(error) && error.code !== 'host-key');
     const others = errors.filter((error) => !isLocked(error));
     this.mayComeBack =
       !errors.every(isRefusal) && others.some(others.length < errors.length ? isServerError : isManagerLost);
@@ -45,15 +46,12 @@ export async function withEngineError(error: unknown, api: EngineApi, signal: Ab
   if (!(error instanceof ApiError && error.parts.cause.includes('not a swarm manager'))) return error;
   const reason = (await api.info({ signal }).catch(() => undefined))?.Swarm.Error;
   if (!reason) return error;
-  const { machine, step } = error.parts;
+  const { subject: machine, step } = error.parts;
   const invalid = invalidCertificate(reason, 'manager');
   return invalid
-    ? new InvalidCertificate({ machine, step, ...invalid })
+    ? new StepError({ code: 'invalid-certificate', subject: machine, step, ...invalid })
     : new ApiError(machine, step, error.status, reason);
 }
-
-/** Waiting doesn't help, as a node can only renew its certificate while that is valid. */
-class InvalidCertificate extends StepError {}
 
 /** Returns true for a lost connection, and for the server error of a manager that was demoted or has no leader. */
 function isManagerLost(error: unknown): boolean {
@@ -63,12 +61,12 @@ function isManagerLost(error: unknown): boolean {
 /** Returns true if the login to a machine got no answer. */
 export function isUnreachable(error: unknown): boolean {
   if (!(error instanceof StepError)) return error instanceof TimeLimitError;
-  return error.kind === 'unreachable' && error.parts.step === 'connecting over SSH';
+  return error.code === 'unreachable' && error.parts.step === CONNECTING;
 }
 
 /** Returns true if a machine answers, and its key or the login is refused. Trying again could lock the user out. */
 function isRefusal(error: unknown): error is StepError {
-  return error instanceof StepError && ['host-key', 'login', 'credentials'].includes(error.kind);
+  return error instanceof StepError && ['host-key', 'login', 'credentials'].includes(error.code);
 }
 
 /** Returns true if a manager answers but can't process requests, usually because the swarm has no leader. */
@@ -84,26 +82,28 @@ function isAboutQuorum(errors: readonly unknown[]): boolean {
   return errors.length !== 1 || errors.some(isServerError);
 }
 
-function whyNone(errors: unknown[]): Pick<FailureParts, 'kind' | 'fix'> {
-  if (errors.some(isLocked)) return { kind: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
+function whyNone(errors: unknown[]): Pick<FailureParts, 'code' | 'fix'> {
+  if (errors.some(isLocked)) return { code: 'locked', fix: 'unlock the managers: pulumi up --refresh' };
   const start = isAboutQuorum(errors)
     ? `start the managers that are down, or Docker on them; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`
     : `start the machine, or Docker on it; for a machine that locks you out, or is lost and needs \`restore\`, see ${page('recovery.md')}`;
   // If the swarm has a leader, one working login is enough, so the fix for a refused login comes first.
   const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
-  const invalid = errors.find((error) => error instanceof InvalidCertificate);
+  const invalid = errors
+    .filter((error) => error instanceof StepError)
+    .find(({ code }) => code === 'invalid-certificate');
   const fix = invalid?.parts.fix ?? refusal?.parts.fix ?? start;
-  return { kind: errors.some(isManagerLost) ? 'unreachable' : 'failed', fix };
+  return { code: errors.some(isManagerLost) ? 'unreachable' : 'failed', fix };
 }
 
 /** Returns true if no manager works because all that answer wait for the unlock key. */
 export function isSwarmLocked(error: unknown): boolean {
-  return error instanceof StepError && error.kind === 'locked';
+  return error instanceof StepError && error.code === 'locked';
 }
 
 /** Returns true if no manager works because too few of them can be reached. */
 export function isSwarmUnreachable(error: unknown): boolean {
-  return error instanceof NoManager && error.kind === 'unreachable';
+  return error instanceof NoManager && error.code === 'unreachable';
 }
 
 /** Returns true if waiting may help. */

@@ -1,5 +1,5 @@
 /** The provider `swarm`: its resources, which share the connections to the machines. */
-import { messageOf } from '../core/errors';
+import { hasCode, messageOf } from '../core/errors';
 import { NOTES_VARIABLE } from '../core/failure-notes';
 import { withConnectionLines } from '../core/state/connection-encoding';
 import { type ReadSource } from '../core/state/import-source';
@@ -7,7 +7,6 @@ import { type PropertyMap } from '../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../core/swarm/endpoints';
 import { CHECK_EDIT, type Edit } from '../core/state/edit';
 import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
-import { WaitAbandoned } from '../operations/failures';
 import { holderFor } from '../operations/lock/holder';
 import { isSwarmLocked, isSwarmUnreachable, NoManager } from '../operations/no-manager';
 import { RETIRED_TYPES, withOldFormats } from './old-formats';
@@ -142,7 +141,7 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
   const note = async <T>(inputs: PropertyMap, work: Promise<T>): Promise<T> =>
     work.catch((error: unknown) => {
       run.failures.isRunEnding = true;
-      const isRequired = (resource.isRequiredByOthers?.(inputs) ?? true) && !(error instanceof WaitAbandoned);
+      const isRequired = (resource.isRequiredByOthers?.(inputs) ?? true) && !hasCode(error, 'wait-abandoned');
       if (typeof inputs.name === 'string' && isRequired) run.failures.record('machine', inputs.name, messageOf(error));
       throw error;
     });

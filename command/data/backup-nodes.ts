@@ -1,6 +1,6 @@
 /** The nodes that make backups, as recorded in an environment's state. */
 import { commandLine, page } from '../../core/command-line';
-import { isConnectionFailure, withFix } from '../../core/errors';
+import { Failure, isConnectionFailure } from '../../core/errors';
 import { backup as definition } from '../../core/settings/backup';
 import { type BackupInputs } from '../../core/settings/values';
 import { type StoredResource } from '../../core/state/exported';
@@ -44,16 +44,15 @@ export function nodesWithBackups(running: RunningEnvironment): [BackupNode, ...B
   if (first) return [first, ...others];
   if (readRestoreRecord(running)) {
     const { cause, fix } = unfinishedRestore(environment);
-    throw new Error(withFix(`${cause}, and no machine has the settings of the backups yet`, fix));
+    throw new Failure({ cause: `${cause}, and no machine has the settings of the backups yet`, fix });
   }
-  throw new Error(
-    withFix(
-      `${environment} has no backups yet`,
+  throw new Failure({
+    cause: `${environment} has no backups yet`,
+    fix:
       `add a backup section like this to Pulumi.${environment}.yaml, then run: ${commandLine('up', environment)}\n` +
-        '    backup:\n      repository: sftp:backup@nas.lan:/srv/backups\n      password: …\n' +
-        `    see ${page('backups.md')}`,
-    ),
-  );
+      '    backup:\n      repository: sftp:backup@nas.lan:/srv/backups\n      password: …\n' +
+      `    see ${page('backups.md')}`,
+  });
 }
 
 /**

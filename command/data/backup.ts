@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, Option } from 'commander';
 import { commandLine, page } from '../../core/command-line';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf, withFix } from '../../core/errors';
 import { requireBytes } from '../../core/read-text';
 import { scriptCall } from '../../core/ssh/script';
 import { requiredVolumes } from '../../core/swarm/data/backup-notes';
@@ -14,6 +14,7 @@ import { backupList } from '../../operations/backup/list';
 import { BACKUP_PROGRAM, restoreStep, START_SCRIPT } from '../../operations/backup/program';
 import {
   type BackupResult,
+  failureIn,
   mentions,
   parseResult,
   unmentionedVolumes,
@@ -78,7 +79,7 @@ async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
   failed += await screen.during('saving the project', () => storeProject(fleet, screen));
   if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, results, screen));
   screen.endSteps();
-  if (failed > 0) throw new Error(withFix(`${failed} of the steps failed, see above`, page('backups.md')));
+  if (failed > 0) throw new Failure({ cause: `${failed} of the steps failed, see above`, fix: page('backups.md') });
   print(`${fleet.running.environment}: backed up (${screen.elapsed})`);
 }
 
@@ -89,8 +90,9 @@ function warn(screen: Screen, text: string): void {
 /** Prints a line of a node's result. */
 function printLine(screen: Screen, node: string, line: string): void {
   const [warning] = warningsIn(line);
+  const failure = failureIn(line);
   if (warning) warn(screen, withFix(`${node}: ${warning.cause}`, warning.fix));
-  else if (line.includes(': failed: ')) screen.printResult('failed', `${node}: ${line.replace(': failed: ', ': ')}`);
+  else if (failure !== undefined) screen.printResult('failed', `${node}: ${failure}`);
   else if (line.includes(': saved in ')) screen.printResult('done', `${node}: ${line}`);
   else screen.say(`${node}: ${line}`);
 }

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { commandLine } from '../../core/command-line';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { restoreVariables } from '../../core/restore-request';
 import { type StoredResource } from '../../core/state/exported';
 import { withoutMachines } from '../../core/state/forget';
@@ -117,7 +117,7 @@ async function inspect(
       'if there are backups, add that section with their repository and password',
       `to start empty: ${emptyStartCommand(agreements)}`,
     ] as const;
-    throw new Error(withFix(`${environment} has no backups: its file has no section backup`, ...fixes));
+    throw new Failure({ cause: `${environment} has no backups: its file has no section backup`, fix: [...fixes] });
   }
   // With the machines, the state forgets their host keys. Only a new address is a first contact.
   const pinned = sightings.filter(({ name }) =>
@@ -127,7 +127,7 @@ async function inspect(
   const off = pinned.filter(({ kind }) => kind === 'unreachable').map(({ name }) => name);
   if (off.length > 0) {
     const fix = `start each machine, or write the address of its successor into Pulumi.${environment}.yaml; then run: ${commandLine('restore', environment)}`;
-    throw new Error(withFix(`${off.join(', ')}: no answer over SSH; nothing was changed`, fix));
+    throw new Failure({ cause: `${off.join(', ')}: no answer over SSH; nothing was changed`, fix });
   }
   return {
     digests: digestsIn(resources),
@@ -137,14 +137,14 @@ async function inspect(
 
 function stillExists(environment: string, members: readonly string[]): Error {
   const leave = commandLine('run', environment, 'docker swarm leave --force');
-  return new Error(
-    withFix(
-      `the swarm of ${environment} still exists: ${members.join(', ')} ${members.length === 1 ? 'is' : 'are'} in it`,
+  return new Failure({
+    cause: `the swarm of ${environment} still exists: ${members.join(', ')} ${members.length === 1 ? 'is' : 'are'} in it`,
+    fix: [
       `to repair it, run: ${commandLine('up', environment, '--refresh')}`,
       `to restore one volume, run: ${restoreCommand(environment, '<volume>')}`,
       `to give it up with everything that runs there, first run: ${leave}`,
-    ),
-  );
+    ],
+  });
 }
 
 /** Removes what was done on lost machines from the state. A copy of the whole state stays in the project's folder. */

@@ -1,11 +1,11 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine, page } from '../../core/command-line';
-import { withFix } from '../../core/errors';
+import { Failure, hasCode, withFix } from '../../core/errors';
 import { servicesAround } from '../../core/swarm/data/restore/dependents';
 import { requireHealthChecks, requireLogins, requireSites } from '../../operations/backup/application';
 import { DECRYPT_PROJECT } from '../../operations/backup/keys';
 import { restoreVolume, type VolumeRestore } from '../../operations/volumes/restore';
-import { Project, UsageError } from '../project/project';
+import { Project } from '../project/project';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { stacksAmong } from '../stored';
 import { environmentCommand, targetOf, type Target } from '../target';
@@ -32,7 +32,7 @@ export function addRestore(program: Command): void {
     .action(
       async (name: string | undefined, { volume, verbose, ...options }: ScreenChoice & Partial<VolumeRestore>) => {
         if (volume === undefined && (options.node ?? options.from) !== undefined) {
-          throw new UsageError(withFix('a node is named, but no volume', 'add --volume'));
+          throw new Failure({ code: 'usage', cause: 'a node is named, but no volume', fix: 'add --volume' });
         }
         requireProject(name);
         const target = targetOf(name);
@@ -49,12 +49,12 @@ function onlyVolume(volume: string, earlier: string | undefined): string {
   return volume;
 }
 
-/** @throws UsageError with the commands that fetch a lost project from its backup */
+/** @throws Failure with the code `usage` with the commands that fetch a lost project from its backup */
 function requireProject(environment: string | undefined): void {
   try {
     Project.find();
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
+    if (!hasCode(error, 'usage')) throw error;
     const tags = environment === undefined ? 'project' : `${environment},project`;
     const message = withFix(
       'there is no project here (no Pulumi.yaml in this folder or a parent)',
@@ -66,7 +66,7 @@ function requireProject(environment: string | undefined): void {
       `  ${commandLine('restore', ...(environment === undefined ? [] : [environment]))}`,
       `for a shared state, see ${page('backups.md#without-the-project')}`,
     );
-    throw new UsageError(message, { cause: error });
+    throw new Failure({ code: 'usage', cause: message }, { cause: error });
   }
 }
 

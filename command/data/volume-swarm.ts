@@ -1,5 +1,5 @@
 /** Connects to an environment's swarm for the commands that list or change volumes. */
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { type Snapshot } from '../../operations/backup/snapshots';
 import { loggingContext } from '../../operations/context';
 import { listVolumes, type VolumeList } from '../../operations/volumes/list';
@@ -44,7 +44,7 @@ export async function withVolumes<T>(
     });
   } catch (error) {
     if (!signal.aborted) throw error;
-    throw new Error(withFix('interrupted', 'to continue, run the same command again'), { cause: error });
+    throw new Failure({ cause: 'interrupted', fix: 'to continue, run the same command again' }, { cause: error });
   }
 }
 

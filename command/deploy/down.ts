@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
 import { isSharedFiles, withDeletableFiles } from '../../core/state/shared-files';
 import { REMOVAL_WORK } from '../../core/swarm/lock';
@@ -17,7 +17,6 @@ import { RUN_VARIABLE } from '../../operations/lock/holder';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { type CommandSettings } from '../project/settings-file';
 import { labSharer, removeLab } from '../project/lab';
-import { UsageError } from '../project/project';
 import { runOperation } from '../project/pulumi/operation';
 import { backendOf, hasOwnBackend } from '../project/pulumi/settings';
 import { allResourcesOf, exportState, importState } from '../project/pulumi/state';
@@ -60,7 +59,8 @@ export function addDown(program: Command): void {
 /** With options, only runs `pulumi destroy`: they may select some resources, or ask for a preview. */
 async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions): Promise<void> {
   const { project, environment, options } = target;
-  if (leaves && options.length > 0) throw new UsageError(withFix('--leave takes no options for Pulumi', 'remove them'));
+  if (leaves && options.length > 0)
+    throw new Failure({ code: 'usage', cause: '--leave takes no options for Pulumi', fix: 'remove them' });
   const settings = project.fileOf(environment).settings;
   requireState(target);
   requireCompleteState(target);
@@ -180,12 +180,10 @@ async function reportExistingMachines(
   print(['The machines keep Docker and their set-up.', ...whatStays(resources, resources)].join('\n'));
   const remaining = await possibleMembers(access, resources);
   if (remaining.length === 0) return;
-  throw new Error(
-    withFix(
-      `the environment is deleted, but its containers may still run on ${remaining.join(', ')}`,
-      'unless such a machine is gone for good, run on it: docker swarm leave --force',
-    ),
-  );
+  throw new Failure({
+    cause: `the environment is deleted, but its containers may still run on ${remaining.join(', ')}`,
+    fix: 'unless such a machine is gone for good, run on it: docker swarm leave --force',
+  });
 }
 
 /** Lists the machines that may still be in the swarm, each with the reason. The provider removes a node that is Down. */

@@ -2,7 +2,7 @@
 import { takeFromHint } from '../../core/agreements';
 import { align } from '../../core/text/columns';
 import { commandLine, page } from '../../core/command-line';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
 import { markOf, ownerName, withMark } from '../../core/swarm/owner';
 import { ForeignSwarm } from '../../operations/access/ownership';
@@ -33,13 +33,12 @@ function assertOnlySwarm(environment: string, resources: readonly StoredResource
     id !== undefined && !/^(swarm|pulumi|docker|command:remote):/.test(type);
   const [other] = resources.filter(isOfOthers);
   if (other === undefined && ofOneSwarm([...resources], '') !== undefined) return;
-  throw new Error(
-    withFix(
+  throw new Failure({
+    cause:
       `the state of ${environment} has more than a swarm on existing machines (${other?.type ?? 'several swarms'}), ` +
-        'and these resources would no longer be tracked',
-      `to delete all of it: ${commandLine('down', environment)}; to forget it anyway, see ${page('import.md')}`,
-    ),
-  );
+      'and these resources would no longer be tracked',
+    fix: `to delete all of it: ${commandLine('down', environment)}; to forget it anyway, see ${page('import.md')}`,
+  });
 }
 
 /** Frees the swarm for another environment. @returns lines about its mark */
@@ -68,13 +67,12 @@ function markStays(running: RunningEnvironment): string {
   const takeFrom = takeFromHint(ownerName(ownerNamed(running)));
   if (!hasAutolock(resources))
     return `No manager answers, so the swarm keeps its mark: the next environment needs ${takeFrom}.`;
-  throw new Error(
-    withFix(
-      `no manager answers, and the state of ${environment} has the key that unlocks them; nothing was changed`,
+  throw new Failure({
+    cause: `no manager answers, and the state of ${environment} has the key that unlocks them; nothing was changed`,
+    fix:
       `start and unlock the managers first: ${commandLine('up', environment, '--refresh')}; ` +
-        `if they are gone for good, see ${page('import.md')}`,
-    ),
-  );
+      `if they are gone for good, see ${page('import.md')}`,
+  });
 }
 
 function hasAutolock(resources: readonly StoredResource[]): boolean {

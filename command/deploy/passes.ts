@@ -9,7 +9,7 @@ import * as path from 'node:path';
 import { MEMBERS_SUFFIX, NOTES_VARIABLE, readNotes } from '../../core/failure-notes';
 import { describeResource, subjectOf } from '../../core/state/subject';
 import { typeOf } from '../../core/state/urn';
-import { type UnfinishedStep } from '../../core/swarm/releases/unfinished';
+import { type RecordedFailure, type UnfinishedStep } from '../../core/swarm/releases/unfinished';
 import { type Planned, isChanged } from '../project/pulumi/steps';
 import { wasKilled, type Exit } from '../terminal/process';
 import { isProxies } from './only/shared';
@@ -21,7 +21,7 @@ export interface Pass extends Exit {
   /** URNs of the resources whose creation, update or deletion has failed. */
   failed: readonly string[];
   /** The causes of failures, by URN. Default: unknown. */
-  errors?: ReadonlyMap<string, string>;
+  errors?: ReadonlyMap<string, RecordedFailure>;
   /** True if it has begun to change a resource. Default: unknown. */
   hasBegun?: boolean;
 }
@@ -70,7 +70,7 @@ class Passes {
   private exit: Exit = { status: 0, isInterrupted: false };
   /** URNs of the resources that later passes exclude. */
   private readonly failed = new Set<string>();
-  private readonly errors = new Map<string, string>();
+  private readonly errors = new Map<string, RecordedFailure>();
   /** The changes that depend on a failure; undefined while they are unknown. */
   private left?: Planned[];
   private isStopped = false;
@@ -83,7 +83,7 @@ class Passes {
   ) {}
 
   get outcome(): Outcome {
-    const failed = [...this.failed].map((urn) => ({ urn, error: this.errors.get(urn) ?? 'its change has failed' }));
+    const failed = [...this.failed].map((urn) => ({ urn, error: 'its change has failed', ...this.errors.get(urn) }));
     const left = new Set(this.left?.filter(({ kind }) => kind === 'stack' || kind === 'node').map(({ urn }) => urn));
     return {
       ...this.exit,

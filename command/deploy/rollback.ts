@@ -1,7 +1,7 @@
 /** Lists the last releases of a stack, and returns to one of them. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { rollbackWork } from '../../core/swarm/lock';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/nodes';
 import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
@@ -14,7 +14,6 @@ import { withHeading } from '../../operations/release/rollout';
 import { forgetFailure } from '../../operations/release/unfinished';
 import { readStack } from '../../operations/services/view';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { UsageError } from '../project/project';
 import { recover } from '../project/state/recover';
 import { createScreen } from '../screen';
 import { type Screen } from '../screen/screen';
@@ -74,7 +73,7 @@ function stackNamed({ environment, resources }: RunningEnvironment, name: string
   if (found) return found;
   const names = stacks.map((stack) => stack.name).sort();
   const fix = names.length > 0 ? `use one of: ${names.join(', ')}` : commandLine('up', environment);
-  throw new UsageError(withFix(`${environment} has no stack '${name}'`, fix));
+  throw new Failure({ code: 'usage', cause: `${environment} has no stack '${name}'`, fix });
 }
 
 function historyOf(running: RunningEnvironment, stack: string): Promise<History> {
@@ -117,9 +116,12 @@ async function rollBack(
   await returnToRelease(running, stored, { history, to, staying }, screen).catch((error: unknown) => {
     if (!signal.aborted) throw withHeading(`the rollback of ${stack} has failed`, error);
     const fix = `run it again, and name release ${to.number} with --to`;
-    throw new Error(withFix('interrupted; swarm goes on with the services that were changed so far', fix), {
-      cause: error,
-    });
+    throw new Failure(
+      { cause: 'interrupted; swarm goes on with the services that were changed so far', fix },
+      {
+        cause: error,
+      },
+    );
   });
   print(`${stack} runs release ${to.number}, until the next up deploys what the files say`);
   // The newest release isn't marked as a rollback, so `status` goes on reporting the failure, and needs its cause.
@@ -129,7 +131,7 @@ async function rollBack(
 function noSuchRelease(environment: string, stack: string, number: number | undefined): Error {
   const missing = number === undefined ? 'no release before the running one' : `no release ${number}`;
   const fix = `name one from the list with --to, or check out an older commit and run ${commandLine('up', environment)}`;
-  return new UsageError(withFix(`the swarm has ${missing} of ${stack}`, fix));
+  return new Failure({ code: 'usage', cause: `the swarm has ${missing} of ${stack}`, fix });
 }
 
 /** Shows the changes. @throws Error if they are impossible, or put data or a private port at risk and the user doesn't agree */
@@ -142,7 +144,11 @@ async function approve(
 ): Promise<void> {
   if (refusals.length > 0) {
     const fix = `choose another release, or check out the commit of this one and run ${commandLine('up', environment)}`;
-    throw new Error(withFix([`${stack} can’t return to release ${number}; nothing was changed`, ...refusals], fix));
+    throw new Failure({
+      cause: `${stack} can’t return to release ${number}; nothing was changed`,
+      details: [...refusals],
+      fix,
+    });
   }
   print([`Returning to release ${number}:`, ...(changes.length > 0 ? changes : ['no service changes'])].join('\n  '));
   for (const warning of warnings) printError(`warning: ${warning}`);

@@ -1,7 +1,8 @@
 /** Decides whether the HTTPS proxies can be updated although a stack has failed. */
+import { hasCode } from '../../core/errors';
 import { HTTPS_STACK } from '../../core/https/sites';
 import { isChanged, type Planned } from '../project/pulumi/steps';
-import { InseparableChanges, select } from './only/select';
+import { select } from './only/select';
 import { stacksOf } from './only/parts';
 import { isProxies, keepsAllUrls, ownersOfSiteChanges } from './only/shared';
 
@@ -17,7 +18,7 @@ export function exclusionsForSites(resources: readonly Planned[]): string[] | un
     const { excluded } = select(onlyFollowRenames(stacks, released) ? [...released, HTTPS_STACK] : released, resources);
     return resources.some((one) => isProxies(one) && excluded.includes(one.urn)) ? undefined : excluded;
   } catch (error) {
-    if (error instanceof InseparableChanges) return undefined;
+    if (hasCode(error, 'inseparable')) return undefined;
     throw error;
   }
 }

@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import { ONLY_VARIABLE } from '../../core/agreements';
 import { BEGUN_RESOURCES_VARIABLE } from '../../core/begun-resources';
 import { home } from '../../core/command-line';
-import { withFix } from '../../core/errors';
-import { causeIn } from '../../core/swarm/releases/unfinished';
+import { Failure } from '../../core/errors';
+import { type RecordedFailure, recordedFailure } from '../../core/swarm/releases/unfinished';
 import { startContainers } from '../../operations/power/wake';
 import type { RunningEnvironment } from '../open';
 import { warnIfBehind } from '../project/checkout';
@@ -164,7 +164,7 @@ async function pulumiUp(
   headStart: HeadStart | undefined,
 ): Promise<Pass & OperationExit> {
   const failed: string[] = [];
-  const errors = new Map<string, string>();
+  const errors = new Map<string, RecordedFailure>();
   const errorTexts: string[] = [];
   let hasBegun = false;
   const onEvent = (event: RunEvent): void => {
@@ -172,10 +172,10 @@ async function pulumiUp(
     if (event.type === 'begin' && actionOf(event.step)) hasBegun = true;
     if (event.type === 'end' && event.outcome === 'failed' && event.step.op !== 'refresh') failed.push(event.step.urn);
     if (event.type !== 'message') return;
-    const { urn, severity, text } = event.message;
+    const { urn, severity, text, facts } = event.message;
     if (severity !== 'error') return;
     errorTexts.push(text);
-    if (!errors.has(urn)) errors.set(urn, causeIn(text));
+    if (!errors.has(urn)) errors.set(urn, recordedFailure(text, facts));
   };
   const exit = await runOperation(target, screen, 'up', [...UP_OPTIONS, ...options], { onEvent, env });
   if (errorTexts.some(isOrderError)) screen.say(sortState(target));
@@ -188,12 +188,10 @@ export async function prepareState(target: Target, { machines, lab }: CommandSet
   if (machines.needsAws) await installAwsPlugin(project);
   const sharer = lab === '' ? undefined : labSharer(target, lab);
   if (sharer !== undefined) {
-    throw new Error(
-      withFix(
-        `environments ${environment} and ${sharer} use the same lab, ${lab}`,
-        `choose another lab for ${environment}: machines.lab in Pulumi.${environment}.yaml`,
-      ),
-    );
+    throw new Failure({
+      cause: `environments ${environment} and ${sharer} use the same lab, ${lab}`,
+      fix: `choose another lab for ${environment}: machines.lab in Pulumi.${environment}.yaml`,
+    });
   }
   recover(target);
   // Tells the provider that differences come from an interrupted run, not from manual changes.

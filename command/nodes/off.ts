@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { wantsConfirmation } from '../../config/file/environment-file';
 import { commandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf } from '../../core/errors';
 import { MAC_ADDRESS } from '../../core/ip-addresses';
 import { readText } from '../../core/read-text';
 import type { StoredResource } from '../../core/state/exported';
@@ -46,7 +46,7 @@ export function addOff(program: Command): void {
       } catch (error) {
         if (!signal.aborted) throw error;
         const fix = `to continue, run: ${commandLine('off', target.environment)}; to undo it: ${commandLine('on', target.environment)}`;
-        throw new Error(withFix('interrupted', fix), { cause: error });
+        throw new Failure({ cause: 'interrupted', fix }, { cause: error });
       }
     });
 }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { declaredMacAddresses } from '../../config/file/mac-addresses';
 import { commandLine, home } from '../../core/command-line';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import type { SwarmAccess } from '../../operations/access/access';
 import { withDefaultLimits } from '../../operations/access/limits';
 import { removeTemporaryPins } from '../../operations/data/temporary-pins';
@@ -102,7 +102,8 @@ async function switchOn(running: RunningEnvironment, record: PowerRecord): Promi
     instances.length > 0 ? onAws(instances) : AT_KNOWN_ADDRESSES,
     record.lastManager,
   );
-  if (signal.aborted) throw new Error(withFix('interrupted', `to continue, run: ${commandLine('on', environment)}`));
+  if (signal.aborted)
+    throw new Failure({ cause: 'interrupted', fix: `to continue, run: ${commandLine('on', environment)}` });
 }
 
 /** Unpins the services that `off` has pinned and no stack has deployed again, such as those made by hand. */

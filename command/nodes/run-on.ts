@@ -1,9 +1,8 @@
 /** Chooses nodes, and runs a command on them in parallel. */
 import { Option } from 'commander';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf } from '../../core/errors';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type SwarmAccess } from '../../operations/access/access';
-import { UsageError } from '../project/project';
 import { type StoredNode } from '../stored';
 
 export function nodesOption(): Option {
@@ -20,9 +19,10 @@ export function selectNodes(targets: readonly StoredNode[], words: string): Stor
   const unknown = wanted.find((word) => !targets.some(({ name, role }) => word === name || word === role));
   if (unknown !== undefined) {
     const names = targets.map(({ name }) => name).join(', ');
-    throw new Error(
-      withFix(`there is no node '${unknown}'`, `set --nodes to manager, worker or any of these names: ${names}`),
-    );
+    throw new Failure({
+      cause: `there is no node '${unknown}'`,
+      fix: `set --nodes to manager, worker or any of these names: ${names}`,
+    });
   }
   return targets.filter(({ name, role }) => wanted.length === 0 || wanted.includes(name) || wanted.includes(role));
 }
@@ -69,11 +69,13 @@ export function textOf({ status, stdout, stderr, failure }: NodeResult): string 
   return `${stdout}${stderr}${end}` || 'done';
 }
 
-/** @throws UsageError with the names that exist */
+/** @throws Failure with the code `usage` with the names that exist */
 export function nodeNamed(nodes: readonly StoredNode[], name: string): StoredNode {
   const found = nodes.find((node) => node.name === name);
   if (found) return found;
-  throw new UsageError(
-    withFix(`there is no node '${name}'`, `use one of: ${nodes.map((node) => node.name).join(', ')}`),
-  );
+  throw new Failure({
+    code: 'usage',
+    cause: `there is no node '${name}'`,
+    fix: `use one of: ${nodes.map((node) => node.name).join(', ')}`,
+  });
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf } from '../../core/errors';
 import { servicesNeedingPins } from '../../core/swarm/data/volumes/hold';
 import { hostnameOf, isAt } from '../../core/swarm/nodes';
 import { align } from '../../core/text/columns';
@@ -47,9 +47,12 @@ export function addUpdate(program: Command): void {
         });
       } catch (error) {
         if (!signal.aborted) throw error;
-        throw new Error(withFix('interrupted', `to continue, run: ${commandLine('update', target.environment)}`), {
-          cause: error,
-        });
+        throw new Failure(
+          { cause: 'interrupted', fix: `to continue, run: ${commandLine('update', target.environment)}` },
+          {
+            cause: error,
+          },
+        );
       }
     });
 }

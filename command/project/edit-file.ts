@@ -1,6 +1,6 @@
 import { realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { requireText } from '../../core/read-text';
 
 /** Edits a file atomically, and only if its text changes. @throws Error if `edit` can't be done */
@@ -12,7 +12,7 @@ export function editFile(file: string, edit: (text: string) => string): void {
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     const fix = 'write that part of the file out, without anchors and aliases, then run this again';
-    throw new Error(withFix(`${path.basename(file)}: ${error.message}`, fix), { cause: error });
+    throw new Failure({ cause: `${path.basename(file)}: ${error.message}`, fix }, { cause: error });
   }
   if (text === before) return;
   const place = realpathSync(file);

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { type } from 'node:os';
 import * as path from 'node:path';
 import { commandLine, home, isPackaged } from '../../core/command-line';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import type { Target } from '../target';
 import { runProgram, statusUnlessInterrupted, supervise } from '../terminal/process';
 import { type Project } from './project';
@@ -15,12 +15,10 @@ const LAB_SCRIPT = path.join(home, 'lab/lab');
 /** @throws Error if this computer can't run the lab, with the environments that it can run */
 export function requireLabSupport({ project, environment }: Target): void {
   if (isPackaged()) {
-    throw new Error(
-      withFix(
-        `environment ${environment} needs the lab, which is only part of the pulumi-swarm repository`,
-        'run it in a clone of the repository, or use your own machines (machines.kind: existing)',
-      ),
-    );
+    throw new Failure({
+      cause: `environment ${environment} needs the lab, which is only part of the pulumi-swarm repository`,
+      fix: 'run it in a clone of the repository, or use your own machines (machines.kind: existing)',
+    });
   }
   if (type() === 'Linux' && existsSync('/dev/net/tun')) return;
   const cause =
@@ -59,7 +57,7 @@ export async function removeLab({ environment }: Target, lab: string): Promise<v
   if (isPackaged() || type() !== 'Linux') return;
   if ((await runProgram(LAB_SCRIPT, ['down'], { env: { ...process.env, LAB: lab } })) === 0) return;
   const fix = `run this again: ${commandLine('down', environment)}`;
-  throw new Error(withFix("the lab's machines could not be removed, see above", fix));
+  throw new Failure({ cause: "the lab's machines could not be removed, see above", fix });
 }
 
 /** Returns the lab of an environment; empty if it has none, or its file is invalid. */

@@ -5,7 +5,7 @@ import * as path from 'node:path';
 import { promisify } from 'node:util';
 import { environmentsAmong } from '../../config/file/environment-file';
 import { PACKAGE } from '../../core/command-line';
-import { withFix } from '../../core/errors';
+import { Failure, withFix } from '../../core/errors';
 import { ProgramFailure, runProgram, statusUnlessInterrupted, supervise } from '../terminal/process';
 import { isAgentGone } from './local-ssh';
 import { withoutChecksumWarnings } from './pulumi/messages';
@@ -18,9 +18,6 @@ import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } fro
 const WRONG_PASSPHRASE =
   'use the passphrase of the checkout that created the environment, as .state/passphrase or PULUMI_CONFIG_PASSPHRASE';
 
-/** A mistake on the command line: printed without a stack trace, with exit status 2. */
-export class UsageError extends Error {}
-
 export class Project {
   private toolchain?: Toolchain;
   private hasAgent?: boolean;
@@ -29,15 +26,17 @@ export class Project {
   /** @param folder contains Pulumi.yaml */
   constructor(readonly folder: string) {}
 
-  /** Finds the project in this folder or a parent, as Pulumi does. @throws UsageError if there is none */
+  /** Finds the project in this folder or a parent, as Pulumi does. @throws Failure with the code `usage` if there is none */
   static find(from = process.env.SWARM_PROJECT ?? process.cwd()): Project {
     for (let folder = realpathSync(from); ; folder = path.dirname(folder)) {
       if (existsSync(path.join(folder, 'Pulumi.yaml'))) return new Project(folder);
       if (folder === path.dirname(folder)) break;
     }
-    throw new UsageError(
-      withFix(`there is no Pulumi.yaml in ${from} or a parent folder`, `create a project here: npx ${PACKAGE} init`),
-    );
+    throw new Failure({
+      code: 'usage',
+      cause: `there is no Pulumi.yaml in ${from} or a parent folder`,
+      fix: `create a project here: npx ${PACKAGE} init`,
+    });
   }
 
   /** Names of all environments, from their files. */

@@ -3,7 +3,6 @@ import { existsSync, readdirSync } from 'node:fs';
 import * as path from 'node:path';
 import {
   CONFIG_KEY,
-  EnvironmentFileError,
   environmentIn,
   environmentsAmong,
   parseEnvironmentFile,
@@ -12,7 +11,7 @@ import {
 import { filesIn, MergedSettings } from '../../config/file/shared';
 import { type MachineTraits, traitsOf } from '../../config/machines/kinds';
 import { umlMachines } from '../../config/schema/machines';
-import { withFix } from '../../core/errors';
+import { Failure, hasCode } from '../../core/errors';
 import { readSource } from '../../core/read-text';
 import { isRecord } from '../../core/records';
 import { editFile } from './edit-file';
@@ -46,12 +45,10 @@ export class SettingsFile {
   assertExists(): void {
     if (existsSync(this.path)) return;
     const others = environmentsAmong(readdirSync(this.folder)).sort();
-    throw new Error(
-      withFix(
-        `there is no environment '${this.environment}' (no file ${this.name})`,
-        `use one of: ${others.join(' ')}; or create that file`,
-      ),
-    );
+    throw new Failure({
+      cause: `there is no environment '${this.environment}' (no file ${this.name})`,
+      fix: `use one of: ${others.join(' ')}; or create that file`,
+    });
   }
 
   /** All its keys, also those of Pulumi, such as the salt. */
@@ -85,7 +82,7 @@ export class SettingsFile {
   private readText(): string {
     this.assertExists();
     const read = readSource(this.path);
-    if ('failure' in read) throw new EnvironmentFileError(read.failure);
+    if ('failure' in read) throw new Failure({ code: 'environment-file', cause: read.failure });
     return read.text;
   }
 
@@ -93,9 +90,9 @@ export class SettingsFile {
     try {
       return read();
     } catch (error) {
-      if (!(error instanceof EnvironmentFileError)) throw error;
+      if (!hasCode(error, 'environment-file')) throw error;
       const fix = 'correct the file, then run this again';
-      throw new Error(withFix(`${this.name}: ${error.message}`, fix), { cause: error });
+      throw new Failure({ cause: `${this.name}: ${error.message}`, fix }, { cause: error });
     }
   }
 }
@@ -124,14 +121,16 @@ export const MAX_VARIABLE_BYTES = 128 * 1024;
 /**
  * Checks the size of the environment: Pulumi passes it to the program as one variable, and only reports "argument list
  * too long".
- * @throws EnvironmentFileError
+ * @throws Failure with the code `environment-file`
  */
 export function assertFits(environment: unknown): void {
   const variable = `PULUMI_CONFIG=${JSON.stringify({ [CONFIG_KEY]: JSON.stringify(environment) })}`;
   const kilobytes = Math.ceil(Buffer.byteLength(variable) / 1024);
   if (process.platform !== 'linux' || kilobytes * 1024 < MAX_VARIABLE_BYTES) return;
-  throw new EnvironmentFileError(
-    `${CONFIG_KEY} has ${kilobytes} KB, but Pulumi can only pass on less than 128 KB; remove host keys that are in ` +
+  throw new Failure({
+    code: 'environment-file',
+    cause:
+      `${CONFIG_KEY} has ${kilobytes} KB, but Pulumi can only pass on less than 128 KB; remove host keys that are in ` +
       'known_hosts, and addresses that can be detected',
-  );
+  });
 }

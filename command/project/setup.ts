@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import type { Command } from 'commander';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { devDependencies } from '../../package.json';
 import { environmentCommand, targetOf, type Target } from '../target';
 import { runProgram } from '../terminal/process';
@@ -40,10 +40,8 @@ export async function installAwsPlugin({ folder, variables }: Project): Promise<
   console.error(`downloading Pulumi's AWS plugin, ${version}`);
   const args = ['plugin', 'install', 'resource', 'aws', version];
   if ((await runProgram('pulumi', args, { env: variables, stdio: [0, 2, 2], timeout: DOWNLOAD_MS })) === 0) return;
-  throw new Error(
-    withFix(
-      "Pulumi's AWS plugin is not installed, and the download failed",
-      `install it with internet access: pulumi ${args.join(' ')}; or put ${AWS_PLUGIN} on PATH`,
-    ),
-  );
+  throw new Failure({
+    cause: "Pulumi's AWS plugin is not installed, and the download failed",
+    fix: `install it with internet access: pulumi ${args.join(' ')}; or put ${AWS_PLUGIN} on PATH`,
+  });
 }

@@ -4,8 +4,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Document, visit, isMap, isPair, isScalar } from 'yaml';
-import { EnvironmentFileError, environmentsAmong, parseEnvironmentDocument } from '../../config/file/environment-file';
+import { environmentsAmong, parseEnvironmentDocument } from '../../config/file/environment-file';
 import { isPackaged } from '../../core/command-line';
+import { hasCode } from '../../core/errors';
 import { readText } from '../../core/read-text';
 import { ownValue } from '../../core/records';
 import { tarCall } from '../../core/tar';
@@ -154,7 +155,7 @@ function documentIn(text: string): Document | undefined {
   try {
     return parseEnvironmentDocument(text).document;
   } catch (error) {
-    if (error instanceof EnvironmentFileError) return undefined;
+    if (hasCode(error, 'environment-file')) return undefined;
     throw error;
   }
 }

@@ -1,10 +1,11 @@
 /** Compares two revisions of an environment. Some settings change no resource, and only affect later commands. */
 import { valueAt } from '../../config/file/edit';
 import { encryptedPaths } from '../../config/file/encrypted';
-import { EnvironmentFileError, environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
+import { environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
 import { pathText } from '../../config/file/places';
-import { MergedSettings, SharedFileError, type ReadFile } from '../../config/file/shared';
+import { MergedSettings, type ReadFile } from '../../config/file/shared';
 import { diffTrees } from '../../core/compose/diff';
+import { hasCode } from '../../core/errors';
 import { isRecord } from '../../core/records';
 
 /** Lists the places of settings that are added, changed or removed, without their values. */
@@ -40,7 +41,7 @@ export function settingsOf(environment: string, read: ReadFile): object {
     const nodes = Array.isArray(settings.nodes) ? settings.nodes.filter(isRecord) : [];
     return { ...settings, nodes: Object.fromEntries(nodes.map((node) => [String(node.name), node])) };
   } catch (error) {
-    if (error instanceof EnvironmentFileError || error instanceof SharedFileError) return {};
+    if (hasCode(error, 'environment-file', 'shared-file')) return {};
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 /** Formats the notes, warnings and errors of a run, and tells each only once. */
-import { SEE_OTHER_NODE } from '../../core/failure-notes';
+import { splitAtFixes } from '../../core/errors';
 import { grouped } from '../../core/records';
 import { NO_REGISTRY } from '../../core/registries';
 import { describeResource, subjectOf } from '../../core/state/subject';
@@ -68,11 +68,11 @@ export function noteLines(notes: readonly Message[]): string[] {
  * @param now a line for each stack. With one error, they stand before its fix.
  */
 export function failureText(errors: readonly Message[], now: readonly string[]): string {
-  const causes = errors.filter(({ text }) => !text.endsWith(SEE_OTHER_NODE));
+  const causes = errors.filter(({ facts }) => facts?.code !== 'repeated');
   const texts = joinMessages(causes.length > 0 ? causes : errors).map((text) => `error: ${text}`);
   const state = now.length > 0 ? `\n  now: ${now.join('\n       ')}` : '';
   const all = texts.join('\n\n');
-  const [cause, fix, ...otherFixes] = all.split(/(?=\n {2}fix: )/);
+  const [cause, fix, ...otherFixes] = splitAtFixes(all);
   if (texts.length > 1) return all + (state && `\n${state}`);
   return fix !== undefined && otherFixes.length === 0 ? `${cause}${state}${fix}` : all + state;
 }

@@ -1,5 +1,4 @@
 /** The screen of `up`, `preview`, `down`, `on`, `restore`, `rollback`, `restart` and `backup`. It follows all their runs of Pulumi. */
-import { CANCELLED } from '../../core/failure-notes';
 import { TAKEN_OVER } from '../../core/progress';
 import { type Subject, subjectOf } from '../../core/state/subject';
 import type { StepContext } from '../../operations/context';
@@ -236,7 +235,7 @@ export class Screen {
     const { urn, severity, text } = message;
     const { kind } = subjectOf(urn);
     // The run gets one error for the interruption.
-    if (this.isInterrupted && severity === 'error' && text.endsWith(CANCELLED)) return;
+    if (this.isInterrupted && message.facts?.code === 'cancelled') return;
     if (text === TAKEN_OVER && this.board.markAsForgotten(urn)) return;
     // Each engine announces the same change, and its line names all machines afterwards.
     const key = kind === 'engine' ? text : withSubject(message);

@@ -1,9 +1,8 @@
 /** Runs a command in a task of a service, or in a fresh container. */
 import { type Command, Option } from 'commander';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { quote } from '../../core/ssh/shell';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { UsageError } from '../project/project';
 import { targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { runWithStdio, type TtyOptions, usesTerminal, withTtyOption } from '../terminal/stdio';
@@ -60,8 +59,12 @@ async function lacksShell({ machine, container }: ReachedTask, signal: AbortSign
   return code !== 0 && stdout.includes('executable file not found');
 }
 
-function noShell(service: string): UsageError {
-  return new UsageError(withFix(`the image of ${service} has no shell`, 'name one of its programs as the command'));
+function noShell(service: string): Failure {
+  return new Failure({
+    code: 'usage',
+    cause: `the image of ${service} has no shell`,
+    fix: 'name one of its programs as the command',
+  });
 }
 
 function execFresh(

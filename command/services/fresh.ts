@@ -1,7 +1,7 @@
 /** Chooses the node for a fresh container of a service, and logs in to it. */
 import { constants } from 'node:os';
 import type { ApiNode } from '../../core/docker/types';
-import { isConnectionFailure, withFix } from '../../core/errors';
+import { Failure, isConnectionFailure } from '../../core/errors';
 import { volumesText } from '../../core/swarm/data/volumes/local';
 import { entrypointOf, freshPlaces } from '../../core/swarm/exec/fresh';
 import { isAt, nameOf } from '../../core/swarm/nodes';
@@ -10,7 +10,6 @@ import type { ConnectedMachine, RunOnManager } from '../../operations/access/acc
 import { readSwarm } from '../../operations/access/services';
 import { withFreshContainer } from '../../operations/services/fresh';
 import type { RunningEnvironment } from '../open';
-import { UsageError } from '../project/project';
 import { stacksAmong } from '../stored';
 import { ProgramFailure } from '../terminal/process';
 import type { ReachedTask } from './reach-task';
@@ -57,7 +56,7 @@ function nodeNamed({ nodes }: RunningEnvironment, name: string, members: readonl
   const found = members.find((member) => nodes.some((node) => node.name === name && isAt(member, node)));
   if (found) return found;
   const names = nodes.map((node) => node.name).join(', ');
-  throw new UsageError(withFix(`the swarm has no node '${name}'`, `use one of: ${names}`));
+  throw new Failure({ code: 'usage', cause: `the swarm has no node '${name}'`, fix: `use one of: ${names}` });
 }
 
 async function firstReachable(
@@ -72,7 +71,7 @@ async function firstReachable(
       failures.push(new Error(`${nameOf(node)} is not in ${environment}, so there is no login for it`));
     } catch (error) {
       // Swarm takes a while to notice that a machine is off. A wrong key or login is never skipped.
-      if (!isConnectionFailure(error) || error.kind !== 'unreachable') throw error;
+      if (!isConnectionFailure(error) || error.code !== 'unreachable') throw error;
       failures.push(error);
     }
   }
@@ -85,10 +84,8 @@ async function requireVolumes({ name, api }: ConnectedMachine, volumes: readonly
   const present = await api.volumes();
   const missing = volumes.filter((volume) => !present.some(({ Name }) => Name === volume));
   if (missing.length === 0) return;
-  throw new Error(
-    withFix(
-      `${name} does not have the ${volumesText(missing)}`,
-      'run the subcommand `volumes` to see which nodes have a copy',
-    ),
-  );
+  throw new Failure({
+    cause: `${name} does not have the ${volumesText(missing)}`,
+    fix: 'run the subcommand `volumes` to see which nodes have a copy',
+  });
 }

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { commandLine, page } from '../../core/command-line';
 import type { ApiService } from '../../core/docker/types';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf } from '../../core/errors';
 import { isScheduled, jobStateOf, tasksOfLastRun, withRunStopped } from '../../core/swarm/schedules/marks';
 import { nodeNameOf } from '../../core/swarm/services/tasks';
 import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
@@ -10,7 +10,6 @@ import { describeFailedRun } from '../../operations/schedules/failed-run';
 import { runJob } from '../../operations/schedules/jobs';
 import { stopServices } from '../../operations/services/stop';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { UsageError } from '../project/project';
 import { targetOf } from '../target';
 import { prefixLines } from '../terminal/node-lines';
 import { interruption } from '../terminal/process';
@@ -29,9 +28,11 @@ export function addJob(program: Command): void {
         const { onManager, signal } = running;
         const job = await onManager((manager) => serviceNamed(manager, name));
         if (!isScheduled(job.Spec)) {
-          throw new UsageError(
-            withFix(`${name} has no schedule`, `add a schedule to the service, see ${page('schedules.md')}`),
-          );
+          throw new Failure({
+            code: 'usage',
+            cause: `${name} has no schedule`,
+            fix: `add a schedule to the service, see ${page('schedules.md')}`,
+          });
         }
         await (stop ? stopRun(onManager, job, signal) : run(running, job));
       });
@@ -47,13 +48,16 @@ async function run(running: RunningEnvironment, job: ApiService): Promise<void> 
       Mode.Replicated?.Replicas === 0
         ? 'set the replicas of the job to 1 or more'
         : commandLine('up', environment, '--refresh');
-    throw new Error(withFix(`${name} is suspended`, fix));
+    throw new Failure({ cause: `${name} is suspended`, fix });
   }
   if (isRunning) console.error(`${name} is running already, and is not started again`);
   const ended = await runJob(onManager, job, { signal, status: console.error }).catch((error: unknown) => {
     if (!signal.aborted) throw error;
     const stop = commandLine('job', environment, name, '--stop');
-    throw new Error(withFix(`interrupted, but ${name} keeps running`, `to end its run: ${stop}`), { cause: error });
+    throw new Failure(
+      { cause: `interrupted, but ${name} keeps running`, fix: `to end its run: ${stop}` },
+      { cause: error },
+    );
   });
   for (const log of await onManager((manager) => logsOf(manager, ended))) console.log(log);
   if (jobStateOf(ended.Spec).result !== 'complete') throw new Error(await describeFailedRun(ended, running));

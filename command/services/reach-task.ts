@@ -1,11 +1,10 @@
 /** Finds a running task of a service, and logs in to its node. */
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { isConnectionFailure, withFix } from '../../core/errors';
+import { Failure, isConnectionFailure } from '../../core/errors';
 import { isAt, nameOf } from '../../core/swarm/nodes';
 import { type RunningTask, runningTasks } from '../../core/swarm/services/running-tasks';
 import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
-import { UsageError } from '../project/project';
 import type { StoredNode } from '../stored';
 import { serviceNamed } from './services';
 
@@ -22,7 +21,7 @@ export function withTaskChoice(command: Command): Command {
 
 function parseReplica(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
-  throw new UsageError(`'${text}' is not the number of a replica`);
+  throw new Failure({ code: 'usage', cause: `'${text}' is not the number of a replica` });
 }
 
 export interface TaskSearch extends TaskChoice {
@@ -55,7 +54,7 @@ export async function reachTask(
   if (running.length === 0) {
     const why = `see why: ${commandLine('tasks', environment, service)}`;
     const fresh = 'to run the command in a fresh container, add --fresh';
-    throw new Error(withFix(`${service} has no running task`, why, ...(search.offersFresh ? [fresh] : [])));
+    throw new Failure({ cause: `${service} has no running task`, fix: [why, ...(search.offersFresh ? [fresh] : [])] });
   }
   const machineOf = (task: RunningTask): StoredNode | undefined => nodes.find((one) => isAt(task.node, one));
   const nodeOf = (task: RunningTask): string => machineOf(task)?.name ?? nameOf(task.node);
@@ -73,12 +72,16 @@ export async function reachTask(
       );
     } catch (error) {
       // Swarm takes a while to notice that a machine is off. A wrong key or login is never skipped.
-      if (!isConnectionFailure(error) || error.kind !== 'unreachable') throw error;
+      if (!isConnectionFailure(error) || error.code !== 'unreachable') throw error;
       failures.push(error);
     }
   }
   throw (
     failures[0] ??
-    new UsageError(withFix(`${service} has no such task`, `choose one of: ${running.map(placeOf).join(', ')}`))
+    new Failure({
+      code: 'usage',
+      cause: `${service} has no such task`,
+      fix: `choose one of: ${running.map(placeOf).join(', ')}`,
+    })
   );
 }

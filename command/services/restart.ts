@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import type { ApiService } from '../../core/docker/types';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isJob } from '../../core/swarm/services/mode';
 import { isStoppedForUpdate } from '../../core/swarm/services/stop-for-update';
@@ -49,9 +49,12 @@ export function addRestart(program: Command): void {
     await withEnvironment(target, { signal }, restart).catch((error: unknown) => {
       if (!signal.aborted) throw error;
       const fix = `to see the progress: ${commandLine('tasks', environment, name)}`;
-      throw new Error(withFix('interrupted; if the rolling update has begun, swarm continues it', fix), {
-        cause: error,
-      });
+      throw new Failure(
+        { cause: 'interrupted; if the rolling update has begun, swarm continues it', fix },
+        {
+          cause: error,
+        },
+      );
     });
   });
 }
@@ -59,14 +62,15 @@ export function addRestart(program: Command): void {
 export function assertRestartable(environment: string, { Spec, ServiceStatus }: ApiService): void {
   const { Name, Mode } = Spec;
   if (isScheduled(Spec))
-    throw new Error(withFix(`${Name} is a scheduled job`, `to run it now: ${commandLine('job', environment, Name)}`));
+    throw new Failure({
+      cause: `${Name} is a scheduled job`,
+      fix: `to run it now: ${commandLine('job', environment, Name)}`,
+    });
   if (isJob(Mode)) {
-    throw new Error(
-      withFix(
-        `${Name} is a job, so a restart would run it once more`,
-        `to run the job again: ${commandLine('docker', environment, '--', `service update --force ${Name}`)}`,
-      ),
-    );
+    throw new Failure({
+      cause: `${Name} is a job, so a restart would run it once more`,
+      fix: `to run the job again: ${commandLine('docker', environment, '--', `service update --force ${Name}`)}`,
+    });
   }
   if (!isStoppedForUpdate(Spec) && (Mode.Replicated?.Replicas ?? ServiceStatus?.DesiredTasks) === 0) {
     throw new Error(

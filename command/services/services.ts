@@ -1,9 +1,8 @@
 /** Finds services of a swarm by name. */
 import type { Command } from 'commander';
 import type { ApiService } from '../../core/docker/types';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import type { ConnectedMachine } from '../../operations/access/access';
-import { UsageError } from '../project/project';
 import { ENVIRONMENT_HELP } from '../target';
 
 /** Adds a subcommand for a service of an environment. */
@@ -15,7 +14,7 @@ export function serviceCommand(program: Command, name: string, description: stri
     .argument('<service>', `name of the service, including its stack, as in home_httpd${alternative}`);
 }
 
-/** @param name as shown by `docker service ls`, such as home_httpd @throws UsageError with the existing names */
+/** @param name as shown by `docker service ls`, such as home_httpd @throws Failure with the code `usage` with the existing names */
 export async function serviceNamed({ api }: ConnectedMachine, name: string): Promise<ApiService> {
   const services = await api.services();
   const found = services.find(({ Spec }) => Spec.Name === name);
@@ -24,8 +23,8 @@ export async function serviceNamed({ api }: ConnectedMachine, name: string): Pro
 }
 
 /** @param names what could have been meant */
-export function noSuchService(missing: string, names: readonly string[]): UsageError {
+export function noSuchService(missing: string, names: readonly string[]): Failure {
   const fix =
     names.length > 0 ? `use one of: ${names.join(', ')}` : 'deploy a stack first, as the swarm has no services';
-  return new UsageError(withFix(`there is no ${missing}`, fix));
+  return new Failure({ code: 'usage', cause: `there is no ${missing}`, fix });
 }

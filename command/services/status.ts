@@ -2,9 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf } from '../../core/errors';
 import { hasPendingOperations } from '../../core/state/exported';
 import { readHealth } from '../../operations/health';
+import { findingJson } from '../../operations/health/findings';
 import { healthText } from '../../operations/health/text';
 import type { Health } from '../../operations/health/verdict';
 import { isSwarmUnreachable } from '../../operations/no-manager';
@@ -55,7 +56,7 @@ export function addStatus(program: Command): void {
 }
 
 function printStatus({ environment }: Target, { health, tables }: Status, json?: true): void {
-  if (json) console.log(JSON.stringify(health, undefined, 2));
+  if (json) console.log(JSON.stringify({ ...health, findings: health.findings.map(findingJson) }, undefined, 2));
   else print(healthText(environment, health, tables));
 }
 
@@ -105,9 +106,8 @@ function withHealth<T>(
         (error: unknown) => {
           if (!declared.isOff || !isSwarmUnreachable(error)) throw error;
           const fix = `to switch it on: ${commandLine('on', target.environment)}`;
-          throw new Error(withFix(`${target.environment} is off on purpose: it was shut down with \`off\``, fix), {
-            cause: error,
-          });
+          const cause = `${target.environment} is off on purpose: it was shut down with \`off\``;
+          throw new Failure({ cause, fix }, { cause: error });
         },
       ),
     );

@@ -1,11 +1,10 @@
 /** Makes a port of a service available on this computer. */
 import type { Command } from 'commander';
-import { isConnectionFailure, messageOf, withFix } from '../../core/errors';
+import { Failure, isConnectionFailure, messageOf } from '../../core/errors';
 import { whenAborted } from '../../core/time-limit';
 import { type ContainerNetwork, listenersOf, networkOf, portsOf, relay } from '../../operations/tunnel/container-port';
 import { Listener, LOOPBACK } from '../../operations/tunnel/listener';
 import { withEnvironment } from '../open';
-import { UsageError } from '../project/project';
 import { ENVIRONMENT_HELP, targetOf } from '../target';
 import { interruption } from '../terminal/process';
 import { type ReachedTask, reachTask, type TaskChoice, withTaskChoice } from './reach-task';
@@ -42,13 +41,21 @@ export function addTunnel(program: Command): void {
 function parseServicePort(text: string): TunnelEnd {
   const [, service, port] = /^([^:]+):([^:]+)$/.exec(text) ?? [];
   if (service && port) return { service, port: parsePort(port, 1) };
-  throw new UsageError(withFix(`'${text}' is not a service and a port`, 'name both, as in shop_db:5432'));
+  throw new Failure({
+    code: 'usage',
+    cause: `'${text}' is not a service and a port`,
+    fix: 'name both, as in shop_db:5432',
+  });
 }
 
 function parsePort(text: string, lowest: number): number {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : NaN;
   if (port >= lowest && port <= 65_535) return port;
-  throw new UsageError(withFix(`'${text}' is not a TCP port`, `use a number from ${lowest} to 65535`));
+  throw new Failure({
+    code: 'usage',
+    cause: `'${text}' is not a TCP port`,
+    fix: `use a number from ${lowest} to 65535`,
+  });
 }
 
 /** Serves connections until the signal is aborted. @param reach finds a task, at first and whenever the last one is gone */
@@ -88,8 +95,9 @@ export async function serveTunnel(
 function assertListening({ service, port }: TunnelEnd, ports: readonly number[]): void {
   if (ports.length === 0) console.error(`warning: ${service} listens on no TCP port yet`);
   else if (!ports.includes(port)) {
-    throw new Error(
-      withFix(`${service} doesn't listen on port ${port}`, `use a port of its container: ${ports.join(', ')}`),
-    );
+    throw new Failure({
+      cause: `${service} doesn't listen on port ${port}`,
+      fix: `use a port of its container: ${ports.join(', ')}`,
+    });
   }
 }

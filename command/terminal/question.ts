@@ -1,7 +1,7 @@
 /** Questions to the user, such as the one before a command removes or stops something. */
 import { createInterface } from 'node:readline';
 import { Option } from 'commander';
-import { withFix } from '../../core/errors';
+import { Failure } from '../../core/errors';
 import { printError } from './print';
 
 export function yesOption(): Option {
@@ -24,7 +24,7 @@ export async function confirm(
   fixes: [string, ...string[]] = [AGREE_FIX],
 ): Promise<void> {
   printError(`${consequences}\n`);
-  if (!canAsk()) throw new Error(withFix(`${reason}, and there is no terminal to ask on`, ...fixes));
+  if (!canAsk()) throw new Failure({ cause: `${reason}, and there is no terminal to ask on`, fix: [...fixes] });
   process.stderr.write(`To continue, type the name of the environment (${environment}): `);
   if ((await readLine())?.trim() !== environment) throw new Error('not confirmed, so nothing was changed');
 }

@@ -36,7 +36,7 @@ export function missingSecret(environment: string, keys: Keys): Problem {
 
 /** If the problem is a missing password or key, returns it with the command that sets it. */
 export function asMissingSecret(environment: string, problem: Problem): Problem | undefined {
-  const keys = problem.message === 'missing' ? keysOfSecret(problem.path, undefined) : undefined;
+  const keys = problem.code === 'missing' ? keysOfSecret(problem.path, undefined) : undefined;
   return keys && canBeSecret(keys) ? missingSecret(environment, keys) : undefined;
 }
 

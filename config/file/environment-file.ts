@@ -1,5 +1,6 @@
 /** Parses an environment file, for information that Pulumi doesn't pass on and for scripts that run before Pulumi. */
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, type Scalar, type YAMLMap } from 'yaml';
+import { Failure } from '../../core/errors';
 import { isRecord, isRecordOrList } from '../../core/records';
 import { parseYaml, YamlError, type ParsedYaml } from '../../core/yaml-documents';
 import { asTrigger } from './dates';
@@ -12,12 +13,9 @@ export function environmentsAmong(files: readonly string[]): string[] {
   return files.flatMap((file) => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? []);
 }
 
-/** The file isn't valid YAML, has more than one document, or is beyond a limit. */
-export class EnvironmentFileError extends Error {}
-
 /**
  * Parses the text of an environment file.
- * @throws EnvironmentFileError with the line number, but no content, which may be secret
+ * @throws Failure with the code `environment-file` with the line number, but no content, which may be secret
  */
 export function parseEnvironmentFile(text: string): Record<string, unknown> {
   return parseEnvironmentDocument(text).value;
@@ -32,7 +30,7 @@ export interface EnvironmentDocument {
 
 /**
  * Parses the text of an environment file or a shared file, also to a document that can be changed.
- * @throws EnvironmentFileError with the line number, but no content
+ * @throws Failure with the code `environment-file` with the line number, but no content
  */
 export function parseEnvironmentDocument(text: string): EnvironmentDocument {
   try {
@@ -51,7 +49,9 @@ export function parseEnvironmentDocument(text: string): EnvironmentDocument {
       lineOf: (keys) => lineOf(offsetOf(first?.contents, keys, parsed) ?? 0),
     };
   } catch (error) {
-    throw error instanceof YamlError ? new EnvironmentFileError(`line ${error.line}: ${error.message}`) : error;
+    throw error instanceof YamlError
+      ? new Failure({ code: 'environment-file', cause: `line ${error.line}: ${error.message}` })
+      : error;
   }
 }
 

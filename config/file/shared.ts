@@ -1,18 +1,15 @@
 /** Reads the shared files that an environment names under `extends`. */
 import * as path from 'node:path';
 import { commandLine } from '../../core/command-line';
-import { withFix } from '../../core/errors';
+import { Failure, hasCode, withFix } from '../../core/errors';
 import type { Problem } from '../../core/problem';
 import { readSource, type Read } from '../../core/read-text';
 import { isRecord } from '../../core/records';
 import { hintAt } from '../../core/text/suggest';
 import { placesOf, valueAt, type Keys } from './edit';
-import { CONFIG_KEY, EnvironmentFileError, isEncrypted, parseEnvironmentDocument } from './environment-file';
+import { CONFIG_KEY, isEncrypted, parseEnvironmentDocument } from './environment-file';
 import { follow, merge, omit, sourcesOf } from './merge';
 import { pathText, placeIn } from './places';
-
-/** A shared file, `extends` or `without` is invalid. The message begins with the file. */
-export class SharedFileError extends Error {}
 
 /** Reads a file by its path from the project's folder. */
 export type ReadFile = (file: string) => Read;
@@ -36,7 +33,7 @@ export class MergedSettings {
   /**
    * @param source the environment file, or `environment <name>` if the program passes the environment itself
    * @param own the value of `swarm:environment`
-   * @throws SharedFileError
+   * @throws Failure with the code `shared-file`
    */
   constructor(
     readonly source: string,
@@ -119,8 +116,8 @@ export class MergedSettings {
     throw this.refused('without', `no file under extends has ${setting}${hint}`);
   }
 
-  private refused(key: string, message: string): SharedFileError {
-    return new SharedFileError(`${placeIn(this.source, key)}: ${message}`);
+  private refused(key: string, message: string): Failure {
+    return new Failure({ code: 'shared-file', cause: `${placeIn(this.source, key)}: ${message}` });
   }
 }
 
@@ -137,7 +134,8 @@ function parseSharedFile(file: string, text: string): SharedFile {
   try {
     const { value, lineOf } = parseEnvironmentDocument(text);
     // Accepting a file that was emptied by accident would remove all its stacks.
-    if (Object.keys(value).length === 0) throw new EnvironmentFileError('has no settings, such as `stacks:`');
+    if (Object.keys(value).length === 0)
+      throw new Failure({ code: 'environment-file', cause: 'has no settings, such as `stacks:`' });
     const unencrypt = withFix(
       'an encrypted value belongs to one environment',
       `remove it here, and set it in each: ${commandLine('secret set', '<environment>', '<name>')}`,
@@ -150,8 +148,10 @@ function parseSharedFile(file: string, text: string): SharedFile {
     ];
     if (problems.length === 0) return { file, value, lineOf };
     const lines = problems.map(({ keys, message }) => `${file}:${lineOf(keys)}: ${pathText(keys)}: ${message}`);
-    throw new SharedFileError(lines.join('\n'));
+    throw new Failure({ code: 'shared-file', cause: lines.join('\n') });
   } catch (error) {
-    throw error instanceof EnvironmentFileError ? new SharedFileError(`${file}: ${error.message}`) : error;
+    throw hasCode(error, 'environment-file')
+      ? new Failure({ code: 'shared-file', cause: `${file}: ${error.message}` })
+      : error;
   }
 }

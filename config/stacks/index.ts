@@ -117,7 +117,7 @@ export function inspectStacks(
         ? { ...problem, path: `stacks.${name}.${VARIABLES_FROM}` }
         : problem;
     const inFile = environmentName === undefined ? undefined : { environment: environmentName, stack: name };
-    report(parsed.problems.map(inEntry), inFile && ((problem) => withEnvFileFix(problem, parsed, inFile)));
+    report(parsed.problems.map(inEntry), inFile && ((problem) => withEnvFileFix(problem, inFile)));
     const unread = unreadVariables(compose, parsed, readSource);
     if (unread !== undefined) problems.push({ path: `stacks.${name}`, message: unread });
     if (!model || parsed.isUnknown) return [];

@@ -1,8 +1,6 @@
 /** Says what to do about a missing file with secrets: git ignores such files, so a second checkout or a CI job lacks them. */
-import * as path from 'node:path';
 import { page } from '../../core/command-line';
 import { VARIABLES_FROM } from '../../core/compose/load';
-import type { ParsedCompose } from '../../core/compose/parse';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import { withFix } from '../../core/errors';
 import { secretSetLine } from '../file/secret-names';
@@ -14,18 +12,8 @@ export interface StackInFile {
 }
 
 /** Adds the fix to a problem if that is a missing file of `variablesFrom` or `env_file`. */
-export function withEnvFileFix(
-  problem: ComposeProblem,
-  { referenced }: ParsedCompose,
-  at: StackInFile,
-): ComposeProblem {
-  const isMissing = Object.entries(referenced.envFiles).some(
-    ([file, read]) =>
-      'failure' in read &&
-      read.kind === 'missing' &&
-      problem.message.includes(`${path.basename(file)}: ${read.failure}`),
-  );
-  if (!isMissing) return problem;
+export function withEnvFileFix(problem: ComposeProblem, at: StackInFile): ComposeProblem {
+  if (problem.code !== 'missing-env-file') return problem;
   const command = secretSetLine(at.environment, ['stacks', at.stack, 'variables', 'NAME']);
   const change = problem.path.endsWith(VARIABLES_FROM)
     ? `remove the file from ${VARIABLES_FROM}`

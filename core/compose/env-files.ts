@@ -91,7 +91,8 @@ function readVariables(service: Cursor, reading: Reading): EnvVariable[] {
     const { at, path, required, raw } = reference;
     const [file, read, { scope }] = [envFileName(path), reading.envFile(path), at];
     if (!read) at.source.use(at.path, [file, ANY_FILE.envFiles]);
-    else if ('failure' in read && (required || read.kind !== 'missing')) at.report(`${path}: ${read.failure}`);
+    else if ('failure' in read && (required || read.kind !== 'missing'))
+      at.report(`${path}: ${read.failure}`, read.kind === 'missing' ? 'missing-env-file' : undefined);
     if (!read || 'failure' in read) continue;
     const lines =
       raw || scope.envFileFormat === 'raw'

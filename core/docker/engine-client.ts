@@ -63,7 +63,12 @@ export class ApiError extends StepError {
     readonly status: number,
     message: string,
   ) {
-    super({ machine, step, cause: message || `the engine answered with status ${status}`, fix: fixFor(message) });
+    super({
+      subject: machine,
+      step,
+      cause: message || `the engine answered with status ${status}`,
+      fix: fixFor(message),
+    });
     this.name = 'ApiError';
   }
 }
@@ -120,7 +125,7 @@ export class EngineClient {
       return (body.length > 0 ? JSON.parse(body.toString('utf8')) : undefined) as T;
     } catch {
       // Without the parser's message, which quotes the answer: that may be secret.
-      throw new StepError({ machine: this.machine, step: call.step, cause: "the engine's answer is not JSON" });
+      throw new StepError({ subject: this.machine, step: call.step, cause: "the engine's answer is not JSON" });
     }
   }
 
@@ -166,7 +171,7 @@ export class EngineClient {
   }
 
   private cancelled(step: string, { reason }: AbortSignal): StepError {
-    return new StepError({ machine: this.machine, step, kind: 'cancelled', cause: messageOf(reason) });
+    return new StepError({ subject: this.machine, step, code: 'cancelled', cause: messageOf(reason) });
   }
 
   /** Converts any error into one that names the machine and the step. */
@@ -185,10 +190,10 @@ export class EngineClient {
       if (error instanceof StepError) throw new StepError({ ...error.parts, step, fix: error.parts.fix ?? fix });
       if (error instanceof TimeLimitError) {
         const cause = `no answer from the engine within ${error.seconds} s`;
-        throw new StepError({ machine, step, kind: 'time-limit', cause, fix });
+        throw new StepError({ subject: machine, step, code: 'time-limit', cause, fix });
       }
       const cause = `lost the connection to the engine (${messageOf(error)})`;
-      throw new StepError({ machine, step, kind: 'dropped', cause, fix });
+      throw new StepError({ subject: machine, step, code: 'dropped', cause, fix });
     }
   }
 }

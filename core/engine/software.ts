@@ -1,4 +1,5 @@
 /** Chooses the Docker packages for a machine, and the repository to install them from. */
+import { type Cause } from '../swarm/cause';
 import { DISTRIBUTIONS, supportedByDistribution, supportedByDocker, type PackageManager } from './distributions';
 import { repositoryOf, type Repository } from './repository';
 import { type EngineSource } from './source';
@@ -33,12 +34,6 @@ export interface Software {
   conflicts: string[];
   /** The repository to add. Undefined if the machine has it already. */
   repository?: Repository;
-}
-
-/** Why no package can be chosen. */
-export interface Refusal {
-  cause: string;
-  fix: string;
 }
 
 /** Docker's own packages. Source: Docker documentation, "Install Docker Engine"; without the plugins of the client. */
@@ -90,7 +85,7 @@ export const PACKAGES_OF_INTEREST = [
 ];
 
 /** Returns the packages for a machine, or why none can be chosen. */
-export function chooseSoftware({ source, packages }: WantedSoftware, facts: SoftwareFacts): Software | Refusal {
+export function chooseSoftware({ source, packages }: WantedSoftware, facts: SoftwareFacts): Software | Cause {
   const { manager } = facts;
   if (!manager) return { cause: `${facts.distribution} has neither apt-get nor dnf`, fix: INSTALL_BY_HAND };
   if (!source) return chooseWithoutSource(manager, packages, facts);
@@ -100,7 +95,7 @@ export function chooseSoftware({ source, packages }: WantedSoftware, facts: Soft
   return { manager, packages: wanted, conflicts: conflictsOf(wanted, facts), repository: found.repository };
 }
 
-export function isRefusal(choice: Software | Refusal): choice is Refusal {
+export function isRefusal(choice: Software | Cause): choice is Cause {
   return 'cause' in choice;
 }
 
@@ -111,7 +106,7 @@ function chooseWithoutSource(
   manager: PackageManager,
   packages: string[] | undefined,
   facts: SoftwareFacts,
-): Software | Refusal {
+): Software | Cause {
   const isThere = (name = ''): boolean => facts.packages[name] !== undefined;
   const there = ENGINES.find(([engine]) => isThere(engine))?.filter(isThere);
   const chosen = packages ?? there;
@@ -120,7 +115,7 @@ function chooseWithoutSource(
   return 'cause' in found ? found : { manager, packages: found.packages, conflicts: [] };
 }
 
-type Found = { packages: string[]; repository?: Repository } | Refusal;
+type Found = { packages: string[]; repository?: Repository } | Cause;
 
 function fromSource(source: EngineSource, manager: PackageManager, facts: SoftwareFacts): Found {
   const { id, release } = releaseOf(facts);

@@ -1,10 +1,6 @@
 /** Reads the errors of apt and dnf. */
 import { type PackageManager } from '../engine/distributions';
-
-export interface PackageFailure {
-  cause: string;
-  fix: string;
-}
+import { type Cause } from '../swarm/cause';
 
 const FIXES = {
   listedTwice: 'remove the older entry of this repository from the other file, then run it again',
@@ -72,7 +68,7 @@ export function packageFailure(
   output: string,
   ownFixes: OwnFixes,
   manager: PackageManager = /^(E|W|dpkg): /m.test(output) ? 'apt' : 'dnf',
-): PackageFailure {
+): Cause {
   const { error, problems } = DIALECTS[manager];
   const fixes = { ...ownFixes, ...FIXES };
   const lines = output.split('\n').map((line) => line.trim());

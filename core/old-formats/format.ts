@@ -2,7 +2,7 @@
  * The number of the format in which this version stores properties in the state, backups and run records. Releases up to
  * 0.5.0, which is format 7, stored no number. test/released has what each of them wrote.
  */
-import { withFix } from '../errors';
+import { Failure } from '../errors';
 
 export const FORMAT = 8;
 
@@ -19,10 +19,8 @@ export function isOldFormat(subject: string, format: unknown): boolean {
 
 export function assertKnownFormat(subject: string, format: unknown): void {
   if (typeof format !== 'number' || format <= FORMAT) return;
-  throw new Error(
-    withFix(
-      `${subject} was stored by a later version of pulumi-swarm (format ${format}; this one knows ${FORMAT})`,
-      'install the version that your team uses, then run this again',
-    ),
-  );
+  throw new Failure({
+    cause: `${subject} was stored by a later version of pulumi-swarm (format ${format}; this one knows ${FORMAT})`,
+    fix: 'install the version that your team uses, then run this again',
+  });
 }

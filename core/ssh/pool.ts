@@ -63,7 +63,12 @@ export class ConnectionPool {
       // An open connection stays: others may use it, and only the pool closes it.
       if (entry.waiting.size === 1 && !entry.isOpen) this.abandon(key, entry, error);
       if (error instanceof StepError) throw error;
-      throw new StepError({ machine, step: 'connecting over SSH', kind: 'cancelled', cause: messageOf(error) });
+      throw new StepError({
+        subject: machine,
+        step: 'connecting over SSH',
+        code: 'cancelled',
+        cause: messageOf(error),
+      });
     } finally {
       entry.waiting.delete(waiter);
     }
@@ -168,7 +173,7 @@ export class ConnectionPool {
       return await this.get(`jump host ${proxy.host}`, proxy, options);
     } catch (error) {
       if (!(error instanceof StepError)) throw error;
-      throw new StepError({ ...error.parts, machine, step: `connecting to its jump host ${proxy.host}` });
+      throw new StepError({ ...error.parts, subject: machine, step: `connecting to its jump host ${proxy.host}` });
     }
   }
 }

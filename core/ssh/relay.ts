@@ -16,13 +16,20 @@ export function explainClosedSocket(
   path: string,
   user: string,
   { code, stderr }: Pick<ExecResult, 'code' | 'stderr'>,
-): Pick<FailureParts, 'cause' | 'fix' | 'kind'> | undefined {
-  const kind = 'unreachable';
+): Pick<FailureParts, 'cause' | 'fix' | 'code'> | undefined {
   if (code === NOT_FOUND) {
     const cause = `${path} can't be reached: Docker isn't installed, or lacks its program docker (${lastLines(stderr)})`;
-    return { kind, cause, fix: 'if Docker runs there, install its command line: docker-cli or docker-ce-cli' };
+    return {
+      code: 'unreachable',
+      cause,
+      fix: 'if Docker runs there, install its command line: docker-cli or docker-ce-cli',
+    };
   }
   if (!stderr.includes('failed to open the raw stream connection')) return undefined;
-  if (!/permission denied/i.test(stderr)) return { kind, cause: `no process listens at ${path}` };
-  return { kind, cause: `user ${user} may not open ${path}`, fix: 'set `sudo: true` under `ssh`, or log in as root' };
+  if (!/permission denied/i.test(stderr)) return { code: 'unreachable', cause: `no process listens at ${path}` };
+  return {
+    code: 'unreachable',
+    cause: `user ${user} may not open ${path}`,
+    fix: 'set `sudo: true` under `ssh`, or log in as root',
+  };
 }

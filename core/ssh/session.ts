@@ -98,7 +98,7 @@ export class SshConnection {
   async run(step: string, command: string, options: ExecOptions = {}): Promise<string> {
     const result = await this.exec(command, { ...options, step });
     if (result.code === 0) return result.stdout;
-    throw new StepError({ machine: this.machine, step, ...explainExit(result, this.connection) });
+    throw new StepError({ subject: this.machine, step, ...explainExit(result, this.connection) });
   }
 
   /**
@@ -139,7 +139,7 @@ export class SshConnection {
     const { machine, link } = this;
     const closedSocket = (result: Pick<ExecResult, 'code' | 'stderr'>): Error | undefined => {
       const explanation = explainClosedSocket(socketPath, link.user, result);
-      return explanation && new StepError({ machine, step, ...explanation });
+      return explanation && new StepError({ subject: machine, step, ...explanation });
     };
     return this.withinLimits({ signal, step, timeoutSeconds: START_SECONDS }, async (limit) => {
       if (needsSudo(this.connection)) return this.stream(relayCommand(socketPath), limit, closedSocket);
@@ -150,7 +150,12 @@ export class SshConnection {
       } catch (error) {
         if (!isRefused(error)) throw error;
         if (this.hasForwarded && isConnectFailure(error)) {
-          throw new StepError({ machine, step, kind: 'unreachable', cause: `no process listens at ${socketPath}` });
+          throw new StepError({
+            subject: machine,
+            step,
+            code: 'unreachable',
+            cause: `no process listens at ${socketPath}`,
+          });
         }
         this.relaysSockets = true;
         return this.stream(relayCommand(socketPath), limit, closedSocket);
@@ -223,7 +228,7 @@ export class SshConnection {
       result,
       this.connection,
     );
-    throw new StepError({ machine: this.machine, step, kind: 'login', cause, fix });
+    throw new StepError({ subject: this.machine, step, code: 'login', cause, fix });
   }
 
   private markLost(): void {
@@ -242,7 +247,7 @@ export class SshConnection {
       if (error instanceof StepError) throw error;
       // ssh2 emits its events later, and a retry must get a new connection.
       if (isNotStarted(error)) this.markLost();
-      const parts = { machine: this.machine, step: options.step ?? 'running a command' };
+      const parts = { subject: this.machine, step: options.step ?? 'running a command' };
       throw new StepError({ ...parts, ...explainFailure(error, options.signal, this.lost, this.connection) });
     }
   }

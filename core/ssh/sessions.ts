@@ -1,4 +1,5 @@
 /** Shares the sessions that sshd allows among commands and streams. */
+import { Failure } from '../errors';
 import { pause, untilAborted } from '../time-limit';
 import { isRefused, type Link, openChannel, type SessionTarget, type Use } from './link';
 
@@ -15,13 +16,6 @@ export const START_SECONDS = 60;
 
 /** A command ends by itself. A stream, such as a relay to the engine, may last as long as the connection. */
 export type SessionKind = 'command' | 'stream';
-
-/** sshd refuses to open any session. */
-export class SessionRefusedError extends Error {
-  constructor() {
-    super('the machine refuses new sessions (MaxSessions)');
-  }
-}
 
 /** A login and the number of its sessions. */
 interface Login extends Record<SessionKind, number> {
@@ -66,7 +60,8 @@ export class Sessions {
         const open = login.command + login.stream;
         this.limit = Math.min(this.limit, Math.max(open, 1));
         if (open > 0) refusals = 0;
-        else if (refusals >= REFUSED.tries) throw new SessionRefusedError();
+        else if (refusals >= REFUSED.tries)
+          throw new Failure({ code: 'sessions-refused', cause: 'the machine refuses new sessions (MaxSessions)' });
         else await pause(REFUSED.pauseSeconds, signal);
       }
     }

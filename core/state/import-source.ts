@@ -27,5 +27,5 @@ export type ReadSource = (configuration: string | undefined, what: string) => Im
 
 /** @param machine name of the resource that could not be imported */
 export function refused(machine: string, cause: string, fix: string): StepError {
-  return new StepError({ machine, step: 'import', cause, fix });
+  return new StepError({ subject: machine, step: 'import', cause, fix });
 }

@@ -1,6 +1,7 @@
-/** Why something fails, with the evidence, and what the user can do. */
-export interface Cause {
-  cause: string;
+import type { Report } from '../errors';
+
+/** The part of a report that a rule knows: why something fails, with the evidence, and what the user can do. */
+export interface Cause extends Pick<Report, 'cause'> {
   fix: string;
 }
 

@@ -3,7 +3,7 @@
  * the same name, and keep it through restarts.
  */
 import type { ApiSwarmFile } from '../docker/types';
-import { withFix } from '../errors';
+import { Failure } from '../errors';
 import { printable } from '../text/printable';
 
 /** Name of the config, and of its label. A renewal changes the label's value, as a config's content can't change. */
@@ -91,34 +91,17 @@ export function describeWork({ what, holder, config }: Lock): string {
   return `${what}, by ${describeHolder(holder)} since ${describeTime(config.CreatedAt)}`;
 }
 
-const REFUSAL = 'the swarm is being changed by another run: ';
-
-/** Another run has the lock, so this run has changed nothing in the swarm. */
-export class LockRefusal extends Error {
-  constructor(lock: Lock) {
-    super(withFix(REFUSAL + describeWork(lock), 'wait until that run has ended, then run this again'));
-    this.name = 'LockRefusal';
-  }
+export function lockTaken(lock: Lock): Failure {
+  const cause = `the swarm is being changed by another run: ${describeWork(lock)}`;
+  return new Failure({ code: 'lock-taken', cause, fix: 'wait until that run has ended, then run this again' });
 }
 
-/** Recognises a {@link LockRefusal} of the provider among Pulumi's messages. */
-export function isLockRefusal(message: string): boolean {
-  return message.includes(REFUSAL);
-}
-
-/** This run has had the lock, and may have done a part of its work. */
-export class LockLost extends Error {
-  /** @param successor the lock that the swarm has now */
-  constructor(successor: Lock | undefined) {
-    super(
-      withFix(
-        [
-          `this run has stopped, as it has lost the swarm’s lock: the lock was removed, or not renewed for ${LEASE_SECONDS} s`,
-          ...(successor ? [`running now: ${describeWork(successor)}`] : []),
-        ],
-        'when no other run changes the swarm, run this again',
-      ),
-    );
-    this.name = 'LockLost';
-  }
+/** @param successor the lock that the swarm has now */
+export function lockLost(successor: Lock | undefined): Failure {
+  return new Failure({
+    code: 'lock-lost',
+    cause: `this run has stopped, as it has lost the swarm’s lock: the lock was removed, or not renewed for ${LEASE_SECONDS} s`,
+    details: successor && [`running now: ${describeWork(successor)}`],
+    fix: 'when no other run changes the swarm, run this again',
+  });
 }

@@ -301,7 +301,7 @@ function retryOptions({ signal, status }: AccessContext): GetOptions {
 
 function foreignManager(machine: string, found: string, wanted: string): StepError {
   return new StepError({
-    machine,
+    subject: machine,
     step: 'looking for a manager',
     cause: `it is a manager of the swarm ${found}, not of ${wanted}`,
     fix: 'run `pulumi refresh` to update the state',

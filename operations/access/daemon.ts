@@ -1,6 +1,6 @@
 /** Validates, writes and applies the daemon.json of a machine. */
 import leftoverInterfacesScript from '../../core/engine/leftover-interfaces.sh';
-import { StepError } from '../../core/errors';
+import { type Step, StepError } from '../../core/errors';
 import { scriptCall, type ScriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { type StepContext } from '../context';
@@ -22,15 +22,15 @@ export async function validateDaemonFile(
   ssh: SshConnection,
   daemon: DaemonConfiguration,
   context: StepContext,
-  step = 'checking daemon.json (nothing was changed)',
+  step: Omit<Step, 'subject'> = { step: 'checking daemon.json', outcome: 'nothing was changed' },
 ): Promise<void> {
   context.status('checking daemon.json');
   const { command, stdin } = daemonCall('validate', daemon);
   const { code, stderr } = await ssh.exec(command, { stdin, timeoutSeconds: VALIDATE_SECONDS, signal: context.signal });
   if (code === 0) return;
   throw new StepError({
-    machine: ssh.machine,
-    step,
+    subject: ssh.machine,
+    ...step,
     cause: dockerdComplaint(stderr),
     fix: 'correct engine.daemon in the environment file; see the reference of dockerd for this version of Docker',
   });
@@ -51,7 +51,7 @@ export async function applyDaemonFile(
   const { code, stderr } = await ssh.exec(command, { stdin, timeoutSeconds: limitSeconds, signal: context.signal });
   if (code === 0) return;
   throw new StepError({
-    machine: ssh.machine,
+    subject: ssh.machine,
     step: action === 'restart' ? 'restarting Docker' : 'changing daemon.json',
     cause: stderr,
     fix: 'check Docker’s log on the machine: journalctl -u docker --no-pager -n 50; then run it again',

@@ -97,9 +97,9 @@ export class DownNodes {
 
 function downError(machine: string): StepError {
   return new StepError({
-    machine,
+    subject: machine,
     step: 'connecting over SSH',
-    kind: 'unreachable',
+    code: 'unreachable',
     cause: 'no answer, and the swarm reports the node as Down',
     fix: 'check that the machine is running, and connected to its network',
   });

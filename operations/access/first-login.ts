@@ -27,7 +27,7 @@ export async function readWholeSwarm(
   { signal }: AccessContext,
 ): Promise<RunningSwarm & { swarm: ApiSwarm }> {
   const problem = managerProblem(manager.info.Swarm);
-  if (problem) throw new StepError({ machine: manager.name, step: 'reading the swarm', ...problem });
+  if (problem) throw new StepError({ subject: manager.name, step: 'reading the swarm', ...problem });
   const [swarm, contents] = await Promise.all([
     manager.api.swarmInspect({ signal }),
     readSwarmState(manager, { signal }),

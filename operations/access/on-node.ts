@@ -1,6 +1,7 @@
 /** Works on a node of the swarm, which may be unreachable or lack a login. */
 import { type Agreements } from '../../core/agreements';
 import type { ApiNode } from '../../core/docker/types';
+import { Failure } from '../../core/errors';
 import { nameOf } from '../../core/swarm/nodes';
 import { within } from '../../core/time-limit';
 import type { ConnectedMachine, RunOnManager } from './access';
@@ -23,9 +24,6 @@ export type NodeAccess = Pick<Investigation, 'machineOf' | 'signal'>;
 /** Three tries of five seconds at most, and a login. */
 export const NODE_SECONDS = 30;
 
-/** The program doesn't declare the node. */
-export class NoLogin extends Error {}
-
 /** Works on a node, within a time limit. */
 export function onNode<T>(
   node: ApiNode,
@@ -35,7 +33,7 @@ export function onNode<T>(
 ): Promise<T> {
   return within({ signal: access.signal, seconds }, async (signal) => {
     const machine = await access.machineOf(node);
-    if (!machine) throw new NoLogin(`there is no login for ${nameOf(node)}`);
+    if (!machine) throw new Failure({ code: 'no-login', cause: `there is no login for ${nameOf(node)}` });
     return work(machine, signal);
   });
 }

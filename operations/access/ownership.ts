@@ -2,7 +2,7 @@
 import { type Agreements } from '../../core/agreements';
 import { commandLine } from '../../core/command-line';
 import { type ApiSwarm } from '../../core/docker/types';
-import { withFix } from '../../core/errors';
+import { Failure, withFix } from '../../core/errors';
 import { markOf, ownerName, type Owner } from '../../core/swarm/owner';
 
 /** The environment that wants to use a swarm. */
@@ -57,13 +57,10 @@ export function serviceLossError(agreements: Agreements, foreign: readonly strin
           commandLine('down', environment),
         ]
       : ['save the data that you need, and remove each listed object by hand', commandLine('up', environment)];
-  return new Error(
-    withFix(
-      `removing the swarm would delete ${count} that ${environment} didn’t create: ${foreign.join(', ')}; no node was removed`,
-      keep,
-      `or accept the loss: ${agreements.commandWith('SWARM_ALLOW_SERVICE_LOSS', again)}`,
-    ),
-  );
+  return new Failure({
+    cause: `removing the swarm would delete ${count} that ${environment} didn’t create: ${foreign.join(', ')}; no node was removed`,
+    fix: [keep, `or accept the loss: ${agreements.commandWith('SWARM_ALLOW_SERVICE_LOSS', again)}`],
+  });
 }
 
 function leaveCommand(environment: string): string {

@@ -1,6 +1,6 @@
 /** With autolock, a restarted manager needs the unlock key before it takes part in the swarm again. */
 import { ApiError } from '../../core/docker/engine-api';
-import { messageOf, StepError, withFix } from '../../core/errors';
+import { hasCode, messageOf, StepError, withFix } from '../../core/errors';
 import { type StepContext } from '../context';
 import { type Access, type LiveManager, type ConnectedMachine, type SwarmTarget } from './access';
 import { applyDaemonFile } from './daemon';
@@ -195,7 +195,7 @@ async function unlockWithAny(
   try {
     await unlockIfLocked(machine, key, limitSeconds, context);
   } catch (error) {
-    if (!(error instanceof WrongKey) || others.length === 0) throw error;
+    if (!hasCode(error, 'wrong-unlock-key') || others.length === 0) throw error;
     await unlockWithAny(machine, others, limitSeconds, context);
   }
 }
@@ -211,23 +211,27 @@ async function unlock({ name, api }: ConnectedMachine, key: string, { signal }: 
     await api.swarmUnlock(key, { signal, timeoutSeconds: CALL_SECONDS });
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof ApiError && error.parts.cause.includes('invalid key')) throw new WrongKey(name);
-    const goesOn = error instanceof StepError && (error.kind === 'time-limit' || error instanceof ApiError);
+    if (error instanceof ApiError && error.parts.cause.includes('invalid key')) throw wrongKey(name);
+    const goesOn = error instanceof StepError && (error.code === 'time-limit' || error instanceof ApiError);
     if (!goesOn) throw error;
   }
 }
 
-class WrongKey extends StepError {
-  constructor(machine: string) {
-    const cause = 'the unlock key in the state is wrong for this manager';
-    super({ machine, step: 'unlocking the swarm', cause, fix: unlockByHand(machine) });
-  }
+function wrongKey(machine: string): StepError {
+  const cause = 'the unlock key in the state is wrong for this manager';
+  return new StepError({
+    code: 'wrong-unlock-key',
+    subject: machine,
+    step: 'unlocking the swarm',
+    cause,
+    fix: unlockByHand(machine),
+  });
 }
 
 function unknownKey(locked: string[]): StepError {
   const machine = locked.join(', ');
   const cause = 'the swarm is locked, and the state contains no unlock key';
-  return new StepError({ machine, step: 'unlocking the swarm', cause, fix: unlockByHand(machine) });
+  return new StepError({ subject: machine, step: 'unlocking the swarm', cause, fix: unlockByHand(machine) });
 }
 
 function unlockByHand(machine: string): string {

@@ -32,7 +32,7 @@ export async function waitUntil<T>(
     const seen = await check();
     if ('done' in seen || Date.now() <= deadline) return seen;
     const cause = `timed out after ${wait.limitSeconds} s; last state: ${seen.pending}`;
-    throw new StepError({ machine: wait.machine, step: `waiting for ${wait.step}`, cause, fix: wait.fix });
+    throw new StepError({ subject: wait.machine, step: `waiting for ${wait.step}`, cause, fix: wait.fix });
   });
 }
 

@@ -2,7 +2,7 @@
 import { commandLine, page } from '../../core/command-line';
 import type { StackModel } from '../../core/compose/model';
 import type { ApiTask } from '../../core/docker/types';
-import { ChangeRefusal, StepError } from '../../core/errors';
+import { hasCode, StepError } from '../../core/errors';
 import { routesAmong } from '../../core/https/route-labels';
 import { failingHealthCheck } from '../../core/swarm/causes/container';
 import { dependentsOf } from '../../core/swarm/data/restore/dependents';
@@ -131,18 +131,18 @@ export async function requireLogins(
     if (names.length === 0) continue;
     context.info(`restarting ${names.join(', ')}, to test the login`);
     await restartServices({ stack, names, limits, registries }, access, context).catch((error: unknown) => {
-      if (!(error instanceof StepError) || error instanceof ChangeRefusal) throw error;
+      if (!(error instanceof StepError) || hasCode(error, 'refused')) throw error;
       // Swarm leaves the failed update paused.
       const restarts = names.map((name) => commandLine('restart', access.environment, name)).join(' && ');
       const fix = `set the new password in the database again (${page('backups.md#after-a-restore')}), then run: ${restarts}`;
-      throw new StepError({ ...error.parts, step: 'starting with the restored data', fix });
+      throw new StepError({ ...error.parts, step: 'starting with the restored data', outcome: undefined, fix });
     });
   }
 }
 
 async function failureOf(service: string, task: ApiTask, cause: string, access: Investigation): Promise<StepError> {
   return new StepError({
-    machine: service,
+    subject: service,
     step: 'working with the restored data',
     cause,
     details: diagnosisLines({ log: await lastLogLines(task.ID, access) }),

@@ -26,11 +26,26 @@ export function mentions(result: BackupResult | undefined, item: string): boolea
   return result?.lines.some((line) => line.startsWith(`${item}: `)) ?? false;
 }
 
+/** Returns `volume shop_data: <cause>` for a line of the form `volume shop_data: failed: <cause>`. */
+export function failureIn(line: string): string | undefined {
+  const [, item, cause] = /^(.*?): failed: (.*)$/s.exec(line) ?? [];
+  return item === undefined ? undefined : `${item}: ${cause}`;
+}
+
+export interface BackupWarning extends Cause {
+  /** Default: it is about the machine's backups as a whole. */
+  isAboutVolume?: true;
+}
+
 const WARNING = /^((?:(?!: failed: ).)*?): warning: (.*); fix: (.*)\n?/gm;
 
 /** Finds the lines of the form `volume shop_data: warning: <cause>; fix: <fix>`. */
-export function warningsIn(text: string): Cause[] {
-  return [...text.matchAll(WARNING)].map(([, subject, cause, fix = '']) => ({ cause: `${subject}: ${cause}`, fix }));
+export function warningsIn(text: string): BackupWarning[] {
+  return [...text.matchAll(WARNING)].map(([, item = '', cause, fix = '']) => ({
+    cause: `${item}: ${cause}`,
+    fix,
+    ...(item.startsWith('volume ') && { isAboutVolume: true }),
+  }));
 }
 
 export function withoutWarnings(text: string): string {

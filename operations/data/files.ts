@@ -112,7 +112,7 @@ export async function copyFolder(
   context: Pick<StepContext, 'signal' | 'status'>,
 ): Promise<void> {
   const { signal } = context;
-  const failure = { machine: to.ssh.machine, step: `copying the files from ${from.ssh.machine}` };
+  const failure = { subject: to.ssh.machine, step: `copying the files from ${from.ssh.machine}` };
   await transfer(from, to, context).catch((error: unknown) => {
     throw error instanceof StepError ? error : new StepError({ ...failure, cause: messageOf(error) });
   });

@@ -3,7 +3,7 @@
  * check, secure, make its change, record.
  */
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
-import { ChangeRefusal, messageOf } from '../../core/errors';
+import { changeRefusal, messageOf } from '../../core/errors';
 import { type Cause } from '../../core/swarm/cause';
 import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import { homesOf, type Inventory, mountedData, workloadOf } from '../../core/swarm/data/inventory';
@@ -35,10 +35,10 @@ import { ownRecord, recordData } from './record';
 import { createSubfolders, secureService } from './secure';
 import { type Rescue, rescueUnnamed, undoRescue } from './unnamed';
 
-/** Tells the user the notices of a ruling. @throws ChangeRefusal if it refuses */
+/** Tells the user the notices of a ruling. @throws StepError `refused` if it refuses */
 export function enforce({ refusal, notices }: Ruling, context: Pick<StepContext, 'info' | 'warn'>): void {
   tell(notices, context);
-  if (refusal) throw new ChangeRefusal(refusal);
+  if (refusal) throw changeRefusal(refusal);
 }
 
 export interface GuardedChange extends StackChange {
@@ -98,7 +98,7 @@ export class DataGuard implements StackData {
     return new DataGuard(change, read, planData(change, inventory), pullFailure, access, context);
   }
 
-  /** Reads, and rules on what was read. @throws ChangeRefusal if a service would start without its data */
+  /** Reads, and rules on what was read. @throws StepError `refused` if a service would start without its data */
   static async check(change: GuardedChange, access: DataAccess, context: StepContext): Promise<DataGuard> {
     const guard = await DataGuard.read(change, access, context);
     enforce(ruleOnData(guard, change.attempted, access.agreements), context);

@@ -36,7 +36,7 @@ export async function lookAt(
     async (error: unknown): Promise<Sighting> => {
       if (isUnreachable(error)) return { name, kind: 'unreachable' };
       const pinned = parseHostKey(connection.hostKey ?? '');
-      if (!pinned || !(error instanceof StepError) || error.kind !== 'host-key') throw error;
+      if (!pinned || !(error instanceof StepError) || error.code !== 'host-key') throw error;
       const shown = await access.hostKeyOf(machine, context, pinned);
       // The key may be revoked.
       if (shown.equals(pinned.blob)) throw error;

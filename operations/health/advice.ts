@@ -41,17 +41,22 @@ export function adviceOn(
   )) {
     const remedy = key === 'folders' ? 'list each under backup.folders' : 'add a backup section';
     const fix = `${remedy}, or mark each as disposable; see ${page('backups.md')}`;
-    findings.push({ severity: 'advice', kind: 'backup', message: `${key} without a backup: ${names.join(', ')}`, fix });
+    findings.push({
+      severity: 'advice',
+      code: 'no-backup',
+      cause: `${key} without a backup: ${names.join(', ')}`,
+      fix,
+    });
   }
   // The log of a job ends with its run.
   const growing = specs.filter((spec) => !isAnyJob(spec) && logDefaults.some((one) => hasUnlimitedLog(spec, one)));
   if (growing.length > 0) {
-    const message = `logs without a limit: ${growing
+    const cause = `logs without a limit: ${growing
       .map(({ Name }) => Name)
       .sort()
       .join(', ')}`;
     const fix = `set logging.options.max-size for each, or a limit for the engines; see ${page('docker.md#logs-on-engines-without-a-limit')}`;
-    findings.push({ severity: 'advice', kind: 'logs', message, fix });
+    findings.push({ severity: 'advice', code: 'logs-unlimited', cause, fix });
   }
   const sendsAlarms = ({ TaskTemplate }: ServiceSpec): boolean =>
     TaskTemplate.ContainerSpec?.Env?.some((variable) => RECEIVER.test(variable)) ?? false;
@@ -59,8 +64,8 @@ export function adviceOn(
     const fix = commandLine('add visualizer', environment, '--alarms ntfy');
     findings.push({
       severity: 'advice',
-      kind: 'alarms',
-      message: 'no alarms are set up, so nobody is notified of a failure',
+      code: 'no-alarms',
+      cause: 'no alarms are set up, so nobody is notified of a failure',
       fix,
     });
   }

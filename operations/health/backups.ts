@@ -1,9 +1,15 @@
 /** Judges the last backup of each machine, for `status`. */
 import { commandLine } from '../../core/command-line';
-import type { Cause } from '../../core/swarm/cause';
 import { unfinishedRestore } from '../../core/swarm/data/restore/loss';
 import { align } from '../../core/text/columns';
-import { type BackupResult, parseResult, warningsIn, withoutWarnings } from '../backup/result';
+import {
+  type BackupResult,
+  type BackupWarning,
+  failureIn,
+  parseResult,
+  warningsIn,
+  withoutWarnings,
+} from '../backup/result';
 import { formatAge, formatTime } from '../backup/snapshots';
 import type { Finding } from './findings';
 
@@ -23,7 +29,7 @@ export interface BackupHealth {
   /** Empty if the backups are healthy. */
   problems: string[];
   /** Why a complete backup may be of no use. Absent if there is no such reason. */
-  warnings?: Cause[];
+  warnings?: BackupWarning[];
 }
 
 /** Time for the timer to start a backup, also after a boot. */
@@ -72,7 +78,7 @@ export function backupHealthOf(node: string, output: string): BackupHealth {
 }
 
 function failuresOf({ lines }: BackupResult): string[] {
-  const failures = lines.filter((line) => line.includes(': failed: '));
+  const failures = lines.filter((line) => failureIn(line) !== undefined);
   return failures.length > 0 ? failures : ['`journalctl -u swarm-backup` has the reason'];
 }
 
@@ -98,21 +104,21 @@ export function backupFindings(environment: string, backups: readonly BackupHeal
     .filter(({ problems }) => problems.length > 0)
     .map(({ node, state, problems }): Finding => ({
       severity: 'problem',
-      kind: 'backup',
-      message: `${node}: backup ${state}`,
+      code: 'backup-problem',
+      subject: node,
+      cause: `backup ${state}`,
       details: problems,
       fix: fixes[state] ?? `correct that, then run: ${commandLine('backup', environment)}`,
     }));
   const doubts = backups.flatMap(({ node, warnings = [] }) =>
-    warnings.map(({ cause, fix }): Finding => {
-      const subject = cause.startsWith('volume ') ? `the last backup on ${node}` : node;
-      return { severity: 'warning', kind: 'backup', message: `${subject}: ${cause}`, fix };
+    warnings.map(({ cause, fix, isAboutVolume }): Finding => {
+      const subject = isAboutVolume ? `the last backup on ${node}` : node;
+      return { severity: 'warning', code: 'backup-warning', subject, cause, fix };
     }),
   );
   return [...failures, ...doubts];
 }
 
 export function restoreFinding(environment: string): Finding {
-  const { cause, fix } = unfinishedRestore(environment);
-  return { severity: 'problem', kind: 'backup', message: cause, fix };
+  return { severity: 'problem', code: 'restore-unfinished', ...unfinishedRestore(environment) };
 }

@@ -1,12 +1,12 @@
 /** Finds stacks that don't run what their files say, and whatever else the last deployment has left unfinished. */
 import { commandLine } from '../../core/command-line';
-import { SEE_OTHER_NODE } from '../../core/failure-notes';
+import { type FailureCode } from '../../core/errors';
 import { describeResource } from '../../core/state/subject';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
-import { LEFT_RUNNING, type UnfinishedStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
+import { type UnfinishedStep, type UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { listFirst } from '../../core/text/list-first';
 import type { DeclaredEnvironment, DeclaredStack } from './declared';
-import { type Finding, isProblem } from './findings';
+import { type Finding, type FindingCode, isProblem } from './findings';
 
 export interface ReleaseNotice {
   stack: string;
@@ -17,6 +17,7 @@ export interface ReleaseNotice {
   commit?: string;
   /** Why the deployment has failed. Absent if its run couldn't record that. */
   error?: string;
+  code?: FailureCode;
 }
 
 /** More would hide the other findings. */
@@ -32,14 +33,21 @@ export function releaseNotices(
   const notices = stacks.flatMap(({ name: stack, urn, hasFailed }): ReleaseNotice[] => {
     const history = histories.get(stack) ?? { releases: [] };
     const isRolledBack = history.rolledBackTo !== undefined;
-    const { error } = unfinishedSteps.find((step) => step.urn === urn) ?? {};
+    const { error, code } = unfinishedSteps.find((step) => step.urn === urn) ?? {};
     // After a rollback, the state still records the failure that led to it.
     const isFailed = error !== undefined || (hasFailed && !isRolledBack);
     if (!isFailed && !isRolledBack) return [];
     // If the state records neither a failure nor a rollback, the current release may be the failed release itself.
     const release = hasFailed || isRolledBack ? currentRelease(history) : undefined;
     return [
-      { stack, state: isFailed ? 'failed' : 'rolled back', release: release?.number, commit: release?.commit, error },
+      {
+        stack,
+        state: isFailed ? 'failed' : 'rolled back',
+        release: release?.number,
+        commit: release?.commit,
+        error,
+        code,
+      },
     ];
   });
   return notices.sort((one, other) => (one.stack < other.stack ? -1 : 1));
@@ -57,31 +65,42 @@ export function deploymentFindings(
 ): Finding[] {
   const up = commandLine('up', environment);
   const fix = `correct the cause or take the change back, then run: ${up}`;
-  const findings = notices.map(({ stack, state, release, commit, error }): Finding => {
+  const findings = notices.map(({ stack, state, release, commit, error, code }): Finding => {
     const name = `release ${release}${commit === undefined ? '' : ` (${commit})`}`;
     if (state === 'rolled back') {
-      const message = `stack ${stack} is rolled back to ${name}; ${up} deploys what the files say`;
-      return { severity: 'intended', kind: 'deployment', message };
+      const cause = `stack ${stack} is rolled back to ${name}; ${up} deploys what the files say`;
+      return { severity: 'intended', code: 'rolled-back', cause };
     }
     const good = release === undefined ? '' : `; the last good deployment is ${name}`;
-    const own = error?.includes(LEFT_RUNNING) ? `if it only needs time, change nothing, and run: ${up}` : fix;
-    return problem(`stack ${stack}: its last deployment has failed${good}`, own, [error ?? NO_CAUSE]);
+    const own = code === 'left-running' ? `if it only needs time, change nothing, and run: ${up}` : fix;
+    const failed = problem('deployment-failed', `its last deployment has failed${good}`, own, [error ?? NO_CAUSE]);
+    return { ...failed, subject: `stack ${stack}` };
   });
   const failedStacks = stacks.filter(({ name }) => notices.some((one) => one.stack === name && one.state === 'failed'));
   const others = unfinished?.steps.filter(({ urn }) => !failedStacks.some((stack) => stack.urn === urn)) ?? [];
-  const errors = others.flatMap(({ error }) => error ?? []).filter((error) => !error.endsWith(SEE_OTHER_NODE));
-  if (others.length > 0) findings.push(problem(`the last deployment has left undone: ${listOf(others)}`, fix, errors));
-  if (unfinished?.steps.length === 0) findings.push(problem('the last deployment was interrupted', up));
+  const errors = others.filter(({ code }) => code !== 'repeated').flatMap(({ error }) => error ?? []);
+  if (others.length > 0)
+    findings.push(
+      problem('deployment-unfinished', `the last deployment has left undone: ${listOf(others)}`, fix, errors),
+    );
+  if (unfinished?.steps.length === 0)
+    findings.push(problem('deployment-unfinished', 'the last deployment was interrupted', up));
   if (hasPendingRun)
-    findings.push(problem('a deployment is running now, or was killed', `if no deployment is running: ${up}`));
+    findings.push(
+      problem(
+        'deployment-unfinished',
+        'a deployment is running now, or was killed',
+        `if no deployment is running: ${up}`,
+      ),
+    );
   if (hasUnrecordedFailure && !findings.some(isProblem))
-    findings.push(problem('the last deployment from this checkout has failed', fix));
+    findings.push(problem('deployment-failed', 'the last deployment from this checkout has failed', fix));
   return findings;
 }
 
-function problem(message: string, fix: string, errors: readonly string[] = []): Finding {
+function problem(code: FindingCode, cause: string, fix: string, errors: readonly string[] = []): Finding {
   const details = [...new Set(errors)].slice(0, MOST_NAMED).flatMap((error) => error.split('\n'));
-  return { severity: 'problem', kind: 'deployment', message, details, fix };
+  return { severity: 'problem', code, cause, details, fix };
 }
 
 function listOf(steps: readonly UnfinishedStep[]): string {

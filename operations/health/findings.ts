@@ -1,7 +1,54 @@
 /** The findings that make up the verdict on an environment. */
-import { withFix } from '../../core/errors';
+import { headline, type Report, reportText } from '../../core/errors';
 
-export interface Finding {
+/** The kind of each code. `status --json` prints both, and docs/swarm-details.md lists them. */
+export const FINDING_KINDS = {
+  'node-missing': 'membership',
+  'node-down': 'node',
+  'node-drained': 'node',
+  'machine-problem': 'machine',
+  'machine-unknown': 'machine',
+  'hostname-changed': 'machine',
+  'unit-stopped': 'machine',
+  'split-encryption': 'machine',
+  'deployment-failed': 'deployment',
+  'deployment-unfinished': 'deployment',
+  'change-running': 'deployment',
+  'change-pending': 'deployment',
+  'rolled-back': 'deployment',
+  'service-missing': 'service',
+  'service-failing': 'service',
+  'service-restarted': 'service',
+  'service-stopped': 'service',
+  'service-paused': 'service',
+  'service-drained': 'service',
+  'service-changed': 'service',
+  'data-missing': 'data',
+  'data-unnamed': 'data',
+  'data-at-risk': 'data',
+  'image-missing': 'image',
+  'port-unreachable': 'port',
+  'port-unknown': 'port',
+  'port-unused': 'port',
+  'port-unfiltered': 'port',
+  'site-unreachable': 'site',
+  'site-unknown': 'site',
+  'site-failing': 'site',
+  'certificate-problem': 'certificate',
+  'job-problem': 'job',
+  'backup-problem': 'backup',
+  'backup-warning': 'backup',
+  'no-backup': 'backup',
+  'restore-unfinished': 'backup',
+  'logs-unlimited': 'logs',
+  'no-alarms': 'alarms',
+} as const;
+
+export type FindingCode = keyof typeof FINDING_KINDS;
+export type FindingKind = (typeof FINDING_KINDS)[FindingCode];
+
+export interface Finding extends Report<FindingCode> {
+  code: FindingCode;
   /**
    * - `problem`: makes the environment unhealthy.
    * - `warning`: something is wrong or unknown, but the environment still counts as healthy.
@@ -9,35 +56,24 @@ export interface Finding {
    * - `advice`: a risk, such as a volume without a backup.
    */
   severity: 'problem' | 'warning' | 'intended' | 'advice';
-  /** `membership`: a declared node isn't in the swarm. `node`: a declared node is down. `machine`: its disk, clock or name. */
-  kind:
-    | 'membership'
-    | 'node'
-    | 'machine'
-    | 'deployment'
-    | 'service'
-    | 'data'
-    | 'image'
-    | 'port'
-    | 'site'
-    | 'certificate'
-    | 'job'
-    | 'backup'
-    | 'logs'
-    | 'alarms';
   /** Names of the affected services. Absent if the cause is the user's own maintenance. */
   services?: string[];
-  /** One line, with the subject and the cause. */
-  message: string;
-  details?: string[];
   fix?: string;
 }
 
 const PREFIXES = { problem: '', warning: 'warning: ', intended: 'on purpose: ', advice: 'note: ' };
 
-export function findingText({ severity, message, details = [], fix }: Finding): string {
-  const lines = [PREFIXES[severity] + message, ...details];
-  return fix === undefined ? lines.join('\n  ') : withFix(lines, fix);
+export function kindOf({ code }: Finding): FindingKind {
+  return FINDING_KINDS[code];
+}
+
+export function findingText(finding: Finding): string {
+  return PREFIXES[finding.severity] + reportText(finding);
+}
+
+/** Returns a finding as `status --json` prints it. */
+export function findingJson(finding: Finding): Finding & { kind: FindingKind; message: string } {
+  return { ...finding, kind: kindOf(finding), message: headline(finding) };
 }
 
 /** Sorts findings with the problems first. */

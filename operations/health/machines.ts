@@ -56,11 +56,11 @@ function withUsageProblems(nodes: readonly NodeHealth[]): NodeHealth[] {
   const wrongClocks = clockFindings(usages).filter(({ severity }) => severity === 'error');
   return nodes.map((node) => {
     const disk = node.usage?.disk;
-    const clocks = wrongClocks.filter(({ machine }) => node.usage && machine === node.name);
+    const clocks = wrongClocks.filter(({ subject }) => node.usage && subject === node.name);
     return withCauses(node, [
       ...(node.usage?.isDockerStopped ? [STOPPED_DOCKER] : []),
       ...(disk && isNearlyFull(disk) ? [fullDisk(node.name, disk)] : []),
-      ...clocks.map(({ what, fix }) => ({ cause: what, fix })),
+      ...clocks.map(({ cause, fix }) => ({ cause, fix })),
     ]);
   });
 }

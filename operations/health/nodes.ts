@@ -8,7 +8,7 @@ import { addressOf, compareNames, isAt, isManager, isNamed, isReady, nameOf } fr
 import { align } from '../../core/text/columns';
 import { isDrainedByProvider } from '../update/drain';
 import type { DeclaredNode } from './declared';
-import type { Finding } from './findings';
+import type { Finding, FindingCode } from './findings';
 
 type Declared = Omit<DeclaredNode, 'connection'>;
 
@@ -32,6 +32,8 @@ export interface NodeHealth {
   isUndeclared?: true;
   /** True if its machine isn't in the swarm. */
   isMissing?: true;
+  /** True for a manager that the other managers can't reach. */
+  isUnreachable?: true;
   /** Undefined if the node is healthy. */
   problem?: string;
   /** Default: start the machine. */
@@ -88,6 +90,7 @@ function nodeHealth(node: ApiNode, declared: Declared | undefined): NodeHealth {
     address: addressOf(node),
     engine: Description.Engine.EngineVersion,
     ...(!declared && { isUndeclared: true }),
+    ...(isUnreachableManager(node) && { isUnreachable: true }),
     ...(problem !== undefined && { problem }),
   };
 }
@@ -99,8 +102,11 @@ function whoDeactivated(node: ApiNode, declared: Declared | undefined): NodeHeal
 
 function problemOf(node: ApiNode): string | undefined {
   if (!isReady(node)) return [node.Status.State, node.Status.Message].filter(Boolean).join(': ');
-  if (isManager(node) && node.ManagerStatus?.Reachability !== 'reachable') return 'unreachable for the other managers';
-  return undefined;
+  return isUnreachableManager(node) ? 'unreachable for the other managers' : undefined;
+}
+
+function isUnreachableManager(node: ApiNode): boolean {
+  return isManager(node) && node.ManagerStatus?.Reachability !== 'reachable';
 }
 
 function missingNode({ name, role, address }: Declared): NodeHealth {
@@ -124,12 +130,13 @@ export function nodeFindings(environment: string, nodes: readonly NodeHealth[]):
     const findings: Finding[] = [];
     if (problem !== undefined) {
       const fix = node.fix ?? (node.isMissing ? `let it join again: ${refresh}` : startFix(node));
-      findings.push({ severity: 'problem', kind: kindOf(node), message: `${name}: ${problem}`, fix });
+      findings.push({ severity: 'problem', code: codeOf(node), subject: name, cause: problem, fix });
     }
-    if (warning !== undefined) findings.push({ severity: 'warning', kind: 'machine', message: `${name}: ${warning}` });
+    if (warning !== undefined)
+      findings.push({ severity: 'warning', code: 'machine-unknown', subject: name, cause: warning });
     if (hostname !== undefined) {
-      const message = `${name} has the host name ${hostname}, so constraints on node.hostname no longer match ${name}`;
-      findings.push({ severity: 'warning', kind: 'machine', message, fix: `restore the host name: ${refresh}` });
+      const cause = `${name} has the host name ${hostname}, so constraints on node.hostname no longer match ${name}`;
+      findings.push({ severity: 'warning', code: 'hostname-changed', cause, fix: `restore the host name: ${refresh}` });
     }
     if (inactiveBy === 'hand' || inactiveBy === 'update') findings.push(maintenanceFinding(environment, node));
     return [...findings, ...unitFindings(environment, node)];
@@ -139,8 +146,9 @@ export function nodeFindings(environment: string, nodes: readonly NodeHealth[]):
 function unitFindings(environment: string, { name, usage = {} }: NodeHealth): Finding[] {
   const warning = (cause: string, unit: string): Finding => ({
     severity: 'warning',
-    kind: 'machine',
-    message: `${name}: ${cause}`,
+    code: 'unit-stopped',
+    subject: name,
+    cause,
     fix: commandLine('ssh', environment, name, '--', `systemctl enable --now ${unit}`),
   });
   return [
@@ -149,11 +157,10 @@ function unitFindings(environment: string, { name, usage = {} }: NodeHealth): Fi
   ];
 }
 
-function kindOf({ isMissing, isUndeclared, state, problem }: NodeHealth): Finding['kind'] {
-  if (isMissing) return 'membership';
-  if (isUndeclared) return 'machine';
-  const isAway = state !== 'ready' || problem?.startsWith('unreachable');
-  return isAway ? 'node' : 'machine';
+function codeOf({ isMissing, isUndeclared, state, isUnreachable }: NodeHealth): FindingCode {
+  if (isMissing) return 'node-missing';
+  if (isUndeclared) return 'machine-problem';
+  return state !== 'ready' || isUnreachable ? 'node-down' : 'machine-problem';
 }
 
 function startFix({ role }: NodeHealth): string {
@@ -167,11 +174,11 @@ function maintenanceFinding(
   { name, hostname = name, availability, inactiveBy }: NodeHealth,
 ): Finding {
   const state = availability === 'drain' ? 'drained' : 'paused';
-  const message =
+  const cause =
     inactiveBy === 'update'
       ? `${name} is ${state} for an update of its machine; if the update was interrupted, run it again`
       : `${name} was ${state} by hand; to activate the node: ${activateCommand(environment, hostname)}`;
-  return { severity: 'intended', kind: 'node', message };
+  return { severity: 'intended', code: 'node-drained', cause };
 }
 
 export function activateCommand(environment: string, hostname: string): string {

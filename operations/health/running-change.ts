@@ -1,14 +1,15 @@
 /** Finds the change that is running now, whose unfinished work is no problem of the environment. */
+import { headline } from '../../core/errors';
 import { describeHolder, describeTime, LEASE_SECONDS, mayRemoveServices } from '../../core/swarm/lock';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type SwarmAccess } from '../access/access';
 import { stateOf } from '../lock/holder';
 import { readLock } from '../lock/lease';
 import { type DeclaredService, type RunningChange } from './declared';
-import { type Finding, isProblem } from './findings';
+import { type Finding, type FindingKind, isProblem, kindOf } from './findings';
 
 /** The findings that a service has while its tasks are replaced. */
-const PASSING: readonly Finding['kind'][] = ['service', 'port', 'site'];
+const PASSING: readonly FindingKind[] = ['service', 'port', 'site'];
 
 /** Returns undefined if the swarm has no lock, or that of a killed run. Compares only times of the swarm's own clocks. */
 export function readRunningChange(
@@ -47,14 +48,12 @@ export function findingsDuring(running: RunningChange | undefined, findings: Fin
   if (!running) return findings;
   const passing = findings
     .filter(isProblem)
-    .filter(
-      ({ kind, services = [] }) =>
-        PASSING.includes(kind) && services.length > 0 && services.every((name) => running.services.includes(name)),
-    );
-  const message = `${running.what} is running, by ${running.by} since ${describeTime(running.since)}`;
-  const details = passing.map((finding) => finding.message);
+    .filter((finding) => PASSING.includes(kindOf(finding)))
+    .filter(({ services = [] }) => services.length > 0 && services.every((name) => running.services.includes(name)));
+  const cause = `${running.what} is running, by ${running.by} since ${describeTime(running.since)}`;
+  const details = passing.map(headline);
   return [
-    { severity: passing.length > 0 ? 'warning' : 'intended', kind: 'deployment', message, details },
+    { severity: passing.length > 0 ? 'warning' : 'intended', code: 'change-running', cause, details },
     ...findings.filter((finding) => !passing.includes(finding)),
   ];
 }

@@ -8,7 +8,7 @@ import { diagnose, diagnosisLines } from '../services/diagnose';
 import { type Deployments, examine, judgeSnapshot, readDeployments } from '.';
 import type { AskMachines, HealthAccess } from './answers';
 import { type DeclaredEnvironment } from './declared';
-import { bySeverity, type Finding, isProblem } from './findings';
+import { bySeverity, type Finding, isProblem, kindOf } from './findings';
 import { type CertificateHealth } from './network/certificates';
 import { serviceOf } from './network/routes';
 import { readSnapshot } from './read';
@@ -138,8 +138,8 @@ export async function awaitHealth(
 
 function isInScope(finding: Finding, { nodes }: Scope, hasService: (name: string) => boolean): boolean {
   if (!isProblem(finding)) return false;
-  if (finding.kind === 'membership') return nodes !== undefined;
-  return finding.kind === 'node' ? nodes === 'ready' : (finding.services?.some(hasService) ?? false);
+  if (kindOf(finding) === 'membership') return nodes !== undefined;
+  return kindOf(finding) === 'node' ? nodes === 'ready' : (finding.services?.some(hasService) ?? false);
 }
 
 async function crashFinding(
@@ -147,16 +147,23 @@ async function crashFinding(
   access: HealthAccess,
 ): Promise<Finding> {
   const { cause, log, fix } = await diagnose({ name, errors: [], suspect: crash }, access);
-  const message = `${name}: has crashed ${count} times in a row: ${cause ?? reasonOf(crash) ?? 'unknown cause'}`;
-  return { severity: 'problem', kind: 'service', services: [name], message, details: diagnosisLines({ log }), fix };
+  return {
+    severity: 'problem',
+    code: 'service-failing',
+    services: [name],
+    subject: name,
+    cause: `has crashed ${count} times in a row: ${cause ?? reasonOf(crash) ?? 'unknown cause'}`,
+    details: diagnosisLines({ log }),
+    fix,
+  };
 }
 
 /** Adds the findings about crashes, in place of the other service findings for the same services. */
 function withCrashes(health: Health, crashes: readonly Finding[]): Health {
   if (crashes.length === 0) return health;
   const names = crashes.flatMap(({ services = [] }) => services);
-  const isReplaced = ({ kind, services = [] }: Finding): boolean =>
-    kind === 'service' && services.some((name) => names.includes(name));
+  const isReplaced = (finding: Finding): boolean =>
+    kindOf(finding) === 'service' && names.some((name) => finding.services?.includes(name));
   const findings = bySeverity([...crashes, ...health.findings.filter((finding) => !isReplaced(finding))]);
   return { ...health, isHealthy: false, findings };
 }

@@ -42,7 +42,7 @@ export interface Observations {
   siteErrors?: SiteError[];
 }
 
-/** As `status --json` prints it. */
+/** As `status --json` prints it, with `findingJson` for the findings. */
 export interface Health extends Observations {
   /** True if no finding is a problem. */
   isHealthy: boolean;

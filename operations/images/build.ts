@@ -113,7 +113,7 @@ export async function buildImage(
   }
   if (result.code !== 0) {
     const failed = { machine, file, text, hosts: Object.keys(build.registries ?? {}) };
-    throw new StepError({ machine, step, ...explainBuildFailure(result.stdout + result.stderr, failed) });
+    throw new StepError({ subject: machine, step, ...explainBuildFailure(result.stdout + result.stderr, failed) });
   }
   const builder = withoutBuildKit === undefined ? machine : `${machine} without BuildKit`;
   operation.info(`built on ${builder}; sent ${sizeText(bytes)} of ${context}`);
@@ -167,7 +167,7 @@ function assertNeedsNoBuildKit(machine: string, { context, dockerfile, secrets =
   if (Object.keys(secrets).length > 0) features.push('build secrets');
   if (features.length === 0) return;
   throw new StepError({
-    machine,
+    subject: machine,
     step: `building ${context}`,
     cause: `${file} needs BuildKit for ${features.join(', ')}, and that could not be installed: ${reason}`,
     fix: `install Docker’s plugin buildx on ${machine}, or choose another node under build.platforms`,
@@ -188,7 +188,7 @@ export function assertUnchanged(build: ImageSource & Pick<Build, 'image'>): void
     .map(({ place, status }) => ({ place, time: status?.ctimeMs ?? Date.now() }))
     .sort((one, other) => other.time - one.time);
   throw new StepError({
-    machine: image,
+    subject: image,
     step: `packing ${context}`,
     cause: `its files have changed during this run${newest ? `; the newest is ${newest.place}` : ''}`,
     fix: 'run it again; list files that keep changing in .dockerignore',

@@ -59,7 +59,7 @@ export async function sendContext(
   const sent = await pipe(ssh, `${inFolder} ${UNPACK}`, { ...limits, step, input: pack(context, send) });
   if (sent.code === 0) return { folder, bytes: sent.bytes };
   const fix = `make room for ${folder}, or list more files in .dockerignore`;
-  throw new StepError({ machine: ssh.machine, step, cause: lastLines(sent.text), fix });
+  throw new StepError({ subject: ssh.machine, step, cause: lastLines(sent.text), fix });
 }
 
 function readWanted(context: string, dockerfile: string): Entries {
@@ -67,7 +67,7 @@ function readWanted(context: string, dockerfile: string): Entries {
     return readEntries(context, dockerfile);
   } catch (error) {
     const fix = 'list files that are unreadable, or keep changing, in .dockerignore';
-    throw new StepError({ machine: context, step: 'reading the build context', cause: messageOf(error), fix });
+    throw new StepError({ subject: context, step: 'reading the build context', cause: messageOf(error), fix });
   }
 }
 

@@ -53,8 +53,8 @@ export async function pipe(ssh: SshConnection, command: string, piping: Piping):
     ending.abort(error);
     if (error instanceof StepError) throw error;
     const fix = error instanceof TimeLimitError ? 'raise limits.installSeconds' : undefined;
-    const kind = signal.aborted ? 'cancelled' : 'failed';
-    throw new StepError({ machine: ssh.machine, step, kind, cause: messageOf(error), fix });
+    const code = signal.aborted ? 'cancelled' : 'failed';
+    throw new StepError({ subject: ssh.machine, step, code, cause: messageOf(error), fix });
   } finally {
     stdin.destroy();
   }

@@ -152,7 +152,7 @@ export class ImageSupply {
     const name = `${wanted.image} on ${ssh.machine}`;
     // A later pass of the run comes here for the nodes whose resources hadn't begun.
     if (this.failures.names('build').includes(name))
-      throw new StepError({ machine: ssh.machine, step: buildStep(wanted), cause: SEE_OTHER_NODE });
+      throw new StepError({ subject: ssh.machine, step: buildStep(wanted), code: 'repeated', cause: SEE_OTHER_NODE });
     const build = (): Promise<void> =>
       buildImage(ssh, wanted, provide, context).catch((error: unknown) => {
         if (!isConnectionFailure(error)) this.failures.record('build', name);
@@ -225,7 +225,7 @@ export class ImageSupply {
     const machine = this.machines.get(name);
     if (machine) return this.downNodes.logIn(machine, context);
     const fix = 'add the machine to the machines of Preflight, and run the command again without --target';
-    throw new StepError({ machine: name, step: 'building', cause: 'the machine is not part of this run', fix });
+    throw new StepError({ subject: name, step: 'building', cause: 'the machine is not part of this run', fix });
   }
 }
 
@@ -252,7 +252,7 @@ async function prepareCopy(
 function assertBuildsFor(machine: string, { platform }: Stock, wanted: string): void {
   if (platform === wanted) return;
   throw new StepError({
-    machine,
+    subject: machine,
     step: `building for ${wanted}`,
     cause: `the machine is ${platform}, and without a registry it only builds for that platform`,
     fix: `name a machine that is ${wanted} under platforms, or remove the entry`,
@@ -261,7 +261,7 @@ function assertBuildsFor(machine: string, { platform }: Stock, wanted: string): 
 
 function missingBase(machine: string, base: string, platform: string): StepError {
   return new StepError({
-    machine,
+    subject: machine,
     step: `finding the built image ${base}`,
     cause: `this run doesn’t build it for ${platform}`,
     fix: 'give both services the same platform, or run it again without --target',

@@ -1,6 +1,7 @@
 /** The time from when a process asks for the swarm's lock until it releases it. */
 import { type EngineApi } from '../../core/docker/engine-api';
-import { LEASE_SECONDS, type LockContent, LockLost, LockRefusal, RENEWAL_SECONDS } from '../../core/swarm/lock';
+import { hasCode } from '../../core/errors';
+import { LEASE_SECONDS, type LockContent, RENEWAL_SECONDS } from '../../core/swarm/lock';
 import { untilAborted, within } from '../../core/time-limit';
 import { type Lease, type LockContext, renewLease, takeLease } from './lease';
 
@@ -24,7 +25,7 @@ export class AcquiredLocks {
   private readonly timers = new Map<string, NodeJS.Timeout>();
   private readonly failure = new AbortController();
   private readonly ending = new AbortController();
-  /** Aborted with a LockRefusal or a LockLost. */
+  /** Aborted with a Failure with the code `lock-taken` or `lock-lost`. */
   readonly signal = this.failure.signal;
 
   constructor(
@@ -36,7 +37,7 @@ export class AcquiredLocks {
     return this.leases.has(swarmId);
   }
 
-  /** Makes sure that this run has the lock. Needs no call while the renewals succeed. @throws LockRefusal, LockLost */
+  /** Makes sure that this run has the lock. Needs no call while the renewals succeed. @throws Failure with the code `lock-taken` or `lock-lost` */
   async confirm(swarmId: string, api: EngineApi, { signal, status }: LockContext): Promise<void> {
     this.signal.throwIfAborted();
     if (Date.now() - (this.leases.get(swarmId)?.renewedAt ?? 0) < TRUST_SECONDS * 1000) return;
@@ -72,7 +73,7 @@ export class AcquiredLocks {
         this.scheduleRenewal(swarmId);
       }
     } catch (error) {
-      if (error instanceof LockRefusal || error instanceof LockLost) this.failure.abort(error);
+      if (hasCode(error, 'lock-taken', 'lock-lost')) this.failure.abort(error);
       throw error;
     }
   }

@@ -8,8 +8,8 @@ import {
   LOCK_NAME,
   lockAmong,
   type LockContent,
-  LockLost,
-  LockRefusal,
+  lockLost,
+  lockTaken,
 } from '../../core/swarm/lock';
 import { pause } from '../../core/time-limit';
 import { type StepContext } from '../context';
@@ -30,7 +30,7 @@ export async function readLock(api: EngineApi, signal: AbortSignal): Promise<Loc
   return lockAmong(await api.configs({ name: [LOCK_NAME] }, { signal }));
 }
 
-/** @throws LockRefusal */
+/** @throws Failure with the code `lock-taken` */
 export async function takeLease(api: EngineApi, content: LockContent, context: LockContext): Promise<Lease> {
   const { signal } = context;
   for (;;) {
@@ -47,7 +47,7 @@ export async function takeLease(api: EngineApi, content: LockContent, context: L
     if (!lock) continue;
     if (lock.holder.run === content.holder.run)
       return { configId: lock.config.ID, isBorrowed: lock.token !== content.token, renewedAt: 0 };
-    if (await isInUse(api, lock, context)) throw new LockRefusal(lock);
+    if (await isInUse(api, lock, context)) throw lockTaken(lock);
     // By its id, so that the new lock of a quicker run stays.
     await api.configRemove(lock.config.ID, { signal }).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;
@@ -77,14 +77,14 @@ async function isInUse(api: EngineApi, lock: Lock, { signal, status }: LockConte
   return false;
 }
 
-/** @throws LockLost */
+/** @throws Failure with the code `lock-lost` */
 export async function renewLease(api: EngineApi, lease: Lease, signal: AbortSignal): Promise<void> {
   const begin = Date.now();
   const lock = await readLock(api, signal);
-  if (lock?.config.ID !== lease.configId) throw new LockLost(lock);
+  if (lock?.config.ID !== lease.configId) throw lockLost(lock);
   const { config } = lock;
   await api.configRelabel(config, { [LOCK_NAME]: String(config.Version.Index) }, { signal }).catch((error: unknown) => {
-    if (isNotFound(error)) throw new LockLost(undefined);
+    if (isNotFound(error)) throw lockLost(undefined);
     // Another renewal of this run was quicker.
     if (!String(error).includes('update out of sequence')) throw error;
   });

@@ -1,7 +1,7 @@
 /** Starts EC2 instances with AWS's own command line, which has the user's login. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf } from '../../core/errors';
 import { type ManagerEndpoint } from '../../core/swarm/endpoints';
 
 export interface Ec2Instance {
@@ -73,11 +73,11 @@ async function ec2(region: string, ...words: string[]): Promise<string> {
       code === 'ENOENT'
         ? ['the command aws is not installed', 'install the AWS CLI']
         : [stderr.trim() || messageOf(error), 'correct that'];
-    throw new Error(
-      withFix(
-        `the instances can't be started: ${cause}`,
-        `${fix}, then run this again; or start them in the console of AWS, then run: pulumi-swarm up --refresh`,
-      ),
+    throw new Failure(
+      {
+        cause: `the instances can't be started: ${cause}`,
+        fix: `${fix}, then run this again; or start them in the console of AWS, then run: pulumi-swarm up --refresh`,
+      },
       { cause: error },
     );
   }

@@ -92,10 +92,10 @@ async function powerOff(
   try {
     await run(machine, 'switching it off', powerCommand('poweroff'));
   } catch (error) {
-    const kind = error instanceof StepError ? error.kind : 'failed';
-    if (kind === 'unreachable') return record.switchedOff.includes(machine.name);
+    const code = error instanceof StepError ? error.code : 'failed';
+    if (code === 'unreachable') return record.switchedOff.includes(machine.name);
     // Without an answer, the machine may be shutting down already. A refused login or another host key is an error.
-    if (kind !== 'dropped' && kind !== 'time-limit') throw error;
+    if (code !== 'dropped' && code !== 'time-limit') throw error;
   }
   record.noteSwitchedOff(machine.name);
   const wait = {
@@ -113,7 +113,7 @@ async function powerOff(
     } catch (error) {
       context.signal.throwIfAborted();
       // A machine that drops the connection or refuses the login is still shutting down.
-      const isOff = error instanceof StepError && ['unreachable', 'time-limit'].includes(error.kind);
+      const isOff = error instanceof StepError && ['unreachable', 'time-limit'].includes(error.code);
       return isOff ? { done: true } : { pending: 'it is shutting down' };
     }
   });

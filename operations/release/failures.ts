@@ -1,5 +1,5 @@
 /** Explains why a stack fails, with the errors of its tasks, their causes and their last log lines. */
-import { StepError } from '../../core/errors';
+import { type FailureParts, StepError, stepText } from '../../core/errors';
 import { type FailedStack, located } from '../../core/swarm/releases/locate';
 import type { ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { isEnded } from '../../core/swarm/services/tasks';
@@ -34,10 +34,30 @@ export async function explainFailures(
     }),
   );
   return new StepError({
-    machine: subjectName(stack),
+    subject: subjectName(stack),
     step: 'waiting for its services',
     cause: explained.map(({ message }) => message).join('; '),
     report: [`the release of ${stack ?? 'a service'} has failed`, ...explained.flatMap(({ lines }) => lines)],
+    summary: explained.flatMap(({ lines }) => lines),
     fix: [...new Set(explained.map(({ fix }) => fix))].join('; '),
   });
+}
+
+/** What undoing a failed release has left behind, as lines for its error. */
+export interface Aftermath {
+  facts: string[];
+  /** Such as "to repeat the set-up, delete…". It must not outlast its reason, so `status` doesn't recall it. */
+  advice: string[];
+}
+
+export function withAftermath(parts: FailureParts, { facts, advice }: Aftermath): FailureParts {
+  const { code, subject, cause, summary, report = [`${subject}: ${stepText(parts)} failed: ${cause}`] } = parts;
+  return {
+    ...parts,
+    // Services have changed by now.
+    code: code === 'refused' ? 'failed' : code,
+    cause: [cause, ...facts, ...advice].join('; '),
+    report: [...report, ...facts, ...advice],
+    summary: summary && [...summary, ...facts],
+  };
 }

@@ -1,5 +1,5 @@
 /** The one way of a release: read, plan, execute. Deployments, `rollback` and `restart` only differ in their requests. */
-import { ChangeRefusal } from '../../core/errors';
+import { changeRefusal, hasCode } from '../../core/errors';
 import { refusalOfObstacles } from '../../core/swarm/releases/locate';
 import { planRelease } from '../../core/swarm/releases/plan';
 import { readSwarmState, type SwarmState } from '../access/services';
@@ -7,7 +7,7 @@ import { type StepContext, tell } from '../context';
 import { provideImages } from './images';
 import { observe, type PlannedRelease } from './observe';
 import type { Passed, ReleaseAccess, ReleaseRequest } from './request';
-import { EarlyTasksError, type PortLender, Rollout } from './rollout';
+import { type PortLender, Rollout } from './rollout';
 
 /**
  * Locks and reads the swarm for a release. Repeats the release once if its tasks have only started too early.
@@ -24,7 +24,7 @@ export async function withSwarmForRelease<Result>(
   try {
     return await attempt();
   } catch (error) {
-    if (!(error instanceof EarlyTasksError)) throw error;
+    if (!hasCode(error, 'early-tasks')) throw error;
     context.info(
       'retrying: tasks started on a node before their network was ready there, or their configs and secrets',
     );
@@ -34,7 +34,7 @@ export async function withSwarmForRelease<Result>(
 
 /**
  * Reads the nodes, plans the release, and provides its images. Changes no service.
- * @throws ChangeRefusal
+ * @throws StepError `refused`
  */
 export async function planOrRefuse(
   request: ReleaseRequest,
@@ -45,7 +45,7 @@ export async function planOrRefuse(
   const observed = await observe(request, swarm, access, context);
   const decision = planRelease(request, observed.seen);
   tell(decision.notices, context);
-  if (decision.kind === 'refused') throw new ChangeRefusal(decision.refusal);
+  if (decision.kind === 'refused') throw changeRefusal(decision.refusal);
   const { plan } = decision;
   const obstacles = await provideImages(
     plan.images,
@@ -53,7 +53,7 @@ export async function planOrRefuse(
     access,
     context,
   );
-  if (obstacles.length > 0) throw new ChangeRefusal(refusalOfObstacles(obstacles, request));
+  if (obstacles.length > 0) throw changeRefusal(refusalOfObstacles(obstacles, request));
   return { ...observed, request, plan };
 }
 

@@ -1,7 +1,7 @@
 /** Makes the changes that come before a release's first update: it secures data, pins services, and creates what they need. */
 import { contentBytes } from '../../core/compose/objects/content';
 import type { ServiceSpec } from '../../core/docker/types';
-import { ChangeRefusal, StepError } from '../../core/errors';
+import { changeRefusal, StepError } from '../../core/errors';
 import { withFileIds } from '../../core/swarm/releases/file-ids';
 import { isOutdated, placeServices, type StackPlacement } from '../../core/swarm/releases/placement';
 import type { DeploymentPurpose } from '../../core/swarm/releases/wanted';
@@ -60,8 +60,9 @@ async function placeAgain(
   const decision = placeServices(request, { ...now, ...listed });
   if (decision.kind === 'placed') return decision.placement;
   tell(decision.notices, context);
-  if (isSecured) throw new StepError({ ...decision.refusal, step: 'choosing nodes for its services' });
-  throw new ChangeRefusal(decision.refusal);
+  if (isSecured)
+    throw new StepError({ ...decision.refusal, step: 'choosing nodes for its services', outcome: undefined });
+  throw changeRefusal(decision.refusal);
 }
 
 async function prepareDeployment(

@@ -55,7 +55,7 @@ function requestOf(
     environment,
     agreements,
     stack,
-    attempted: { machine: names.join(', '), step: 'restarting it (nothing was changed)', command },
+    attempted: { subject: names.join(', '), step: 'restarting it', outcome: 'nothing was changed', command },
     specs: running.map(({ Spec }) => withoutUpdateStop(change?.(Spec) ?? Spec)),
     waves: [names],
     unwanted: [],

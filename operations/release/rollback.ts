@@ -112,8 +112,9 @@ function requestOf(
     agreements,
     stack,
     attempted: {
-      machine: `stack ${stack}`,
-      step: 'rolling it back (no service was changed)',
+      subject: `stack ${stack}`,
+      step: 'rolling it back',
+      outcome: 'no service was changed',
       command: commandLine('rollback', environment, stack, '--to', String(to.number)),
       withoutEdit: 'to keep the data, take your other changes back in the files, and run up',
     },

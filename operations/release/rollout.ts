@@ -1,6 +1,6 @@
 /** Brings the services of a stack to new specs in the order of their dependencies, and back if one fails. */
 import type { ApiService, ServiceSpec } from '../../core/docker/types';
-import { ChangeRefusal, StepError } from '../../core/errors';
+import { hasStepFailed, StepError } from '../../core/errors';
 import { excludes } from '../../core/swarm/releases/change';
 import { databasesFirst } from '../../core/swarm/releases/databases-first';
 import { crashesBeside } from '../../core/swarm/releases/first-start';
@@ -22,29 +22,18 @@ import { overwriteStoppedPreviousSpec } from '../services/stop-for-update';
 import { type ServicesToWaitFor, waitForServices } from '../services/wait';
 import { Conversions } from './conversions';
 import { demandsOf, urlsToRecord } from './demands';
-import { explainFailures } from './failures';
+import { type Aftermath, explainFailures, withAftermath } from './failures';
 import { watchingJobs } from './jobs';
 import { asBefore, judgeTasks, type Verdict } from './judge';
 import type { PlannedRelease } from './observe';
 import { prepare, type Prepared } from './prepare';
 import { progressOfWave } from './progress';
 import type { Passed, ReleaseAccess } from './request';
-import {
-  applyServices,
-  assertUnchanged,
-  ConcurrentChangeError,
-  newWave,
-  pruneServices,
-  removePredecessors,
-  type Wave,
-} from './services';
+import { applyServices, assertUnchanged, newWave, pruneServices, removePredecessors, type Wave } from './services';
 import type { SetUpWatch } from './set-up-watch';
 import { discardHalfSetUp, resumeSetUps } from './set-ups';
 import { SuccessorWatch } from './successor-watch';
 import { describeBusy, undoDeployment } from './undo';
-
-/** A failure that a second attempt may fix. */
-export class EarlyTasksError extends StepError {}
 
 /** Services haven't converged. */
 export class ServicesFailed extends StepError {
@@ -58,7 +47,7 @@ export class ServicesFailed extends StepError {
 
 /** Returns an error in several lines, for a command that is no deployment. A failure of services gets the heading. */
 export function withHeading(heading: string, error: unknown): unknown {
-  if (error instanceof ChangeRefusal) return new Error(error.inLines, { cause: error });
+  if (error instanceof StepError && error.code === 'refused') return new Error(error.inLines, { cause: error });
   if (!(error instanceof ServicesFailed)) return error;
   const { report = [] } = error.parts;
   return new Error(new StepError({ ...error.parts, report: [heading, ...report.slice(1)] }).inLines, { cause: error });
@@ -151,19 +140,22 @@ export class Rollout {
   /** @returns the error, with what has become of the services */
   async undo(error: unknown): Promise<unknown> {
     this.context.signal.throwIfAborted();
-    const mayUndo = error instanceof StepError && ['failed', 'time-limit'].includes(error.kind);
-    if (!mayUndo || error instanceof ConcurrentChangeError) return error;
+    const mayUndo = error instanceof StepError && (hasStepFailed(error) || error.code === 'time-limit');
+    if (!mayUndo || error.code === 'concurrent-change') return error;
     const failed = error instanceof ServicesFailed ? error.services : [];
-    const { outcome, busy } = this.applied ? await this.goBack(failed) : { outcome: [], busy: [] };
-    outcome.push(...(await this.removeHalfSetUp()));
+    const aftermath: Aftermath = { facts: [], advice: [] };
+    const { busy = [], isLeftRunning = false } = this.applied ? await this.goBack(failed, aftermath) : {};
+    const { setUps, release, access, context } = this;
+    if (setUps && release.guard) await discardHalfSetUp(setUps, release.guard.inventory, aftermath, access, context);
     // A database may run although the release has failed.
-    if (!(error instanceof NoManager)) await this.release.guard?.record();
-    const { cause, report = [`${error.parts.machine}: ${error.parts.step} failed: ${cause}`] } = error.parts;
-    const parts = { ...error.parts, cause: [cause, ...outcome].join('; '), report: [...report, ...outcome] };
-    if (failed.length === 0) return outcome.length > 0 ? new StepError(parts) : error;
+    if (!(error instanceof NoManager)) await release.guard?.record();
+    if (failed.length === 0 && aftermath.facts.length === 0) return error;
+    const parts = withAftermath(error.parts, aftermath);
+    if (isLeftRunning) parts.code = 'left-running';
+    if (failed.length === 0) return new StepError(parts);
     if (failed.every(({ name }) => busy.includes(name)))
-      parts.fix = `to wait for it again: ${this.access.agreements.upCommand}`;
-    if (failed.every(({ early }) => early)) return new EarlyTasksError(parts);
+      parts.fix = `to wait for it again: ${access.agreements.upCommand}`;
+    if (failed.every(({ early }) => early)) return new StepError({ ...parts, code: 'early-tasks' });
     return new ServicesFailed({ parts }, failed);
   }
 
@@ -310,11 +302,14 @@ export class Rollout {
     });
   }
 
-  private async goBack(failed: readonly ServiceConvergence[]): Promise<{ outcome: string[]; busy: string[] }> {
+  private async goBack(
+    failed: readonly ServiceConvergence[],
+    { facts, advice }: Aftermath,
+  ): Promise<{ busy: string[]; isLeftRunning: boolean }> {
     const { release, access, context } = this;
     const { stack, attempted, limits } = release.request;
     const { all: wave, prepared } = this.begun;
-    const label = `roll back ${stack ?? attempted.machine}`;
+    const label = `roll back ${stack ?? attempted.subject}`;
     const demands = asBefore(release.baseline, limits);
     const crashed = failed.filter(({ isOverdue }) => !isOverdue).map(({ name }) => name);
     const settingUp = this.setUps?.underWay.filter((name) => !crashed.includes(name)) ?? [];
@@ -335,16 +330,13 @@ export class Rollout {
       access,
       context,
     );
-    outcome.push(...describeBusy({ settingUp, converting }, wave));
-    outcome.push(...((await this.ports?.giveBack(stack ?? '', wave.created)) ?? []));
+    const left = describeBusy({ settingUp, converting }, wave);
+    facts.push(...outcome, ...left.facts);
+    advice.push(...left.advice);
+    facts.push(...((await this.ports?.giveBack(stack ?? '', wave.created)) ?? []));
     // The error says what has become of each service.
     context.report?.({ state: 'abandoned', label });
-    return { outcome, busy };
-  }
-
-  private async removeHalfSetUp(): Promise<string[]> {
-    const { guard } = this.release;
-    return this.setUps && guard ? discardHalfSetUp(this.setUps, guard.inventory, this.access, this.context) : [];
+    return { busy, isLeftRunning: left.facts.length > 0 };
   }
 
   /** Any update makes swarm keep one task for each replica (swarmkit updater.go, isSlotDirty). */

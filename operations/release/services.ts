@@ -153,7 +153,7 @@ async function change(
   const running = services.find(({ Spec }) => Spec.Name === spec.Name);
   // A move or restore may have begun since the deployment has.
   if (running)
-    assertNotStopped(running.Spec, environment, { machine: subjectName(stack), step: 'changing its services' });
+    assertNotStopped(running.Spec, environment, { subject: subjectName(stack), step: 'changing its services' });
   const authentication = authenticationFor(spec.TaskTemplate.ContainerSpec?.Image ?? '', logins);
   const times = forced.get(spec.Name);
   const kind = changeOf(running, spec, networkNames, times);
@@ -239,12 +239,10 @@ export async function removeService(
   await api.serviceRemove(ID, { signal: context.signal }).catch(ignoreNotFound);
 }
 
-/** Another run is changing the same stack, so this one must not undo anything. */
-export class ConcurrentChangeError extends StepError {}
-
 function concurrentChangeError(stack: string | undefined, service: string): StepError {
-  return new ConcurrentChangeError({
-    machine: subjectName(stack),
+  return new StepError({
+    code: 'concurrent-change',
+    subject: subjectName(stack),
     step: `changing the service ${service}`,
     cause: `somebody else is changing ${subjectName(stack)}`,
     fix: 'run it again when they are done',

@@ -12,6 +12,7 @@ import type { StepContext } from '../context';
 import { runOnFiles } from '../data/files';
 import { type DataAccess, NodeReader } from '../data/reader';
 import { readStack } from '../services/view';
+import { type Aftermath } from './failures';
 import type { PlannedRelease } from './observe';
 import { removeService } from './services';
 import { type CutShort, SetUpWatch } from './set-up-watch';
@@ -48,12 +49,12 @@ export async function resumeSetUps(
 export async function discardHalfSetUp(
   watch: SetUpWatch,
   inventory: Inventory,
+  { facts, advice }: Aftermath,
   access: DataAccess,
   context: StepContext,
-): Promise<string[]> {
+): Promise<void> {
   // The record of a set-up that has finished meanwhile would only cost the next run a warning.
   await watch.refresh().catch(() => undefined);
-  const lines: string[] = [];
   for (const setUp of watch.cutShort) {
     try {
       const service = serviceNamed(setUp.service, await readStack(watch.stack, access.onManager, context));
@@ -61,24 +62,24 @@ export async function discardHalfSetUp(
       const written = writtenPlaces(service ? [service.Spec] : [], inventory);
       if (service && written.some((one) => setUp.places.some((place) => isWithinPlace(one, place)))) {
         await access.onManager((manager) => removeService(manager, service, context));
-        lines.push(`${setUp.service} is removed again`);
+        facts.push(`${setUp.service} is removed again`);
       }
-      lines.push(...(await markHalfSetUp(setUp, access, context)));
+      const { cause, fixes } = await markHalfSetUp(setUp, access, context);
+      facts.push(cause);
+      advice.push(...fixes);
     } catch (error) {
       context.signal.throwIfAborted();
       const where = `${setUp.places.map(placeText).join(' and ')} on ${nameOf(setUp.node)}`;
-      lines.push(`empty ${where} before its next use: it may be half set up, and has no mark: ${firstLineOf(error)}`);
+      facts.push(`empty ${where} before its next use: it may be half set up, and has no mark: ${firstLineOf(error)}`);
     }
   }
-  return lines;
 }
 
-/** @returns lines for the user */
 async function markHalfSetUp(
   { node, places }: CutShort,
   { environment, machineOf }: DataAccess,
   { signal }: StepContext,
-): Promise<string[]> {
+): Promise<ReturnType<typeof describeHalfSetUp>> {
   const reader = new NodeReader(machineOf, signal);
   await reader.readDisks([node], places);
   const { ssh } = await reader.connect(node);
@@ -87,6 +88,5 @@ async function markHalfSetUp(
     if (markers.length === 0) throw new Error('its files can’t be reached');
     for (const { root, path } of markers) await runOnFiles(ssh, 'mark_within', [root, path], signal);
   }
-  const { cause, fixes } = describeHalfSetUp(found, environment);
-  return [cause, ...fixes];
+  return describeHalfSetUp(found, environment);
 }

@@ -10,7 +10,6 @@ import {
   planUndo,
   type UndoPlan,
 } from '../../core/swarm/releases/undo';
-import { LEFT_RUNNING } from '../../core/swarm/releases/unfinished';
 import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isJob } from '../../core/swarm/services/mode';
 import { judgeConvergence, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
@@ -24,6 +23,7 @@ import type { DataAccess } from '../data/reader';
 import type { ServerDemands } from '../services/server-watch';
 import { overwriteStoppedPreviousSpec, stopIfTasksWouldOverlap } from '../services/stop-for-update';
 import { readStack } from '../services/view';
+import { type Aftermath } from './failures';
 import { judgeTasks } from './judge';
 import {
   applyServices,
@@ -247,12 +247,14 @@ function outcomeOf(back: readonly string[], { discarded, upgraded, paused }: Und
 export function describeBusy(
   { settingUp, converting }: Record<'settingUp' | 'converting', readonly string[]>,
   { environment, stack = '' }: Wave,
-): string[] {
-  const lines = [...new Set([...settingUp, ...converting])].flatMap((name) => [
-    `${name} ${LEFT_RUNNING}, as it may be ${settingUp.includes(name) ? 'setting up' : 'converting'} its data`,
-    `to follow it: ${commandLine('logs', environment, name, '--follow')}`,
-  ]);
+): Aftermath {
+  const names = [...new Set([...settingUp, ...converting])];
+  const facts = names.map(
+    (name) =>
+      `${name} was left running, as it may be ${settingUp.includes(name) ? 'setting up' : 'converting'} its data`,
+  );
+  const advice = names.map((name) => `to follow it: ${commandLine('logs', environment, name, '--follow')}`);
   const rollback = commandLine('rollback', environment, stack);
-  if (converting.length > 0) lines.push(`to go back, at the risk of half-converted data: ${rollback}`);
-  return lines;
+  if (converting.length > 0) advice.push(`to go back, at the risk of half-converted data: ${rollback}`);
+  return { facts, advice };
 }

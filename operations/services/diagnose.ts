@@ -25,7 +25,7 @@ import { readUsage } from './usage';
 
 export type FailingService = Pick<
   ServiceConvergence,
-  'name' | 'errors' | 'suspect' | 'knownCause' | 'unaddressed' | 'failedPull' | 'fix' | 'isServerFault'
+  'name' | 'errors' | 'suspect' | 'knownCause' | 'unaddressed' | 'failedPull' | 'fix' | 'isServerFault' | 'isOverdue'
 >;
 
 export interface Diagnosis {
@@ -62,7 +62,13 @@ export async function diagnose(service: FailingService, investigation: Investiga
       : log.length > 0
         ? 'look for the cause in the log'
         : 'no further cause is known';
-  return { fix: fix ?? fixForErrors(errors, suspect?.Status.State) ?? `${unknown}; see: ${command}`, log };
+  return {
+    fix:
+      fix ??
+      fixForErrors(errors, service.isOverdue ? suspect?.Status.State : undefined) ??
+      `${unknown}; see: ${command}`,
+    log,
+  };
 }
 
 /** Reads the log of one task, as that of its service also has tasks that were stopped. Some logs can't be read. */

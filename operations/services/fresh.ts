@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { ApiError, type EngineApi, isNotFound } from '../../core/docker/engine-api';
 import { type ApiNode, type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
-import { messageOf, StepError, withFix } from '../../core/errors';
+import { Failure, hasCode, messageOf, StepError, withFix } from '../../core/errors';
 import { explainPullFailure, isPullFailure } from '../../core/registries';
 import { quote } from '../../core/ssh/shell';
 import {
@@ -43,8 +43,6 @@ const SILENCE_SECONDS = 120;
 const HEARTBEAT_MILLISECONDS = 15_000;
 const REMOVAL_SECONDS = 30;
 
-class NoShell extends Error {}
-
 /** Runs `work` with a fresh container, and removes the container afterwards, even if the command is cancelled. */
 export async function withFreshContainer(
   onManager: RunOnManager,
@@ -59,7 +57,7 @@ export async function withFreshContainer(
   try {
     await run(IMAGE_SHELL);
   } catch (error) {
-    if (!(error instanceof NoShell)) throw error;
+    if (!hasCode(error, 'no-shell')) throw error;
     const command = 'shell=$(command -v bash) && echo "$shell" && ldd "$shell"';
     const found = await request.machine.ssh.run('finding a shell for an image that has none', command, { signal });
     await run(nodeShell(found.slice(0, found.indexOf('\n')), found));
@@ -113,10 +111,10 @@ async function withService(
       return;
     }
     const cause = reasonOf(task) ?? `its task is ${task.Status.State}`;
-    if (shell === IMAGE_SHELL && cause.includes('exec: "/bin/sh"')) throw new NoShell();
+    if (shell === IMAGE_SHELL && cause.includes('exec: "/bin/sh"')) throw new Failure({ code: 'no-shell', cause });
     const explained = !container && isPullFailure(cause) ? explainPullFailure(image, cause, hasLogin) : { cause };
     throw new StepError({
-      machine: machine.name,
+      subject: machine.name,
       step: `starting a fresh container of ${original.Name}`,
       ...explained,
     });

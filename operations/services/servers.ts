@@ -3,7 +3,7 @@
  * about the service alone: it depends neither on the proxies, nor on the network between the nodes.
  */
 import type { ApiService, ApiTask } from '../../core/docker/types';
-import { firstLineOf } from '../../core/errors';
+import { firstLineOf, hasCode } from '../../core/errors';
 import { hostFor } from '../../core/https/sites';
 import { grouped } from '../../core/records';
 import { scriptCall } from '../../core/ssh/script';
@@ -13,7 +13,7 @@ import { type RunningTask, runningTasks } from '../../core/swarm/services/runnin
 import { isCurrent, isWanted, meshAddressOf } from '../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { ConnectedMachine } from '../access/access';
-import { type NodeAccess, NoLogin, onNode } from '../access/on-node';
+import { type NodeAccess, onNode } from '../access/on-node';
 import { LOOPBACK_ADDRESSES, networkOf, parseListeners } from '../tunnel/container-port';
 import serversScript from './servers.sh';
 import speaksTls from './speaks-tls.sh';
@@ -72,7 +72,7 @@ export async function tryServers(
       (machine, signal) => tryOn(machine, own, routes, seconds, signal),
       NODE_SECONDS + seconds,
     ).catch((error: unknown) =>
-      own.map((server) => ({ ...server, error: firstLineOf(error), lacksLogin: error instanceof NoLogin })),
+      own.map((server) => ({ ...server, error: firstLineOf(error), lacksLogin: hasCode(error, 'no-login') })),
     ),
   );
   return (await Promise.all(byNode)).flat();

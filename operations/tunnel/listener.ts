@@ -1,7 +1,7 @@
 /** The end of a tunnel on this computer. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf } from '../../core/errors';
 
 /** The only address that a tunnel listens on. */
 export const LOOPBACK = '127.0.0.1';
@@ -42,7 +42,7 @@ export class Listener {
       const causes: Partial<Record<string, string>> = { EADDRINUSE: 'it is in use', EACCES: 'only root may use it' };
       const cause = causes[(error as NodeJS.ErrnoException).code ?? ''] ?? messageOf(error);
       const fix = 'choose another local port, or name none';
-      throw new Error(withFix(`port ${port} of this computer can't be opened: ${cause}`, fix), { cause: error });
+      throw new Failure({ cause: `port ${port} of this computer can't be opened: ${cause}`, fix }, { cause: error });
     }
   }
 

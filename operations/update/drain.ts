@@ -129,7 +129,7 @@ function assertServicesCanReturn(
     .filter(({ service }) => running.has(service.ID));
   if (stranded.length === 0) return;
   throw new StepError({
-    machine,
+    subject: machine,
     step: 'draining it',
     cause: `the node is paused, so ${stranded.map(({ service }) => service.Spec.Name).join(', ')} could not return to the volumes there`,
     fix: 'first give the node `availability: active` in a separate run, or move the volumes',
@@ -150,7 +150,7 @@ function assertQuorumWithout(nodes: readonly ApiNode[], nodeId: string, machine:
   const verdict = afterStep(members, { kind: 'stop', id: nodeId });
   if (verdict.allowed) return;
   throw new StepError({
-    machine,
+    subject: machine,
     step: 'stopping its engine for a change',
     cause: `this would lose quorum: ${verdict.reason}`,
     fix: 'restore the other managers first, or replace the lost ones in a separate run that changes no engine',

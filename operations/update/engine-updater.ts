@@ -178,7 +178,7 @@ export class EngineUpdater {
   }
 
   private attemptedChange({ machine, command }: ChangedEngine, step: string): AttemptedChange {
-    return { machine: machine.name, step, command: command ?? commandLine('up', this.environment) };
+    return { subject: machine.name, step, command: command ?? commandLine('up', this.environment) };
   }
 
   private accessAround(change: ChangedEngine, nodeId: string, context: StepContext): ReleaseAccess {
@@ -312,7 +312,7 @@ export interface EngineChange {
 
 function foreignMemberError(machine: string): StepError {
   return new StepError({
-    machine,
+    subject: machine,
     step: 'changing its engine',
     cause: 'it is a member of a swarm, but not of the swarm of this environment',
     fix: `if the other swarm does not need it, run \`docker swarm leave --force\` on ${machine}`,
@@ -325,7 +325,7 @@ function foreignMemberError(machine: string): StepError {
  */
 function lostMemberError(machine: string): StepError {
   return new StepError({
-    machine,
+    subject: machine,
     step: 'changing its engine',
     cause: 'since the restart of Docker it is no longer a node of the swarm',
     fix:

@@ -1,5 +1,5 @@
 /** The packages of a machine's operating system: which have newer versions, and whether the machine has to reboot for them. */
-import { StepError } from '../../core/errors';
+import { type Step, StepError } from '../../core/errors';
 import { packageFailure } from '../../core/hosts/package-errors';
 import { packageManagerScript, reportWaiting } from '../../core/hosts/package-manager';
 import { scriptCall } from '../../core/ssh/script';
@@ -21,10 +21,10 @@ export interface PackageUpdates {
 
 type Action = 'look' | 'download' | 'update';
 
-const STEPS: Record<Action, string> = {
-  look: 'looking for updates',
-  download: 'downloading updates (nothing was changed)',
-  update: 'updating its packages',
+const STEPS: Record<Action, Omit<Step, 'subject'>> = {
+  look: { step: 'looking for updates' },
+  download: { step: 'downloading updates', outcome: 'nothing was changed' },
+  update: { step: 'updating its packages' },
 };
 
 /** Timeout in seconds: enough for all packages of a release on a slow board with a slow connection. */
@@ -42,7 +42,7 @@ export async function managePackages(
   action: Action,
   context: StepContext,
 ): Promise<PackageUpdates> {
-  context.status(STEPS[action]);
+  context.status(STEPS[action].step);
   const { command, stdin } = scriptCall({ shell: 'sh', text: UPDATE_SCRIPT, variables: { ACTION: action } });
   const { code, stdout, stderr } = await ssh.exec(command, {
     stdin,
@@ -52,7 +52,7 @@ export async function managePackages(
   });
   if (code === 0) return parseUpdates(stdout);
   const failure = packageFailure(stderr.trim() || `exit status ${String(code)}`, FIXES);
-  throw new StepError({ machine: ssh.machine, step: STEPS[action], ...failure });
+  throw new StepError({ subject: ssh.machine, ...STEPS[action], ...failure });
 }
 
 /** @param output what packages.sh prints */

@@ -1,7 +1,6 @@
 /** Gives the images and the judge of a release to tasks that start again without one: in a drain, a move or a restore. */
 import { type ServiceSpec } from '../../core/docker/types';
-import { ChangeRefusal, StepError } from '../../core/errors';
-import type { AttemptedChange } from '../../core/swarm/data/refusals';
+import { changeRefusal, type Step, StepError } from '../../core/errors';
 import { lastTasksAmong, servicesToJudge, startsOfDrain, waitsForRoom } from '../../core/swarm/membership/drain';
 import type { ImageNeeds } from '../../core/swarm/releases/images';
 import { refusalOfObstacles } from '../../core/swarm/releases/locate';
@@ -24,11 +23,9 @@ import { readMissingPaths } from '../release/observe';
 /** Swarm keeps each service's login to itself, so its tasks may pull an image that we are denied. */
 const NEEDS_LOGIN = /denied|unauthorized|authentication required|no basic auth|forbidden/i;
 
-type Work = Pick<AttemptedChange, 'machine' | 'step'>;
-
 interface RelocationPlan extends Pick<ImageNeeds, 'swarm' | 'starts' | 'spare'> {
   /** Names the work in a refusal. */
-  work: Work;
+  work: Step;
   /** The starts whose nodes must have room, and the paths that they mount. */
   essential: readonly Start[];
   /** Names of the services that may be judged afterwards. */
@@ -37,16 +34,13 @@ interface RelocationPlan extends Pick<ImageNeeds, 'swarm' | 'starts' | 'spare'> 
   registries?: Logins;
 }
 
-/** Tasks have started, but don't work. */
-export class RelocationFailed extends StepError {}
-
 export class Relocation {
   private constructor(
     private readonly baseline: Baseline,
     private readonly logins: Logins,
   ) {}
 
-  /** Changes no service. @throws ChangeRefusal if a task would stop whose successor can't start */
+  /** Changes no service. @throws StepError `refused` if a task would stop whose successor can't start */
   static async prepare(plan: RelocationPlan, access: DataAccess, context: StepContext): Promise<Relocation> {
     const { swarm, starts, essential, names, work, registries = {} } = plan;
     const nodeAccess = { machineOf: access.machineOf, signal: context.signal };
@@ -54,7 +48,7 @@ export class Relocation {
       const stopping = starts.filter(({ stopsOn }) => stopsOn.length > 0).map(({ spec }) => spec.Name);
       const certain = obstacles.filter(({ image, cause }) => !(image?.includes('@') && NEEDS_LOGIN.test(cause)));
       const blocking = certain.filter(({ service }) => stopping.includes(service));
-      if (blocking.length > 0) throw new ChangeRefusal(refusalOfObstacles(blocking, { attempted: work }));
+      if (blocking.length > 0) throw changeRefusal(refusalOfObstacles(blocking, { attempted: work }));
     };
     refuse(obstaclesOf(essential, swarm, [], await readMissingPaths(essential, nodeAccess)));
     const logins =
@@ -66,7 +60,7 @@ export class Relocation {
   /**
    * Waits until services keep running, and answer as they did before.
    * @param terms `before`: ids of the tasks that don't count. `limits`: default: those of a release
-   * @throws RelocationFailed with the errors of the tasks and their last log lines
+   * @throws StepError `not-relocated` with the errors of the tasks and their last log lines
    */
   async judge(
     {
@@ -74,7 +68,7 @@ export class Relocation {
       before,
       limits,
       work,
-    }: { names: readonly string[]; before: ReadonlySet<string>; limits?: StackLimits; work: Work },
+    }: { names: readonly string[]; before: ReadonlySet<string>; limits?: StackLimits; work: Step },
     access: DataAccess,
     context: StepContext,
   ): Promise<readonly ServiceConvergence[]> {
@@ -94,7 +88,7 @@ export class Relocation {
     const failing = services.filter(({ failed }) => failed);
     if (failing.length === 0) return services;
     const { cause, fix } = (await explainFailures({}, failing, investigation)).parts;
-    throw new RelocationFailed({ ...work, cause, fix });
+    throw new StepError({ code: 'not-relocated', ...work, cause, fix });
   }
 }
 
@@ -111,7 +105,7 @@ interface Drain {
 /**
  * Brings the images to where the tasks of a node will go. The node may also have the last copy of any other built image.
  * @returns the judge, to be called after the drain
- * @throws ChangeRefusal
+ * @throws StepError `refused`
  */
 export async function prepareDrain(
   drain: Drain,
@@ -122,7 +116,7 @@ export async function prepareDrain(
   const swarm = await readSwarm(access.onManager, context);
   const starts = startsOfDrain(swarm, nodeId, leaving);
   const names = servicesToJudge(swarm, nodeId, leaving, isTemporary);
-  const work = { machine, step: 'draining it (it keeps its tasks)' };
+  const work = { subject: machine, step: 'draining it', outcome: 'it keeps its tasks' };
   const essential = lastTasksAmong(starts, swarm, isTemporary);
   const plan = { swarm, starts, essential, spare: lastingSpecs(swarm), names, work };
   const relocation = await Relocation.prepare(plan, access, context);
@@ -136,14 +130,14 @@ export async function prepareDrain(
       names: names.filter((name) => !waitsForRoom(name, now)),
       before: new Set(past.map(({ ID }) => ID)),
       limits: { convergeTimeoutSeconds: limits.drainSeconds },
-      work: { machine, step: 'starting its tasks again' },
+      work: { subject: machine, step: 'starting its tasks again' },
     };
     await relocation.judge(terms, access, context).catch((error: unknown) => {
-      if (!(error instanceof RelocationFailed)) throw error;
+      if (!(error instanceof StepError) || error.code !== 'not-relocated') throw error;
       const [cause = '', fix] = [error.parts.cause, error.parts.fix].map((text) =>
         text?.replaceAll(STACK_LIMIT, 'limits.drainSeconds'),
       );
-      throw new RelocationFailed({ ...error.parts, cause, fix });
+      throw new StepError({ ...error.parts, cause, fix });
     });
   };
 }

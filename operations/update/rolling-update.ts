@@ -155,7 +155,7 @@ export class RollingUpdate {
     const [stoppedAt] = this.failures.names('rolling update');
     if (stoppedAt === undefined) return;
     throw new StepError({
-      machine,
+      subject: machine,
       step,
       cause: `not started: the rolling update stopped at ${stoppedAt}`,
       fix: `fix the error of ${stoppedAt}, then run it again: it continues from there`,
@@ -165,7 +165,7 @@ export class RollingUpdate {
   private timeoutError({ machine, step, limitSeconds }: NodeUpdate<unknown>): StepError {
     const changing = [...this.entries.values()].find(({ state }) => state === 'changing')?.name;
     return new StepError({
-      machine,
+      subject: machine,
       step: `waiting for other nodes before ${step}`,
       cause: `no progress for ${limitSeconds} s${changing ? `; ${changing} is being changed` : ''}`,
       fix: 'check what that machine is doing, or raise limits.turnSeconds',

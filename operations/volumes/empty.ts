@@ -80,7 +80,7 @@ export async function emptyVolume(swarm: VolumeSwarm, { volume, copies }: Emptyi
     }
     context.info(`emptied on ${name}`);
   }
-  await startUsers(swarm, handover, relocation, 'starting on the empty volume');
+  await startUsers(swarm, handover, relocation, { step: 'starting on the empty volume' });
 }
 
 /** Takes the volume out of the records, so that no guard misses its files. */

@@ -3,6 +3,7 @@
  * interruption, a service is stopped or runs on a complete copy, and any computer can continue.
  */
 import type { ApiNode, ServiceSpec } from '../../core/docker/types';
+import { type Step } from '../../core/errors';
 import { markerOf } from '../../core/swarm/data/places';
 import type { Handover } from '../../core/swarm/data/volumes/handover';
 import { pinLabelsOf, servicesNeedingPins } from '../../core/swarm/data/volumes/hold';
@@ -35,7 +36,7 @@ import { NOWHERE, stopped, stopServices } from '../services/stop';
 import { Relocation } from '../update/relocation';
 import type { VolumeSwarm } from './swarm';
 
-/** Brings the images to the nodes on which the services will start. @throws ChangeRefusal if a running one couldn't */
+/** Brings the images to the nodes on which the services will start. @throws StepError `refused` if a running one couldn't */
 export function prepareUsers(swarm: VolumeSwarm, handover: Handover, snapshot: SwarmSnapshot): Promise<Relocation> {
   const starts = handover.stopping.flatMap((service): Start[] => {
     const spec = started(service.Spec);
@@ -55,7 +56,7 @@ export function prepareUsers(swarm: VolumeSwarm, handover: Handover, snapshot: S
     registries: Object.fromEntries(
       stacksOf(swarm, handover).flatMap(({ registries = {} }) => Object.entries(registries)),
     ),
-    work: { machine: handover.volumes.join(', '), step: 'preparing its services (none was stopped)' },
+    work: { subject: handover.volumes.join(', '), step: 'preparing its services', outcome: 'none was stopped' },
   };
   return Relocation.prepare(plan, swarm, swarm.context);
 }
@@ -102,8 +103,14 @@ function withDataBack(
   volumes: readonly string[],
 ): UnfinishedDeployment | undefined {
   const steps = stored?.steps.map((step) => {
-    const volume = volumes.find((name) => step.error?.includes(`without its data: the volume ${name} `));
-    return volume ? { ...step, error: `it was refused for lack of the volume ${volume}, which is back now` } : step;
+    const volume = volumes.find((name) => step.missingVolumes?.includes(name));
+    return volume
+      ? {
+          ...step,
+          missingVolumes: undefined,
+          error: `it was refused for lack of the volume ${volume}, which is back now`,
+        }
+      : step;
   });
   return stored && steps?.some((step) => !stored.steps.includes(step)) ? { ...stored, steps } : stored;
 }
@@ -140,7 +147,7 @@ export async function startUsers(
   swarm: VolumeSwarm,
   handover: Handover,
   relocation: Relocation,
-  step = 'starting again (the previous data is kept, see above)',
+  step: Omit<Step, 'subject'> = { step: 'starting again', outcome: 'the previous data is kept, see above' },
 ): Promise<void> {
   const { onManager, context } = swarm;
   const names = stoppingServices(handover);
@@ -149,7 +156,7 @@ export async function startUsers(
   for (const { ID } of handover.stopping) await changeService(onManager, ID, context, started);
   // If several stacks share the volume, the most patient one counts.
   const [limits] = stacksOf(swarm, handover).toSorted((one, other) => startSecondsOf(other) - startSecondsOf(one));
-  const work = { machine: names.join(', '), step };
+  const work = { subject: names.join(', '), ...step };
   const services = await relocation.judge({ names, before, limits, work }, swarm, context);
   await recordUsers(swarm, handover);
   await removeTemporaryPins(onManager, among(handover), context);

@@ -177,7 +177,7 @@ async function assertUnused({ name, api }: ConnectedMachine, volume: string, sig
   if (containers.length === 0) return;
   const cause = `it is in use by the container ${containers.join(', ')}`;
   throw new StepError({
-    machine: name,
+    subject: name,
     step: `copying ${volume}`,
     cause,
     fix: 'stop the container, then run this command again',

@@ -1,7 +1,7 @@
 /** The swarm that a command on volumes works with. */
 import { type Agreements } from '../../core/agreements';
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf } from '../../core/errors';
 import { type ManagerEndpoint, type NodeEndpoint } from '../../core/swarm/endpoints';
 import { isAt, isReady, nameOf } from '../../core/swarm/nodes';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
@@ -62,7 +62,7 @@ export class VolumeSwarm {
     const found = named.find(isReady) ?? named[0] ?? nodes.find((node) => nameOf(node) === name);
     if (found) return found;
     const names = nodes.map((node) => this.nameOf(node)).sort();
-    throw new Error(withFix(`the swarm has no node '${name}'`, `use one of: ${names.join(', ')}`));
+    throw new Failure({ cause: `the swarm has no node '${name}'`, fix: `use one of: ${names.join(', ')}` });
   }
 
   /** @throws Error if the node is no machine of the environment, or can't be reached */

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { messageOf, withFix } from '../../core/errors';
+import { Failure, messageOf } from '../../core/errors';
 import { isRecord } from '../../core/records';
 import { type Connection } from '../../core/ssh/connection';
 import { parseHostKey } from '../../core/ssh/keys/host-key';
@@ -66,9 +66,12 @@ async function assertAgent(path: string, { host, agentSocketPath }: Connection):
     await once(socket, 'connect');
   } catch (error) {
     const fix = agentSocketPath === undefined ? 'run `unset SSH_AUTH_SOCK`' : 'correct agentSocketPath';
-    throw new Error(withFix(`${host}: the SSH agent at ${path} doesn't answer (${messageOf(error)})`, fix), {
-      cause: error,
-    });
+    throw new Failure(
+      { cause: `${host}: the SSH agent at ${path} doesn't answer (${messageOf(error)})`, fix },
+      {
+        cause: error,
+      },
+    );
   } finally {
     socket.destroy();
   }

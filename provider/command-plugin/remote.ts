@@ -68,7 +68,7 @@ async function execute(run: Run<RemoteInputs>, connect: () => Promise<SshConnect
   try {
     return await machine.exec(run.command, options);
   } catch (error) {
-    if (!(error instanceof StepError) || error.kind !== 'unreachable') throw error;
+    if (!(error instanceof StepError) || error.code !== 'unreachable') throw error;
     return (await connect()).exec(run.command, options);
   }
 }

@@ -4,7 +4,7 @@
  */
 import { type Agreements } from '../../core/agreements';
 import type { StackModel } from '../../core/compose/model';
-import { ChangeRefusal } from '../../core/errors';
+import { changeRefusal } from '../../core/errors';
 import { isRecordOrList, ownValue } from '../../core/records';
 import { isBuiltOnNodes } from '../../core/registries';
 import { UNKNOWN } from '../../core/state/values';
@@ -21,7 +21,7 @@ interface ChangedText {
   after: unknown;
 }
 
-/** @throws ChangeRefusal if a service would get another value or image, although its files say the same as before */
+/** @throws StepError `refused` if a service would get another value or image, although its files say the same as before */
 export function assertSameReading(
   news: PreviewInputs<StackInputs>,
   old: Existing<StackInputs, StackOutputs>,
@@ -35,8 +35,8 @@ export function assertSameReading(
     ...(agreements.has('SWARM_ALLOW_BUILD') ? [] : describeNewBuilds(changes, name, agreements)),
   ];
   if (causes.length === 0) return;
-  const work = { machine: `stack ${name}`, step: 'upgrading it (no service was changed)' };
-  throw new ChangeRefusal({ ...work, ...joinCauses(causes) });
+  const work = { subject: `stack ${name}`, step: 'upgrading it', outcome: 'no service was changed' };
+  throw changeRefusal({ ...work, ...joinCauses(causes) });
 }
 
 function changedTexts(before: unknown, after: unknown, keys: string[] = []): ChangedText[] {

@@ -2,7 +2,7 @@
  * Up to 0.5.0, a stack's data was only safe with further keys. The first update of such a stack pins its services and
  * records their data (../resources/stack/data/survey.ts), as equal inputs now mean something else.
  */
-import { ChangeRefusal } from '../../core/errors';
+import { changeRefusal } from '../../core/errors';
 import { UNKNOWN } from '../../core/state/values';
 import { joinCauses } from '../../core/swarm/cause';
 import type { DataRecord } from '../../core/swarm/data/record';
@@ -80,7 +80,7 @@ function upgradeNotes({ inputs, outputs }: StoredStack): string[] {
   return notes;
 }
 
-/** @throws ChangeRefusal if a running RabbitMQ has the id of its container as its host name, and would get the default */
+/** @throws StepError `refused` if a running RabbitMQ has the id of its container as its host name, and would get the default */
 async function assertQueuesKept(
   { name, model, stableHostnames }: StackInputs,
   record: DataRecord,
@@ -96,6 +96,6 @@ async function assertQueuesKept(
     return describeChangingHostname(Spec.Name, undefined, inventory) ?? [];
   });
   if (risks.length === 0) return;
-  const work = { machine: `stack ${name}`, step: 'upgrading it (no service was changed)' };
-  throw new ChangeRefusal({ ...work, ...joinCauses(risks) });
+  const work = { subject: `stack ${name}`, step: 'upgrading it', outcome: 'no service was changed' };
+  throw changeRefusal({ ...work, ...joinCauses(risks) });
 }

@@ -1,5 +1,5 @@
 /** Up to 0.5.0, a registry without a login was open to everybody. The first run that would limit it to the nodes is refused. */
-import { ChangeRefusal } from '../../core/errors';
+import { changeRefusal } from '../../core/errors';
 import { ruleFor } from '../../core/hosts/published-ports';
 import type { PreflightInputs } from '../../core/settings/values';
 import { type AnyResource, type PreviewInputs } from '../protocol/resource';
@@ -15,7 +15,7 @@ export function withOpenRegistryCheck(resource: AnyResource): AnyResource {
   } satisfies Partial<AnyResource>);
 }
 
-/** @throws ChangeRefusal with the rule that keeps the ports open, and the rule that accepts the change */
+/** @throws StepError `refused` with the rule that keeps the ports open, and the rule that accepts the change */
 export function assertNoPortCloses(old: PreflightInputs, news: PreviewInputs<PreflightInputs>): void {
   // Pulumi stores new inputs also without an update, which alone would store the number of the format.
   const ports = old.limitedPorts === undefined ? (getResolved(news.limitedPorts) ?? []) : [];
@@ -24,9 +24,10 @@ export function assertNoPortCloses(old: PreflightInputs, news: PreviewInputs<Pre
     const rules = ports.map((published) => ruleFor({ published, protocol: 'tcp' }, from));
     return `hosts: { firewall: { allow: [${rules.join(', ')}] } }`;
   };
-  throw new ChangeRefusal({
-    machine: 'hosts.firewall',
-    step: 'upgrading it (no machine was changed)',
+  throw changeRefusal({
+    subject: 'hosts.firewall',
+    step: 'upgrading it',
+    outcome: 'no machine was changed',
     cause: `anybody reaches the registry on port ${ports.join(', ')}, which has no login; from now on only the nodes would`,
     fix: `to accept that, add \`${line('members')}\`; to keep it open, \`${line()}\``,
   });

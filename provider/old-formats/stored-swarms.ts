@@ -35,7 +35,7 @@ export class StoredSwarms {
       return swarm;
     } catch (error) {
       throw new StepError({
-        machine: nameOf(urn),
+        subject: nameOf(urn),
         step: 'reading the managers from the state',
         cause: messageOf(error).trim(),
         fix: `run it where \`pulumi stack export --stack ${stack}\` works, such as in the project’s folder`,

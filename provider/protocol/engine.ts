@@ -33,6 +33,11 @@ export class EngineLog {
     this.send(urn, LogSeverity.WARNING, message, false);
   }
 
+  /** Sends a line that Pulumi only shows with `--debug`. */
+  debug(urn: string, message: string): void {
+    this.send(urn, LogSeverity.DEBUG, message, false);
+  }
+
   /** Waits until all lines have arrived or are lost: the engine ignores lines for an operation that has ended. */
   async delivered(): Promise<void> {
     await Promise.all(this.underWay.values());

@@ -2,7 +2,8 @@
 import { Empty } from 'google-protobuf/google/protobuf/empty_pb';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
 import { Agreements } from '../../core/agreements';
-import { CANCELLED } from '../../core/failure-notes';
+import { Failure } from '../../core/errors';
+import { encodeFacts, factsOf } from '../../core/failure-facts';
 import { environmentOf, typeOf } from '../../core/state/urn';
 import { containsUnknown, UNKNOWN, type PropertyMap } from '../../core/state/values';
 import { type ProviderDefinition } from './definition';
@@ -13,7 +14,7 @@ import { operationError } from './failures';
 import { type ExistingWithSecrets, linesTo, showChanges } from './lines';
 import { maskFor } from './masking';
 import { readProperties, writeInputs, writeOutputs } from './properties';
-import { type AnyResource, type OperationContext } from './resource';
+import { type AnyResource, IncompleteError, type OperationContext } from './resource';
 import { withSecretsMarked } from './secret-inputs';
 import { decode, type Decoded, type Encoded } from './values';
 
@@ -158,7 +159,7 @@ export class Operations {
 
   /** Newer engines also call this at the end of every run, so it must be fast and harmless without running operations. */
   async cancel(): Promise<void> {
-    this.cancellation.abort(new Error(CANCELLED));
+    this.cancellation.abort(new Failure({ code: 'cancelled', cause: 'cancelled; run it again to continue' }));
     await this.definition.close?.();
   }
 
@@ -232,6 +233,8 @@ export class Operations {
         work({ urn: request.getUrn(), agreements: agreementsFor(request.getUrn()), signal, reveal, mask, ...lines }),
       );
     } catch (error) {
+      const facts = factsOf(error instanceof IncompleteError ? error.cause : error, mask);
+      if (facts) this.log.debug(request.getUrn(), encodeFacts(facts));
       throw operationError(error, { resource, inputs, mask });
     } finally {
       await end();

@@ -79,7 +79,7 @@ function identityOf(urn: string, id: string): string {
 }
 
 function refusal(urn: string, step: string, reason: string): StepError {
-  return new StepError({ machine: labelOf(urn), step, cause: `refused, because ${reason}`, fix: FIX });
+  return new StepError({ subject: labelOf(urn), step, cause: `refused, because ${reason}`, fix: FIX });
 }
 
 /** Returns type and name, such as `Node node4`. */

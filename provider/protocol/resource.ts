@@ -79,7 +79,7 @@ export interface OperationContext extends StepContext {
   /** Keeps further public names readable, besides those of the resource's `readable`. */
   reveal?(names: readonly string[]): void;
   /** Hides the secrets of the inputs in a text. Messages and errors don't need this. */
-  mask?(text: string): string;
+  mask?: (text: string) => string;
   /**
    * Shows the lines of `describe`, in `create` with `mayTakeOver` and in `update` with `isPartlyUpdated`.
    * @param applied the inputs that an update has found in force

@@ -1,4 +1,5 @@
-import { type Failures, WaitAbandoned } from '../../operations/failures';
+import { hasCode } from '../../core/errors';
+import { type Failures } from '../../operations/failures';
 import { type DeclaredStacks } from './declared-stacks';
 
 /**
@@ -41,7 +42,7 @@ export class HandOver {
     try {
       return await work();
     } catch (error) {
-      if (!(error instanceof WaitAbandoned)) this.failures.record('stack', stack);
+      if (!hasCode(error, 'wait-abandoned')) this.failures.record('stack', stack);
       throw error;
     } finally {
       this.changing.delete(stack);

@@ -160,7 +160,7 @@ export function assertNotImported<T extends { connection?: unknown; machines?: u
 ): asserts inputs is T & Required<T> {
   if ([inputs.connection, inputs.machines, inputs.managers].some((known) => known !== undefined)) return;
   throw new StepError({
-    machine: token,
+    subject: token,
     step: 'import by id',
     cause: 'an id does not tell how to connect to a machine',
     fix: 'add the resource to the environment file and run `pulumi up`: it adopts what already exists',

@@ -50,7 +50,7 @@ export function assertNoVolumeLeaves(
     return affected;
   }
   const fix = waysOut(agreements, first.volumes[0] ?? '', first.nodes);
-  throw new StepError({ machine: nodesText(first.nodes), step, cause, fix });
+  throw new StepError({ subject: nodesText(first.nodes), step, cause, fix });
 }
 
 function waysOut(agreements: Agreements, volume: string, nodes: readonly ApiNode[]): string {

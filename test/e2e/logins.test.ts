@@ -67,8 +67,8 @@ describe('the client openssh', () => {
     const pool = new ConnectionPool();
     const connection = await scene.connection('openssh', pool);
     const ssh = await pool.get('alpha', connection);
-    await expect(ssh.exec('kill -KILL $PPID')).rejects.toMatchObject({ kind: 'dropped' });
-    await expect(ssh.exec('true')).rejects.toMatchObject({ kind: 'unreachable' });
+    await expect(ssh.exec('kill -KILL $PPID')).rejects.toMatchObject({ code: 'dropped' });
+    await expect(ssh.exec('true')).rejects.toMatchObject({ code: 'unreachable' });
     expect(await (await pool.get('alpha', connection)).run('greeting', 'echo hello')).toBe('hello\n');
     await pool.close();
   });

@@ -1,8 +1,7 @@
 /** The option `--only` of `up` and `preview`. */
 import { Option } from 'commander';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { listFirst } from '../../../core/text/list-first';
-import { UsageError } from '../../project/project';
 import { previewRun } from '../../project/pulumi/preview';
 import { isSelectionOption } from '../../project/pulumi/selection';
 import { type Planned } from '../../project/pulumi/steps';
@@ -20,15 +19,23 @@ export function onlyOption(): Option {
   return new Option('--only <stack>', description).argParser(collect);
 }
 
-/** @throws UsageError for a word that is probably a stack, or options for Pulumi that choose resources beside `--only` */
+/** @throws Failure with the code `usage` for a word that is probably a stack, or options for Pulumi that choose resources beside `--only` */
 export function checkOptions({ options }: Target, only: readonly string[] = []): void {
   const [first = '-'] = options;
   if (!first.startsWith('-')) {
-    throw new UsageError(withFix(`unexpected argument '${first}'`, `for one stack, write: --only ${first}`));
+    throw new Failure({
+      code: 'usage',
+      cause: `unexpected argument '${first}'`,
+      fix: `for one stack, write: --only ${first}`,
+    });
   }
   const choice = options.find(isSelectionOption);
   if (only.length === 0 || choice === undefined) return;
-  throw new UsageError(withFix(`--only and Pulumi’s ${choice.split('=')[0]} exclude each other`, 'remove one of them'));
+  throw new Failure({
+    code: 'usage',
+    cause: `--only and Pulumi’s ${choice.split('=')[0]} exclude each other`,
+    fix: 'remove one of them',
+  });
 }
 
 /**

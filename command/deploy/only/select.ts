@@ -2,10 +2,9 @@
  * Decides what `--only` leaves out, from the preview of a whole run. It uses exclusions and not Pulumi's targets: with these,
  * the provider learns nothing of the port filters, and the run fails if another stack has left the file.
  */
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { HTTPS_STACK } from '../../../core/https/sites';
 import { typeOf } from '../../../core/state/urn';
-import { UsageError } from '../../project/project';
 import { isChanged, type Planned } from '../../project/pulumi/steps';
 import { droppedDependencies, type DroppedDependency } from '../unsafe-exclusion';
 import { changesPortRules, isProxies, ownersOfPortChanges, ownersOfSiteChanges, SETTINGS } from './shared';
@@ -23,7 +22,7 @@ const WHOLE_RUN = 'run `up` without --only';
 /**
  * @param names of the stacks to deploy or remove
  * @param resources of a whole run, with those that change nothing
- * @throws InseparableChanges; UsageError for an unknown name
+ * @throws Failure with the code `inseparable`; Failure with the code `usage` for an unknown name
  */
 export function select(names: readonly string[], resources: readonly Planned[]): Selection {
   const stacks = resources.filter(({ kind }) => kind === 'stack');
@@ -74,7 +73,7 @@ function requireKnown(names: readonly string[], stacks: readonly Planned[]): voi
   const unknown = names.find((name) => !known.includes(name));
   if (unknown === undefined) return;
   const fix = known.length > 0 ? `name one of: ${known.join(', ')}` : 'add it under `stacks` of the environment file';
-  throw new UsageError(withFix(`--only: there is no stack '${unknown}'`, fix));
+  throw new Failure({ code: 'usage', cause: `--only: there is no stack '${unknown}'`, fix });
 }
 
 /** A stack stores the managers, and must not be placed on nodes that are about to go, or have none of its images. */
@@ -168,9 +167,6 @@ function including(stacks: readonly string[]): string {
   return `add ${stacks.map((name) => `--only ${name}`).join(' ')}, or ${WHOLE_RUN}`;
 }
 
-/** The changes of some stacks can't be made without other changes. */
-export class InseparableChanges extends Error {}
-
 function refusal(cause: string, fix: string): Error {
-  return new InseparableChanges(withFix(`--only: ${cause}; nothing was changed`, fix));
+  return new Failure({ code: 'inseparable', cause: `--only: ${cause}; nothing was changed`, fix });
 }

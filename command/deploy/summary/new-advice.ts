@@ -1,5 +1,6 @@
 /** Lets `up` give each piece of advice once in a checkout. `status` always has it. */
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { headline } from '../../../core/errors';
 import { readText } from '../../../core/read-text';
 import { type Finding } from '../../../operations/health/findings';
 import { removeRecord } from '../../project/project';
@@ -14,7 +15,7 @@ export function takeNewAdvice({ project, environment }: NamedEnvironment, findin
   if (advice.length === 0) removeRecord(file);
   else {
     mkdirSync(project.statePath('advice'), { recursive: true });
-    writeFileSync(file, advice.map(({ message }) => `${message}\n`).join(''));
+    writeFileSync(file, advice.map((finding) => `${headline(finding)}\n`).join(''));
   }
-  return advice.filter(({ message }) => !given.includes(message));
+  return advice.filter((finding) => !given.includes(headline(finding)));
 }

@@ -3,7 +3,7 @@ import { valueAt, type Keys } from '../../../config/file/edit';
 import type { MergedSettings } from '../../../config/file/shared';
 import { traitsOf } from '../../../config/machines/kinds';
 import { hasPublicMachines } from '../../../config/ports';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { namesPort, type PortRule } from '../../../core/hosts/published-ports';
 import { isRecord } from '../../../core/records';
 
@@ -45,20 +45,16 @@ export function planPort(merged: MergedSettings, { port, audience }: StackPort):
   }
 
   if (usesFirewall && valueAt(settings, FIREWALL) === false) {
-    throw new Error(
-      withFix(
-        `hosts.firewall in ${merged.fileOf(FIREWALL)} is false, which opens port ${port} to everybody, and this stack has no login`,
-        'remove that line, then run this again',
-      ),
-    );
+    throw new Failure({
+      cause: `hosts.firewall in ${merged.fileOf(FIREWALL)} is false, which opens port ${port} to everybody, and this stack has no login`,
+      fix: 'remove that line, then run this again',
+    });
   }
   if (isOpen) {
-    throw new Error(
-      withFix(
-        `${list} in ${merged.fileOf(keys)} opens port ${port} to everybody, and this stack has no login`,
-        'take the port out of that rule, or limit the rule by `from`, then run this again',
-      ),
-    );
+    throw new Failure({
+      cause: `${list} in ${merged.fileOf(keys)} opens port ${port} to everybody, and this stack has no login`,
+      fix: 'take the port out of that rule, or limit the rule by `from`, then run this again',
+    });
   }
   const others = [...new Set(sources)].filter((source) => source !== 'members');
   const note = `Port ${port} is only open to the nodes${others.length > 0 ? `, and by ${list} to ${others.join(', ')}` : ''}.`;

@@ -7,13 +7,12 @@ import { valueAt, withItem, withValue, type Keys } from '../../../config/file/ed
 import { CONFIG_KEY } from '../../../config/file/environment-file';
 import type { MergedSettings } from '../../../config/file/shared';
 import { commandLine, home, isPackaged } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { requireBytes, requireText } from '../../../core/read-text';
 import { hintAt } from '../../../core/text/suggest';
 import { collect, ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
 import { print } from '../../terminal/print';
 import { writeNewFiles, type NewFile } from '../new-files';
-import { UsageError } from '../project';
 import { CATALOG, RECEIVERS, type AddRequest, type ShippedStack } from './catalog';
 import type { OwnOptions } from './own';
 import { planPort } from './ports';
@@ -40,43 +39,51 @@ export function addAdd(program: Command): void {
     .option('--secret <path>', 'a mounted file or folder that is sent as a secret; repeatable', collect)
     .option('--source <path>', 'a mount for development, which is left out; repeatable', collect)
     .action(async (name: string, environment: string | undefined, { alarms, ...own }: AddOptions) => {
-      if (alarms && name !== 'visualizer') throw new UsageError('only the visualizer sends alarms');
+      if (alarms && name !== 'visualizer')
+        throw new Failure({ code: 'usage', cause: 'only the visualizer sends alarms' });
       if (/\.ya?ml$/.test(environment ?? ''))
-        throw new UsageError(
-          withFix('add takes one compose file', 'add the first file, then list both files under stacks.<name>.compose'),
-        );
+        throw new Failure({
+          code: 'usage',
+          cause: 'add takes one compose file',
+          fix: 'add the first file, then list both files under stacks.<name>.compose',
+        });
       const target = targetOf(environment);
       requireSettings(target);
       if (!isShipped(name)) {
         if (!/[./]/.test(name) && !existsSync(name))
-          throw new UsageError(
-            `${name} is neither a file nor a ready-made stack (${hintAt(name, Object.keys(CATALOG))})`,
-          );
+          throw new Failure({
+            code: 'usage',
+            cause: `${name} is neither a file nor a ready-made stack (${hintAt(name, Object.keys(CATALOG))})`,
+          });
         const { addOwn } = await import('./own');
         await addOwn(target, name, own);
         return;
       }
       const [flag] = Object.keys(own);
       if (flag !== undefined)
-        throw new UsageError(`--${flag} is only for a compose file, such as ./${name}/compose.yaml`);
+        throw new Failure({
+          code: 'usage',
+          cause: `--${flag} is only for a compose file, such as ./${name}/compose.yaml`,
+        });
       if (!isPackaged() && target.project.folder === home) {
-        throw new UsageError(
-          withFix('a clone has these stacks already', 'name one in the environment file, see docs/stacks.md'),
-        );
+        throw new Failure({
+          code: 'usage',
+          cause: 'a clone has these stacks already',
+          fix: 'name one in the environment file, see docs/stacks.md',
+        });
       }
       add(target, name, alarms);
     });
 }
 
-/** @throws UsageError if a program has the settings, which `add` can't edit */
+/** @throws Failure with the code `usage` if a program has the settings, which `add` can't edit */
 function requireSettings({ project, environment }: Target): void {
   if (project.fileOf(environment).merged.own !== undefined) return;
-  throw new UsageError(
-    withFix(
-      `add edits swarm:environment, which Pulumi.${environment}.yaml lacks`,
-      'if your program has the settings, run init and add in an empty folder, and copy the stack’s files and entry from there',
-    ),
-  );
+  throw new Failure({
+    code: 'usage',
+    cause: `add edits swarm:environment, which Pulumi.${environment}.yaml lacks`,
+    fix: 'if your program has the settings, run init and add in an empty folder, and copy the stack’s files and entry from there',
+  });
 }
 
 function add({ project, environment }: Target, name: keyof typeof CATALOG, alarms: AddRequest['alarms']): void {
@@ -119,12 +126,10 @@ function checkProtection(projectFolder: string, folder: string, { protection }: 
     return existsSync(place) && !requireText(place).includes(protection.word);
   });
   if (lacking.length === 0) return;
-  throw new Error(
-    withFix(
-      `${folder} has ${lacking.join(', ')} without ${protection.word}, so ${protection.risk}`,
-      'move those files away, run this again, then copy your own changes into the new files',
-    ),
-  );
+  throw new Failure({
+    cause: `${folder} has ${lacking.join(', ')} without ${protection.word}, so ${protection.risk}`,
+    fix: 'move those files away, run this again, then copy your own changes into the new files',
+  });
 }
 
 function firstManager(settings: unknown, environment: string): string {
@@ -132,19 +137,20 @@ function firstManager(settings: unknown, environment: string): string {
   const first: unknown = Array.isArray(nodes) && nodes.find((node) => valueAt(node, ['role']) === 'manager');
   const name = valueAt(first, ['name']);
   if (typeof name === 'string') return name;
-  throw new Error(withFix(`${environment} has no manager`, `add one under nodes in Pulumi.${environment}.yaml`));
+  throw new Failure({
+    cause: `${environment} has no manager`,
+    fix: `add one under nodes in Pulumi.${environment}.yaml`,
+  });
 }
 
 /** Lists what the environment lacks of a stack. @throws Error if one of its names stands for something else */
 function newEntries(merged: MergedSettings, name: string, { images, entry }: ShippedStack): [string[], unknown][] {
   const settings = merged.value;
   const taken = (keys: string[]): Error =>
-    new Error(
-      withFix(
-        `${merged.fileOf(keys)} has another ${keys.join('.')} already`,
-        'rename or remove that entry, then run this again',
-      ),
-    );
+    new Failure({
+      cause: `${merged.fileOf(keys)} has another ${keys.join('.')} already`,
+      fix: 'rename or remove that entry, then run this again',
+    });
   const lacking = Object.entries(images).flatMap(([image, value]): [string[], unknown][] => {
     const context = valueAt(settings, ['images', image, 'context']);
     if (valueAt(settings, ['images', image]) === undefined) return [[['images', image], value]];

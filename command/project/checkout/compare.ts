@@ -1,5 +1,6 @@
 /** Asks git whether a checkout contains the deployed commit. Nothing is fetched. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { hasCode, Failure } from '../../../core/errors';
 import type { Deployment } from '../state/history';
 
 /** Whether a checkout contains the commit of a deployment. `unknown` says why git can't tell. */
@@ -8,15 +9,12 @@ export type Comparison = 'has' | 'lacks' | { unknown: string };
 /** Git answers in milliseconds, unless the repository is huge or on a network drive. */
 const GIT_MS = 10_000;
 
-/** Git has answered neither yes (exit status 0) nor no (1). */
-class GitFailure extends Error {}
-
 /** @param folder of the project */
 export function compareCheckout(folder: string, deployment: Deployment): Comparison {
   try {
     return compare(new Checkout(folder), deployment);
   } catch (error) {
-    if (error instanceof GitFailure) return { unknown: `git failed: ${error.message}` };
+    if (hasCode(error, 'git')) return { unknown: `git failed: ${error.message}` };
     throw error;
   }
 }
@@ -38,7 +36,7 @@ function compare(checkout: Checkout, { commit, startTime, isDirty }: Deployment)
     : 'lacks';
 }
 
-/** All methods throw GitFailure if git can't answer. */
+/** All methods throw Failure `git` if git can't answer. */
 class Checkout {
   constructor(private readonly folder: string) {}
 
@@ -90,8 +88,8 @@ class Checkout {
 
   private git(args: readonly string[], input?: string): { isYes: boolean; output: string } {
     const { status, stdout, stderr, error } = this.run(args, input);
-    if (error) throw new GitFailure(error.message);
-    if (status !== 0 && status !== 1) throw new GitFailure(stderr.replace(/^fatal: |\n[^]*/g, ''));
+    if (error) throw new Failure({ code: 'git', cause: error.message });
+    if (status !== 0 && status !== 1) throw new Failure({ code: 'git', cause: stderr.replace(/^fatal: |\n[^]*/g, '') });
     return { isYes: status === 0, output: stdout.trim() };
   }
 

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import * as path from 'node:path';
 import { commandLine, page } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure, withFix } from '../../../core/errors';
 import { requireText } from '../../../core/read-text';
 import type { NamedEnvironment } from '../../target';
 import { print, printError } from '../../terminal/print';
@@ -36,12 +36,10 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
     ([file, text]) => kept.includes(file) && requireText(path.join(project.folder, file)) !== text,
   );
   if (others.length === 0) return;
-  throw new Error(
-    withFix(
-      `${others.map(([file]) => file).join(', ')}: differs from what this project needs, and was not changed`,
-      'move the file away, run this again, then copy your own changes into the new file',
-    ),
-  );
+  throw new Failure({
+    cause: `${others.map(([file]) => file).join(', ')}: differs from what this project needs, and was not changed`,
+    fix: 'move the file away, run this again, then copy your own changes into the new file',
+  });
 }
 
 function warnOfIgnoredFiles(stack: NamedEnvironment): void {

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, realpathSync } from 'node:fs';
 import * as path from 'node:path';
 import { page } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { requireText } from '../../../core/read-text';
 import { quote } from '../../../core/ssh/shell';
 import type { Project } from '../project';
@@ -48,12 +48,12 @@ export function requireUntrackedPassphrase({ folder }: Project): void {
     if (spawnSync('git', args, { cwd: path.dirname(real), env: process.env, stdio: 'ignore' }).status !== 0) continue;
     const shown = path.relative(folder, real);
     const untracked = shown === '.state/passphrase' ? '.state' : shown;
-    throw new Error(
-      withFix(
-        `git tracks ${shown}, which decrypts the secrets of the state and of the environment files`,
+    throw new Failure({
+      cause: `git tracks ${shown}, which decrypts the secrets of the state and of the environment files`,
+      fix: [
         `add ${untracked} to .gitignore, and run in the project's folder: git rm -rf --cached ${quote(untracked)}`,
         `if it was pushed, other checkouts need a copy before they pull; and change the secrets: ${page('security.md')}`,
-      ),
-    );
+      ],
+    });
   }
 }

@@ -4,12 +4,12 @@ import * as path from 'node:path';
 import { Option, type Command } from 'commander';
 import { traitsOf } from '../../../config/machines/kinds';
 import { commandLine, PACKAGE, page } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
 import { requireText } from '../../../core/read-text';
 import { print } from '../../terminal/print';
 import { type NewFile, writeAndList } from '../new-files';
-import { Project, UsageError } from '../project';
+import { Project } from '../project';
 import { createPassphrase, hasPassphrase, readProjectFile } from '../pulumi/settings';
 import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
 import { completeGitignore } from './gitignore';
@@ -88,7 +88,10 @@ function fromHome(file: string): string {
 async function createProject(projectFolder: ProjectFolder, environment: string, options: InitOptions): Promise<string> {
   const folder = process.cwd();
   if (!/^[\w.-]+$/.test(environment))
-    throw new UsageError(`'${environment}' is not a valid environment name; use letters, digits, dots and hyphens`);
+    throw new Failure({
+      code: 'usage',
+      cause: `'${environment}' is not a valid environment name; use letters, digits, dots and hyphens`,
+    });
   const { isNew } = projectFolder;
   const { from } = options;
   const { backend, files, needed, notice, next } =
@@ -96,9 +99,11 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
       ? await draftFromAnswers(projectFolder, environment, options)
       : await draftFromSwarm(projectFolder, environment, { ...options, from });
   if (!isNew && backend !== undefined && backend !== readProjectFile(folder).backend?.url) {
-    throw new UsageError(
-      withFix('this project already keeps its state in another backend', commandLine('state move <url>')),
-    );
+    throw new Failure({
+      code: 'usage',
+      cause: 'this project already keeps its state in another backend',
+      fix: commandLine('state move <url>'),
+    });
   }
   const kept = writeAndList(folder, files);
   const added = completeGitignore(folder);
@@ -151,7 +156,11 @@ async function draftFromSwarm(
   const folder = process.cwd();
   const file = `Pulumi.${environment}.yaml`;
   if (existsSync(path.join(folder, file)))
-    throw new UsageError(withFix(`${file} exists already`, 'name another environment, or move that file away'));
+    throw new Failure({
+      code: 'usage',
+      cause: `${file} exists already`,
+      fix: 'name another environment, or move that file away',
+    });
   const backend = sharedBackend(state);
   const project = (projectFolder.isNew ? undefined : readProjectFile(folder).name) ?? projectFolder.project;
   // Loaded on demand, as it includes the schema of environments.
@@ -173,15 +182,14 @@ function sharedBackend(state = LOCAL_STATE): string | undefined {
 
 function checkManagers({ kind, managers }: ProjectSettings): void {
   if (traitsOf(kind).isCreated || managers.length % 2 === 1) return;
-  throw new UsageError(
-    withFix(
-      `${managers.length} managers tolerate no more failures than ${Math.max(managers.length - 1, 0)}`,
-      'use an odd number of managers, and make the other servers workers',
-    ),
-  );
+  throw new Failure({
+    code: 'usage',
+    cause: `${managers.length} managers tolerate no more failures than ${Math.max(managers.length - 1, 0)}`,
+    fix: 'use an odd number of managers, and make the other servers workers',
+  });
 }
 
-/** Collects what the files of the project depend on. @throws UsageError if the package isn't installed */
+/** Collects what the files of the project depend on. @throws Failure with the code `usage` if the package isn't installed */
 function inspectFolder(folder: string): ProjectFolder {
   const own = path.join(folder, 'package.json');
   const isModule = existsSync(own) && (JSON.parse(requireText(own)) as { type?: string }).type === 'module';
@@ -197,17 +205,18 @@ function inspectFolder(folder: string): ProjectFolder {
 function packageIn(folder: string): string {
   const found = resolvePackage(folder);
   if (found === undefined) {
-    throw new UsageError(
-      withFix(`the package ${PACKAGE} is not installed in this folder`, 'npm install <tarball of the package>'),
-    );
+    throw new Failure({
+      code: 'usage',
+      cause: `the package ${PACKAGE} is not installed in this folder`,
+      fix: 'npm install <tarball of the package>',
+    });
   }
   if (found === folder) {
-    throw new UsageError(
-      withFix(
-        'this folder is a clone of the repository, which is already a project',
-        `write Pulumi.<name>.yaml, then run: ${commandLine('up', '<name>')}`,
-      ),
-    );
+    throw new Failure({
+      code: 'usage',
+      cause: 'this folder is a clone of the repository, which is already a project',
+      fix: `write Pulumi.<name>.yaml, then run: ${commandLine('up', '<name>')}`,
+    });
   }
   const usual = path.join('node_modules', PACKAGE);
   return existsSync(path.join(folder, usual)) ? `./${usual}` : path.relative(folder, found);
@@ -239,12 +248,10 @@ function checkKept(folder: string, kept: readonly string[], words: Record<string
     const text = requireText(path.join(folder, file));
     const missing = (needed[file] ?? []).filter((word) => !text.includes(word));
     if (missing.length === 0) continue;
-    throw new Error(
-      withFix(
-        `${file} exists already, and does not mention ${missing.join(', ')}`,
-        'edit the file; or move it away, then run this again',
-      ),
-    );
+    throw new Failure({
+      cause: `${file} exists already, and does not mention ${missing.join(', ')}`,
+      fix: 'edit the file; or move it away, then run this again',
+    });
   }
 }
 

@@ -1,5 +1,7 @@
 /** Translates the events of a running Pulumi. No other file of the command knows their format. */
+import { stripVTControlCharacters } from 'node:util';
 import type { EngineEvent, StepEventMetadata } from '@pulumi/pulumi/automation';
+import { decodeFacts, type FailureFacts } from '../../../core/failure-facts';
 import { decodeProgress, type PartProgress } from '../../../core/progress';
 import { type Message, messagesIn } from './messages';
 import { type Step } from './steps';
@@ -22,7 +24,25 @@ interface MoreEvents {
   policyRemediationEvent?: { resourceUrn?: string; policyName: string };
 }
 
-export function eventsIn(event: EngineEvent & MoreEvents): RunEvent[] {
+/** Returns a function that translates the events of one run, in their order. */
+export function eventReader(): (event: EngineEvent) => RunEvent[] {
+  /** By URN, for the error that follows. */
+  const announced = new Map<string, FailureFacts>();
+  return (event) => {
+    const { severity, urn = '', message = '' } = event.diagnosticEvent ?? {};
+    // The SDK's type lacks this severity.
+    const facts = (severity as string) === 'debug' ? decodeFacts(stripVTControlCharacters(message).trim()) : undefined;
+    if (facts) announced.set(urn, facts);
+    const events = eventsIn(event);
+    for (const one of events) {
+      if (one.type === 'message' && one.message.severity === 'error')
+        one.message.facts = announced.get(one.message.urn);
+    }
+    return events;
+  };
+}
+
+function eventsIn(event: EngineEvent & MoreEvents): RunEvent[] {
   const { resourcePreEvent: begun, resOutputsEvent: ended, resOpFailedEvent: failed } = event;
   const { diagnosticEvent: diagnostic, stdoutEvent: printed, progressEvent: download } = event;
   if (begun) return [{ type: begun.planning ? 'planned' : 'begin', step: stepOf(begun.metadata) }];

@@ -1,5 +1,6 @@
 /** Pulumi's messages, without the words that Pulumi puts around those of providers and programs. */
 import { stripVTControlCharacters } from 'node:util';
+import { type FailureFacts } from '../../../core/failure-facts';
 import { describeResource, subjectOf } from '../../../core/state/subject';
 
 export interface Message {
@@ -7,6 +8,8 @@ export interface Message {
   urn: string;
   severity: 'info' | 'warning' | 'error';
   text: string;
+  /** Of an error of our provider. */
+  facts?: FailureFacts;
 }
 
 /** Only says again that something has failed. */

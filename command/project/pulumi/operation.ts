@@ -4,14 +4,13 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { withFix } from '../../../core/errors';
 import { SCREEN_VARIABLE } from '../../../core/progress';
-import { isLockRefusal } from '../../../core/swarm/lock';
 import { type Screen } from '../../screen/screen';
 import type { Target } from '../../target';
 import { supervise, type Exit, wasKilled } from '../../terminal/process';
 import { explainLock } from '../state/lock';
 import { recordProcess } from '../state/recover';
 import { EventLog, type EventListener } from './event-log';
-import { eventsIn, type RunEvent } from './events';
+import { eventReader, type RunEvent } from './events';
 import { messagesIn } from './messages';
 import { HiddenOutput, relayErrors } from './output';
 import { printSteps } from './shorten';
@@ -43,11 +42,11 @@ export async function runOperation(
   const { folder, variables } = project;
   const signals = new SignalRelay(screen.sayInterrupted.bind(screen));
   let isRefused = false;
+  const eventsIn = eventReader();
   const listen: EventListener = (raw) => {
     for (const event of eventsIn(raw)) {
       if (event.type === 'cancelling') signals.isCancelling = true;
-      if (event.type === 'message' && event.message.severity === 'error')
-        isRefused ||= isLockRefusal(event.message.text);
+      if (event.type === 'message' && event.message.facts?.code === 'lock-taken') isRefused = true;
       screen.follow(event);
       onEvent?.(event);
     }

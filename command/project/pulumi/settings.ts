@@ -4,7 +4,7 @@ import { existsSync, linkSync, mkdirSync, rmSync, statSync, writeFileSync } from
 import * as path from 'node:path';
 import { parseEnvironmentFile } from '../../../config/file/environment-file';
 import { cacheFolder, expandHome } from '../../../config/file/paths';
-import { messageOf, withFix } from '../../../core/errors';
+import { Failure, messageOf } from '../../../core/errors';
 import { readSource } from '../../../core/read-text';
 import { makeStateFolder } from '../../../core/state-folder';
 import { usesPassphrase } from '../state/salt';
@@ -17,9 +17,12 @@ export function readProjectFile(folder: string): { name?: string; backend?: { ur
     if ('failure' in read) throw new Error(read.failure);
     return parseEnvironmentFile(read.text);
   } catch (error) {
-    throw new Error(withFix(`Pulumi.yaml: ${messageOf(error)}`, 'correct the file, then run this again'), {
-      cause: error,
-    });
+    throw new Failure(
+      { cause: `Pulumi.yaml: ${messageOf(error)}`, fix: 'correct the file, then run this again' },
+      {
+        cause: error,
+      },
+    );
   }
 }
 

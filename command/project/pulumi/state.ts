@@ -1,7 +1,7 @@
 /** Reads and writes Pulumi's state. No other file of the command does. */
 import { readFileSync } from 'node:fs';
 import { commandLine } from '../../../core/command-line';
-import { messageOf, withFix } from '../../../core/errors';
+import { Failure, messageOf } from '../../../core/errors';
 import { exportArguments, type ExportedState, resourcesIn, type StoredResource } from '../../../core/state/exported';
 import { ofOneSwarm } from '../../stored';
 import { type NamedEnvironment } from '../../target';
@@ -32,7 +32,10 @@ export function decryptedState(target: NamedEnvironment): ExportedState {
   } catch (error) {
     if (!messageOf(error).startsWith('no stack named')) throw error;
     project.fileOf(environment).assertExists();
-    throw new Error(withFix(`${environment} is not deployed`, commandLine('up', environment)), { cause: error });
+    throw new Failure(
+      { cause: `${environment} is not deployed`, fix: commandLine('up', environment) },
+      { cause: error },
+    );
   }
 }
 
@@ -54,12 +57,10 @@ export function allResourcesOf(target: NamedEnvironment): StoredResource[] {
 export function resourcesOf(target: NamedEnvironment, exported = decryptedState(target)): StoredResource[] {
   const resources = ofOneSwarm(resourcesIn(exported), target.environment);
   if (resources) return resources;
-  throw new Error(
-    withFix(
-      `the program of ${target.environment} has several swarms, and none is named ${target.environment}`,
-      'use docker on a manager of the swarm that you mean; or give each swarm a Pulumi stack of its own',
-    ),
-  );
+  throw new Failure({
+    cause: `the program of ${target.environment} has several swarms, and none is named ${target.environment}`,
+    fix: 'use docker on a manager of the swarm that you mean; or give each swarm a Pulumi stack of its own',
+  });
 }
 
 /** Returns the state with its secrets encrypted; undefined if Pulumi can't read it. */

@@ -11,12 +11,11 @@ import type { MergedSettings } from '../../../config/file/shared';
 import { schemaProblems } from '../../../config/problems';
 import { environmentSchema } from '../../../config/schema';
 import { commandLine } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure, withFix } from '../../../core/errors';
 import { requireText } from '../../../core/read-text';
 import { isRecord, mapValues } from '../../../core/records';
 import type { NamedEnvironment } from '../../target';
 import { assertFits, type SettingsFile } from '../settings-file';
-import { UsageError } from '../project';
 import { requireState } from '../state/presence';
 import { ENCRYPTION_KEYS, withEncryptionOf } from '../state/salt';
 import { createStack } from '../state/stack';
@@ -71,9 +70,10 @@ export class Secrets {
     if (!replaces && valueAt(this.settings, keys) !== undefined) {
       const shared = this.sharedFileOf(keys);
       const remove = shared ? `remove it from ${shared}` : commandLine('secret remove', this.target.environment, name);
-      throw new Error(
-        withFix(`${name} has a value, which a database or backup may depend on`, `to discard the value: ${remove}`),
-      );
+      throw new Failure({
+        cause: `${name} has a value, which a database or backup may depend on`,
+        fix: `to discard the value: ${remove}`,
+      });
     }
     await createStack(this.target);
     const encrypted = this.encrypt(await getValue());
@@ -103,7 +103,7 @@ export class Secrets {
     const shared = this.sharedFileOf(keys);
     if (shared) {
       const fix = `remove it there; or, for this environment only, list ${pathText(keys)} under without`;
-      throw new Error(withFix(`${name} is in ${shared}, which other environments may use`, fix));
+      throw new Failure({ cause: `${name} is in ${shared}, which other environments may use`, fix });
     }
     this.file.edit((text) => withoutKey(text, inFile(keys)));
   }
@@ -124,32 +124,35 @@ export class Secrets {
     const names = this.list().map((secret) => secret.name);
     if (keys && names.includes(nameOfSecret(keys, this.settings))) return keys;
     const problem = `${this.target.environment} has no secret ${name}`;
-    throw new UsageError(names.length > 0 ? withFix(problem, `use one of: ${names.join(', ')}`) : problem);
+    throw new Failure({
+      code: 'usage',
+      cause: names.length > 0 ? withFix(problem, `use one of: ${names.join(', ')}`) : problem,
+    });
   }
 
-  /** @throws UsageError unless the environment has a place for this secret. Quotes no name that may be a value. */
+  /** @throws Failure with the code `usage` unless the environment has a place for this secret. Quotes no name that may be a value. */
   private settableKeys(name: string): Keys {
     const settings = this.settings;
     const keys = keysOfSecret(name, settings);
     if (!keys || !canBeSecret(keys) || keys.join() === 'backup,credentials') {
-      throw new UsageError(
-        withFix(
-          'that is not the name of a secret',
+      throw new Failure({
+        code: 'usage',
+        cause: 'that is not the name of a secret',
+        fix:
           'use STACK/SECRET, stacks.STACK.variables.NAME, or a key such as ' +
-            'backup.password, backup.credentials.NAME or ssh.sudoPassword',
-        ),
-      );
+          'backup.password, backup.credentials.NAME or ssh.sudoPassword',
+      });
     }
     this.requireOwner(keys);
     const places = keys.map((_, index) => pathText(keys.slice(0, index + 1)));
     const problem = schemaProblems(environmentSchema, changedAt(settings, keys, 'x')).find(
-      ({ path: place, message }) => places.includes(place) && /^(unknown key|must be .*, not )/.test(message),
+      ({ path: place, code }) => places.includes(place) && (code === 'unknown-key' || code === 'wrong-type'),
     );
-    if (problem) throw new UsageError(`${problem.path}: ${problem.message}`);
+    if (problem) throw new Failure({ code: 'usage', cause: `${problem.path}: ${problem.message}` });
     return keys;
   }
 
-  /** @throws UsageError unless the stack, node or site of a secret exists, as a mapping that can take another key */
+  /** @throws Failure with the code `usage` unless the stack, node or site of a secret exists, as a mapping that can take another key */
   private requireOwner(keys: Keys): void {
     const depth = OWNER_DEPTHS.get(String(keys[0]));
     if (depth === undefined) return;
@@ -157,11 +160,13 @@ export class Secrets {
     if (isRecord(owner)) return;
     const file = this.files.fileOf(keys.slice(0, depth));
     const [name, section] = [keys[depth - 1], keys.slice(0, depth - 1).join('.')];
-    throw new UsageError(
-      owner === undefined
-        ? withFix(`there is no '${name}' under ${section}`, `add it to ${file} first`)
-        : withFix(`'${name}' under ${section} has no keys of its own`, `write it as a mapping in ${file} first`),
-    );
+    throw new Failure({
+      code: 'usage',
+      cause:
+        owner === undefined
+          ? withFix(`there is no '${name}' under ${section}`, `add it to ${file} first`)
+          : withFix(`'${name}' under ${section} has no keys of its own`, `write it as a mapping in ${file} first`),
+    });
   }
 
   /** Runs `pulumi config` for one key, on a file that is encrypted like the environment's. */

@@ -1,24 +1,26 @@
 /** The places for a shared state, as users name them. */
-import { withFix } from '../../../core/errors';
-import { UsageError } from '../project';
+import { Failure } from '../../../core/errors';
 
 const PULUMI_CLOUD = 'https://api.pulumi.com';
 
 export const BACKEND_HELP = 'a bucket (s3://…, gs://…, azblob://…), or cloud for Pulumi Cloud';
 
-/** Returns the URL for Pulumi.yaml. @throws UsageError, without quoting the text, which may contain a password */
+/** Returns the URL for Pulumi.yaml. @throws Failure with the code `usage`, without quoting the text, which may contain a password */
 export function backendUrl(text: string): string {
   if (text === 'cloud') return PULUMI_CLOUD;
   if (!/^(s3|gs|azblob|postgres|file|https?):\/\/\S/.test(text)) {
-    throw new UsageError(withFix('that URL is not a supported backend for the state', `name ${BACKEND_HELP}`));
+    throw new Failure({
+      code: 'usage',
+      cause: 'that URL is not a supported backend for the state',
+      fix: `name ${BACKEND_HELP}`,
+    });
   }
   if (/^\w+:\/\/[^/?]*:[^/?]*@|[?&]password=/.test(text)) {
-    throw new UsageError(
-      withFix(
-        'the URL contains a password, which would be committed with Pulumi.yaml',
-        "leave it out, and set it in the backend's own variables",
-      ),
-    );
+    throw new Failure({
+      code: 'usage',
+      cause: 'the URL contains a password, which would be committed with Pulumi.yaml',
+      fix: "leave it out, and set it in the backend's own variables",
+    });
   }
   return text;
 }

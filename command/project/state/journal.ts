@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { commandLine } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { CONTINUED } from '../../../core/failure-notes';
 import { isRecord } from '../../../core/records';
 import type { Target } from '../../target';
@@ -27,12 +27,10 @@ export function hasJournal(target: Target): boolean {
 export function requireCompleteState(target: Target): void {
   if (!hasJournal(target)) return;
   const again = commandLine('up', target.environment);
-  throw new Error(
-    withFix(
-      `the last run of ${target.environment} has not written the state, which may lack nodes and stacks`,
-      `complete it first: ${again}; or, to leave those nodes and stacks on the machines, delete ${journalOf(target)}`,
-    ),
-  );
+  throw new Failure({
+    cause: `the last run of ${target.environment} has not written the state, which may lack nodes and stacks`,
+    fix: `complete it first: ${again}; or, to leave those nodes and stacks on the machines, delete ${journalOf(target)}`,
+  });
 }
 
 /** @param run runs `pulumi up` with these options @returns its exit status */
@@ -69,13 +67,12 @@ function beginJournal(target: Target): void {
     const recorded = readFileSync(file, 'utf8').split('\n');
     const gone = recorded.filter((part) => part !== '' && !parts.includes(part));
     if (gone.length > 0) {
-      throw new Error(
-        withFix(
+      throw new Failure({
+        cause:
           `the last run of ${environment} has not written the state, and may have created parts that are no longer in the environment file: ` +
-            gone.join(', '),
-          `put those parts back for one run; or remove them from the swarm by hand, and their lines from ${file}`,
-        ),
-      );
+          gone.join(', '),
+        fix: `put those parts back for one run; or remove them from the swarm by hand, and their lines from ${file}`,
+      });
     }
     printError(`environment ${environment}: continuing a run that was killed before it wrote the state`);
   }

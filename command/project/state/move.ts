@@ -4,11 +4,11 @@ import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { withValue } from '../../../config/file/edit';
 import { commandLine } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { resourcesIn, type StoredResource, type ExportedState } from '../../../core/state/exported';
 import { type NamedEnvironment } from '../../target';
 import { editFile } from '../edit-file';
-import { UsageError, type Project } from '../project';
+import { type Project } from '../project';
 import { ownBackend } from '../pulumi/settings';
 import { exportState, importState } from '../pulumi/state';
 import { requireCompleteState } from './journal';
@@ -52,12 +52,10 @@ function readForMove(stack: NamedEnvironment): MovedState {
   recover(target);
   const resources = storedResources(stack);
   if (isBoundToBackend(resources)) {
-    throw new Error(
-      withFix(
-        `the state of ${environment} is of an earlier version`,
-        `update it first: ${commandLine('up', environment)}`,
-      ),
-    );
+    throw new Failure({
+      cause: `the state of ${environment} is of an earlier version`,
+      fix: `update it first: ${commandLine('up', environment)}`,
+    });
   }
   return { stack, state: exportState(stack), resources };
 }
@@ -69,12 +67,11 @@ async function writeToBackend({ stack, state, resources }: MovedState): Promise<
   const present = storedResources(stack);
   // An outdated copy of .state has the same resources as the shared state, with other values.
   if (present.length > 0 && !isDeepStrictEqual(present, resources)) {
-    throw new UsageError(
-      withFix(
-        `that backend has another state of ${environment} already`,
-        'choose another bucket or folder in it, or another project name',
-      ),
-    );
+    throw new Failure({
+      code: 'usage',
+      cause: `that backend has another state of ${environment} already`,
+      fix: 'choose another bucket or folder in it, or another project name',
+    });
   }
   importState(stack, state);
   if (!isDeepStrictEqual(storedResources(stack), resources)) {

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { expandHome } from '../../../config/file/paths';
 import { commandLine, page } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { type NamedEnvironment } from '../../target';
 import { backendOf, hasOwnBackend, hasPassphrase, ownBackend, readProjectFile } from '../pulumi/settings';
 import { isPulumiCloud } from './backend-url';
@@ -45,13 +45,13 @@ export function stackExists(stack: NamedEnvironment): boolean {
   const { project, environment } = stack;
   const { exists, otherOrganizations: others } = findStack(stack);
   if (exists || others.length === 0 || project.fileOf(environment).settings.machines.isLocal) return exists;
-  throw new Error(
-    withFix(
-      `the state of ${environment} is in the organization ${others.join(' or ')} of Pulumi Cloud, which is not your default`,
+  throw new Failure({
+    cause: `the state of ${environment} is in the organization ${others.join(' or ')} of Pulumi Cloud, which is not your default`,
+    fix: [
       `run: pulumi org set-default ${others[0] ?? ''}`,
       `if that is another project of the same name: ${commandLine('state new', environment)}`,
-    ),
-  );
+    ],
+  });
 }
 
 /** Checks for the state file if possible, as running Pulumi takes 0.3 s. @throws Error if the backend doesn't answer */
@@ -70,12 +70,10 @@ export function findStack({ project, environment }: NamedEnvironment): {
     return { exists: found.length > otherOrganizations.length, otherOrganizations };
   }
   console.error(stderr.trimEnd());
-  throw new Error(
-    withFix(
-      `can't find out whether environment ${environment} exists, see above`,
-      'check the connection to the Pulumi backend (pulumi whoami --verbose), then run this again',
-    ),
-  );
+  throw new Failure({
+    cause: `can't find out whether environment ${environment} exists, see above`,
+    fix: 'check the connection to the Pulumi backend (pulumi whoami --verbose), then run this again',
+  });
 }
 
 /** @throws Error if the environment has a state or a passphrase that this checkout lacks, or doesn't use */
@@ -115,12 +113,10 @@ export function requirePassphrase(stack: NamedEnvironment): void {
 }
 
 export function missingPassphrase(cause: string): Error {
-  return new Error(
-    withFix(
-      cause,
-      `copy .state/passphrase from a checkout that has it, or set PULUMI_CONFIG_PASSPHRASE: ${page('teams.md#state-and-outputs')}`,
-    ),
-  );
+  return new Failure({
+    cause,
+    fix: `copy .state/passphrase from a checkout that has it, or set PULUMI_CONFIG_PASSPHRASE: ${page('teams.md#state-and-outputs')}`,
+  });
 }
 
 function requireOwnState(stack: NamedEnvironment): void {
@@ -128,25 +124,23 @@ function requireOwnState(stack: NamedEnvironment): void {
   // `down` leaves the salt of a file with secrets. Pulumi then keeps the deleted state under this name.
   if (existsSync(file) || existsSync(`${file}.bak`)) return;
   const { environment } = stack;
-  throw new Error(
-    withFix(
-      `the state of ${environment} is not in this checkout; it is in the folder .state of the checkout that created it`,
+  throw new Failure({
+    cause: `the state of ${environment} is not in this checkout; it is in the folder .state of the checkout that created it`,
+    fix: [
       `share it from there, and commit Pulumi.yaml: ${commandLine('state move <url>')}`,
       `or copy that folder here. If it is lost, see ${page('teams.md#if-the-state-is-lost')}`,
-    ),
-  );
+    ],
+  });
 }
 
 /** Refuses to begin a second state in a backend that was set while the first one is still in the project's folder. */
 function requireMovedState(stack: NamedEnvironment): void {
   const file = ownStateFile(stack);
   if (!existsSync(file) || !readFileSync(file).includes('"swarm:index:') || stackExists(stack)) return;
-  throw new Error(
-    withFix(
-      `the state of ${stack.environment} is in the folder .state, but the project is set to use another backend`,
-      `move it there: ${commandLine('state move')}`,
-    ),
-  );
+  throw new Failure({
+    cause: `the state of ${stack.environment} is in the folder .state, but the project is set to use another backend`,
+    fix: `move it there: ${commandLine('state move')}`,
+  });
 }
 
 /** Refuses to begin a second state for a login that doesn't see the first one, of which the file shows traces. */
@@ -156,11 +150,8 @@ function requireCloudStack(stack: NamedEnvironment, isSalted: boolean): void {
   const lost = needsKeyOfState(project.fileOf(environment).document)
     ? `so is the key for the file's encrypted values: ${page('teams.md#state-and-outputs')}`
     : `begin an empty state: ${commandLine('state new', environment)}`;
-  throw new Error(
-    withFix(
-      `${environment} has had a state, but your login to Pulumi Cloud sees none`,
-      'get access to its organization; pulumi whoami --verbose lists yours',
-      `if the state is deleted, ${lost}`,
-    ),
-  );
+  throw new Failure({
+    cause: `${environment} has had a state, but your login to Pulumi Cloud sees none`,
+    fix: ['get access to its organization; pulumi whoami --verbose lists yours', `if the state is deleted, ${lost}`],
+  });
 }

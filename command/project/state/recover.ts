@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import * as path from 'node:path';
 import { readBegunResources, UNFINISHED_NODE } from '../../../core/begun-resources';
 import { commandLine } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { FORMAT } from '../../../core/old-formats/format';
 import type { StoredResource } from '../../../core/state/exported';
 import type { Target } from '../../target';
@@ -74,12 +74,10 @@ function removeStaleLocks({ project, environment }: Target, locks: readonly Lock
     `removing the lock on environment ${environment} that was left by a killed pulumi (process ${pids.join(' ')})`,
   );
   if (project.tryPulumi(['cancel', '--yes', '--stack', environment]).status === 0) return true;
-  throw new Error(
-    withFix(
-      `the lock on environment ${environment} could not be removed`,
-      `run: ${commandLine('state unlock', environment)}`,
-    ),
-  );
+  throw new Failure({
+    cause: `the lock on environment ${environment} could not be removed`,
+    fix: `run: ${commandLine('state unlock', environment)}`,
+  });
 }
 
 /** @param locks of this computer @throws Error if the Pulumi of a lock still runs */
@@ -90,12 +88,11 @@ export function requireEnded(environment: string, locks: readonly Lock[]): void 
   );
   if (!running) return;
   const details = running.timestamp ? [`locked by ${describeLock(running)}`] : [];
-  throw new Error(
-    withFix(
-      [`environment ${environment} is being changed by another pulumi (process ${running.pid})`, ...details],
-      `wait until it is done, or stop it: kill -INT ${running.pid}`,
-    ),
-  );
+  throw new Failure({
+    cause: `environment ${environment} is being changed by another pulumi (process ${running.pid})`,
+    details: [...details],
+    fix: `wait until it is done, or stop it: kill -INT ${running.pid}`,
+  });
 }
 
 /**

@@ -1,9 +1,9 @@
 /** The subcommands that decide where a state is (docs/teams.md). */
 import type { Command } from 'commander';
 import { commandLine, page } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { environmentCommand, targetOf } from '../../target';
-import { Project, UsageError } from '../project';
+import { Project } from '../project';
 import { backendOf, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
 import { BACKEND_HELP, backendNeeds, backendUrl } from './backend-url';
 import { moveStates } from './move';
@@ -36,12 +36,10 @@ export function addState(program: Command): void {
       const { document } = project.fileOf(environment);
       if (findStack(target).exists) throw new Error(`${environment} has a state already`);
       if (needsKeyOfState(document)) {
-        throw new Error(
-          withFix(
-            `the key for the encrypted values in Pulumi.${environment}.yaml was in its state; a new one can't read them`,
-            `remove each encrypted value, and set it again afterwards: ${commandLine('secret remove', environment, '<name>')}`,
-          ),
-        );
+        throw new Failure({
+          cause: `the key for the encrypted values in Pulumi.${environment}.yaml was in its state; a new one can't read them`,
+          fix: `remove each encrypted value, and set it again afterwards: ${commandLine('secret remove', environment, '<name>')}`,
+        });
       }
       requirePassphrase(target);
       await initStack(target);
@@ -53,10 +51,9 @@ export function addState(program: Command): void {
 function destinationOf({ folder }: Project, url: string | undefined): string {
   if (hasOwnBackend(folder)) return backendUrl(url ?? '');
   if (url === undefined || backendUrl(url) === backendOf(folder)) return backendUrl(backendOf(folder));
-  throw new UsageError(
-    withFix(
-      'the project uses a shared backend already, and this only moves states out of .state',
-      `see ${page('teams.md#state-and-outputs')}`,
-    ),
-  );
+  throw new Failure({
+    code: 'usage',
+    cause: 'the project uses a shared backend already, and this only moves states out of .state',
+    fix: `see ${page('teams.md#state-and-outputs')}`,
+  });
 }

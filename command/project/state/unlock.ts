@@ -1,7 +1,7 @@
 /** Frees a state whose lock has outlasted its run on another computer. */
 import { hostname } from 'node:os';
 import { commandLine } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import type { Target } from '../../target';
 import { print } from '../../terminal/print';
 import { confirm } from '../../terminal/question';
@@ -31,9 +31,10 @@ export async function unlock(target: Target, { yes }: { yes?: true }): Promise<v
         : `This removes the lock of ${holders}.\nIf that run is still going on, a second run can damage the state.`;
     await confirm(environment, consequences, 'removing a lock needs your agreement', ['to agree, add --yes']);
     if (locks && JSON.stringify(requireLocks(target)) !== JSON.stringify(locks))
-      throw new Error(
-        withFix(`the lock of ${environment} has changed meanwhile, so nothing was removed`, 'run this again'),
-      );
+      throw new Failure({
+        cause: `the lock of ${environment} has changed meanwhile, so nothing was removed`,
+        fix: 'run this again',
+      });
   }
   project.pulumi(['cancel', '--yes', '--stack', environment]);
   // The state may lack what the other run has done.
@@ -45,7 +46,8 @@ export async function unlock(target: Target, { yes }: { yes?: true }): Promise<v
 function requireLocks(target: Target): Lock[] {
   const locks = readLocks(target);
   if (locks) return locks;
-  throw new Error(
-    withFix(`the locks of ${target.environment} can't be read`, 'check the connection to the backend of the state'),
-  );
+  throw new Failure({
+    cause: `the locks of ${target.environment} can't be read`,
+    fix: 'check the connection to the backend of the state',
+  });
 }

@@ -1,5 +1,6 @@
 import * as path from 'node:path';
 import { MOST_TEXT_BYTES, tooLarge } from '../../input-limits';
+import { type Problem } from '../../problem';
 import type { Read, Unread } from '../../read-text';
 import { ownValue } from '../../records';
 import type { Layer } from '../merge';
@@ -116,13 +117,13 @@ export class Reading {
 
   /** Reports a problem of a whole file that leaves content missing. */
   fail(source: Source, message: string, line?: number): void {
-    source.report([], message, line);
+    source.report([], message, { line });
     this.isWhole = false;
   }
 
   /** Reports a problem of a value that leaves content missing. */
-  failAt(at: Cursor, message: string): void {
-    at.report(message);
+  failAt(at: Cursor, message: string, code?: Problem['code']): void {
+    at.report(message, code);
     this.isWhole = false;
   }
 
@@ -169,7 +170,7 @@ export class Reading {
     const yaml = this.parsed.get(text) ?? parseComposeYaml(text);
     this.parsed.set(text, yaml);
     if (!('problems' in yaml)) return { source, ...readDocument(yaml, source, this.budget) };
-    for (const { path: at, message, line } of yaml.problems) source.report(at, message, line);
+    for (const { path: at, message, line } of yaml.problems) source.report(at, message, { line });
     this.isWhole = false;
     return { source, value: null, removed: [] };
   }

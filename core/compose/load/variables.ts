@@ -23,7 +23,11 @@ export function withVariableFiles(scope: Scope, files: readonly VariableFile[], 
     const read = reading.envFile(path);
     if (!read) reading.isUnknown = true;
     else if ('failure' in read && (required || read.kind === undefined))
-      reading.failAt(at, `${reading.nameOf(path)}: ${read.failure}`);
+      reading.failAt(
+        at,
+        `${reading.nameOf(path)}: ${read.failure}`,
+        read.kind === 'missing' ? 'missing-env-file' : undefined,
+      );
     return read && 'text' in read ? [{ path, text: read.text }] : [];
   });
   if (texts.length === 0) return scope;

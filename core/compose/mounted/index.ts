@@ -98,14 +98,17 @@ function ship(one: PathMount, kind: 'content' | 'secret' | undefined, stack: Rep
   if (path.startsWith('~')) {
     at.report(
       `${path} is in a home folder, which differs between computers; use another path, or declare it as data under \`mounts\``,
+      'undecided-mount',
     );
     return;
   }
   const listed = reading.mounted(at, path, kind !== undefined);
   if (!listed) return;
   if ('failure' in listed) {
-    const hint = kind === undefined && listed.kind === 'missing' ? `; if it is a folder, ${KINDS_HINT}` : '';
-    at.report(listed.kind === 'folder' ? `${path} is a folder; ${KINDS_HINT}` : `${path}: ${listed.failure}${hint}`);
+    if (listed.kind === 'folder') at.report(`${path} is a folder; ${KINDS_HINT}`, 'undecided-mount');
+    else if (listed.kind === 'missing' && kind === undefined)
+      at.report(`${path}: ${listed.failure}; if it is a folder, ${KINDS_HINT}`, 'undecided-mount');
+    else at.report(`${path}: ${listed.failure}`);
     return;
   }
   if (kind === undefined && !mount.read_only)

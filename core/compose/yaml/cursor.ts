@@ -1,3 +1,4 @@
+import { type Problem } from '../../problem';
 import { isRecord, ownValue } from '../../records';
 import { suggest } from '../../text/suggest';
 import type { SupportTable } from '../support';
@@ -31,8 +32,8 @@ export class Cursor {
   }
 
   /** Reports a problem, unless the value depends on a variable that is still unknown. */
-  report(message: string): void {
-    if (!this.source.dependsOnUnknown(this.path)) this.source.report(this.path, message);
+  report(message: string, code?: Problem['code']): void {
+    if (!this.source.dependsOnUnknown(this.path)) this.source.report(this.path, message, { code });
   }
 
   warn(message: string): void {

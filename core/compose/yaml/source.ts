@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { type Problem } from '../../problem';
 import type { EnvFileFormat } from '../../settings/values';
 import { PathSet } from './paths';
 
@@ -6,13 +7,12 @@ import { PathSet } from './paths';
 export type Path = readonly (string | number)[];
 
 /** A problem in a compose file, or a warning about something that swarm ignores. */
-export interface ComposeProblem {
+export interface ComposeProblem extends Problem {
   /** Empty if the stack was passed as an object. */
   file: string;
   line: number;
   /** With dots, such as `services.web.container_name`; empty for the whole file. */
   path: string;
-  message: string;
 }
 
 /** A value that contains variables, or other values that the caller inserted by name. */
@@ -182,9 +182,9 @@ export class Source {
     this.unusable.add(keyOf(path));
   }
 
-  report(path: Path, message: string, line?: number): void {
+  report(path: Path, message: string, more: Pick<Partial<ComposeProblem>, 'line' | 'code'> = {}): void {
     if (this.unusable.has(keyOf(path))) return;
-    this.found.add(path, this.problemAt(path, message, line));
+    this.found.add(path, { ...this.problemAt(path, message, more.line), ...(more.code && { code: more.code }) });
   }
 
   warn(path: Path, message: string): void {

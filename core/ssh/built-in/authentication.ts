@@ -7,9 +7,9 @@ import {
   type IdentityCallback,
   OpenSSHAgent,
 } from 'ssh2';
+import { hasCode, Failure } from '../../errors';
 import { readText } from '../../read-text';
 import { type Connection, DEFAULT_USER } from '../connection';
-import { CredentialsError } from '../errors/dial-errors';
 import { blobOf } from '../keys/host-key';
 import { localPath } from '../local-files';
 import { publicKeyIn } from '../keys/private-key';
@@ -23,7 +23,7 @@ export class Authentication {
   private agentProblem = '';
   readonly user: string;
 
-  /** @throws CredentialsError if the private key can't be used */
+  /** @throws Failure with the code `credentials` if the private key can't be used */
   constructor(connection: Connection) {
     this.user = connection.user ?? DEFAULT_USER;
     this.agentSocketPath = connection.agentSocketPath;
@@ -45,7 +45,7 @@ export class Authentication {
 
   /** Records that the agent didn't answer; another method may still succeed. */
   agentFailed(error: Error): void {
-    const problem = error instanceof MissingKeyError ? error.message : 'no SSH agent answers';
+    const problem = hasCode(error, 'missing-key') ? error.message : 'no SSH agent answers';
     this.agentProblem = `; ${problem} at ${this.agentSocketPath ?? ''}`;
   }
 
@@ -90,20 +90,18 @@ function authenticationMethods(connection: Connection, username: string): AnyAut
 /** Parses the private key. ssh2's error messages about keys never quote the key. */
 function usableKey(privateKey: string, passphrase: string | undefined): ParsedKey {
   const parsed: unknown = utils.parseKey(privateKey, passphrase);
-  if (parsed instanceof Error) throw new CredentialsError(parsed.message);
+  if (parsed instanceof Error) throw new Failure({ code: 'credentials', cause: parsed.message });
   // The OpenSSH format allows several keys in a file, but ssh-keygen writes only one.
   const key = (Array.isArray(parsed) ? parsed[0] : parsed) as ParsedKey;
-  if (!key.isPrivateKey()) throw new CredentialsError('it is a public key');
+  if (!key.isPrivateKey()) throw new Failure({ code: 'credentials', cause: 'it is a public key' });
   return key;
 }
-
-class MissingKeyError extends Error {}
 
 /** Offers one key of an agent: sshd ends a login after six wrong ones (MaxAuthTries). */
 class OneKeyAgent extends OpenSSHAgent {
   private readonly blob: Buffer;
 
-  /** @param file has the public or the private key @throws CredentialsError if it has neither */
+  /** @param file has the public or the private key @throws Failure with the code `credentials` if it has neither */
   constructor(
     socketPath: string,
     private readonly file: string,
@@ -111,14 +109,18 @@ class OneKeyAgent extends OpenSSHAgent {
     super(socketPath);
     const read = readText(localPath(file));
     const key = 'text' in read ? publicKeyIn(read.text) : undefined;
-    if (key === undefined) throw new CredentialsError(`${file}: ${'text' in read ? 'has no key' : read.failure}`);
+    if (key === undefined)
+      throw new Failure({ code: 'credentials', cause: `${file}: ${'text' in read ? 'has no key' : read.failure}` });
     this.blob = blobOf(key);
   }
 
   override getIdentities(callback: IdentityCallback<ParsedKey>): void {
     super.getIdentities((error, keys = []) => {
       const own = (keys as ParsedKey[]).filter((key) => key.getPublicSSH().equals(this.blob));
-      const missing = new MissingKeyError(`the key of ${this.file} has not been added (ssh-add) to the agent`);
+      const missing = new Failure({
+        code: 'missing-key',
+        cause: `the key of ${this.file} has not been added (ssh-add) to the agent`,
+      });
       callback(error ?? (own.length === 0 ? missing : undefined), own);
     });
   }

@@ -1,8 +1,9 @@
 /** Logs in with ssh2. */
 import { Client, type ClientErrorExtensions, type ExecOptions, type ServerHostKeyAlgorithm } from 'ssh2';
+import { Failure } from '../../errors';
 import { untilAborted, within } from '../../time-limit';
 import { type Connection } from '../connection';
-import { HostKeyError, LoginError, pinnedKey, revocationOf } from '../errors/dial-errors';
+import { HostKeyError, pinnedKey, revocationOf } from '../errors/dial-errors';
 import { hostKeyAlgorithms } from '../keys/host-key';
 import { type Attempt, KEEPALIVE_MISSES, type Link, type SessionTarget } from '../link';
 import { Authentication } from './authentication';
@@ -58,9 +59,10 @@ function outcome(client: Client, authentication: Authentication): Promise<void> 
     // Never removed: without a listener, an error event ends the process.
     client.on('error', (error: Error & ClientErrorExtensions & { code?: unknown }) => {
       if (error.level === 'agent') authentication.agentFailed(error);
-      else if (error.level === 'client-authentication') reject(new LoginError(authentication.describe()));
+      else if (error.level === 'client-authentication')
+        reject(new Failure({ code: 'login', cause: authentication.describe() }));
       else if (trusted && typeof error.code === 'number') {
-        reject(new LoginError(`${authentication.describe()}: ${error.message}`));
+        reject(new Failure({ code: 'login', cause: `${authentication.describe()}: ${error.message}` }));
       } else reject(error);
     });
   });

@@ -1,24 +1,21 @@
 /** Explains why an SSH connection failed, with a fix for each cause. */
-import { type FailureKind, type FailureParts, messageOf, StepError } from '../../errors';
+import { Failure, type FailureCode, type FailureParts, hasCode, messageOf, StepError } from '../../errors';
 import { TimeLimitError } from '../../time-limit';
 import { addressOf, type Connection, DEFAULT_PER_DIAL_TIMEOUT, DEFAULT_PORT, usesOpenSsh } from '../connection';
 import { fingerprint, type HostKey, parseHostKey } from '../keys/host-key';
 import { isConnectFailure, isNotStarted, isProhibited } from '../link';
 import { type RevokedKey } from '../local-files';
 
+/** The step of a login to the machine itself, and not to its jump host. */
+export const CONNECTING = 'connecting over SSH';
+
 /** The line that switches to this computer's `ssh`. */
 export const USE_OPENSSH = 'set `client: openssh` under `ssh`';
-
-/** The machine refused every login method of the built-in client. */
-export class LoginError extends Error {}
-
-/** The private key or its passphrase can't be used. Nothing was sent to the machine. */
-export class CredentialsError extends Error {}
 
 /** A failure of this computer's `ssh`, in its own words. */
 export class OpenSshError extends Error {
   constructor(
-    readonly kind: FailureKind,
+    readonly code: FailureCode,
     cause: string,
     readonly fix?: string,
     readonly isTransient = false,
@@ -37,21 +34,24 @@ export class HostKeyError extends Error {
   }
 }
 
-class RevokedKeyError extends Error {}
-
 /** Returns the error for a host key that is revoked; undefined for any other. */
 export function revocationOf(key: Buffer, revoked: readonly RevokedKey[]): Error | undefined {
   const found = revoked.find(({ blob }) => blob.equals(key));
-  return found && new RevokedKeyError(`its host key ${fingerprint(key)} is marked @revoked in ${found.file}`);
+  return (
+    found &&
+    new Failure({ code: 'revoked-key', cause: `its host key ${fingerprint(key)} is marked @revoked in ${found.file}` })
+  );
 }
-
-class PinnedKeyError extends Error {}
 
 /** @throws an error for {@link connectionFailure} if the key can't be parsed */
 export function pinnedKey({ hostKey }: Connection): HostKey | undefined {
   if (hostKey === undefined) return undefined;
   const key = parseHostKey(hostKey);
-  if (!key) throw new PinnedKeyError('hostKey is not a public key in the format of ssh-keyscan, `ssh-ed25519 AAAA…`');
+  if (!key)
+    throw new Failure({
+      code: 'invalid-host-key',
+      cause: 'hostKey is not a public key in the format of ssh-keyscan, `ssh-ed25519 AAAA…`',
+    });
   return key;
 }
 
@@ -86,37 +86,37 @@ function isClosedBeforeLogin(error: unknown): boolean {
 /** Returns the error to show if the connection failed. */
 export function connectionFailure(machine: string, connection: Connection, error: unknown, tries: number): StepError {
   if (error instanceof StepError) return error;
-  return new StepError({ machine, step: 'connecting over SSH', ...explain(connection, error, tries) });
+  return new StepError({ subject: machine, step: CONNECTING, ...explain(connection, error, tries) });
 }
 
 /** Returns the error for a machine that has no address because it is stopped. */
 export function stoppedError(machine: string, { instanceId = '' }: Connection): StepError {
   return new StepError({
-    machine,
-    step: 'connecting over SSH',
-    kind: 'unreachable',
+    subject: machine,
+    step: CONNECTING,
+    code: 'unreachable',
     cause: `its instance ${instanceId} was stopped at the last refresh, and has no address`,
     fix: 'start it with `pulumi-swarm on`; if it runs again, `pulumi-swarm up --refresh` finds its address',
   });
 }
 
-type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'kind'>;
+type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'code'>;
 
 function explain(connection: Connection, error: unknown, tries: number): Explanation {
   const cause = messageOf(error);
   if (error instanceof OpenSshError) {
-    return { kind: error.kind, cause: tries > 1 ? `${cause} (${tries} tries)` : cause, fix: error.fix };
+    return { code: error.code, cause: tries > 1 ? `${cause} (${tries} tries)` : cause, fix: error.fix };
   }
-  if (error instanceof RevokedKeyError) {
+  if (hasCode(error, 'revoked-key')) {
     const fix = 'give the machine new host keys, and set one as its hostKey; until then, anybody may pose as it';
-    return { kind: 'host-key', cause, fix };
+    return { code: 'host-key', cause, fix };
   }
-  if (error instanceof PinnedKeyError) {
-    return { kind: 'host-key', cause, fix: `copy it from the output of \`ssh-keyscan ${connection.host}\`` };
+  if (hasCode(error, 'invalid-host-key')) {
+    return { code: 'host-key', cause, fix: `copy it from the output of \`ssh-keyscan ${connection.host}\`` };
   }
   if (error instanceof HostKeyError) {
     return {
-      kind: 'host-key',
+      code: 'host-key',
       cause: `${cause} (${addressOf(connection)})`,
       fix: 'if the machine was reinstalled, set hostKey to its new key, or record it again: pulumi up --replace with the URN of its HostKey; otherwise this may be an attack, or the address belongs to another machine',
     };
@@ -124,7 +124,7 @@ function explain(connection: Connection, error: unknown, tries: number): Explana
   if (usesOpenSsh(connection)) {
     const fix = `check that the machine is running, and that \`ssh ${connection.host}\` works without waiting for anything`;
     const isSilent = error instanceof TimeLimitError;
-    return { kind: 'unreachable', cause: isSilent ? unreachable(connection, error, tries).cause : cause, fix };
+    return { code: 'unreachable', cause: isSilent ? unreachable(connection, error, tries).cause : cause, fix };
   }
   const { fix, ...parts } = refused(connection, error) ?? unreachable(connection, error, tries);
   const other = `if \`ssh ${connection.host}\` works, ${USE_OPENSSH}`;
@@ -134,28 +134,28 @@ function explain(connection: Connection, error: unknown, tries: number): Explana
 /** Explains failures of the built-in client at a machine that answers. */
 function refused({ user = 'root', host }: Connection, error: unknown): Explanation | undefined {
   const cause = messageOf(error);
-  if (error instanceof CredentialsError) {
+  if (hasCode(error, 'credentials')) {
     return {
-      kind: 'credentials',
+      code: 'credentials',
       cause: `the private key can't be used: ${cause}`,
       fix: 'set the content of the whole file and, if it is encrypted, its passphrase; `ssh-keygen -p -f <file>` converts other formats to OpenSSH',
     };
   }
-  if (error instanceof LoginError) {
+  if (hasCode(error, 'login')) {
     const fix = cause.includes('Too many authentication failures')
       ? 'the agent has too many keys: choose one by its .pub file as privateKeyFile'
       : `the public half of the key must be in ~${user}/.ssh/authorized_keys on the machine: the built-in client uses no certificates, hardware keys or ~/.ssh/config`;
-    return { kind: 'login', cause, fix };
+    return { code: 'login', cause, fix };
   }
   if (cause.startsWith('Handshake failed: no matching')) {
     const fix = cause.includes('key exchange')
       ? "add curve25519-sha256 to KexAlgorithms in the machine's sshd_config"
       : undefined;
-    return { kind: 'login', cause: `the built-in client lacks the algorithms that ${host} asks for (${cause})`, fix };
+    return { code: 'login', cause: `the built-in client lacks the algorithms that ${host} asks for (${cause})`, fix };
   }
   if (!isProhibited(error)) return undefined;
   const fix = 'allow that with AllowTcpForwarding and PermitOpen in the sshd_config of the jump host';
-  return { kind: 'login', cause: `the jump host doesn't forward connections to ${host}`, fix };
+  return { code: 'login', cause: `the jump host doesn't forward connections to ${host}`, fix };
 }
 
 function unreachable(connection: Connection, error: unknown, tries: number): Explanation {
@@ -164,14 +164,14 @@ function unreachable(connection: Connection, error: unknown, tries: number): Exp
   const { code } = error as { code?: unknown };
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') {
     return {
-      kind: 'unreachable',
+      code: 'unreachable',
       cause: `the host name ${connection.host} cannot be resolved`,
       fix: "correct the machine's host, or set its IP address",
     };
   }
   if (code === 'ECONNREFUSED' || isConnectFailure(error)) {
     return {
-      kind: 'unreachable',
+      code: 'unreachable',
       cause: `${address} refuses connections (${times})`,
       fix: 'start sshd on the machine, or correct its host and port',
     };
@@ -182,17 +182,17 @@ function unreachable(connection: Connection, error: unknown, tries: number): Exp
   ) {
     const seconds = connection.perDialTimeout ?? DEFAULT_PER_DIAL_TIMEOUT;
     return {
-      kind: 'unreachable',
+      code: 'unreachable',
       cause: `${address} doesn't answer (${times} of ${seconds} s)`,
       fix: `check that the machine is running and that no firewall blocks TCP port ${connection.port ?? DEFAULT_PORT}`,
     };
   }
   if (isTransient(error)) {
     return {
-      kind: 'unreachable',
+      code: 'unreachable',
       cause: `${address} closes the connection before the login (${times})`,
       fix: 'see the log of sshd on the machine, `journalctl -u ssh`, and check that no other program listens on that port',
     };
   }
-  return { kind: 'unreachable', cause: `${messageOf(error)} (${address})` };
+  return { code: 'unreachable', cause: `${messageOf(error)} (${address})` };
 }

@@ -1,15 +1,14 @@
 /** Explains to the user why a command failed. */
-import { type FailureParts, messageOf } from '../../errors';
+import { type FailureParts, hasCode, messageOf } from '../../errors';
 import { TimeLimitError } from '../../time-limit';
 import { type ExecResult, NotRunError, UnfinishedError } from '../channel';
 import { addressOf, type Connection, DEFAULT_USER } from '../connection';
 import { isNotStarted, NO_TERMINAL } from '../link';
 import { lastLines } from '../output';
-import { SessionRefusedError } from '../sessions';
 import { needsSudo } from '../shell';
 import { sudoFix } from './sudo-refusals';
 
-type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'kind'>;
+type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'code'>;
 
 /** Explains the exit code of a command. */
 export function explainExit(result: ExecResult, { user = DEFAULT_USER }: Connection): Explanation {
@@ -28,35 +27,35 @@ export function explainFailure(
   isLost: boolean,
   connection: Connection,
 ): Explanation {
-  if (signal?.aborted) return { kind: 'cancelled', cause: messageOf(error) };
+  if (signal?.aborted) return { code: 'cancelled', cause: messageOf(error) };
   if (error instanceof NotRunError) return explainNotRun(error.result, connection);
   if (error instanceof TimeLimitError) {
     return {
-      kind: 'time-limit',
+      code: 'time-limit',
       cause: messageOf(error),
       fix: 'see what the machine is busy with, then run it again',
     };
   }
   if (isLost || error instanceof UnfinishedError) {
     return {
-      kind: isNotStarted(error) ? 'unreachable' : 'dropped',
+      code: isNotStarted(error) ? 'unreachable' : 'dropped',
       cause: isLost ? `the connection to ${addressOf(connection)} was lost` : messageOf(error),
       fix: 'check that the machine is running, then run it again',
     };
   }
-  if (error instanceof SessionRefusedError) {
-    return { kind: 'login', cause: messageOf(error), fix: "raise MaxSessions in the machine's sshd_config" };
+  if (hasCode(error, 'sessions-refused')) {
+    return { code: 'login', cause: messageOf(error), fix: "raise MaxSessions in the machine's sshd_config" };
   }
   if (messageOf(error) === NO_TERMINAL) {
     const fix = "add --no-tty, or allow terminals: PermitTTY in the machine's sshd_config, `pty` in authorized_keys";
-    return { kind: 'login', cause: 'the machine grants this login no terminal', fix };
+    return { code: 'login', cause: 'the machine grants this login no terminal', fix };
   }
   return { cause: messageOf(error) };
 }
 
 function explainNotRun(result: ExecResult, connection: Connection): Explanation {
   const { cause, fix } = explainExit(result, connection);
-  if (fix !== undefined) return { kind: 'login', cause, fix };
+  if (fix !== undefined) return { code: 'login', cause, fix };
   const { user = DEFAULT_USER } = connection;
   const checks = [
     `the login shell of user ${user}`,
@@ -64,5 +63,5 @@ function explainNotRun(result: ExecResult, connection: Connection): Explanation 
     '`command=` in authorized_keys',
     ...(needsSudo(connection) ? ['the rules of sudo'] : []),
   ];
-  return { kind: 'login', cause: `the login runs no commands: ${cause}`, fix: `check ${checks.join(', ')}` };
+  return { code: 'login', cause: `the login runs no commands: ${cause}`, fix: `check ${checks.join(', ')}` };
 }

@@ -38,7 +38,7 @@ async function logIn(connection: Connection, attempt: Attempt): Promise<Link> {
     };
   } catch (error) {
     await ssh.stop();
-    if (!(error instanceof OpenSshError) || error.kind !== 'host-key') throw error;
+    if (!(error instanceof OpenSshError) || error.code !== 'host-key') throw error;
     // ssh says neither which key it was shown, nor whether it was that of a jump host.
     const shown = await shownKey(connection, settings, attempt, pinned);
     throw shown.equals(pinned.blob) ? error : new HostKeyError(pinned.blob, shown);
@@ -85,7 +85,7 @@ async function contact(
     await ssh.loggedIn().then(
       (socket) => socket.destroy(),
       (error: unknown) => {
-        if (!(error instanceof OpenSshError && error.kind === 'login' && ssh.hasProvenHostKey())) throw error;
+        if (!(error instanceof OpenSshError && error.code === 'login' && ssh.hasProvenHostKey())) throw error;
       },
     );
     return { added: parseHostKey(ssh.knownHosts())?.blob, log: ssh.log() };

@@ -1,6 +1,6 @@
 /** Explains why a published port doesn't take connections on a node. */
 import { commandLine } from '../../command-line';
-import type { Cause } from '../cause';
+import { type Cause } from '../cause';
 import { type Listener, OVERLAY_FIX } from './route';
 
 /**
@@ -13,10 +13,8 @@ export type PortResult = 'ok' | 'refused' | 'silent' | 'held';
  * Whether a port works. The state `unknown` without a cause means that the port can't be tested, so a retry is
  * pointless.
  */
-export interface PortVerdict {
+export interface PortVerdict extends Partial<Cause> {
   state: 'ok' | 'broken' | 'unknown';
-  cause?: string;
-  fix?: string;
   warning?: string;
   /** Set if nothing listens on a closed port that has never answered. Its release has warned of that. */
   isUnused?: true;

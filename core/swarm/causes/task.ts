@@ -31,9 +31,11 @@ const FIXES: readonly [RegExp, string][] = [
   ],
 ];
 
-/** Returns the fix for the first error that has one. @param state of the task that the errors are about */
-export function fixForErrors(errors: readonly string[], state?: string): string | undefined {
+/**
+ * Returns the fix for the first error that has one.
+ * @param overdueState the state in which a task has reached the time limit. Default: none has
+ */
+export function fixForErrors(errors: readonly string[], overdueState?: string): string | undefined {
   const known = FIXES.find(([pattern]) => errors.some((error) => pattern.test(error)))?.[1];
-  const isSlowPull = state === 'preparing' && errors.some((error) => error.includes('startTimeoutSeconds'));
-  return known ?? (isSlowPull ? SLOW_PULL_FIX : undefined);
+  return known ?? (overdueState === 'preparing' ? SLOW_PULL_FIX : undefined);
 }

@@ -1,6 +1,6 @@
 /** Decides whether a change may go on, given what it means for the data of its services. */
 import { type Agreements } from '../../agreements';
-import { type FailureParts, withFix } from '../../errors';
+import { type FailureParts, type Step, withFix } from '../../errors';
 import { nearest } from '../../text/suggest';
 import { type Cause, joinCauses } from '../cause';
 import { isReady, isStaleJoin } from '../nodes';
@@ -15,11 +15,7 @@ import { mounts, policyOf } from './volumes/local';
 import { nodesText } from './volumes/location';
 
 /** The attempted change, as a refusal names it. */
-export interface AttemptedChange {
-  /** Such as `stack shop`. */
-  machine: string;
-  /** Such as `deploying it (no service was changed)`. */
-  step: string;
+export interface AttemptedChange extends Step {
   /** The command to repeat with the agreement. */
   command: string;
   /** Replaces the fixes that ask for an edit of the compose file. Default: none. */
@@ -29,6 +25,8 @@ export interface AttemptedChange {
 export interface DescribedLoss extends Cause {
   /** The volumes and folders that an agreement has to name. */
   sources: readonly string[];
+  /** The volume that a restore or a move could bring back. Default: none. */
+  missingVolume?: string;
 }
 
 /** A line for the user. */
@@ -61,7 +59,13 @@ export function ruleOnData(data: StackData, attempted: AttemptedChange | undefin
   const describe = (loss: Loss): DescribedLoss => {
     const { cause, fix } = describeLoss(loss, inventory, agreements.environment, keys);
     const keeping = loss.reason === 'mount' ? (attempted?.withoutEdit ?? fix) : fix;
-    return { cause, fix: keeping + optOutHint(loss.entry, inventory.record.stack), sources: [loss.entry.source] };
+    const { kind, source } = loss.entry;
+    return {
+      cause,
+      fix: keeping + optOutHint(loss.entry, inventory.record.stack),
+      sources: [source],
+      missingVolume: kind === 'volume' && !('nodes' in loss) ? source : undefined,
+    };
   };
   // A volume that is mounted at another path keeps its files.
   const warnings = plan.losses
@@ -85,7 +89,7 @@ export function ruleOnData(data: StackData, attempted: AttemptedChange | undefin
 /** Refuses the losses to which the user hasn't agreed. */
 export function ruleOnLosses(
   losses: readonly DescribedLoss[],
-  { command, machine, step }: AttemptedChange,
+  { command, subject, step, outcome }: AttemptedChange,
   agreements: Agreements,
 ): Ruling {
   if (losses.length === 0) return { notices: [] };
@@ -93,9 +97,10 @@ export function ruleOnLosses(
   if (refused.length === 0)
     return { notices: [{ level: 'warn', text: `continuing as requested: ${joinCauses(losses).cause}` }] };
   const sources = refused.flatMap((loss) => loss.sources);
+  const missingVolumes = refused.flatMap((loss) => loss.missingVolume ?? []);
   const { cause, fix } = joinCauses(refused);
   const agreement = `to start empty: ${agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', command, sources)}`;
-  return { refusal: { machine, step, cause, fix: `${fix}; ${agreement}` }, notices: [] };
+  return { refusal: { subject, step, outcome, cause, fix: `${fix}; ${agreement}`, missingVolumes }, notices: [] };
 }
 
 /** Returns those of a stack's external volumes that none of its services mounts yet, and that may have data. */

@@ -6,7 +6,7 @@
  * its output is read, nor close a task's input.
  */
 import type { ApiMount, ApiNode, ApiService, ApiTask, ServiceSpec } from '../../docker/types';
-import { withFix } from '../../errors';
+import { Failure } from '../../errors';
 import { hasPlatform } from '../data/volumes/choose-nodes';
 import { localNames, volumeMounts, volumesText } from '../data/volumes/local';
 import { liveNodes, nodesText, nodesWithDataOf, reasonToWait } from '../data/volumes/location';
@@ -131,7 +131,7 @@ export function freshPlaces(service: ApiService, snapshot: SwarmSnapshot, named?
   const homes = volumes.length === 0 ? snapshot.nodes : nodesWithVolumes(service, volumes, snapshot);
   const isUnlocated = homes.length === 0 && !pinOf(Spec);
   const refuse = (cause: string, fix: string): Error =>
-    new Error(withFix(`no fresh container of ${Spec.Name} can start: ${cause}`, fix));
+    new Failure({ cause: `no fresh container of ${Spec.Name} can start: ${cause}`, fix });
   const templated = volumes.find((volume) => volume.includes('{{'));
   if (templated) throw refuse(`each task has its own volume ${templated}`, 'run the command in a task');
   if (isUnlocated && !named) {

@@ -1,3 +1,5 @@
+import { type Cause } from '../cause';
+
 /** A node as the environment declares it. `address`: its advertise address. */
 export interface WantedNode {
   name: string;
@@ -23,9 +25,7 @@ export type MembershipStep =
   | { kind: 'removeEntry'; nodeId: string; force: boolean };
 
 /** Why a change is refused. `overridden`: the steps to take if the user gives up the unreachable managers. */
-export interface Refusal {
+export interface Refusal extends Cause {
   allowed: false;
-  cause: string;
-  fix: string;
   overridden?: MembershipStep[];
 }

@@ -32,9 +32,9 @@ export function engineVersionFindings(machines: readonly NewEngine[], { source, 
   return others
     .filter((other) => !canEncryptTogether(first.version, other.version))
     .map(({ name, text }) => ({
-      machine: name,
+      subject: name,
       severity: 'error',
-      what: `it ${text}, and ${first.name} ${first.text}`,
+      cause: `it ${text}, and ${first.name} ${first.text}`,
       why: 'these versions exchange no traffic on encrypted networks',
       fix: `${sameVersionFix(machines.flatMap(({ info }) => info?.OperatingSystem ?? []))}; ${WITHOUT_ENCRYPTION}`,
     }));

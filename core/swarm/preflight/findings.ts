@@ -14,7 +14,7 @@ import {
 /** Disk space for the packages and a first image. Measured with docker.io 26.1 on Debian 13: 330 MB. */
 const NEEDED_DISK_MEGABYTES = 600;
 
-type Facts = Omit<Finding, 'machine'>;
+type Facts = Omit<Finding, 'subject'>;
 
 /** Returns every problem of a single machine. */
 export function machineFindings(
@@ -34,7 +34,7 @@ export function machineFindings(
     ...publishedPortFindings(state, settings),
     ...nameFindings(state),
     ...unknownFindings(state, settings),
-  ].map((finding) => ({ machine: name, ...finding }));
+  ].map((finding) => ({ subject: name, ...finding }));
   return [...facts, ...kernelFindings(name, state, settings), ...controlGroupFindings(name, state)];
 }
 
@@ -59,7 +59,7 @@ function unknownFindings(state: MachineState, { dataRoot }: Plans): Facts[] {
   return [
     {
       severity: 'warning',
-      what: `unknown: ${unknown.join(', ')}`,
+      cause: `unknown: ${unknown.join(', ')}`,
       why: 'a problem there would only be noticed later',
       fix: 'check that these programs are installed and work',
     },
@@ -71,7 +71,7 @@ function rootFindings({ isRoot }: MachineState): Facts[] {
   return [
     {
       severity: 'error',
-      what: 'commands do not run as root',
+      cause: 'commands do not run as root',
       why: 'nothing can be set up',
       fix: 'set `sudo: true`, or log in as root',
     },
@@ -84,12 +84,12 @@ function architectureFindings(state: MachineState, { architecture: wanted }: Pre
   if (wanted !== undefined && wanted !== found) {
     const why = `machines.architecture of the environment is ${wanted}`;
     return [
-      { severity: 'error', what: `its architecture is ${found}`, why, fix: 'check that it is the right machine' },
+      { severity: 'error', cause: `its architecture is ${found}`, why, fix: 'check that it is the right machine' },
     ];
   }
   if (hasDocker(state) || state.architecture in ARCHITECTURES) return [];
   const why = 'Docker has no packages for it';
-  return [{ severity: 'error', what: `its architecture is ${found}`, why, fix: `use ${[...SUPPORTED].join(', ')}` }];
+  return [{ severity: 'error', cause: `its architecture is ${found}`, why, fix: `use ${[...SUPPORTED].join(', ')}` }];
 }
 
 const SUPPORTED = new Set(Object.values(ARCHITECTURES));
@@ -104,7 +104,7 @@ export function installFindings({
   if (manager === undefined) {
     findings.push({
       severity: 'error',
-      what: `${distribution} has neither apt-get nor dnf`,
+      cause: `${distribution} has neither apt-get nor dnf`,
       why: 'Docker is not installed, and can’t be installed automatically',
       fix: 'install Docker yourself; it is then used as is',
     });
@@ -122,7 +122,7 @@ function spaceFindings(folder: string, freeMegabytes: number | undefined): Facts
   return [
     {
       severity: 'error',
-      what: `no space on disk: ${freeMegabytes} MB free under ${folder}`,
+      cause: `no space on disk: ${freeMegabytes} MB free under ${folder}`,
       why: `Docker and a first image need ${NEEDED_DISK_MEGABYTES} MB`,
       fix: 'free some space or give the machine a larger disk',
     },
@@ -133,7 +133,7 @@ function portFindings(role: MachineRole['role'], state: MachineState, settings: 
   return swarmPorts(role, settings).flatMap((port) =>
     takenBy(port, state).map((who): Facts => ({
       severity: 'error',
-      what: `${portName(port)} is in use by ${who}`,
+      cause: `${portName(port)} is in use by ${who}`,
       why: 'the swarm needs this port',
       fix: `stop ${who}, or give it another port`,
     })),
@@ -145,7 +145,7 @@ function publishedPortFindings(state: MachineState, { publishedPorts = [] }: Pla
   return publishedPorts.flatMap((port) =>
     takenBy(port, state).map((who): Facts => ({
       severity: 'error',
-      what: `${portName(port)} is in use by ${who}`,
+      cause: `${portName(port)} is in use by ${who}`,
       why: `a stack publishes this port on every node, so ${who} would receive no more requests`,
       fix: 'stop it, or publish another port',
     })),
@@ -171,7 +171,7 @@ function nameFindings({ hasNameServer, namesNotFound = [] }: MachineState): Fact
     return [
       {
         severity: 'warning',
-        what: `it cannot resolve ${namesNotFound.join(', ')}`,
+        cause: `it cannot resolve ${namesNotFound.join(', ')}`,
         why: 'packages or images come from there',
         fix: hasNameServer
           ? 'check that its name servers are reachable and know the name (/etc/resolv.conf); ignore this if it uses a proxy'
@@ -183,7 +183,7 @@ function nameFindings({ hasNameServer, namesNotFound = [] }: MachineState): Fact
   return [
     {
       severity: 'warning',
-      what: '/etc/resolv.conf contains no name server',
+      cause: '/etc/resolv.conf contains no name server',
       why: 'only names in /etc/hosts can be resolved, also for registries and package sources',
       fix: 'set a name server, unless this is intended',
     },

@@ -121,9 +121,9 @@ export function kernelFindings(
   return missing.map(({ anyOf, why, encrypted, severity = 'error' }) => {
     const fix = programs.has('dnf') && !anyOf.flat().every(isOption) ? FURTHER_MODULES : OTHER_KERNEL;
     return {
-      machine,
+      subject: machine,
       severity,
-      what: `its kernel ${kernel} lacks ${anyOf.map((set) => set.join(' and ')).join(' or ')}`,
+      cause: `its kernel ${kernel} lacks ${anyOf.map((set) => set.join(' and ')).join(' or ')}`,
       why: `needed for ${why}`,
       fix: encrypted ? `${fix}; ${WITHOUT_ENCRYPTION}` : fix,
     };
@@ -150,8 +150,8 @@ const LIMITING_CONTROLLERS: Record<string, string> = {
 
 /** Checks the control groups. */
 export function controlGroupFindings(machine: string, { controlGroups }: MachineState): Finding[] {
-  const lack = (severity: Finding['severity'], what: string, why: string, fix: string): Finding[] => [
-    { machine, severity, what, why, fix },
+  const lack = (severity: Finding['severity'], cause: string, why: string, fix: string): Finding[] => [
+    { subject: machine, severity, cause, why, fix },
   ];
   const mount = 'mount them, as systemd does, or boot a kernel with CONFIG_CGROUPS';
   if (!controlGroups) return lack('error', 'there are no control groups', 'Docker does not start without them', mount);

@@ -1,4 +1,5 @@
 /** Types of preflight: the inspected state of a machine, and the findings. */
+import { type Report } from '../../errors';
 import { type Firewall } from '../../hosts/firewalls';
 import { type InterfaceAddress } from './advertise-address';
 
@@ -6,12 +7,10 @@ import { type InterfaceAddress } from './advertise-address';
 export type Severity = 'error' | 'warning' | 'note';
 
 /** A problem of a machine. */
-export interface Finding {
+export interface Finding extends Report {
   /** Name of the machine, or `node4 → node1` for a connection. */
-  machine: string;
+  subject: string;
   severity: Severity;
-  /** What was found. */
-  what: string;
   /** Why it matters. */
   why: string;
   /** What to do. */

@@ -25,9 +25,9 @@ export function natFindings({ name, host, address, addresses }: AddressedMachine
   const choice = chooseAdvertiseAddress(addresses, host);
   return [
     {
-      machine: name,
+      subject: name,
       severity: 'error',
-      what: `none of its interfaces has ${address}, so it is behind NAT`,
+      cause: `none of its interfaces has ${address}, so it is behind NAT`,
       why: 'encrypted networks pass no traffic through NAT',
       fix: `use its private address, as below; nodes without a common private network need a VPN such as WireGuard; ${WITHOUT_ENCRYPTION}`,
       settings: [`host: ${host}`, `address: ${'address' in choice ? choice.address : '<its private address>'}`],

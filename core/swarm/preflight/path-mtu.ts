@@ -68,10 +68,10 @@ export function mtuFindings(mtus: ReadonlyMap<string, MeasuredMtu>): Finding[] {
   const sendsTooLarge = narrowest.some(([, { ofInterface }]) => ofInterface > least);
   return [
     {
-      machine:
+      subject:
         narrowest.length > MOST_NAMES ? `${narrowest.length} machines` : narrowest.map(([name]) => name).join(', '),
       severity: 'note',
-      what: `the MTU of the network is ${least}${sendsTooLarge ? ', less than that of the interface' : ''}`,
+      cause: `the MTU of the network is ${least}${sendsTooLarge ? ', less than that of the interface' : ''}`,
       why: 'larger packets are lost; a new swarm gets this MTU, unless `cluster.mtu` sets another',
       fix: sendsTooLarge
         ? `preferably set the MTU of the interface to ${least}, so that other programs lose no packets either`

@@ -119,18 +119,33 @@ export function firewallFindings(
   const addresses = members.map(({ address }) => address).sort();
   return members.flatMap(({ name: machine, isNew, firewalls = [], device }) =>
     firewalls.flatMap((firewall): Finding[] => {
-      const what = `${firewall} is active`;
+      const cause = `${firewall} is active`;
       if (setupOpensFirewalls) {
         const why = 'connections to it were not checked';
         return isNew
-          ? [{ machine, severity: 'note', what, why, fix: 'nothing: the set-up opens the swarm’s ports' }]
+          ? [
+              {
+                subject: machine,
+                severity: 'note',
+                cause,
+                why,
+                fix: 'nothing: the set-up opens the swarm’s ports',
+              },
+            ]
           : [];
       }
       if (!unreached.has(machine)) return [];
       const fix = 'set hosts.openSwarmPorts: true, or run the commands below';
       const commands = commandsFor(firewall, addresses, dataPathPort, device).join('\n');
       return [
-        { machine, severity: 'error', what, why: 'it may be what keeps the swarm’s ports closed', fix, commands },
+        {
+          subject: machine,
+          severity: 'error',
+          cause,
+          why: 'it may be what keeps the swarm’s ports closed',
+          fix,
+          commands,
+        },
       ];
     }),
   );
@@ -140,9 +155,9 @@ export function staleFirewallNotes(members: readonly Member[]): Finding[] {
   return members
     .filter(({ isNew, hasStaleFirewall }) => isNew && hasStaleFirewall)
     .map(({ name }) => ({
-      machine: name,
+      subject: name,
       severity: 'note',
-      what: 'it has the firewall rules of a former swarm',
+      cause: 'it has the firewall rules of a former swarm',
       why: 'connections to it were not checked',
       fix: 'nothing: the set-up replaces these rules',
     }));
@@ -186,9 +201,9 @@ const WITHOUT_ESP = `; if the cloud’s firewall has no rule for it, use hosts.f
 function finding(between: string, why: string, ports: SwarmPort[], settings: PreflightSettings): Finding {
   const names = listed(ports.map(portName));
   return {
-    machine: between,
+    subject: between,
     severity: 'error',
-    what: why === 'no answer' ? `${names} ${ports.length > 1 ? 'get' : 'gets'} no answer` : `${names}: ${why}`,
+    cause: why === 'no answer' ? `${names} ${ports.length > 1 ? 'get' : 'gets'} no answer` : `${names}: ${why}`,
     why: [...new Set(ports.map((port) => purpose(port, settings)))].join('; '),
     fix: `open ${names} between members (firewall, security group)${ports.join() === 'esp' ? WITHOUT_ESP : ''}`,
   };

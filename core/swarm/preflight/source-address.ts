@@ -24,9 +24,9 @@ export function sourceFindings(machine: string, address: string, sources: Readon
   const [destination, source] = wrong;
   return [
     {
-      machine,
+      subject: machine,
       severity: 'warning',
-      what: `it sends from ${source} to ${destination}, but advertises ${address}`,
+      cause: `it sends from ${source} to ${destination}, but advertises ${address}`,
       why: 'other nodes drop its overlay traffic, and their firewalls may not let it join',
       fix: `set \`src ${address}\` in its route to the other nodes, or advertise ${source}`,
     },

@@ -34,12 +34,12 @@ export function findingsTable(findings: readonly Finding[]): string {
 /** Returns the commands of findings, to stand below the table: its columns would wrap them. */
 function commandLines(findings: readonly Finding[]): string[] {
   return [...grouped(findings, ({ commands = '' }) => commands)].flatMap(([commands, alike]) => {
-    const heading = `On ${alike.map(({ machine }) => machine).join(', ')}, as root:`;
+    const heading = `On ${alike.map(({ subject }) => subject).join(', ')}, as root:`;
     return commands === '' ? [] : ['', heading, commands.replaceAll(/^/gm, '  ')];
   });
 }
 
-function settingLines({ machine, settings }: Finding): string[] {
+function settingLines({ subject: machine, settings }: Finding): string[] {
   return settings
     ? ['', `For the node ${machine} in the environment file:`, ...settings.map((line) => `  ${line}`)]
     : [];
@@ -54,15 +54,15 @@ export function countOf(findings: readonly Finding[], severity: Severity): strin
 function rowsOf(findings: readonly Finding[]): Row[] {
   const machines = new Map<string, { finding: Finding; names: string[] }>();
   for (const finding of findings) {
-    const { what, why, fix } = finding;
-    const key = JSON.stringify([what, why, fix]);
+    const { cause, why, fix } = finding;
+    const key = JSON.stringify([cause, why, fix]);
     const row = machines.get(key) ?? { finding, names: [] };
-    row.names.push(finding.machine);
+    row.names.push(finding.subject);
     machines.set(key, row);
   }
-  return [...machines.values()].map(({ finding: { severity, what, why, fix }, names }) => ({
+  return [...machines.values()].map(({ finding: { severity, cause, why, fix }, names }) => ({
     machine: names.join(', '),
-    what: `${severity}: ${what}`,
+    what: `${severity}: ${cause}`,
     why,
     fix,
   }));

@@ -49,9 +49,9 @@ function clockFinding({ machine }: Clock, difference: number): Finding[] {
   const direction = difference > 0 ? 'ahead of' : 'behind';
   return [
     {
-      machine,
+      subject: machine,
       severity: seconds > CLOCK_LIMITS.errorSeconds && !isOurs ? 'error' : 'warning',
-      what: `its clock is ${seconds} s ${direction} ${isOurs ? 'those of the machines' : 'the others'}`,
+      cause: `its clock is ${seconds} s ${direction} ${isOurs ? 'those of the machines' : 'the others'}`,
       why: isOurs
         ? 'times in logs can’t be compared'
         : 'certificates and the managers’ consensus need clocks that agree',
@@ -76,9 +76,9 @@ export function sharedAddresses(
     if (!concerned.has(machine) || others.length === 0) return [];
     return [
       {
-        machine,
+        subject: machine,
         severity: 'error',
-        what: `it has the same advertise address as ${others.map(([name]) => name).join(', ')}: ${address}`,
+        cause: `it has the same advertise address as ${others.map(([name]) => name).join(', ')}: ${address}`,
         why: 'nodes reach one another at this address',
         fix: 'set `address` for each of them',
       },
@@ -102,9 +102,9 @@ export function secondSwarm(
   if (!managers.every(({ name }) => states.get(name)?.managesSwarm === false)) return [];
   const left = [...concerned].filter((name) => states.get(name)?.managesSwarm);
   return left.map((machine) => ({
-    machine,
+    subject: machine,
     severity: 'error',
-    what: 'it is a manager of an existing swarm, but none of the managers in the environment file manages that swarm',
+    cause: 'it is a manager of an existing swarm, but none of the managers in the environment file manages that swarm',
     why: 'the declared managers would create a second swarm, and the existing swarm would be lost',
     fix:
       'declare it as a manager to adopt its swarm, and change the managers in a later run; or, if that swarm is not needed, ' +
@@ -122,9 +122,9 @@ export function mixedArchitectures(states: ReadonlyMap<string, MachineState>): F
   }
   if (machines.size < 2) return [];
   return [...machines].map(([architecture, names]) => ({
-    machine: names.join(', '),
+    subject: names.join(', '),
     severity: 'note',
-    what: `its architecture is ${architecture}, others differ`,
+    cause: `its architecture is ${architecture}, others differ`,
     why: 'a service only runs on architectures that its image supports',
     fix: 'use images for all architectures, or constrain services by node.platform.arch',
   }));

@@ -1,7 +1,7 @@
 /** Finds the place of a service in its compose file, for messages. */
 import type { Cursor } from '../../compose/yaml/cursor';
 import { formatProblem } from '../../compose/yaml/source';
-import type { FailureParts } from '../../errors';
+import { type FailureParts, type Step } from '../../errors';
 import { nameInStack } from '../specs';
 import type { Obstacle } from './starts';
 
@@ -14,13 +14,14 @@ export interface FailedStack {
 
 export function refusalOfObstacles(
   obstacles: readonly Obstacle[],
-  { attempted, stack, root }: FailedStack & { attempted: Pick<FailureParts, 'machine' | 'step'> },
+  { attempted, stack, root }: FailedStack & { attempted: Step },
 ): FailureParts {
   const lines = obstacles.map(({ service, cause, image }) =>
     located(`${service} can’t start: ${cause}`, { stack, root }, service, image),
   );
   const fix = [...new Set(obstacles.map((obstacle) => obstacle.fix))].join('; ');
-  return { machine: attempted.machine, step: attempted.step, cause: lines.join('; '), fix };
+  const { subject, step, outcome } = attempted;
+  return { subject, step, outcome, cause: lines.join('; '), fix };
 }
 
 /** Puts the place of a service in the compose file before a text. @param image the image that the service lacks */

@@ -77,8 +77,9 @@ export function refusalOfShortages(
   { stack = '', environment }: Pick<WantedRelease, 'stack' | 'environment'>,
 ): FailureParts {
   return {
-    machine: `stack ${stack}`,
-    step: 'deploying it (nothing was released)',
+    subject: `stack ${stack}`,
+    step: 'deploying it',
+    outcome: 'nothing was released',
     cause: shortages.map((shortage) => `${shortage.spec.Name} ${describeShortage(shortage)}`).join('\n'),
     fix: [...new Set(shortages.map((shortage) => fixFor(shortage, all, environment)))].join('\n'),
   };

@@ -95,14 +95,18 @@ function placeDeployment(
   seen: Seen,
 ): PlacementDecision {
   const { stack = '', environment } = wanted;
-  const { machine, step } = wanted.attempted;
+  const { subject, step, outcome } = wanted.attempted;
   const swarm = secured(seen);
   const notices = describeUnlisted(seen);
   if (seen.listingFailure) return { kind: 'refused', refusal: seen.listingFailure, notices };
 
   const { specs, placements: pins, refusals, copies } = choosePins(wanted, seen, swarm);
   if (refusals[0]) {
-    return { kind: 'refused', refusal: { machine, step, ...describePinRefusal(refusals[0], environment) }, notices };
+    return {
+      kind: 'refused',
+      refusal: { subject, step, outcome, ...describePinRefusal(refusals[0], environment) },
+      notices,
+    };
   }
   const added = pins.filter(({ running }) => !running || !pinOf(running.Spec));
   const { inventory } = seen.data ?? {};
@@ -110,7 +114,7 @@ function placeDeployment(
     ? added.flatMap((pin) => describeContradictions(pin, inventory, wanted.agreements))
     : [];
   if (contradictions.length > 0)
-    return { kind: 'refused', refusal: { machine, step, ...joinCauses(contradictions) }, notices };
+    return { kind: 'refused', refusal: { subject, step, outcome, ...joinCauses(contradictions) }, notices };
   const labels = labelsOfPlacements(specs, pins);
 
   let nodes = withNodeLabels(swarm.nodes, labels);

@@ -52,7 +52,7 @@ export type Decision =
   | { kind: 'planned'; plan: ReleasePlan; notices: Notice[] };
 
 export function planRelease(wanted: WantedRelease, seen: Observation): Decision {
-  const { machine, step } = wanted.attempted;
+  const { subject, step, outcome } = wanted.attempted;
   const notices: Notice[] = [];
   const refused = (refusal: FailureParts): Decision => ({ kind: 'refused', refusal, notices });
 
@@ -65,7 +65,7 @@ export function planRelease(wanted: WantedRelease, seen: Observation): Decision 
   const leaving = [...(wanted.predecessors ?? []), ...wanted.unwanted];
   const obstacles = obstaclesOf(starts, seen.swarm, leaving, seen.missingPaths);
   if (obstacles.length > 0) return refused(refusalOfObstacles(obstacles, wanted));
-  if (seen.deadRoute) return refused({ machine, step, ...seen.deadRoute });
+  if (seen.deadRoute) return refused({ subject, step, outcome, ...seen.deadRoute });
 
   const images = imagesOf(wanted, seen, starts);
   const placed = placeServices(wanted, {

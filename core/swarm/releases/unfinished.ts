@@ -5,17 +5,23 @@
 import { randomUUID } from 'node:crypto';
 import { stripVTControlCharacters } from 'node:util';
 import type { ApiSwarmFile } from '../../docker/types';
+import { splitAtFixes } from '../../errors';
+import { type FailureFacts } from '../../failure-facts';
+import { RECORD_FORMATS, upgradeRecord } from '../../old-formats/swarm-records';
 import { printable } from '../../text/printable';
 
 /** Label of the record; its value is the version of the format. */
 export const UNFINISHED_LABEL = 'pulumi-swarm.unfinished';
-const FORMAT = '1';
+const FORMAT = RECORD_FORMATS[UNFINISHED_LABEL];
 
-/** A resource that isn't as the last deployment has declared it. */
-export interface UnfinishedStep {
+/** Why the change of a resource has failed. */
+export interface RecordedFailure extends Partial<Omit<FailureFacts, 'summary'>> {
+  error: string;
+}
+
+/** A resource that isn't as the last deployment has declared it. It has no failure if its change was never begun. */
+export interface UnfinishedStep extends Partial<RecordedFailure> {
   urn: string;
-  /** Why its change has failed. Absent if the change was never begun. */
-  error?: string;
   /** Of its own deployment, if that was before the last one. */
   time?: string;
 }
@@ -36,7 +42,7 @@ export function unfinishedConfig(deployment: UnfinishedDeployment): {
     // A config can't be changed, so each record has a name of its own.
     name: `${UNFINISHED_LABEL}.${randomUUID()}`,
     data: Buffer.from(JSON.stringify(deployment)),
-    labels: { [UNFINISHED_LABEL]: FORMAT },
+    labels: { [UNFINISHED_LABEL]: String(FORMAT) },
   };
 }
 
@@ -46,10 +52,13 @@ export function isUnfinishedConfig({ Spec: { Labels = {} } }: Pick<ApiSwarmFile,
 
 /** Returns the newest record among these configs; undefined if there is none in a known format. */
 export function unfinishedAmong(configs: readonly ApiSwarmFile[]): UnfinishedDeployment | undefined {
+  const formatOf = ({ Spec }: ApiSwarmFile): number => Number(Spec.Labels?.[UNFINISHED_LABEL]);
   const [newest] = configs
-    .filter(({ Spec }) => Spec.Labels?.[UNFINISHED_LABEL] === FORMAT)
+    .filter((config) => formatOf(config) <= FORMAT)
     .sort((one, other) => other.Version.Index - one.Version.Index);
-  return newest && (JSON.parse(Buffer.from(newest.Spec.Data ?? '', 'base64').toString()) as UnfinishedDeployment);
+  if (!newest) return undefined;
+  const record: unknown = JSON.parse(Buffer.from(newest.Spec.Data ?? '', 'base64').toString());
+  return upgradeRecord(UNFINISHED_LABEL, formatOf(newest), record) as UnfinishedDeployment;
 }
 
 /** Returns the record without the step of a resource that is as declared again. */
@@ -83,29 +92,28 @@ export function stillUnfinished(
   return steps.length === 0 && repaired.length > 0 ? undefined : { ...stored, steps };
 }
 
-/** The words by which an error says that a task is still busy with its data. */
-export const LEFT_RUNNING = 'was left running';
-
 const LONGEST_LINE = 400;
 const MOST_LINES = 20;
 
-/** Returns an error without its fix. Its details, such as the output of a build, are left out. */
-export function causeIn(error: string): string {
-  const [heading = '', ...rest] = stripVTControlCharacters(error)
-    .trim()
-    .replace(/\n {2}fix: [^]*/, '')
-    .split('\n')
-    // Advice, such as "to repeat the set-up, delete…", must not outlast its reason. Log lines are indented further.
-    .filter((line) => !/^ {0,4}to \w/.test(line));
-  const causes = heading.includes(': ') ? [] : rest.map((line) => line.replace(/^ {2}/, ''));
-  // The heading of a failed release would only repeat that of `status`.
-  const lines = causes.length > 0 && heading.endsWith(' has failed') ? causes : [heading, ...causes];
+/** Returns what to record of an error. @param text the whole error, without secrets */
+export function recordedFailure(text: string, { summary, ...facts }: Partial<FailureFacts> = {}): RecordedFailure {
+  return { ...facts, error: shortened(summary?.split('\n') ?? causeLines(text)) };
+}
+
+/** Leaves out the fix, and details such as the output of a build. A heading without a cause needs its further lines. */
+function causeLines(text: string): string[] {
+  const [cause = ''] = splitAtFixes(stripVTControlCharacters(text).trim());
+  const [heading = '', ...rest] = cause.split('\n');
+  return heading.includes(': ') ? [heading] : [heading, ...rest.map((line) => line.replace(/^ {2}/, ''))];
+}
+
+function shortened(lines: readonly string[]): string {
   // The last lines say what has become of the services.
   const kept =
     lines.length > MOST_LINES ? [...lines.slice(0, MOST_LINES / 2), '…', ...lines.slice(-MOST_LINES / 2)] : lines;
   return kept
     .filter((line) => line.trim() !== '')
-    .map((line) => printable(line))
+    .map((line) => printable(stripVTControlCharacters(line)))
     .map((line) => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}…` : line))
     .join('\n');
 }

@@ -1,6 +1,7 @@
 /** Plans the replacement of networks in a running swarm. */
 import type { NetworkRequest } from '../../docker/requests';
 import type { ApiNetwork, ApiService, ApiTask, SwarmSpec } from '../../docker/types';
+import { type Cause } from '../cause';
 import { differsFromSetting, usesNetwork } from '../encryption';
 import { isReady, nameOf } from '../nodes';
 import { jobStateOf } from '../schedules/marks';
@@ -52,12 +53,6 @@ export function servicesOn(networks: readonly ApiNetwork[], services: readonly A
   return services.filter((service) => networks.some((network) => usesNetwork(service, network)));
 }
 
-/** A reason why networks can't be replaced now. */
-export interface Obstacle {
-  cause: string;
-  fix: string;
-}
-
 /**
  * @param stacks names of the environment's stacks; no other services are paused
  * @param attachments the tasks by which swarm connects containers of `docker run` to networks
@@ -67,9 +62,9 @@ export function obstaclesTo(
   { services, tasks, nodes }: SwarmSnapshot,
   stacks: readonly string[],
   attachments: readonly ApiTask[],
-): Obstacle[] {
+): Cause[] {
   const foreign = services.filter(({ Spec }) => !isOfStacks(Spec, stacks));
-  const held = networks.flatMap((network): Obstacle[] => [
+  const held = networks.flatMap((network): Cause[] => [
     ...servicesOn([network], foreign).map(({ Spec: { Name } }) => ({
       cause: `the service ${Name} uses the network ${network.Name}, and is in no stack of this environment`,
       fix: network.Ingress

@@ -18,8 +18,9 @@ export function assertNoDowntime(
   if (services.length === 0) return;
   const names = services.map(({ Spec }) => Spec.Name).sort();
   throw new StepError({
-    machine: subject,
-    step: 'taking the swarm over (nothing in it was changed)',
+    subject: subject,
+    step: 'taking the swarm over',
+    outcome: 'nothing in it was changed',
     cause: `\`encryptNetworks: ${isEncrypted}\` replaces networks, which would stop ${names.join(', ')}`,
     fix: 'take the swarm over without that line under `cluster`; then put it back, and the preview shows the pause',
   });

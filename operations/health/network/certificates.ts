@@ -77,12 +77,11 @@ export function certificateFindings(
   drained: readonly string[] = [],
 ): Finding[] {
   const bad = certificates.filter(({ state }) => state !== 'valid');
-  const describe = (one: CertificateHealth): string =>
-    one.state === 'unknown' && drained.includes(one.node) ? NO_PROXY : problemOf(one);
-  return [...grouped(bad, describe)].map(([problem, all]) => {
+  const lacksProxy = ({ state, node }: CertificateHealth): boolean => state === 'unknown' && drained.includes(node);
+  return [...grouped(bad, (one) => (lacksProxy(one) ? NO_PROXY : problemOf(one)))].map(([cause, all]) => {
     const [names, nodes] = [new Set(all.map(({ name }) => name)), new Set(all.map(({ node }) => node))];
-    const message = `${[...names].join(', ')} on ${[...nodes].join(', ')}: ${problem}`;
-    return { severity: problem === NO_PROXY ? 'intended' : 'problem', kind: 'certificate', message };
+    const subject = `${[...names].join(', ')} on ${[...nodes].join(', ')}`;
+    return { severity: lacksProxy(all[0]) ? 'intended' : 'problem', code: 'certificate-problem', subject, cause };
   });
 }
 

@@ -145,12 +145,13 @@ export function filterFindings(environment: string, problems: readonly FilterPro
   return problems.map(({ node, problem, isUnknown, isUndeclared }): Finding => {
     if (isUndeclared) {
       const fix = `add it to \`nodes\`, and run: ${commandLine('up', environment)}`;
-      return { severity: 'warning', kind: 'port', message: `${node}: ${problem}`, fix };
+      return { severity: 'warning', code: 'port-unfiltered', subject: node, cause: problem, fix };
     }
     return {
       severity: 'problem',
-      kind: 'port',
-      message: `${node}: ${isUnknown ? 'its rules for published ports are unknown' : 'closed ports may be open'}: ${problem}`,
+      code: isUnknown ? 'port-unknown' : 'port-unfiltered',
+      subject: node,
+      cause: `${isUnknown ? 'its rules for published ports are unknown' : 'closed ports may be open'}: ${problem}`,
       fix: isUnknown ? 'check that the machine runs, and try again' : commandLine('up', environment, '--refresh'),
     };
   });
@@ -166,22 +167,22 @@ export function reachabilityFindings(results: readonly PortReach[]): Finding[] {
     if (state === 'unknown')
       return {
         severity: 'warning',
-        kind: 'port',
-        message: `it is unknown whether ${listOf(all)} can be reached ${place}`,
+        code: 'port-unknown',
+        cause: `it is unknown whether ${listOf(all)} can be reached ${place}`,
       };
     return {
       severity: 'problem',
-      kind: 'port',
+      code: 'port-unreachable',
       services: [...new Set(all.map(({ service }) => service))],
-      message: `${listOf(all)} can’t be reached ${place}`,
+      cause: `${listOf(all)} can’t be reached ${place}`,
       fix: fix?.replace(NODE_IN_FIX, first),
     };
   });
   const warnings = [...grouped(unused, ({ service, warning }) => `${service} ${warning}`).values()].map(
     (all): Finding => ({
       severity: 'warning',
-      kind: 'port',
-      message: `nothing answers at ${listOf(all)}: ${all[0].warning}`,
+      code: 'port-unused',
+      cause: `nothing answers at ${listOf(all)}: ${all[0].warning}`,
     }),
   );
   return [...causes, ...warnings];

@@ -162,11 +162,11 @@ export function routeFindings(routes: readonly RouteHealth[]): Finding[] {
     if (state === 'unknown')
       return {
         severity: 'warning',
-        kind: 'site',
-        message: `it is unknown whether the ${proxies} can reach ${problem}`,
+        code: 'site-unknown',
+        cause: `it is unknown whether the ${proxies} can reach ${problem}`,
       };
-    const message = `the ${proxies} can’t reach ${problem}`;
-    return { severity: 'problem', kind: 'site', services: [serviceOf(target)], message, fix };
+    const cause = `the ${proxies} can’t reach ${problem}`;
+    return { severity: 'problem', code: 'site-unreachable', services: [serviceOf(target)], cause, fix };
   });
 }
 
@@ -184,8 +184,8 @@ export function deadEndFindings(
     .filter((service) => !services.includes(service))
     .map((service) => ({
       severity: 'problem',
-      kind: 'site',
-      message: `a site leads to ${service}, which is not in the swarm`,
+      code: 'site-unreachable',
+      cause: `a site leads to ${service}, which is not in the swarm`,
       fix: commandLine('up', environment),
     }));
 }

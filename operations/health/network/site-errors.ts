@@ -37,9 +37,9 @@ export async function readSiteErrors(
 export function siteErrorFinding({ service, cause, fix, log }: SiteError): Finding {
   return {
     severity: 'problem',
-    kind: 'site',
+    code: 'site-failing',
     services: [service],
-    message: cause,
+    cause,
     details: diagnosisLines({ log }),
     fix,
   };

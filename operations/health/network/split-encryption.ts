@@ -22,9 +22,9 @@ export async function readSplitFindings(
   const systemOf = (node: ApiNode): Promise<string> =>
     onNode(node, { machineOf, signal }, async ({ api }, limit) => (await api.info({ signal: limit })).OperatingSystem);
   const systems = await Promise.all(split.map((node) => systemOf(node).catch(() => '')));
-  const message = `encrypted networks pass no traffic between Docker ${sides.sort().join(' and ')}`;
+  const cause = `encrypted networks pass no traffic between Docker ${sides.sort().join(' and ')}`;
   const fix = `${sameVersionFix(systems)}; if the environment file has these settings already, run: ${commandLine('up', environment, '--refresh')}`;
-  return [{ severity: 'problem', kind: 'machine', services, message, fix }];
+  return [{ severity: 'problem', code: 'split-encryption', services, cause, fix }];
 }
 
 /** Puts a split first, in place of the findings that would blame a firewall for it. */

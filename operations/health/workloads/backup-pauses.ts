@@ -37,9 +37,9 @@ export async function readPauseFindings(
       (await containerOf(task, access))?.Config?.Healthcheck ?? Spec.TaskTemplate.ContainerSpec?.Healthcheck;
     const failure = failureInPause(check, seconds);
     if (!failure) return [];
-    const message = `${Spec.Name}: a backup may restart it: the service of ${risk.volume} pauses for up to ${seconds} s, and a health check that asks it fails after ${failure.seconds} s`;
+    const cause = `a backup may restart it: the service of ${risk.volume} pauses for up to ${seconds} s, and a health check that asks it fails after ${failure.seconds} s`;
     const fix = `set \`retries: ${failure.retries}\` under healthcheck of ${Spec.Name}, or see ${page('backups.md#pauses')}`;
-    return [{ severity: 'warning', kind: 'backup', message, fix }];
+    return [{ severity: 'warning', code: 'backup-warning', subject: Spec.Name, cause, fix }];
   });
   return (await Promise.all(findings)).flat();
 }

@@ -48,7 +48,7 @@ export async function readDataFindings(
   return (await Promise.all(inventories)).flatMap((inventory) => dataFindings(agreements, inventory));
 }
 
-type Part = Omit<Finding, 'kind' | 'services'>;
+type Part = Omit<Finding, 'services'>;
 
 export function dataFindings(agreements: Agreements, inventory: Inventory): Finding[] {
   const sorted = inventory.services.toSorted((one, other) => compareNames(one.Spec.Name, other.Spec.Name));
@@ -61,7 +61,7 @@ export function dataFindings(agreements: Agreements, inventory: Inventory): Find
       ...riskySettings(service, inventory),
       ...movingTag(service, inventory),
     ];
-    return parts.map((part): Finding => ({ ...part, kind: 'data', services: [service.Spec.Name] }));
+    return parts.map((part): Finding => ({ ...part, services: [service.Spec.Name] }));
   });
 }
 
@@ -79,7 +79,9 @@ function lostData(service: ApiService, inventory: Inventory, agreements: Agreeme
     const agreement = agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', hasTasks ? start : up, sources);
     return {
       severity: hasTasks || missing.reason !== 'missing' ? 'problem' : 'warning',
-      message: `${Spec.Name}: is without its data: ${cause}`,
+      code: 'data-missing',
+      subject: Spec.Name,
+      cause: `is without its data: ${cause}`,
       fix: `${fix}${optOutHint(missing.entry, inventory.record.stack)}; to start empty: ${agreement}`,
     };
   });
@@ -93,11 +95,23 @@ function dataAtRisk(service: ApiService, inventory: Inventory, restart: string):
     const { service: name, path, source, nodes } = entry;
     const place = `${placeText(entry)} on ${nodes.map((node) => node.name).join(', ')}`;
     if (source !== '' && mounted.length > 0 && !mounted.some((volume) => volume.source === source)) {
-      const message = `${name}: has started again without its data at ${path}, which is still in ${place}`;
-      return { severity: 'problem', message, fix: `take it back to that data; the newer files are kept: ${restart}` };
+      const cause = `has started again without its data at ${path}, which is still in ${place}`;
+      return {
+        severity: 'problem',
+        code: 'data-missing',
+        subject: name,
+        cause,
+        fix: `take it back to that data; the newer files are kept: ${restart}`,
+      };
     }
-    const message = `${name}: its data at ${path} is in ${place}; no backup has it, and after a crash or reboot the service starts empty`;
-    return { severity: 'warning', message, fix: `move the data to a lasting volume: ${restart}` };
+    const cause = `its data at ${path} is in ${place}; no backup has it, and after a crash or reboot the service starts empty`;
+    return {
+      severity: 'warning',
+      code: 'data-unnamed',
+      subject: name,
+      cause,
+      fix: `move the data to a lasting volume: ${restart}`,
+    };
   });
 }
 
@@ -114,16 +128,18 @@ function unclearPaths(service: ApiService, inventory: Inventory): Part[] {
     const nodes = inventory.nodes.filter(({ ID }) => contentOf(saved, disks.get(ID)) === 'files');
     if (nodes.length + writtenAt(path, service, inventory).length > 0) {
       const earlier = nodes.length > 0 ? `; earlier ones are saved in ${placeText(saved)} on ${nodesText(nodes)}` : '';
-      const message = `${Spec.Name}: writes to the unnamed volume at ${path}, and each new task starts without those files${earlier}`;
-      return [{ severity: 'warning', message, fix }];
+      const cause = `writes to the unnamed volume at ${path}, and each new task starts without those files${earlier}`;
+      return [{ severity: 'warning', code: 'data-unnamed', subject: Spec.Name, cause, fix }];
     }
     const isEmpty = homesOf(service, inventory).some((node) =>
       unnamedOf(service, node, inventory).some(
         (one) => one.path === path && contentOf(one, disks.get(node.ID)) === 'empty',
       ),
     );
-    const message = `${Spec.Name}: has an unnamed volume at ${path}, which is empty for each new task`;
-    return use === 'unclear' && isEmpty ? [{ severity: 'advice', message, fix }] : [];
+    const cause = `has an unnamed volume at ${path}, which is empty for each new task`;
+    return use === 'unclear' && isEmpty
+      ? [{ severity: 'advice', code: 'data-unnamed', subject: Spec.Name, cause, fix }]
+      : [];
   });
 }
 
@@ -136,12 +152,20 @@ function riskySettings({ Spec }: ApiService, inventory: Inventory): Part[] {
   ];
   return risks
     .filter((risk) => risk !== undefined)
-    .map(({ cause, fix }) => ({ severity: 'warning', message: cause, fix }));
+    .map(({ cause, fix }) => ({ severity: 'warning', code: 'data-at-risk', cause, fix }));
 }
 
 function movingTag({ Spec }: ApiService, inventory: Inventory): Part[] {
   const image = imageToHold(workloadOf(Spec, inventory));
   if (image === undefined) return [];
-  const message = `${Spec.Name}: has data, but its image has no digest, so a crash or reboot may upgrade it`;
-  return [{ severity: 'advice', message, fix: `release any change of the service, or write \`image: ${image}\`` }];
+  const cause = 'has data, but its image has no digest, so a crash or reboot may upgrade it';
+  return [
+    {
+      severity: 'advice',
+      code: 'data-at-risk',
+      subject: Spec.Name,
+      cause,
+      fix: `release any change of the service, or write \`image: ${image}\``,
+    },
+  ];
 }

@@ -73,9 +73,10 @@ export function imageFindings(environment: string, missing: readonly MissingImag
     const consequence = isNowhere ? 'so no new task can start' : 'so new tasks fail there';
     return {
       severity: isNowhere ? 'problem' : 'warning',
-      kind: 'image',
+      code: 'image-missing',
       services,
-      message: `${services.join(', ')}: the built image ${shortImage(image)} is missing on ${nodes.join(', ')}, ${consequence}`,
+      subject: services.join(', '),
+      cause: `the built image ${shortImage(image)} is missing on ${nodes.join(', ')}, ${consequence}`,
       fix: commandLine('up', environment, '--refresh'),
     };
   });

@@ -101,10 +101,11 @@ export function jobFindings(environment: string, jobs: readonly JobHealth[]): Fi
     .filter(({ problems }) => problems.length > 0)
     .map((job) => ({
       severity: 'problem',
-      kind: 'job',
+      code: 'job-problem',
       // A run that has failed is no reason for a deployment to fail.
       ...(job.state === 'suspended' && { services: [job.name] }),
-      message: `${job.name}: ${job.state}`,
+      subject: job.name,
+      cause: job.state,
       details: [...job.problems, ...diagnosisLines({ log: job.log ?? [] })],
       fix: fixOf(environment, job),
     }));

@@ -38,10 +38,10 @@ export function pausedFindings(
   backups: readonly BackupHealth[],
 ): Finding[] {
   return paused.map(({ service, node, container }): Finding => {
-    const message = `${service}: its container on ${node} is paused`;
+    const finding = { code: 'service-paused', subject: service, cause: `its container on ${node} is paused` } as const;
     if (backups.some((backup) => backup.node === node && backup.isRunning))
-      return { severity: 'intended', kind: 'service', message: `${message} for its backup` };
+      return { ...finding, severity: 'intended', cause: `${finding.cause} for its backup` };
     const fix = commandLine('docker', environment, '--node', node, '--', 'unpause', container);
-    return { severity: 'problem', kind: 'service', services: [service], message, fix };
+    return { ...finding, severity: 'problem', services: [service], fix };
   });
 }

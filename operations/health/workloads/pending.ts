@@ -40,8 +40,8 @@ export function describeImage(image: string): string {
 export function pendingFindings(environment: string, changes: readonly PendingChange[]): Finding[] {
   return [...grouped(changes, ({ node }) => node)].map(([node, own]) => ({
     severity: 'problem',
-    kind: 'deployment',
-    message: `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
+    code: 'change-pending',
+    cause: `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
     fix: `once the machine is running: ${commandLine('up', environment)}`,
   }));
 }

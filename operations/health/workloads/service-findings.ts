@@ -6,12 +6,21 @@ import { align } from '../../../core/text/columns';
 import { formatAge } from '../../backup/snapshots';
 import { diagnosisLines } from '../../services/diagnose';
 import { type DeclaredEnvironment } from '../declared';
-import { type Finding } from '../findings';
+import { type Finding, type FindingCode } from '../findings';
 import { activateCommand } from '../nodes';
 import { type Restarts } from './restarts';
-import { PAUSED, type ServiceHealth } from './services';
+import { type ServiceHealth } from './services';
 
 type Environment = Pick<DeclaredEnvironment, 'name' | 'isOff'>;
+
+/** For a service that has problems. */
+const CODES: Record<NonNullable<ServiceHealth['state']>, FindingCode> = {
+  complete: 'service-failing',
+  missing: 'service-missing',
+  stopped: 'service-stopped',
+  unpublished: 'service-changed',
+  drained: 'service-drained',
+};
 
 /** @param now milliseconds since 1970 */
 export function serviceFindings(environment: Environment, services: readonly ServiceHealth[], now: number): Finding[] {
@@ -29,30 +38,32 @@ export function serviceFindings(environment: Environment, services: readonly Ser
 function missingStack(environment: string, stack: string, services: readonly ServiceHealth[]): Finding {
   return {
     severity: 'problem',
-    kind: 'service',
+    code: 'service-missing',
     services: services.map(({ name }) => name),
-    message: `stack ${stack}: none of its services is in the swarm`,
+    subject: `stack ${stack}`,
+    cause: 'none of its services is in the swarm',
     fix: commandLine('up', environment, '--refresh'),
   };
 }
 
 function problemOf(environment: Environment, service: ServiceHealth): Finding {
   const { name, state, problems, changed } = service;
-  const [first, ...details] =
+  const [cause = '', ...details] =
     state === 'stopped' && environment.isOff ? ['was stopped by the command `off`'] : problems;
   return {
     severity: 'problem',
-    kind: 'service',
+    code: state === undefined ? 'service-failing' : CODES[state],
     ...(state !== 'drained' && { services: [name] }),
-    message: `${name}: ${first}`,
+    subject: name,
+    cause,
     details: [...details, ...(changed ? [changeText(changed)] : []), ...causeLines(service)],
     fix: fixOf(environment, service),
   };
 }
 
 /** If all its tasks run again, the cause of the pause is gone. */
-function isOnlyPaused({ problems }: ServiceHealth): boolean {
-  return problems.every((problem) => problem.startsWith(PAUSED));
+function isOnlyPaused({ problems, isUpdatePaused }: ServiceHealth): boolean {
+  return isUpdatePaused === true && problems.length === 1;
 }
 
 function causeLines(service: ServiceHealth): string[] {
@@ -62,7 +73,7 @@ function causeLines(service: ServiceHealth): string[] {
 }
 
 function fixOf({ name: environment, isOff }: Environment, service: ServiceHealth): string | undefined {
-  const { name, state, problems, missingVolume, drainedNodes: [drained] = [], diagnosis } = service;
+  const { name, state, isUpdatePaused, missingVolume, drainedNodes: [drained] = [], diagnosis } = service;
   if (state === 'stopped' && isOff) return commandLine('on', environment);
   const isChanged = service.changed !== undefined || ['missing', 'stopped', 'unpublished'].includes(state ?? '');
   if (isChanged) return commandLine('up', environment, '--refresh');
@@ -71,7 +82,7 @@ function fixOf({ name: environment, isOff }: Environment, service: ServiceHealth
     const fix = lostVolumeFix(environment, missingVolume);
     return service.volumeNode === 'down' ? `bring that node back, or ${fix}` : fix;
   }
-  if (!problems.some((problem) => problem.startsWith(PAUSED))) return diagnosis?.fix;
+  if (!isUpdatePaused) return diagnosis?.fix;
   const finish = `finish the update: ${commandLine('restart', environment, name)}`;
   return diagnosis && !isOnlyPaused(service) ? `${diagnosis.fix}; then ${finish}` : finish;
 }
@@ -80,22 +91,30 @@ function remarksOn(environment: string, service: ServiceHealth, now: number): Fi
   const { name, desired, declared, changed, drainedNodes, restarts, diagnosis } = service;
   const findings: Finding[] = [];
   if (drainedNodes) {
-    const message = `${name} doesn’t run, as the environment file drains or pauses ${drainedNodes.join(', ')}`;
-    findings.push({ severity: 'intended', kind: 'service', message });
+    const cause = `${name} doesn’t run, as the environment file drains or pauses ${drainedNodes.join(', ')}`;
+    findings.push({ severity: 'intended', code: 'service-drained', cause });
   }
   if (declared !== undefined) {
-    const message = `${name}: was scaled to ${desired}, but is declared with ${declared}`;
+    const cause = `was scaled to ${desired}, but is declared with ${declared}`;
     const fix = `change deploy.replicas, or scale it back: ${commandLine('up', environment, '--refresh')}`;
-    findings.push({ severity: 'warning', kind: 'service', message, fix });
+    findings.push({ severity: 'warning', code: 'service-changed', subject: name, cause, fix });
   }
   if (changed) {
     const fix = `put the change into the files, or take it back: ${commandLine('up', environment, '--refresh')}`;
-    findings.push({ severity: 'warning', kind: 'service', message: `${name}: ${changeText(changed)}`, fix });
+    findings.push({ severity: 'warning', code: 'service-changed', subject: name, cause: changeText(changed), fix });
   }
   if (restarts) {
-    const message = `${name}: ${restartsText(restarts, now)}: ${diagnosis?.cause ?? restarts.cause}`;
+    const cause = `${restartsText(restarts, now)}: ${diagnosis?.cause ?? restarts.cause}`;
     const details = diagnosisLines({ log: diagnosis?.log ?? [] });
-    findings.push({ severity: 'warning', kind: 'service', services: [name], message, details, fix: diagnosis?.fix });
+    findings.push({
+      severity: 'warning',
+      code: 'service-restarted',
+      services: [name],
+      subject: name,
+      cause,
+      details,
+      fix: diagnosis?.fix,
+    });
   }
   return findings;
 }

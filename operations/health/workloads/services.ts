@@ -15,7 +15,7 @@ import { matchesConstraints } from '../../../core/swarm/services/constraints';
 import { isStoppedJob } from '../../../core/swarm/services/jobs';
 import { isJob } from '../../../core/swarm/services/mode';
 import { judgeService, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
-import { recentCrashLoops } from '../../../core/swarm/services/rollout/failure-signs';
+import { crashLoops, recentCrashLoops } from '../../../core/swarm/services/rollout/failure-signs';
 import { groupTasks, hasContainer, isComplete, isFailed, lastOf, reasonOf } from '../../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { type Diagnosis, type FailingService } from '../../services/diagnose';
@@ -44,6 +44,8 @@ export interface ServiceHealth {
   nodes: string[];
   /** One problem per line; empty if the service is as declared. */
   problems: string[];
+  /** True if one of its problems is that swarm has paused its update. */
+  isUpdatePaused?: true;
   /** The event that would solve its problems without a command: new tasks start, or a node that is down returns. */
   waitsFor?: 'tasks' | 'node';
   /** Names of the drained or paused nodes that it waits for. */
@@ -59,7 +61,7 @@ export interface ServiceHealth {
   volumeNode?: 'down' | 'left';
 }
 
-export const PAUSED = 'its update is paused';
+const PAUSED = 'its update is paused';
 
 const STOPPED_FOR_VOLUMES = 'is stopped for a move or restore of its volumes; if that was interrupted, run it again';
 
@@ -117,9 +119,13 @@ function judgeTasks(
   if (replicasBeforeStop(Spec) !== undefined) return { ...base, problems: [STOPPED_FOR_VOLUMES] };
   if (isStoppedJob(Spec)) return { ...base, ...stoppedJobProblem(tasks) };
   if (hasDoneItsWork(service, judged, tasks)) return { ...base, state: 'complete', problems: [] };
-  const failing = (problems: string[]): ServiceHealth => ({
+  const withProblems = (problems: string[]): ServiceHealth => ({
     ...base,
     problems: [...problems, ...paused],
+    ...(paused.length > 0 && { isUpdatePaused: true }),
+  });
+  const failing = (problems: string[]): ServiceHealth => ({
+    ...withProblems(problems),
     ...(!judged.ended && { waitsFor: 'tasks' }),
     ...(hasContainer(suspect) && { failedTask: suspect?.ID }),
   });
@@ -127,8 +133,8 @@ function judgeTasks(
   const isStillFailing = paused.length > 0 && Object.keys(states).length > 0;
   if (running >= desired && !isStillFailing) {
     const loops = recentCrashLoops(places, now);
-    if (loops.length === 0) return { ...base, problems: paused };
-    return failing([...loops, ...errors.filter((error) => !/ failed \d+ times$/.test(error))]);
+    if (loops.length === 0) return withProblems([]);
+    return failing([...loops, ...errors.filter((error) => !crashLoops(service, places).includes(error))]);
   }
   const health = { ...failing([line.replace(`${name} `, ''), ...errors]), ...volumeProblem(judged, stateful) };
   const drained = inMaintenance(health, service, snapshot, nodes);
@@ -229,7 +235,7 @@ function stoppedJobProblem(tasks: readonly ApiTask[]): Pick<ServiceHealth, 'prob
 function volumeProblem({ running, desired }: ServiceConvergence, stateful?: StatefulService): Partial<ServiceHealth> {
   const reason = stateful && running < desired ? reasonToWait(stateful.service.Spec, stateful) : undefined;
   if (!stateful || reason === undefined) return {};
-  const health = { problems: [reason], failedTask: undefined };
+  const health = { problems: [reason], isUpdatePaused: undefined, failedTask: undefined };
   const [missingVolume] = stateful.volumes;
   if (stateful.nodes.some(isReady)) return health;
   if (hasNodeLeft(stateful)) return { ...health, missingVolume, volumeNode: 'left', waitsFor: undefined };

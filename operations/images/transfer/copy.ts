@@ -41,7 +41,7 @@ export class Original {
       const stored = await (this.stored ??= this.source.inspect(this.image, context.signal));
       await this.copyMissingLayers(stored, target, limits, context).catch(async (error: unknown) => {
         const isFull =
-          error instanceof StepError && error.parts.machine === ssh.machine && DISK_FULL.test(error.message);
+          error instanceof StepError && error.parts.subject === ssh.machine && DISK_FULL.test(error.message);
         if (context.signal.aborted || isConnectionFailure(error) || isFull) throw error;
         // A slow release is better than none.
         context.warn(`${ssh.machine} gets the whole image, which takes longer: ${messageOf(error)}`);
@@ -99,7 +99,7 @@ export class Original {
       // The older store may compress a layer differently this time, under a digest that the manifest doesn't have.
       this.manifest = await source.push(stored, blobs, (digest) => !unneeded.includes(digest), limits);
       if (isComplete(this.manifest)) return this.manifest;
-      throw new StepError({ machine: this.ssh.machine, step: `pushing ${this.image}`, cause: 'a layer is missing' });
+      throw new StepError({ subject: this.ssh.machine, step: `pushing ${this.image}`, cause: 'a layer is missing' });
     });
   }
 }
@@ -108,8 +108,8 @@ function digestsAbove(shared: number, { config, layers }: Manifest): string[] {
   return [...new Set([config, ...layers.slice(shared)].map(({ digest }) => digest))];
 }
 
-function fixFor({ kind, parts: { machine, cause, fix } }: StepError): string | undefined {
-  if (kind === 'time-limit')
+function fixFor({ code, parts: { subject: machine, cause, fix } }: StepError): string | undefined {
+  if (code === 'time-limit')
     return `check that Docker runs on ${machine}; for a slow link, raise limits.installSeconds`;
   return DISK_FULL.test(cause) ? `make room on the disk of ${machine}, and run it again` : fix;
 }

@@ -4,7 +4,7 @@ import { json } from 'node:stream/consumers';
 import { repositoryOf } from '../../../core/compose/image';
 import { ApiError, EngineApi } from '../../../core/docker/engine-api';
 import { type ApiVersion } from '../../../core/docker/types';
-import { messageOf, StepError } from '../../../core/errors';
+import { hasStepFailed, messageOf, StepError } from '../../../core/errors';
 import { authenticationHeader } from '../../../core/registries';
 import { type SshConnection } from '../../../core/ssh/session';
 import { Mutex } from '../../access/mutex';
@@ -157,9 +157,9 @@ export class ImageStore {
         await this.pushTo(await this.listen(limits.signal), registry.token, image, limits);
         return await manifestOf(registry);
       } catch (error) {
-        if (error instanceof StepError && (error.kind !== 'failed' || !registry.failure)) throw error;
+        if (error instanceof StepError && (!hasStepFailed(error) || !registry.failure)) throw error;
         const cause = registry.failure ? `on this computer: ${registry.failure.message}` : messageOf(error);
-        throw new StepError({ machine: this.ssh.machine, step: 'pushing an image', cause });
+        throw new StepError({ subject: this.ssh.machine, step: 'pushing an image', cause });
       } finally {
         this.registry = undefined;
       }

@@ -36,7 +36,7 @@ export async function restoreMachine(
     if (agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) return { backups: [], unlisted: [] };
     const cause = `the repository has no backups of ${environment}${before ? ` until ${before.toISOString()}` : ''}`;
     throw new StepError({
-      machine: ssh.machine,
+      subject: ssh.machine,
       step,
       cause,
       fix: `correct backup.repository${before ? ', or choose a later time' : ''}; to start empty: ${emptyStartCommand(agreements)}`,
@@ -44,7 +44,7 @@ export async function restoreMachine(
   }
   const wanted = wantedOf(settings, snapshots);
   const mismatch = machines && mismatchOf(snapshots, machines, wanted);
-  if (mismatch) throw new StepError({ machine: ssh.machine, step, ...mismatch });
+  if (mismatch) throw new StepError({ subject: ssh.machine, step, ...mismatch });
   const { restorations, warnings } = planRestore(ssh.machine, snapshots, machines, wanted, before);
   for (const warning of warnings) warn(warning);
   for (const restoration of restorations) {

@@ -141,7 +141,7 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
   private assertPasses({ name, stack: holder }: ClaimOutputs, stack: string): void {
     if (!this.run.stacks.dependsOn(holder, stack)) return;
     throw new StepError({
-      machine: `stack ${stack}`,
+      subject: `stack ${stack}`,
       step: `taking over ${name}`,
       cause: `the stack ${holder} still uses it, but depends on ${stack} and is only updated after it`,
       fix: `remove it from ${holder} in a separate run first`,

@@ -239,8 +239,9 @@ async function assertReplaceable(
   const obstacles = obstaclesTo(networks, snapshot, stacks, attachments);
   if (obstacles.length === 0) return;
   throw new StepError({
-    machine: swarm,
-    step: 'replacing networks for encryptNetworks (none was changed)',
+    subject: swarm,
+    step: 'replacing networks for encryptNetworks',
+    outcome: 'none was changed',
     cause: obstacles.map(({ cause }) => cause).join('\n'),
     fix: [...obstacles.map(({ fix }) => fix), 'then run it again'].join('\n'),
   });

@@ -102,7 +102,7 @@ export function replacementWarning(keys: string[]): string {
 
 export function replacementError(cluster: string, keys: string[]): StepError {
   return new StepError({
-    machine: cluster,
+    subject: cluster,
     step: `changing ${keys.join(' and ')} of the swarm`,
     cause: `this replaces the swarm: ${CONSEQUENCE}`,
     fix: 'restore the old value, or allow the change with `protect: false` under `cluster`',
@@ -122,7 +122,7 @@ export function assertAdoptable(
   if (differing.length === 0) return;
   const list = differing.map((key) => `${key} ${String(found[key])} instead of ${String(wanted[key])}`).join(', ');
   throw new StepError({
-    machine: cluster,
+    subject: cluster,
     step: 'taking the swarm over',
     cause: `the existing swarm ${id} has ${list}, which can’t be changed`,
     fix: `remove ${differing.join(' and ')} from the environment file to take the swarm over as it is`,

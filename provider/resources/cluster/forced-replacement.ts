@@ -15,7 +15,7 @@ export function checkForcedReplacement({ membership }: RunParts<'membership'>, c
   const [urn, { isProtected }] = last;
   if (isProtected) {
     throw new StepError({
-      machine: nameOf(urn),
+      subject: nameOf(urn),
       step: 'replacing the swarm',
       cause: `the swarm is protected, as ${CONSEQUENCE}`,
       fix: 'run it without `--replace` for the Cluster, or allow that with `protect: false` under `cluster`',

@@ -28,7 +28,7 @@ export async function formSwarm(
   const formation = decideFormation(candidates);
   if (formation.kind === 'refuse') {
     const { cause, fix } = formation;
-    throw new StepError({ machine: inputs.name, step: 'forming the swarm', cause, fix });
+    throw new StepError({ subject: inputs.name, step: 'forming the swarm', cause, fix });
   }
   if (formation.kind === 'adopt') await adopt(run, inputs, formation.clusterId, lockedAmong(candidates), context);
   else await init(run, inputs, formation.on, context);

@@ -32,7 +32,7 @@ export async function assertTransition(
   const canGiveUp = missing.length > 0 && missing.length < wanted.length;
   if (canGiveUp && allowsQuorumLoss(cause, context)) return;
   const back = missing.length > 0 ? `bring ${missing.join(', ')} back first` : 'remove fewer managers at once';
-  const parts = { machine: node, step: `changing the managers of ${name}`, cause };
+  const parts = { subject: node, step: `changing the managers of ${name}`, cause };
   run.membership.refuseManagerChange(clusterId, cause);
   throw new StepError({ ...parts, fix: canGiveUp ? back + overrideHint(context.agreements) : back });
 }

@@ -30,7 +30,7 @@ export async function removeSwarm(
     if (living.length > 0) {
       const cause = `nodes outside of this environment are still members: ${living.map(nameOf).join(', ')}`;
       const fix = 'run `docker swarm leave` on each of them first';
-      throw new StepError({ machine: manager.name, step: 'removing the swarm', cause, fix });
+      throw new StepError({ subject: manager.name, step: 'removing the swarm', cause, fix });
     }
     await machine.api.swarmLeave(true, { signal: context.signal });
   }

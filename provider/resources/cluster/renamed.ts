@@ -1,7 +1,7 @@
 /** Explains renames and moves in a preview, in which Pulumi announces a new swarm. */
 import { type Agreements } from '../../../core/agreements';
 import { page } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure, withFix } from '../../../core/errors';
 import { environmentOf, nameOf, ownerOf } from '../../../core/state/urn';
 import { ownerName } from '../../../core/swarm/owner';
 import { type OperationContext } from '../../protocol/resource';
@@ -48,7 +48,10 @@ function assertNotRenamed(stored: readonly ExportedResource[], urn: string, agre
     const fix = hasMadeMachines
       ? `its machines are named after it, and would be replaced with all their data; go back: pulumi stack rename ${former} --stack ${environment}`
       : finishingFix(owner, agreements);
-    throw new Error(withFix(`${former} was renamed to ${environment}, but its swarm still belongs to ${owner}`, fix));
+    throw new Failure({
+      cause: `${former} was renamed to ${environment}, but its swarm still belongs to ${owner}`,
+      fix,
+    });
   }
 }
 

@@ -143,7 +143,7 @@ function explainFirstStart({ ssh, facts, daemon, context }: EngineWork): (error:
   return async (error) => {
     context.signal.throwIfAborted();
     if (!facts.hasDocker && daemon)
-      await validateDaemonFile(ssh, daemon, context, 'starting Docker for the first time');
+      await validateDaemonFile(ssh, daemon, context, { step: 'starting Docker for the first time' });
     throw error;
   };
 }

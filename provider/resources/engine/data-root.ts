@@ -29,8 +29,9 @@ export async function assertDataStays(
   // If the data folder is on its own disk, the data may be in both places.
   if (!(await isIn(daemonFile)) || (await isIn(wanted))) return;
   throw new StepError({
-    machine: ssh.machine,
-    step: `changing ${keys} in daemon.json (nothing was changed)`,
+    subject: ssh.machine,
+    step: `changing ${keys} in daemon.json`,
+    outcome: 'nothing was changed',
     cause: 'Docker would start with an empty data folder: without its volumes, and no longer in the swarm',
     fix:
       `keep ${keys} in engine.daemon as it is on the machine; or first, on one machine after the other, stop Docker, move ` +

@@ -103,9 +103,10 @@ export function assertInstallable(machine: string, facts: MachineFacts): void {
   const problems = installFindings(facts);
   if (problems.length === 0) return;
   throw new StepError({
-    machine,
-    step: 'preparing to install Docker (nothing was changed)',
-    cause: problems.map(({ what, why }) => `${what} (${why})`).join('; '),
+    subject: machine,
+    step: 'preparing to install Docker',
+    outcome: 'nothing was changed',
+    cause: problems.map(({ cause, why }) => `${cause} (${why})`).join('; '),
     fix: problems.map(({ fix }) => fix).join('; '),
   });
 }

@@ -55,7 +55,8 @@ const LOAD = `[ ! -e ${SAVED_IMAGES} ] || { docker load --quiet --input ${SAVED_
 const ACTIONS = {
   save: {
     script: SAVE,
-    step: 'saving its built images before switching the image store (nothing was changed)',
+    step: 'saving its built images before switching the image store',
+    outcome: 'nothing was changed',
     fix: `make room for ${SAVED_IMAGES}, or remove old versions with \`docker image rm\``,
   },
   load: {
@@ -72,9 +73,10 @@ export async function carryImages(
   timeoutSeconds: number,
   context: OperationContext,
 ): Promise<void> {
-  const { script, step, fix } = ACTIONS[action];
+  const { script, ...failure } = ACTIONS[action];
+  const { step } = failure;
   context.status(`${action === 'save' ? 'saving' : 'loading'} its built images`);
   const { command, stdin } = scriptCall({ shell: 'sh', text: script });
   const { code, stderr } = await ssh.exec(command, { stdin, step, timeoutSeconds, signal: context.signal });
-  if (code !== 0) throw new StepError({ machine: ssh.machine, step, cause: stderr, fix });
+  if (code !== 0) throw new StepError({ subject: ssh.machine, ...failure, cause: stderr });
 }

@@ -1,6 +1,7 @@
 /** Interprets the output of package managers: progress for the status line, and errors. */
 import { type PackageManager } from '../../../core/engine/distributions';
-import { packageFailure, type PackageFailure } from '../../../core/hosts/package-errors';
+import { packageFailure } from '../../../core/hosts/package-errors';
+import { type Cause } from '../../../core/swarm/cause';
 
 /** Returns the progress that a line of output reports; undefined if none. */
 export function installProgress(line: string): string | undefined {
@@ -25,7 +26,7 @@ const FIXES = {
 const LOGS: Record<PackageManager, string> = { apt: '/var/log/apt/term.log', dnf: '/var/log/dnf*.log' };
 
 /** Returns why Docker or its repository could not be installed, and a fix. */
-export function installFailure(manager: PackageManager, output: string): PackageFailure {
+export function installFailure(manager: PackageManager, output: string): Cause {
   const otherwise = `check the complete output on the machine: ${LOGS[manager]}; then run it again`;
   return packageFailure(output, { ...FIXES, otherwise }, manager);
 }

@@ -1,7 +1,7 @@
 /** Installs Docker's packages on a machine and reports the progress. */
 import leftoverInterfacesScript from '../../../core/engine/leftover-interfaces.sh';
 import { type Software } from '../../../core/engine/software';
-import { StepError } from '../../../core/errors';
+import { type Step, StepError } from '../../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../../core/hosts/package-manager';
 import { scriptCall } from '../../../core/ssh/script';
 import { type SshConnection } from '../../../core/ssh/session';
@@ -27,8 +27,8 @@ export const INSTALL_SCRIPTS: Readonly<Record<Software['manager'], string>> = {
 
 type Action = 'download' | 'install' | 'hold' | 'unhold';
 
-const STEPS: Record<Action, { status: string; step: string }> = {
-  download: { status: 'downloading', step: 'downloading Docker (nothing was changed)' },
+const STEPS: Record<Action, { status: string } & Omit<Step, 'subject'>> = {
+  download: { status: 'downloading', step: 'downloading Docker', outcome: 'nothing was changed' },
   install: { status: 'installing', step: 'installing Docker' },
   hold: { status: 'holding', step: 'holding Docker at its version' },
   unhold: { status: 'releasing', step: 'allowing updates of Docker again' },
@@ -49,7 +49,7 @@ export async function changePackages(
   { software: { manager, packages, conflicts }, version = '', limitSeconds }: Installation,
   context: OperationContext,
 ): Promise<void> {
-  const { status, step } = STEPS[action];
+  const { status, ...step } = STEPS[action];
   context.status(`${status} ${packages.join(', ')}`);
   const variables = { PACKAGES: packages.join(' '), CONFLICTS: conflicts.join(' '), VERSION: version, ACTION: action };
   const { command, stdin } = scriptCall({ shell: 'sh', text: INSTALL_SCRIPTS[manager], variables });
@@ -64,5 +64,5 @@ export async function changePackages(
     },
   });
   if (code === 0) return;
-  throw new StepError({ machine: ssh.machine, step, ...installFailure(manager, `${stdout}\n${stderr}`) });
+  throw new StepError({ subject: ssh.machine, ...step, ...installFailure(manager, `${stdout}\n${stderr}`) });
 }

@@ -152,8 +152,9 @@ function softwareFor(declared: DeclaredEngine & { name: string }, facts: Machine
   if (!isRefusal(choice)) return choice;
   if (facts.hasDocker && declared.source === undefined && declared.version === undefined) return undefined;
   throw new StepError({
-    machine: declared.name,
-    step: 'choosing the packages of Docker (nothing was changed)',
+    subject: declared.name,
+    step: 'choosing the packages of Docker',
+    outcome: 'nothing was changed',
     ...choice,
   });
 }

@@ -1,7 +1,7 @@
 /** Sets up the repository of Docker's packages after verifying its key. */
 import { type PackageManager } from '../../../core/engine/distributions';
 import { REPOSITORY_PATHS, type Repository } from '../../../core/engine/repository';
-import { StepError } from '../../../core/errors';
+import { type Step, StepError } from '../../../core/errors';
 import { packageManagerScript, reportWaiting } from '../../../core/hosts/package-manager';
 import { binaryKey, keyRefusal } from '../../../core/openpgp';
 import { scriptCall } from '../../../core/ssh/script';
@@ -31,13 +31,13 @@ export async function writeRepository(
   { path, text, key }: Repository,
   context: OperationContext,
 ): Promise<void> {
-  const step = 'adding the repository of Docker (nothing was changed)';
+  const step = { step: 'adding the repository of Docker', outcome: 'nothing was changed' };
   const file = key.text === undefined ? await fetchKey(target, key.url ?? '', context) : Buffer.from(key.text);
   const refusal = keyRefusal(file, key.fingerprint);
   if (refusal !== undefined) {
     throw new StepError({
-      machine: target.ssh.machine,
-      step,
+      subject: target.ssh.machine,
+      ...step,
       cause: `the key ${key.url === undefined ? 'of engine.source' : `at ${key.url}`} ${refusal}`,
       fix: 'ask the operator of the repository for the correct key; do not trust this one until then',
     });
@@ -51,18 +51,18 @@ export async function writeRepository(
 /** Removes the files of {@link writeRepository}. */
 export async function removeRepository(target: RepositoryTarget, context: OperationContext): Promise<void> {
   const { path } = REPOSITORY_PATHS[target.manager];
-  await run(target, 'removing the repository of Docker', { ACTION: 'remove', FILE: path }, context);
+  await run(target, { step: 'removing the repository of Docker' }, { ACTION: 'remove', FILE: path }, context);
 }
 
 async function fetchKey(target: RepositoryTarget, url: string, context: OperationContext): Promise<Buffer> {
   context.status(`downloading the key ${url}`);
-  const step = `downloading the key ${url} (nothing was changed)`;
+  const step = { step: `downloading the key ${url}`, outcome: 'nothing was changed' };
   return Buffer.from(await run(target, step, { ACTION: 'fetch', KEY_URL: url }, context), 'base64');
 }
 
 async function run(
   { ssh, manager, limitSeconds }: RepositoryTarget,
-  step: string,
+  step: Omit<Step, 'subject'>,
   variables: Record<string, string>,
   context: OperationContext,
 ): Promise<string> {
@@ -71,5 +71,5 @@ async function run(
   const options = { stdin, timeoutSeconds: limitSeconds, signal: context.signal, onStderr: reportWaiting(context) };
   const { code, stdout, stderr } = await ssh.exec(command, options);
   if (code === 0) return stdout;
-  throw new StepError({ machine: ssh.machine, step, ...installFailure(manager, stderr) });
+  throw new StepError({ subject: ssh.machine, ...step, ...installFailure(manager, stderr) });
 }

@@ -37,7 +37,7 @@ export async function postponeRules(
   const open = removed.filter((rule) => !published.some((port) => namesPort(rule, port)));
   if (open.length > 0) {
     const refusal = new StepError({
-      machine: name,
+      subject: name,
       step: 'changing its firewall',
       cause: `the node can’t be reached, and would keep the removed rule ${formatTraffic(open)}; nothing was released`,
       fix: `bring ${name} back, or keep the rule in hosts.firewall.allow until then`,

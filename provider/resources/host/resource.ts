@@ -155,7 +155,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     if (members !== undefined && members !== UNKNOWN) return partsOf(inputs, members);
     if (otherHostsDigest(inputs, []) === undefined) return partsOf(inputs, []);
     throw new StepError({
-      machine: inputs.name,
+      subject: inputs.name,
       step: 'updating its data about the other hosts',
       cause: 'this run does not know the other hosts',
       fix: 'run it without --target, or set `members` of the resource',

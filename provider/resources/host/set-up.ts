@@ -78,13 +78,17 @@ export function failureIn(machine: string, stderr: string, code: number | null):
   const [, step, cause] = /^[^:]*: (.*?):? failed:? (.*)$/.exec(lines[at - 1] ?? '') ?? [];
   if (step === undefined || cause === undefined) {
     const output = lines.slice(-SHOWN_LINES).join('\n') || `the script ended with exit status ${String(code)}`;
-    return new StepError({ machine, step: 'setting up the host', cause: output, fix: 'run it again' });
+    return new StepError({ subject: machine, step: 'setting up the host', cause: output, fix: 'run it again' });
   }
   if (cause === 'the package manager has failed')
-    return new StepError({ machine, step, ...packageFailure(lines.slice(0, at - 1).join('\n'), PACKAGE_FIXES) });
+    return new StepError({
+      subject: machine,
+      step,
+      ...packageFailure(lines.slice(0, at - 1).join('\n'), PACKAGE_FIXES),
+    });
   // After an unexpected failure, the output of the program before it helps most.
   const isForeseen = !cause.startsWith('with exit status');
   const outputBefore = isForeseen ? [] : lines.slice(Math.max(0, at - SHOWN_LINES), at - 1);
   const fix = isForeseen ? (lines[at] ?? '').replace('  fix: ', '') : 'fix this error, then run it again';
-  return new StepError({ machine, step, cause: [...outputBefore, cause].join('\n'), fix });
+  return new StepError({ subject: machine, step, cause: [...outputBefore, cause].join('\n'), fix });
 }

@@ -76,7 +76,7 @@ export class KeyPairResource implements Resource<KeyPairInputs, KeyPairOutputs> 
     const { outputs } = old;
     if (outputs.privateKey !== undefined) return Promise.resolve({ ...old, outputs: outputs as KeyPairOutputs });
     throw new StepError({
-      machine: old.id,
+      subject: old.id,
       step: 'importing a key pair',
       cause: 'its private key exists only in the state of the program that created it',
       fix: 'let the program create a new pair',

@@ -1,7 +1,7 @@
 /** `swarm:index:NodeImage`: an image that a machine has without a registry. */
 import { isImageReference } from '../../../core/compose/image';
 import { SECRET_ID, SECRET_ID_RULE } from '../../../core/docker/build/image-source';
-import { messageOf, StepError } from '../../../core/errors';
+import { hasStepFailed, messageOf, StepError } from '../../../core/errors';
 import { SEE_OTHER_NODE } from '../../../core/failure-notes';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { nodeImage } from '../../../core/settings/node-image';
@@ -33,7 +33,7 @@ import {
 } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
-import { connectionFailure, isUnreachable, UNREACHABLE_KINDS, warnOfUnreachable } from '../../run/outages/unreachable';
+import { connectionFailure, isUnreachable, UNREACHABLE_CODES, warnOfUnreachable } from '../../run/outages/unreachable';
 
 export interface NodeImageOutputs extends Pick<NodeImageInputs, 'name' | 'image'>, Checked {
   /** True if a refresh hasn't found the image on the machine. */
@@ -145,7 +145,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       this.run.failures.recordContained(context.urn, error);
       // All machines of a platform wait for the same build.
       if (!(error instanceof StepError) || this.run.notices.isFirstTime(error.message)) throw error;
-      throw new StepError({ ...error.parts, cause: SEE_OTHER_NODE, details: [], fix: undefined });
+      throw new StepError({ ...error.parts, code: 'repeated', cause: SEE_OTHER_NODE, details: [], fix: undefined });
     }
     // Only earlier runs can have set the label, so any list of this run will do.
     const node = await this.run.downNodes.nodeOf(name, context, Infinity);
@@ -156,10 +156,10 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   /** Labels the node as lacking the image. @returns false if the failure isn't that of an unreachable node */
   private async postpone(inputs: NodeImageInputs, error: unknown, context: OperationContext): Promise<boolean> {
     const { name, image } = inputs;
-    const mayBeOff = error instanceof StepError && [...UNREACHABLE_KINDS, 'failed'].includes(error.kind);
-    if (!mayBeOff || error.parts.machine !== name) return false;
+    const mayBeOff = error instanceof StepError && (UNREACHABLE_CODES.includes(error.code) || hasStepFailed(error));
+    if (!mayBeOff || error.parts.subject !== name) return false;
     // The machine may also have died in the middle of a copy.
-    const failure = error.kind === 'unreachable' ? error.message : await connectionFailure(this.run, inputs, context);
+    const failure = error.code === 'unreachable' ? error.message : await connectionFailure(this.run, inputs, context);
     if (failure === undefined) return false;
     const node = await this.run.downNodes.nodeOf(name, context);
     if (!node) return false;

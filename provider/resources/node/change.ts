@@ -57,7 +57,7 @@ export async function changeMember(
       ? change(wanted, known)
       : changeManagersAlone(run.access, inputs, context, () => change(wanted));
   const access = accessAround(run, inputs, nodeId, context);
-  const attempted = { machine: inputs.name, step: 'changing its availability', command: access.agreements.upCommand };
+  const attempted = { subject: inputs.name, step: 'changing its availability', command: access.agreements.upCommand };
   if (found?.Spec.Availability !== 'active' && (inputs.availability ?? 'active') === 'active')
     await restockNodes(access, context);
   if (isDrained === wasDrained) {
@@ -159,7 +159,7 @@ async function waitForManagers(
     const failed = missing.find((name) => run.failures.ofMachine(name) !== undefined);
     if (failed) {
       const cause = `the new manager ${failed} has failed`;
-      throw new StepError({ machine: inputs.name, step: 'demoting to worker', cause, fix: wait.fix });
+      throw new StepError({ subject: inputs.name, step: 'demoting to worker', cause, fix: wait.fix });
     }
     if (missing.length === 0) return { done: true };
     run.failures.abandonWaitIfEnding(wait, context);

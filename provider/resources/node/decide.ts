@@ -74,7 +74,12 @@ export function allowedSteps(
   if (plan.allowed) return plan.steps;
   const { cause, fix, overridden } = plan;
   if (overridden && allowsQuorumLoss(cause, context)) return overridden;
-  throw new StepError({ machine, step, cause, fix: overridden ? fix + overrideHint(context.agreements) : fix });
+  throw new StepError({
+    subject: machine,
+    step,
+    cause,
+    fix: overridden ? fix + overrideHint(context.agreements) : fix,
+  });
 }
 
 /** Returns true if a node is the only manager left. */
@@ -111,7 +116,7 @@ export function hasOtherRunningNodes(observed: readonly ApiNode[], nodeId: strin
 export function otherSwarmError(name: string, id: string, managers: readonly string[] = []): StepError {
   const where = managers.length > 0 ? `, with managers at ${managers.map(hostOf).sort().join(', ')}` : '';
   return new StepError({
-    machine: name,
+    subject: name,
     step: 'joining the swarm',
     cause: `it is a member of another swarm (${id}${where})`,
     fix: `if the other swarm does not need it, run \`docker swarm leave --force\` on ${name}, then run this again`,
@@ -135,14 +140,14 @@ export function refuseOtherSwarm({ name, clusterId }: NodeInputs, found: string 
 export function addressChangeError(name: string, from: string, to: string, environment?: string): StepError {
   if (environment !== undefined) {
     return new StepError({
-      machine: name,
+      subject: name,
       step: 'changing its advertise address',
       cause: `it was a running manager at ${from}, and a swarm can't follow its managers to ${to}; if the old machine is lost, the swarm and its volumes are gone`,
       fix: `if it still runs, see ${page('operations.md#moved-addresses')}; to set up the new machine, with the backups if there are any: ${commandLine('restore', environment)}`,
     });
   }
   return new StepError({
-    machine: name,
+    subject: name,
     step: 'changing its advertise address',
     cause: `it is a running manager at ${from}, and the other managers would not learn about ${to}`,
     fix: 'replace the node: remove it from the environment file, run `pulumi up`, then add it again with the new address',

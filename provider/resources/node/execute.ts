@@ -220,7 +220,7 @@ async function leave(target: StepTarget, force: boolean, context: OperationConte
 function machineOf(target: StepTarget): ConnectedMachine {
   if (target.machine) return target.machine;
   throw new StepError({
-    machine: target.name,
+    subject: target.name,
     step: 'changing its membership',
     cause: 'the machine can’t be reached',
     fix: 'start the machine, or switch it off so that the swarm reports it as Down',

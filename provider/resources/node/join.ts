@@ -82,7 +82,7 @@ async function assertCanEncrypt(
   const theirs = leader && engineVersionOf(leader);
   if (theirs === undefined || canEncryptTogether(own, theirs)) return;
   throw new StepError({
-    machine: name,
+    subject: name,
     step: 'joining the swarm',
     cause: `its Docker ${own} exchanges no traffic on encrypted networks with the swarm’s ${theirs}`,
     fix: `${sameVersionFix([OperatingSystem])}; to keep the swarm’s Docker as it is, take the version ${shortVersion(theirs)} instead`,

@@ -16,14 +16,14 @@ export function lastManagerError(machine: string, declared: readonly { name: str
   const successors = declared.map(({ name }) => name).filter((name) => name !== machine);
   if (successors.length > 0) {
     return new StepError({
-      machine,
+      subject: machine,
       step: 'removing the node',
       cause: `it is the last manager, and without it the swarm would be lost: ${successors.join(', ')} not joined yet`,
       fix: 'find out why no other manager could join, then run it again',
     });
   }
   return new StepError({
-    machine,
+    subject: machine,
     step: 'replacing the node',
     cause: 'it is the only manager, so the swarm would end with all its services',
     fix:

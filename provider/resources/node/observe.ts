@@ -114,7 +114,7 @@ export async function readOutputs(
   const node = await readNode(access, nodeId, inputs, context);
   if (node) return outputsOf(node, inputs);
   throw new StepError({
-    machine: inputs.name,
+    subject: inputs.name,
     step: 'reading the node after the change',
     cause: `node ${nodeId} is no longer in the swarm`,
     fix: 'run it again: the machine joins again',

@@ -7,7 +7,7 @@ import { withDefaultLimits } from '../../../operations/access/limits';
 import { changeNode } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import { type Observation, waitUntil } from '../../../operations/access/wait';
-import { prepareDrain, RelocationFailed } from '../../../operations/update/relocation';
+import { prepareDrain } from '../../../operations/update/relocation';
 import { type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../../run/run';
 import { type NodeInputs } from './properties';
@@ -46,7 +46,13 @@ export async function waitForRelief(
     if (stranded.length === 0 || coming.length === 0) return { done: true };
     if (coming.every((name) => failures.ofMachine(name) !== undefined)) {
       const cause = `no other node could run ${stranded.join(', ')}, as ${coming.join(', ')} could not become active`;
-      throw new StepError({ machine: inputs.name, step: 'draining it (it keeps its tasks)', cause, fix: wait.fix });
+      throw new StepError({
+        subject: inputs.name,
+        step: 'draining it',
+        outcome: 'it keeps its tasks',
+        cause,
+        fix: wait.fix,
+      });
     }
     failures.abandonWaitIfEnding(wait, context);
     return { pending: `${coming.join(', ')} not active yet` };
@@ -56,7 +62,7 @@ export async function waitForRelief(
 /**
  * @param removed ids of the nodes that are being removed. Default: none
  * @returns the judge, to be called after the drain. If it fails, the node takes tasks again
- * @throws ChangeRefusal if a task can't start on the other nodes
+ * @throws StepError `refused` if a task can't start on the other nodes
  */
 export async function prepareRelief(
   run: RunParts<'access' | 'checked' | 'environment' | 'membership'>,
@@ -77,7 +83,7 @@ export async function prepareRelief(
   );
   return () =>
     judge().catch(async (error: unknown) => {
-      if (!(error instanceof RelocationFailed)) throw error;
+      if (!(error instanceof StepError) || error.code !== 'not-relocated') throw error;
       await changeNode(access.onManager, nodeId, context, (spec) => ({ ...spec, Availability }));
       throw new StepError({ ...error.parts, cause: `${error.parts.cause}; the drain was taken back` });
     });

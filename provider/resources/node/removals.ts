@@ -166,7 +166,7 @@ export class Removals {
  */
 function refusedChangeError(machine: string, cause: string): StepError {
   const fix = 'see the error of the cluster; no node was removed';
-  return new StepError({ machine, step: 'removing the node', cause, fix });
+  return new StepError({ subject: machine, step: 'removing the node', cause, fix });
 }
 
 /**

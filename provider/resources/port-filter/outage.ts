@@ -39,7 +39,7 @@ export async function assertCanWait(
   if (open.length === 0) return;
   const ports = inRanges(open).map(({ first, numbers }) => `${numbers}/${first.protocol}`);
   const refusal = new StepError({
-    machine,
+    subject: machine,
     step: 'setting up the rules for published ports',
     cause: `the node can’t be reached, and its old rules would leave ${ports.join(', ')} open; nothing was released`,
     fix:
@@ -48,7 +48,12 @@ export async function assertCanWait(
   });
   run.failures.recordContained(context.urn, refusal);
   if (run.notices.isFirstTime(refusal.message)) throw refusal;
-  throw new StepError({ ...refusal.parts, cause: 'see the error of another node’s rules', fix: undefined });
+  throw new StepError({
+    ...refusal.parts,
+    code: 'repeated',
+    cause: 'see the error of another node’s rules',
+    fix: undefined,
+  });
 }
 
 /**

@@ -264,7 +264,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
 
   private notRemoved(machine: string, { urn }: OperationContext): StepError {
     const error = new StepError({
-      machine,
+      subject: machine,
       step: 'removing its last rules for published ports',
       cause: 'the machine can’t be reached; the stacks have been released',
       fix: `run \`up\` again when ${machine} is back`,
@@ -296,7 +296,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const members = this.membersFor([inputs, ...earlier], inputs.members);
     if (members === undefined || members === UNKNOWN) {
       throw new StepError({
-        machine: name,
+        subject: name,
         step: 'setting up the rules for published ports',
         cause: 'this run does not know the other hosts',
         fix: 'run it without --target, or set `members` of the resource',

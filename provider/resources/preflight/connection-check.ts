@@ -169,9 +169,9 @@ class ConnectionCheck {
 
 function notChecked(machine: string, cause: string): Finding {
   return {
-    machine,
+    subject: machine,
     severity: 'note',
-    what: `the connections to other machines were not checked: ${cause}`,
+    cause: `the connections to other machines were not checked: ${cause}`,
     why: 'a firewall that blocks the swarm would only be noticed later',
     fix: 'check that the swarm’s ports are open between this machine and the others',
   };

@@ -32,9 +32,9 @@ export async function examineWithEncryption(
 
 function plainTextFinding({ name }: { name: string }): Finding {
   return {
-    machine: name,
+    subject: name,
     severity: 'error',
-    what: 'it would join a swarm that has a public address, and no encryption',
+    cause: 'it would join a swarm that has a public address, and no encryption',
     why: 'its containers would talk to the others in plain text',
     fix: `write \`encryptNetworks: true\` under \`cluster\`, which pauses running services once; ${WITHOUT_ENCRYPTION}`,
   };

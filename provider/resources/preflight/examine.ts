@@ -21,7 +21,7 @@ import {
 import { TimeLimitError, within } from '../../../core/time-limit';
 import { type Access } from '../../../operations/access/access';
 import { type OperationContext } from '../../protocol/resource';
-import { UNREACHABLE_KINDS } from '../../run/outages/unreachable';
+import { UNREACHABLE_CODES } from '../../run/outages/unreachable';
 import { SINGLE_ATTEMPT, findMachine } from '../static-address/find';
 import { checkConnections, type Candidate } from './connection-check';
 import { readState } from './machine-state';
@@ -163,14 +163,22 @@ async function assertHostKeyKnown(
   if (!unknown) return;
   await access.hostKeyOf({ name, connection: { ...unknown, ...SINGLE_ATTEMPT } }, context);
   const cause = 'its host key is not recorded yet, as it did not answer before';
-  throw new StepError({ machine: name, step: 'connecting over SSH', cause, fix: 'run it again' });
+  throw new StepError({ subject: name, step: 'connecting over SSH', cause, fix: 'run it again' });
 }
 
 /** Returns a finding if a machine has no advertise address. */
 function choiceFindings(machine: string, choice: AddressChoice): Finding[] {
   if ('address' in choice) return [];
-  const { cause: what, fix } = choice;
-  return [{ machine, severity: 'error', what, why: 'nodes connect to each other at one fixed address per node', fix }];
+  const { cause, fix } = choice;
+  return [
+    {
+      subject: machine,
+      severity: 'error',
+      cause,
+      why: 'nodes connect to each other at one fixed address per node',
+      fix,
+    },
+  ];
 }
 
 /**
@@ -195,23 +203,23 @@ function behindNat({ machine: { name, connection, address, comesTo }, state }: C
 }
 
 function unreachableFinding({ name, connection }: MachineToCheck, error: unknown, settings: Settings): Finding {
-  const { step, cause, kind = 'failed', fix: own } = partsOf(error);
-  const isDown = UNREACHABLE_KINDS.includes(kind);
+  const { step, cause, code = 'failed', fix: own } = partsOf(error);
+  const isDown = UNREACHABLE_CODES.includes(code);
   const fix = own ?? `${isDown ? 'start the machine' : 'correct this on the machine'}, then run it again`;
-  const hint = kind === 'unreachable' && connection.host !== '' ? settings.unreachableHint : undefined;
+  const hint = code === 'unreachable' && connection.host !== '' ? settings.unreachableHint : undefined;
   return {
-    machine: name,
+    subject: name,
     severity: 'error',
-    what: `${step} failed: ${cause}`,
+    cause: `${step} failed: ${cause}`,
     why: 'the machine can’t be set up',
     fix: hint === undefined ? fix : `${fix}; ${hint}`,
   };
 }
 
-function partsOf(error: unknown): Omit<FailureParts, 'machine'> {
+function partsOf(error: unknown): Omit<FailureParts, 'subject'> {
   if (error instanceof StepError) return error.parts;
   if (!(error instanceof TimeLimitError)) return { step: 'checking the machine', cause: messageOf(error) };
-  return { step: 'connecting over SSH', cause: `no answer within ${error.seconds} s`, kind: 'unreachable' };
+  return { step: 'connecting over SSH', cause: `no answer within ${error.seconds} s`, code: 'unreachable' };
 }
 
 /** Prints something if Docker runs. Asking its socket would start it. */

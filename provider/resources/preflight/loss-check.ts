@@ -1,7 +1,7 @@
 /** Stops a run before its first change if the swarm is lost with all its data: a new swarm would be in the way of a restore. */
 import { existsSync } from 'node:fs';
 import { type Agreements } from '../../../core/agreements';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { restoreRequest } from '../../../core/restore-request';
 import { holdingsIn, ifLostForGood, unfinishedRestore } from '../../../core/swarm/data/restore/loss';
 import { findLoss } from '../../../operations/data/loss';
@@ -100,11 +100,8 @@ export function refuseDuringRestore(agreements: Agreements): void {
   const isUnfinished = existsSync(`.state/restoring/${environment}`);
   if (!isUnfinished || restoreRequest(environment) || agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) return;
   const { cause, fix } = unfinishedRestore(environment);
-  throw new Error(
-    withFix(
-      `${cause}, so services could start without their data, or with other images`,
-      fix,
-      `or give it up: ${agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES')}`,
-    ),
-  );
+  throw new Failure({
+    cause: `${cause}, so services could start without their data, or with other images`,
+    fix: [fix, `or give it up: ${agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES')}`],
+  });
 }

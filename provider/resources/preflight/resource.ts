@@ -4,7 +4,7 @@
  */
 import { isIPv4 } from 'node:net';
 import { dockerArchitecture } from '../../../core/docker/architectures';
-import { isConnectionFailure, withFix } from '../../../core/errors';
+import { Failure, isConnectionFailure, withFix } from '../../../core/errors';
 import { isPublicAddress } from '../../../core/ip-addresses';
 import { UNKNOWN } from '../../../core/state/values';
 import { checkAddress } from '../../../core/swarm/membership/rules';
@@ -189,7 +189,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     return Promise.resolve();
   }
 
-  /** @throws PreflightRefusal if a machine that has not passed before does not pass */
+  /** @throws Failure if a machine that has not passed before does not pass */
   private async checkMachines(
     inputs: PreflightInputs,
     old: Existing<PreflightInputs, PreflightOutputs> | undefined,
@@ -246,7 +246,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
 
   private judge(machines: readonly PreflightMachine[], findings: readonly Finding[], context: OperationContext): void {
     if (hasErrors(findings)) {
-      const refusal = new PreflightRefusal(findings);
+      const refusal = refusalOf(findings);
       // Other resources don't have to wait for any of these machines.
       for (const { name } of machines) this.run.failures.record('machine', name, refusal.message);
       throw refusal;
@@ -258,12 +258,10 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   }
 }
 
-/** Thrown if a machine can't join the swarm. */
-class PreflightRefusal extends Error {
-  constructor(findings: readonly Finding[]) {
-    super(`preflight found ${countOf(findings, 'error')}; no machine was changed\n\n${findingsTable(findings)}`);
-    this.name = 'PreflightRefusal';
-  }
+function refusalOf(findings: readonly Finding[]): Failure {
+  return new Failure({
+    cause: `preflight found ${countOf(findings, 'error')}; no machine was changed\n\n${findingsTable(findings)}`,
+  });
 }
 
 /**

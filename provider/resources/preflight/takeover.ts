@@ -167,7 +167,13 @@ function assertOneSwarm(managers: readonly Newcomer[]): void {
   const formation = decideFormation(candidates);
   if (formation.kind !== 'refuse') return;
   const { cause, fix } = formation;
-  throw new StepError({ machine: 'preflight', step: 'finding the swarm (no machine was changed)', cause, fix });
+  throw new StepError({
+    subject: 'preflight',
+    step: 'finding the swarm',
+    outcome: 'no machine was changed',
+    cause,
+    fix,
+  });
 }
 
 /** @throws StepError if the machine is in another swarm, or if its swarm can't be inspected */
@@ -192,8 +198,9 @@ function assertComparable(
       ]
     : ['its Docker is stopped', 'start Docker there: systemctl start docker'];
   throw new StepError({
-    machine: name,
-    step: 'checking what runs on the machine (no machine was changed)',
+    subject: name,
+    step: 'checking what runs on the machine',
+    outcome: 'no machine was changed',
     cause: `it belongs to a swarm, but ${reason}`,
     fix: `${fix}; or skip this check: ${agreements.commandWith('SWARM_ALLOW_TAKEOVER')}`,
   });

@@ -118,7 +118,7 @@ function assertNoneLost(stack: string, { pins }: Passed, environment: string): v
   const volume = lost[0]?.volumes[0];
   if (volume === undefined) return;
   throw new StepError({
-    machine: `stack ${stack}`,
+    subject: `stack ${stack}`,
     step: 'starting its services',
     cause: lost.map((pin) => `${nameInStack(stack, pin.spec)} ${reasonToWait(pin.spec, pin) ?? ''}`).join('; '),
     fix: lostVolumeFix(environment, volume),

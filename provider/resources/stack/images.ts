@@ -145,8 +145,9 @@ function pullError(stack: string, failures: ReadonlyMap<string, string>, logins:
     .map((tag) => explainPullFailure(tag, failures.get(tag) ?? '', registryOf(tag) in logins));
   const fixes = [...new Set(causes.map(({ fix }) => fix))];
   return new StepError({
-    machine: `stack ${stack}`,
-    step: 'looking up its tags for `pull` (no service was changed)',
+    subject: `stack ${stack}`,
+    step: 'looking up its tags for `pull`',
+    outcome: 'no service was changed',
     cause: causes.map(({ cause }) => cause).join('; '),
     fix: `${fixes.join('; ')}; then run \`up\` again. To deploy without newer images, remove \`pull\``,
   });
@@ -165,7 +166,7 @@ async function resolveImage(api: EngineApi, image: string, logins: Logins, conte
   } catch (error) {
     context.signal.throwIfAborted();
     // If the manager has failed, another one takes over.
-    if (isConnectionFailure(error) && error.kind !== 'time-limit') throw error;
+    if (isConnectionFailure(error) && error.code !== 'time-limit') throw error;
     return { failure: (error instanceof StepError ? error.parts.cause : messageOf(error)).split('\n')[0] ?? '' };
   }
 }

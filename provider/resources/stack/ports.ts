@@ -168,8 +168,9 @@ function mayClose(filter: FilterState, port: ServicePort, isProxied: boolean): b
 
 function refusal(stack: string, ports: readonly ServicePort[], reason: string, fix: string): StepError {
   return new StepError({
-    machine: `stack ${stack}`,
-    step: 'deploying it (nothing was changed)',
+    subject: `stack ${stack}`,
+    step: 'deploying it',
+    outcome: 'nothing was changed',
     cause: `swarm would publish ${describePorts(ports).join(', ')} on all addresses instead of 127.0.0.1, and ${reason}`,
     fix,
   });

@@ -90,7 +90,7 @@ export async function requestOf(
     environment,
     agreements,
     stack: name,
-    attempted: attemptedChange(name, 'deploying it (no service was changed)', agreements),
+    attempted: attemptedChange(name, { step: 'deploying it', outcome: 'no service was changed' }, agreements),
     specs: interim.specs,
     waves: wavesOf(model.services).map((wave) => wave.map(inSwarm)),
     unwanted: found.services

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { noteBegunResource } from '../../../core/begun-resources';
 import { type Readable, readableOf } from '../../../core/compose/hidden-values';
 import { formatProblem } from '../../../core/compose/yaml/source';
-import { ChangeRefusal } from '../../../core/errors';
+import { hasCode } from '../../../core/errors';
 import { secretPlaces, stackEncoding } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyMap, type PropertyPath } from '../../../core/state/values';
 import type { DataRecord } from '../../../core/swarm/data/record';
@@ -379,7 +379,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       return { ...outputs, deployed, rebalanced: reasons, data: JSON.stringify(data.entries) };
     } catch (error) {
       this.run.failures.recordContained(context.urn, error);
-      if (old && error instanceof ChangeRefusal) throw error;
+      if (old && hasCode(error, 'refused')) throw error;
       const failing = error instanceof ServicesFailed ? error.services : [];
       // The image that was to fix an earlier failure has been taken back too.
       const earlier = old?.outputs.failedServices ?? [];

@@ -54,7 +54,7 @@ export async function assertDeployable(
     fix: 'run it again after changing that stack',
     intervalMs: 1000,
   };
-  const work = { machine: `stack ${name}`, step: 'deploying it (nothing was changed)' };
+  const work = { subject: `stack ${name}`, step: 'deploying it', outcome: 'nothing was changed' };
   const volumes = volumesIn(outlineOf(name, model));
   const isStarted = ({ Spec }: ApiService): boolean =>
     Object.hasOwn(model.services, nameInStack(name, Spec)) || volumes.some((volume) => mounts(Spec, volume));

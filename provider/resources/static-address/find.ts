@@ -33,7 +33,7 @@ export async function findMachine(
     return await at(connection.host, SINGLE_ATTEMPT);
   } catch (error) {
     context.signal.throwIfAborted();
-    if (!(error instanceof StepError) || error.kind !== 'unreachable') throw error;
+    if (!(error instanceof StepError) || error.code !== 'unreachable') throw error;
     return at(foundAt);
   }
 }

@@ -167,7 +167,7 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
     const lost = `it could not be reached at ${address} within ${this.trialSeconds} s (${cause})`;
     const settings = 'correct its address, prefixLength, gateway or interface';
     return new StepError({
-      machine: name,
+      subject: name,
       step: `setting the address ${address}`,
       cause: isBack
         ? `${lost}; it has restored its old settings and answers at ${before}`
@@ -211,7 +211,7 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
     const { code, stdout, stderr } = await ssh.exec(command, { stdin, signal, timeoutSeconds: EXEC_SECONDS });
     if (code === 0) return stdout.trim();
     throw new StepError({
-      machine: name,
+      subject: name,
       step: `setting the address ${address}`,
       cause: stderr,
       fix: 'nothing was changed; correct the network settings in the environment file or on the machine',

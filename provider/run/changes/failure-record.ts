@@ -2,13 +2,13 @@
  * Keeps the swarm's record of failures (core/swarm/releases/unfinished.ts) under plain `pulumi up`. The command keeps the
  * record of its own runs, as it also knows which resources were left out.
  */
-import { messageOf, StepError } from '../../../core/errors';
+import { hasCode, messageOf, StepError } from '../../../core/errors';
+import { factsOf } from '../../../core/failure-facts';
 import { NOTES_VARIABLE } from '../../../core/failure-notes';
 import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
-import { causeIn, type UnfinishedDeployment, withSteps } from '../../../core/swarm/releases/unfinished';
+import { recordedFailure, type UnfinishedDeployment, withSteps } from '../../../core/swarm/releases/unfinished';
 import { within } from '../../../core/time-limit';
 import { Mutex } from '../../../operations/access/mutex';
-import { WaitAbandoned } from '../../../operations/failures';
 import {
   changeUnfinishedDeployment,
   forgetFailure,
@@ -48,15 +48,15 @@ export class FailureRecord {
   }
 
   private async add(change: Change, error: unknown): Promise<void> {
-    if (error instanceof WaitAbandoned) return;
-    const { context } = change;
+    if (hasCode(error, 'wait-abandoned')) return;
+    const { urn, mask = (text) => text } = change.context;
     const message = error instanceof StepError ? error.inLines : messageOf(error);
     // Masked first, as a secret is no longer recognised once its lines are cut.
-    const step = { urn: context.urn, error: causeIn(context.mask?.(message) ?? message) };
+    const step = { urn, ...recordedFailure(mask(message), factsOf(error, mask)) };
     await this.inSwarm(change, (access) =>
       changeUnfinishedDeployment(access, (stored) => withSteps(stored, [step])),
     ).catch(() => {
-      context.warn('this failure could not be recorded in the swarm, so `status` may not show it');
+      change.context.warn('this failure could not be recorded in the swarm, so `status` may not show it');
     });
   }
 

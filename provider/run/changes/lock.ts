@@ -1,5 +1,6 @@
 /** Takes the swarm's lock before the first change of a run. The provider keeps it until Pulumi ends. */
-import { DEPLOYMENT_WORK, LockLost, LockRefusal, REMOVAL_WORK } from '../../../core/swarm/lock';
+import { hasCode } from '../../../core/errors';
+import { DEPLOYMENT_WORK, REMOVAL_WORK } from '../../../core/swarm/lock';
 import { whenAborted } from '../../../core/time-limit';
 import { type AnyResource, IncompleteError } from '../../protocol/resource';
 import { aroundChanges } from './wrap';
@@ -18,11 +19,11 @@ export function withSwarmLock(resource: AnyResource, run: RunParts<'access' | 'c
       return await work({ ...context, signal: stop.signal });
     } catch (error) {
       const cause: unknown = stop.signal.reason ?? error;
-      if (!(cause instanceof LockRefusal || cause instanceof LockLost)) throw error;
+      if (!hasCode(cause, 'lock-taken', 'lock-lost')) throw error;
       run.failures.isRunEnding = true;
       // The resource hasn't failed itself, so the command neither records it nor goes on without it.
       run.failures.record('wait', context.urn);
-      const isPartlyDone = error instanceof IncompleteError && cause instanceof LockLost;
+      const isPartlyDone = error instanceof IncompleteError && hasCode(cause, 'lock-lost');
       throw isPartlyDone ? new IncompleteError(error.id, error.outputs, cause) : cause;
     } finally {
       for (const forget of listeners) forget();

@@ -1,6 +1,6 @@
 /** Keeps a deletion from removing what another resource has taken over (../managed-objects.ts). */
 import { commandLine } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { TAKEN_OVER } from '../../../core/progress';
 import { environmentOf } from '../../../core/state/urn';
 import { type AnyResource } from '../../protocol/resource';
@@ -52,10 +52,8 @@ export function withTakeoverGuard(
 }
 
 function staleStateError(urn: string): Error {
-  return new Error(
-    withFix(
-      'an unfinished move or rename was taken back, and what it has changed on the machines is still there',
-      `compare the machines with the program: ${commandLine('up', environmentOf(urn), '--refresh')}`,
-    ),
-  );
+  return new Failure({
+    cause: 'an unfinished move or rename was taken back, and what it has changed on the machines is still there',
+    fix: `compare the machines with the program: ${commandLine('up', environmentOf(urn), '--refresh')}`,
+  });
 }

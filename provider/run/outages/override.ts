@@ -1,7 +1,7 @@
 /** Lets a run continue despite lost managers or a harmful takeover, if the user has agreed. */
 import { type Agreements } from '../../../core/agreements';
 import { page } from '../../../core/command-line';
-import { withFix } from '../../../core/errors';
+import { Failure } from '../../../core/errors';
 import { environmentOf } from '../../../core/state/urn';
 import { harmsText, type Harm } from '../../../core/swarm/takeover/harm';
 import { type OperationContext } from '../../protocol/resource';
@@ -44,10 +44,8 @@ export function assertHarmless(
     warn(`changing existing services or settings, as SWARM_ALLOW_TAKEOVER allows:\n${list}`);
     return;
   }
-  throw new Error(
-    withFix(
-      `this run would change existing services or settings; ${unchanged}\n\n${list}\n`,
-      `add what you want to keep to your files (${page('import.md')}); or accept all these changes: ${agreements.commandWith('SWARM_ALLOW_TAKEOVER')}`,
-    ),
-  );
+  throw new Failure({
+    cause: `this run would change existing services or settings; ${unchanged}\n\n${list}\n`,
+    fix: `add what you want to keep to your files (${page('import.md')}); or accept all these changes: ${agreements.commandWith('SWARM_ALLOW_TAKEOVER')}`,
+  });
 }

@@ -1,17 +1,17 @@
 /** Finds out whether managers are switched off: once in a run, and with one error for all of them. */
-import { StepError, type FailureKind } from '../../../core/errors';
+import { StepError, type FailureCode } from '../../../core/errors';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { type Access } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import { type OperationContext } from '../../protocol/resource';
-import { UNREACHABLE_KINDS } from './unreachable';
+import { UNREACHABLE_CODES } from './unreachable';
 
 type Context = Pick<OperationContext, 'signal'>;
 
 /** Checks whether the managers can be reached, and remembers the result for the rest of the run. */
 export class PowerCheck {
   /** Why the login to a manager has failed, by its name and SSH address. */
-  private readonly answers = new Map<string, Promise<FailureKind | undefined>>();
+  private readonly answers = new Map<string, Promise<FailureCode | undefined>>();
 
   constructor(private readonly access: Pick<Access, 'ssh'>) {}
 
@@ -40,7 +40,7 @@ export class PowerCheck {
   async assertSomeOn(managers: readonly MachineEndpoint[], context: Context, hint?: string): Promise<void> {
     if (!(await this.areAllOff(managers, context))) return;
     throw new StepError({
-      machine: managers.map(({ name }) => name).join(', '),
+      subject: managers.map(({ name }) => name).join(', '),
       step: 'connecting over SSH',
       cause: 'none of the managers answers',
       fix: ['switch the machines on, then run it again', ...(hint === undefined ? [] : [hint])].join('; '),
@@ -62,10 +62,10 @@ export class PowerCheck {
   /** A manager that refuses the login, or shows another host key, isn't off. */
   private async isOff(manager: MachineEndpoint, context: Context): Promise<boolean> {
     const kind = await this.failureOf(manager, context);
-    return kind !== undefined && UNREACHABLE_KINDS.includes(kind);
+    return kind !== undefined && UNREACHABLE_CODES.includes(kind);
   }
 
-  private failureOf(manager: MachineEndpoint, { signal }: Context): Promise<FailureKind | undefined> {
+  private failureOf(manager: MachineEndpoint, { signal }: Context): Promise<FailureCode | undefined> {
     const { name, connection } = manager;
     const answer =
       this.answers.get(idOf(manager)) ??
@@ -73,7 +73,7 @@ export class PowerCheck {
         .ssh({ name, connection: { ...connection, ...SHORT_TIMEOUTS } }, { signal, status: () => undefined })
         .then(
           () => undefined,
-          (error: unknown) => (error instanceof StepError ? error.kind : undefined),
+          (error: unknown) => (error instanceof StepError ? error.code : undefined),
         );
     this.answers.set(idOf(manager), answer);
     return answer;

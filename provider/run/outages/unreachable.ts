@@ -1,5 +1,5 @@
 /** Skips machines that can't be reached if nothing has to change on them, so that they do not block the others. */
-import { StepError, type FailureKind } from '../../../core/errors';
+import { StepError, type FailureCode } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
@@ -10,7 +10,7 @@ import { type RunParts } from '../run';
 const REQUIRED_LOGIN_SECONDS = 15;
 
 /** The failures for which a machine is skipped. A different host key or a refused login is always an error. */
-export const UNREACHABLE_KINDS: readonly FailureKind[] = ['unreachable', 'dropped', 'time-limit'];
+export const UNREACHABLE_CODES: readonly FailureCode[] = ['unreachable', 'dropped', 'time-limit'];
 
 /**
  * Returns true if a machine can't be reached, and logs a warning. Each machine is tried once in a run.
@@ -43,7 +43,7 @@ export function warnOfUnreachable(
 
 /** True for the failure of a machine that doesn't answer. */
 function isUnreachableError(error: unknown): error is StepError {
-  return error instanceof StepError && UNREACHABLE_KINDS.includes(error.kind);
+  return error instanceof StepError && UNREACHABLE_CODES.includes(error.code);
 }
 
 /**
@@ -63,9 +63,9 @@ export async function requireMachine(
     const { name } = machine;
     if (!isUnreachableError(error) || !(await run.downNodes.isDown(name, context))) throw error;
     throw new StepError({
-      machine: name,
+      subject: name,
       step,
-      kind: error.kind,
+      code: error.code,
       cause: `the node is Down, and this change can’t wait for it (${error.parts.cause}); nothing was released`,
       fix: `bring ${name} back, or take it out of the environment file; to release a stack meanwhile, use --only`,
     });
@@ -96,7 +96,7 @@ export async function connectForRemoval(
   try {
     return await connectIfReachable(run, machine, consequence, context);
   } catch (error) {
-    if (!(error instanceof StepError) || error.kind !== 'host-key') throw error;
+    if (!(error instanceof StepError) || error.code !== 'host-key') throw error;
     context.warn(`${machine.name} has another host key now, so ${consequence}`);
     return undefined;
   }

@@ -30,7 +30,7 @@ export class BackupRoot extends MachineRoot {
     run: (step, command, options) => {
       const { status, stdout, stderr } = this.run(`${command} <<<${quote(String(options?.stdin ?? ''))}`);
       const cause = `${lastLines(stderr)} (exit code ${String(status)})`;
-      return status === 0 ? Promise.resolve(stdout) : Promise.reject(new StepError({ machine: 'node1', step, cause }));
+      return status === 0 ? Promise.resolve(stdout) : Promise.reject(new StepError({ subject: 'node1', step, cause }));
     },
   };
 

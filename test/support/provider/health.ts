@@ -1,4 +1,5 @@
 /** Parts of the verdict on an environment, for tests that have no machines to ask. */
+import { headline } from '../../../core/errors';
 import { nameOf, addressOf } from '../../../core/swarm/nodes';
 import { judgeSnapshot } from '../../../operations/health';
 import { findingText } from '../../../operations/health/findings';
@@ -24,5 +25,5 @@ export function portProblems(results: readonly PortReach[]): string[] {
 
 /** Returns the messages for unused ports. */
 export function portWarnings(results: readonly PortReach[]): string[] {
-  return reachabilityFindings(results.filter(({ warning }) => warning !== undefined)).map(({ message }) => message);
+  return reachabilityFindings(results.filter(({ warning }) => warning !== undefined)).map(headline);
 }

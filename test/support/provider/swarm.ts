@@ -122,14 +122,14 @@ class FakeAccess extends Access {
   override ssh({ name }: MachineEndpoint): ReturnType<Access['ssh']> {
     if (!this.swarm.isOff) return Promise.resolve(undefined as never);
     return Promise.reject(
-      new StepError({ machine: name, step: 'connecting over SSH', kind: 'unreachable', cause: 'nothing answers' }),
+      new StepError({ subject: name, step: 'connecting over SSH', code: 'unreachable', cause: 'nothing answers' }),
     );
   }
 
   override connect({ name }: MachineEndpoint): Promise<ConnectedMachine> {
     if (this.swarm.states.get(name) === 'unreachable') {
-      const parts = { machine: name, step: 'connecting over SSH', cause: 'nothing answers' } as const;
-      return Promise.reject(new StepError({ ...parts, kind: 'unreachable' }));
+      const parts = { subject: name, step: 'connecting over SSH', cause: 'nothing answers' } as const;
+      return Promise.reject(new StepError({ ...parts, code: 'unreachable' }));
     }
     return Promise.resolve({ name, api: this.swarm.engine(name), ssh: undefined as never });
   }

@@ -79,7 +79,7 @@ export class MemoryAccess extends Access {
 }
 
 function noAnswer(machine: string): StepError {
-  return new StepError({ machine, step: 'connecting over SSH', cause: 'no answer', kind: 'unreachable' });
+  return new StepError({ subject: machine, step: 'connecting over SSH', cause: 'no answer', code: 'unreachable' });
 }
 
 /** Nodes by the name of their machine. */

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
+import { headline } from '../../../core/errors';
 import { parseUsage, usageCells } from '../../../core/hosts/usage';
 import { nodeFindings, type NodeHealth } from '../../../operations/health/nodes';
 import usageScript from '../../../operations/services/usage.sh';
@@ -22,7 +23,7 @@ it.each([
   const input = `systemctl() { ${answer}; }\n${usageScript.replaceAll('/etc/systemd/system', root)}`;
   const usage = parseUsage(execFileSync('sh', { input, encoding: 'utf8' }), { begin: 0, end: 0 });
   rmSync(root, { recursive: true });
-  expect(nodeFindings('home', [{ name: 'n1', usage } as NodeHealth]).map(({ message }) => message)).toEqual(
+  expect(nodeFindings('home', [{ name: 'n1', usage } as NodeHealth]).map(headline)).toEqual(
     messages.map((message) => expect.stringMatching(message) as string),
   );
 });

@@ -145,7 +145,7 @@ describe('the Engine API of a machine', () => {
   it('gives up on an engine that hangs', async () => {
     const api = await scene.start({ 'GET /info': () => undefined }, { client: { timeoutSeconds: 0.3 } });
     const attempt = api.info();
-    await expect(attempt).rejects.toMatchObject({ kind: 'time-limit' });
+    await expect(attempt).rejects.toMatchObject({ code: 'time-limit' });
     await expect(attempt).rejects.toThrow(
       'node1: asking the engine for its state failed: no answer from the engine within 0.3 s\n' +
         '  fix: see `systemctl status docker` on node1',
@@ -156,7 +156,7 @@ describe('the Engine API of a machine', () => {
     const api = await scene.start({ 'GET /info': () => undefined });
     const abort = new AbortController();
     const attempt = api.info({ signal: abort.signal });
-    const refused = expect(attempt).rejects.toMatchObject({ kind: 'cancelled' });
+    const refused = expect(attempt).rejects.toMatchObject({ code: 'cancelled' });
     await until(() => scene.engine.requests.length === 1);
     abort.abort(new Error('cancelled'));
     await refused;
@@ -164,7 +164,7 @@ describe('the Engine API of a machine', () => {
 
   it('reports an engine that closes the connection', async () => {
     const api = await scene.start({ 'GET /info': (_request, response) => void response.destroy() });
-    await expect(api.info()).rejects.toMatchObject({ kind: 'dropped' });
+    await expect(api.info()).rejects.toMatchObject({ code: 'dropped' });
     await expect(api.info()).rejects.toThrow('lost the connection to the engine');
   });
 
@@ -173,7 +173,7 @@ describe('the Engine API of a machine', () => {
     const said = 'failed to open the raw stream connection: dial unix /nowhere/docker.sock: connect: no such file';
     writeFileSync(join(scene.engine.folder, 'docker'), `#!/bin/sh\necho '${said}' >&2; exit 1`, { mode: 0o755 });
     const attempt = api.info();
-    await expect(attempt).rejects.toMatchObject({ kind: 'unreachable' });
+    await expect(attempt).rejects.toMatchObject({ code: 'unreachable' });
     await expect(attempt).rejects.toThrow(
       'node1: asking the engine for its state failed: no process listens at /nowhere/docker.sock\n' +
         '  fix: see `systemctl status docker` on node1',
@@ -182,11 +182,11 @@ describe('the Engine API of a machine', () => {
 
   it('reports a lost connection to the machine', async () => {
     const api = await scene.start({ 'GET /info': () => undefined });
-    const attempt = expect(api.info()).rejects.toMatchObject({ kind: 'dropped' });
+    const attempt = expect(api.info()).rejects.toMatchObject({ code: 'dropped' });
     await until(() => scene.engine.requests.length === 1);
     scene.ssh.cut();
     await attempt;
-    await expect(api.info()).rejects.toMatchObject({ kind: 'unreachable' });
+    await expect(api.info()).rejects.toMatchObject({ code: 'unreachable' });
   });
 
   describe('delivers events that', () => {
@@ -207,7 +207,7 @@ describe('the Engine API of a machine', () => {
           if (seen.push(Action) === 2) abort.abort(new Error('enough'));
         }
       };
-      await expect(watching()).rejects.toMatchObject({ kind: 'cancelled' });
+      await expect(watching()).rejects.toMatchObject({ code: 'cancelled' });
       expect(seen).toEqual(['create', 'update']);
     });
 
@@ -236,7 +236,7 @@ describe('the Engine API of a machine', () => {
           scene.ssh.cut();
         }
       };
-      await expect(watching()).rejects.toMatchObject({ kind: 'dropped' });
+      await expect(watching()).rejects.toMatchObject({ code: 'dropped' });
     });
   });
 });

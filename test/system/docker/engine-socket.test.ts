@@ -102,7 +102,7 @@ describe('the Engine API where the socket can not be forwarded', () => {
     it('does not send a change again when its connection breaks', async () => {
       const api = await start({ 'POST /swarm/leave': (_request, response) => void response.destroy() });
       await api.info();
-      await expect(api.swarmLeave(false)).rejects.toMatchObject({ kind: 'dropped' });
+      await expect(api.swarmLeave(false)).rejects.toMatchObject({ code: 'dropped' });
       expect(scene.engine.requests.map(({ path }) => path)).toEqual(['/info', '/swarm/leave']);
     });
   });

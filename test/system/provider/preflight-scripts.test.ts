@@ -94,7 +94,7 @@ describe('the preflight script', () => {
     const state = await lookAfter(`${certificate}; ${broken}; exec 2>/dev/null`, { names: ['localhost'] });
     const machine = { ...state, programs: fit().programs, features: undefined, hasNameServer: true };
     const findings = machineFindings({ name: 'node1', role: 'manager' }, machine, settings);
-    expect(findings.filter(({ what }) => !what.startsWith('control groups'))).toMatchObject([
+    expect(findings.filter(({ cause: what }) => !what.startsWith('control groups'))).toMatchObject([
       {
         severity: 'warning',
         what:

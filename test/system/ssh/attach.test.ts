@@ -44,7 +44,7 @@ describe.each(['built-in', 'openssh'] as const)('an attached command with the cl
     await sleep(100);
     expect(streams.stdout.writableLength).toBeLessThan(200_000);
     abort.abort(new Error('cancelled'));
-    await expect(ending).rejects.toMatchObject({ kind: 'cancelled' });
+    await expect(ending).rejects.toMatchObject({ code: 'cancelled' });
     await until(() => server.openSessions === 0);
   });
 
@@ -52,7 +52,7 @@ describe.each(['built-in', 'openssh'] as const)('an attached command with the cl
     streams.stdout.once('data', () => {
       server.cut();
     });
-    await expect(ssh.attach('waiting', 'echo started; cat', streams)).rejects.toMatchObject({ kind: 'dropped' });
+    await expect(ssh.attach('waiting', 'echo started; cat', streams)).rejects.toMatchObject({ code: 'dropped' });
   });
 
   it('does not start if the machine refuses its terminal', async () => {

@@ -44,7 +44,7 @@ describe('connecting to a machine', () => {
     const clientKey = generateKey('ed25519', 'open sesame');
     server = await new SshServer({ clientKey }).start();
     expect(await connect({ privateKeyPassword: 'open sesame' })).toBe('hello\n');
-    await expect(connect({ privateKeyPassword: 'wrong secret' })).rejects.toMatchObject({ kind: 'credentials' });
+    await expect(connect({ privateKeyPassword: 'wrong secret' })).rejects.toMatchObject({ code: 'credentials' });
     await expect(connect()).rejects.toThrow(
       /^node2: connecting over SSH failed: the private key can't be used: .*passphrase/,
     );
@@ -60,7 +60,7 @@ describe('connecting to a machine', () => {
   it('shows both fingerprints when the host key is another, and does not try again', async () => {
     const other = generateKey().public;
     const attempt = connect({ hostKey: other });
-    await expect(attempt).rejects.toMatchObject({ kind: 'host-key' });
+    await expect(attempt).rejects.toMatchObject({ code: 'host-key' });
     const shown = fingerprintOf(server.hostKeys[0]?.public ?? '');
     await expect(attempt).rejects.toThrow(`its host key is ${shown}, but ${fingerprintOf(other)} was expected`);
     await expect(attempt).rejects.toThrow(
@@ -88,7 +88,7 @@ describe('connecting to a machine', () => {
 
   it('says which user was refused, what was tried and what the machine takes, and does not try again', async () => {
     const attempt = connect({ privateKey: generateKey().private, user: 'alice' });
-    await expect(attempt).rejects.toMatchObject({ kind: 'login' });
+    await expect(attempt).rejects.toMatchObject({ code: 'login' });
     await expect(attempt).rejects.toThrow(
       'user alice was refused (tried: private key; the machine accepts: publickey)\n' +
         '  fix: the public half of the key must be in ~alice/.ssh/authorized_keys on the machine: the built-in client uses no ' +
@@ -108,7 +108,7 @@ describe('connecting to a machine', () => {
 
   it('says when the private key is invalid, and quotes nothing of it', async () => {
     const attempt = connect({ privateKey: '-----BEGIN secret-----' });
-    await expect(attempt).rejects.toMatchObject({ kind: 'credentials' });
+    await expect(attempt).rejects.toMatchObject({ code: 'credentials' });
     await expect(attempt).rejects.not.toThrow('secret');
   });
 
@@ -118,7 +118,7 @@ describe('connecting to a machine', () => {
     const lines: string[] = [];
     const onRetry = (line: string): void => void lines.push(line);
     const attempt = pool.get('node2', { ...connection, dialErrorLimit: 3 }, { onRetry });
-    await expect(attempt).rejects.toMatchObject({ kind: 'unreachable' });
+    await expect(attempt).rejects.toMatchObject({ code: 'unreachable' });
     await expect(attempt).rejects.toThrow(
       `127.0.0.1:${connection.port ?? 0} refuses connections (3 tries)\n  fix: start sshd`,
     );
@@ -143,7 +143,7 @@ describe('connecting to a machine', () => {
       abort.abort(new Error('cancelled'));
     }, 100);
     await expect(attempt).rejects.toMatchObject({
-      kind: 'cancelled',
+      code: 'cancelled',
       message: 'node2: connecting over SSH failed: cancelled',
     });
   });

@@ -88,7 +88,7 @@ describe('a command on a machine', () => {
       abort.abort(new Error('cancelled'));
     }, 200);
     const attempt = machine.run('waiting', 'sleep 600', { signal: abort.signal });
-    await expect(attempt).rejects.toMatchObject({ kind: 'cancelled', message: 'node1: waiting failed: cancelled' });
+    await expect(attempt).rejects.toMatchObject({ code: 'cancelled', message: 'node1: waiting failed: cancelled' });
     expect(await machine.exec('echo still here')).toMatchObject({ stdout: 'still here\n' });
     await until(() => server.openSessions === 0);
   });
@@ -103,7 +103,7 @@ describe('a command on a machine', () => {
 
   it('is given up after its time limit', async () => {
     const attempt = machine.run('waiting', 'sleep 60', { timeoutSeconds: 0.2 });
-    await expect(attempt).rejects.toMatchObject({ kind: 'time-limit' });
+    await expect(attempt).rejects.toMatchObject({ code: 'time-limit' });
     await expect(attempt).rejects.toThrow('node1: waiting failed: not finished within 0.2 s');
   });
 

@@ -30,7 +30,7 @@ describe('the client openssh', () => {
     const refusing = { ...connection(), dialErrorLimit: 2 };
     await server.stop();
     const attempt = pool.get('node1', refusing);
-    await expect(attempt).rejects.toMatchObject({ kind: 'unreachable' });
+    await expect(attempt).rejects.toMatchObject({ code: 'unreachable' });
     await expect(attempt).rejects.toThrow(/port \d+: Connection refused \(2 tries\)\n {2}fix: check that the machine/);
   });
 

@@ -26,9 +26,9 @@ describe('the pool of connections', () => {
   it('keeps an open connection that an interrupted caller asks for, and closes it at the end', async () => {
     const open = await pool.get('node1', server.connection);
     const interrupted = pool.get('node1', server.connection, { signal: AbortSignal.abort() });
-    await expect(interrupted).rejects.toMatchObject({ kind: 'cancelled' });
+    await expect(interrupted).rejects.toMatchObject({ code: 'cancelled' });
     await pool.close();
-    await expect(open.exec('true')).rejects.toMatchObject({ kind: 'unreachable' });
+    await expect(open.exec('true')).rejects.toMatchObject({ code: 'unreachable' });
   });
 
   it('makes another when anything about the connection is different', async () => {
@@ -42,11 +42,11 @@ describe('the pool of connections', () => {
     const running = machine.run('installing Docker', 'sleep 60');
     await until(() => server.openSessions === 1);
     server.cut();
-    await expect(running).rejects.toMatchObject({ kind: 'dropped' });
+    await expect(running).rejects.toMatchObject({ code: 'dropped' });
     await expect(running).rejects.toThrow(
       `node1: installing Docker failed: the connection to 127.0.0.1:${server.connection.port ?? 0} was lost\n  fix: check`,
     );
-    await expect(machine.exec('true')).rejects.toMatchObject({ kind: 'unreachable' });
+    await expect(machine.exec('true')).rejects.toMatchObject({ code: 'unreachable' });
     const again = await pool.get('node1', server.connection);
     expect(await again.run('greeting', 'echo hello')).toBe('hello\n');
   });
@@ -56,9 +56,9 @@ describe('the pool of connections', () => {
       const machine = await pool.get('node1', server.connection);
       server.cut();
       const outcome = await machine.exec('true').catch((error: unknown) => error);
-      if (outcome instanceof StepError && outcome.kind === 'unreachable') {
+      if (outcome instanceof StepError && outcome.code === 'unreachable') {
         expect(await (await pool.get('node1', server.connection)).exec('true')).toMatchObject({ code: 0 });
-      } else expect(outcome).toMatchObject({ kind: 'dropped' });
+      } else expect(outcome).toMatchObject({ code: 'dropped' });
     }
   });
 
@@ -68,7 +68,7 @@ describe('the pool of connections', () => {
     const running = machine.run('installing Docker', 'sleep 60');
     await until(() => server.openSessions === 1);
     server.freeze();
-    await expect(running).rejects.toMatchObject({ kind: 'dropped' });
+    await expect(running).rejects.toMatchObject({ code: 'dropped' });
     await impatient.close();
   });
 
@@ -85,7 +85,7 @@ describe('the pool of connections', () => {
     const cancelled = pool.get('node1', server.connection, { signal: abort.signal });
     const other = pool.get('node1', server.connection);
     abort.abort(new Error('cancelled'));
-    await expect(cancelled).rejects.toMatchObject({ kind: 'cancelled' });
+    await expect(cancelled).rejects.toMatchObject({ code: 'cancelled' });
     expect(await (await other).run('greeting', 'echo hello')).toBe('hello\n');
     expect(server.connections).toBe(1);
   });
@@ -94,7 +94,7 @@ describe('the pool of connections', () => {
     const abort = new AbortController();
     const cancelled = pool.get('node1', server.connection, { signal: abort.signal });
     abort.abort(new Error('cancelled'));
-    await expect(cancelled).rejects.toMatchObject({ kind: 'cancelled' });
+    await expect(cancelled).rejects.toMatchObject({ code: 'cancelled' });
     const machine = await pool.get('node1', server.connection);
     expect(await machine.run('greeting', 'echo hello')).toBe('hello\n');
   });
@@ -142,7 +142,7 @@ describe('the pool of connections', () => {
         hostKey: jumpHost.connection.hostKey,
         proxy: jumpHost.connection,
       });
-      await expect(attempt).rejects.toMatchObject({ kind: 'host-key' });
+      await expect(attempt).rejects.toMatchObject({ code: 'host-key' });
     });
 
     it('says which of the two can not be reached', async () => {

@@ -1,7 +1,7 @@
 import { reachTask, type TaskChoice } from '../../../command/services/reach-task';
 import { type StoredNode } from '../../../command/stored';
 import { type ApiTask } from '../../../core/docker/types';
-import { type FailureKind, StepError } from '../../../core/errors';
+import { type FailureCode, StepError } from '../../../core/errors';
 import { addressOf } from '../../../core/swarm/nodes';
 import { type ConnectedMachine } from '../../../operations/access/access';
 import { aNode, aService, aTask } from '../core/swarm/builders';
@@ -27,12 +27,12 @@ function task(slot: number, node: string, state = 'running'): ApiTask {
 async function reach(
   tasks: ApiTask[],
   choice: TaskChoice = {},
-  failures: Record<string, FailureKind> = {},
+  failures: Record<string, FailureCode> = {},
 ): Promise<string> {
   const api = { services: () => [service], tasks: () => tasks, nodes: () => members };
   const connect = ({ name }: StoredNode): Promise<ConnectedMachine> =>
     name in failures
-      ? Promise.reject(new StepError({ machine: name, step: 'connecting', cause: 'no', kind: failures[name] }))
+      ? Promise.reject(new StepError({ subject: name, step: 'connecting', cause: 'no', code: failures[name] }))
       : Promise.resolve({ name } as ConnectedMachine);
   const search = { environment: 'home', service: service.Spec.Name, nodes, ...choice };
   return reachTask(search, (work) => work({ api } as unknown as ConnectedMachine), connect).then(

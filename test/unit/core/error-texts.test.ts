@@ -3,14 +3,20 @@ import { logExcerpt } from '../../../core/text/log-excerpt';
 
 it('a refusal begins with what is wrong', () => {
   const parts = {
-    machine: 'stack kv',
-    step: 'deploying it (no service was changed)',
+    subject: 'stack kv',
+    step: 'deploying it',
+    outcome: 'no service was changed',
     cause: 'kv_db has no data',
     fix: 'restore it',
   };
   expect(new StepError(parts).inLines).toBe(
     'stack kv: kv_db has no data\n  while deploying it (no service was changed)\n  fix: restore it',
   );
+});
+
+it('a step whose words end with a bracket is no refusal', () => {
+  const error = new StepError({ subject: 'n1', step: 'waiting for 2 task(s)', cause: 'no answer' });
+  expect(error.inLines).toBe('n1: waiting for 2 task(s) failed: no answer');
 });
 
 describe('the quoted log', () => {

@@ -154,9 +154,8 @@ describe('the ports of a running swarm', () => {
     expect(undeclaredNodeProblems(nodes, { services }, [{ ports: [] }])).toEqual([]);
     expect(filterFindings('home', undeclaredNodeProblems(nodes, { services }, [{ ports: [], rules }]))).toMatchObject([
       {
-        message: expect.stringMatching(
-          /^guest: .* anybody reaches port 3306\/tcp of shop_db, port 5000\/tcp/,
-        ) as string,
+        subject: 'guest',
+        cause: expect.stringMatching(/ anybody reaches port 3306\/tcp of shop_db, port 5000\/tcp/) as string,
       },
     ]);
   });

@@ -1,5 +1,5 @@
 /** The swarm's lock between the runs of several computers, on a simulated swarm. */
-import { type Holder, LEASE_SECONDS, LOCK_NAME, lockAmong, LockLost, LockRefusal } from '../../../core/swarm/lock';
+import { type Holder, LEASE_SECONDS, LOCK_NAME, lockAmong } from '../../../core/swarm/lock';
 import { foreignContents } from '../../../core/swarm/takeover/stacks';
 import { pause } from '../../../core/time-limit';
 import { readContents, readSwarm } from '../../../operations/access/services';
@@ -143,7 +143,7 @@ describe('a run that has lost its lock', () => {
       takeAway();
       await ann.onManager(change);
     });
-    await expect(work).rejects.toThrow(LockLost);
+    await expect(work).rejects.toMatchObject({ code: 'lock-lost' });
     expect(change).not.toHaveBeenCalled();
   });
 });
@@ -154,7 +154,9 @@ describe('while managers are off', () => {
       setManagers('off', names);
       await pause(5 * LEASE_SECONDS);
       setManagers('on', names);
-      await expect(bob.withLock('a restart', () => bob.onManager(nothing))).rejects.toThrow(LockRefusal);
+      await expect(bob.withLock('a restart', () => bob.onManager(nothing))).rejects.toMatchObject({
+        code: 'lock-taken',
+      });
       await ann.onManager(nothing);
     });
     expect(holderNow()).toBeUndefined();
@@ -175,7 +177,7 @@ describe('while managers are off', () => {
       const refusal = bob.withLock('a restart', nothing);
       await pause(2);
       setManagers('off');
-      await expect(refusal).rejects.toThrow(LockRefusal);
+      await expect(refusal).rejects.toMatchObject({ code: 'lock-taken' });
     });
   });
 });
@@ -199,14 +201,15 @@ describe('status', () => {
     });
     const problem = (name: string): Finding => ({
       severity: 'problem',
-      kind: 'service',
+      code: 'service-failing',
       services: [name],
-      message: `${name}: 0/1`,
+      subject: name,
+      cause: '0/1',
     });
     expect(findingsDuring(running, [problem('app_web'), problem('other_db')])).toMatchObject([
       {
         severity: 'warning',
-        message: expect.stringContaining('a deployment is running, by ann on laptop') as string,
+        cause: expect.stringContaining('a deployment is running, by ann on laptop') as string,
         details: ['app_web: 0/1'],
       },
       problem('other_db'),
@@ -261,7 +264,7 @@ describe('a resource of the provider', () => {
         setManagers('on');
       });
     });
-    expect(error).toBeInstanceOf(LockRefusal);
+    expect(error).toMatchObject({ code: 'lock-taken' });
   });
 
   it('keeps its partial state if it loses the lock', async () => {
@@ -269,6 +272,6 @@ describe('a resource of the provider', () => {
       scene.simulation.swarm.objects.configs.clear();
       return pause(15);
     });
-    expect(error).toMatchObject({ name: 'IncompleteError', cause: { name: 'LockLost' } });
+    expect(error).toMatchObject({ name: 'IncompleteError', cause: { code: 'lock-lost' } });
   });
 });

@@ -12,17 +12,20 @@ import type { Restart } from '../../../operations/release/restart';
 import { restartAfterSplit } from '../../../operations/update/split-encryption';
 import { aService, aTask } from '../core/swarm/builders';
 
-const finding = (kind: Finding['kind'], service: string): Finding => ({
+const finding = (code: Finding['code'], service: string): Finding => ({
   severity: 'problem',
-  kind,
+  code,
   services: [service],
-  message: '',
+  cause: '',
 });
 
 it('a split of encrypted networks comes first, and replaces only the findings that it explains', () => {
-  const split = finding('machine', 'shop_web');
-  const others = [finding('site', 'shop_web'), { ...finding('port', 'plain_web'), fix: OVERLAY_FIX }];
-  const explained = { ...finding('port', 'shop_web'), fix: OVERLAY_FIX };
+  const split = finding('split-encryption', 'shop_web');
+  const others = [
+    finding('site-failing', 'shop_web'),
+    { ...finding('port-unreachable', 'plain_web'), fix: OVERLAY_FIX },
+  ];
+  const explained = { ...finding('port-unreachable', 'shop_web'), fix: OVERLAY_FIX };
   expect(withSplit([explained, ...others], [split])).toEqual([split, ...others]);
 });
 
@@ -34,7 +37,7 @@ it('the fix of a split minds a rollback', () => {
       nodes: [],
       services: [],
       releases: [{ stack: 'shop', state: 'rolled back' }],
-      splits: [{ ...finding('machine', 'shop_web'), fix: commandLine('up', 'home', '--refresh') }],
+      splits: [{ ...finding('split-encryption', 'shop_web'), fix: commandLine('up', 'home', '--refresh') }],
     },
   );
   expect(findings[0]?.fix).toContain('as up ends a rollback');

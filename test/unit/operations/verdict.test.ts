@@ -8,7 +8,7 @@ import { type ConnectedMachine } from '../../../operations/access/access';
 import { adviceOn } from '../../../operations/health/advice';
 import { declaredServices } from '../../../operations/health/declared';
 import { deploymentFindings, releaseNotices } from '../../../operations/health/deployments';
-import { findingText } from '../../../operations/health/findings';
+import { findingJson, findingText } from '../../../operations/health/findings';
 import { imageFindings, readMissingImages } from '../../../operations/health/workloads/images';
 import { pausedFindings, readPausedTasks } from '../../../operations/health/workloads/paused';
 import { portsText } from '../../../operations/health/network/ports';
@@ -154,7 +154,7 @@ it('a declared node without an entry in the swarm is missing, also if a stale en
   const declared = ['n1', 'n2', 'n3'].map((name, at) => ({ name, address: `10.0.0.${at + 1}`, role: 'worker' }));
   const stale = aNode({ name: 'old', address: '10.0.0.2', state: 'down' });
   const health = healthOf({ nodes: [stale, ...nodes], services: [], tasks: [] }, { nodes: declared });
-  expect(health.findings.map(({ kind, message }) => `${kind} ${message}`)).toEqual([
+  expect(health.findings.map(findingJson).map(({ kind, message }) => `${kind} ${message}`)).toEqual([
     'membership n3: is not in the swarm',
     'machine old: down',
   ]);
@@ -308,7 +308,9 @@ it.each([
   const diagnosis = { cause: 'it listens on no port', log: [], fix: 'correct it' };
   const problems = [...others, 'its update is paused'];
   const service = { name: 'home_web', running: 1 - others.length, desired: 1, nodes: [], problems, diagnosis };
-  expect(serviceFindings({ name: 'home', isOff: false }, [service], NOW)).toMatchObject([{ details }]);
+  expect(serviceFindings({ name: 'home', isOff: false }, [{ ...service, isUpdatePaused: true }], NOW)).toMatchObject([
+    { details },
+  ]);
 });
 
 describe('advice', () => {

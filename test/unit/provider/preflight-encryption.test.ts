@@ -18,11 +18,11 @@ async function outcome({ addresses, members = 0, lacksModule, declared }: Situat
     Promise.resolve({
       addresses: new Map(addresses.map((address, index) => [`n${index}`, address])),
       states: new Map(machines.map(({ name }, index) => [name, index < members ? { isMember: true } : {}])),
-      findings: isEncrypted && lacksModule ? [{ machine: 'n0', severity: 'error', what: 'lacks esp4' }] : [],
+      findings: isEncrypted && lacksModule ? [{ subject: 'n0', severity: 'error', cause: 'lacks esp4' }] : [],
     } as Examination);
   const inputs = { machines, encryptedNetworks: declared } as PreflightInputs;
   const { encryptedNetworks, findings } = await examineWithEncryption(inputs, declared ?? false, before, examine);
-  return [encryptedNetworks, ...findings.map(({ what }) => what)];
+  return [encryptedNetworks, ...findings.map(({ cause: what }) => what)];
 }
 
 const [PRIVATE, PUBLIC] = [

@@ -15,7 +15,7 @@ import { neededContents } from '../../../../core/compose/objects';
 import type { ComposeFile, ParsedCompose } from '../../../../core/compose/parse';
 import { buildsOf } from '../../../../core/compose/read/build';
 import { formatProblem } from '../../../../core/compose/yaml/source';
-import { withFix } from '../../../../core/errors';
+import { Failure } from '../../../../core/errors';
 import { isRegularFile, readSource } from '../../../../core/read-text';
 import { isRecord } from '../../../../core/records';
 import { quote } from '../../../../core/ssh/shell';
@@ -25,7 +25,6 @@ import { print, printError } from '../../../terminal/print';
 import { canAsk, choose } from '../../../terminal/question';
 import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
-import { UsageError } from '../../project';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
 import { dataNotes, downtimeNotes, oneShotNotes, portNotes, section, unsetNotes } from './notes';
 import { type DotenvValues, findPasswords, passwordNotes, type Passwords } from './passwords';
@@ -52,7 +51,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const merged = project.fileOf(environment).merged;
   const settings = merged.value;
   const loaded = loadComposeFiles(place, readSource);
-  if ('failure' in loaded) throw new UsageError(loaded.failure);
+  if ('failure' in loaded) throw new Failure({ code: 'usage', cause: loaded.failure });
   const { files } = loaded;
   const folder = realpathSync(path.dirname(files.file));
   const inProject = (name: string): string => path.relative(project.folder, path.join(folder, name));
@@ -73,7 +72,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   if (!(isExample && stack === EXAMPLE.stack) && isThere(settings, stack, compose, stackFile)) {
     const kept = `${stackFile} has stacks.${stack} already`;
     if (Object.keys(options).some((flag) => flag !== 'name'))
-      throw new Error(withFix(kept, `change stacks.${stack}.mounts there`));
+      throw new Failure({ cause: kept, fix: `change stacks.${stack}.mounts there` });
     print(`${kept}; change its settings there`);
     return;
   }
@@ -188,10 +187,13 @@ function parse(files: ComposeFiles, settings: Settings): ParsedCompose {
 function requireValid(parsed: ParsedCompose): Extract<ParsedCompose, { problems: [] }> {
   if (parsed.model) return parsed;
   const cause = parsed.problems.map(formatProblem).join('\n');
-  const flags = cause.includes('`mounts`')
+  const flags = parsed.problems.some(({ code }) => code === 'undecided-mount')
     ? ['for a line under `mounts`, add --data, --content or --source and the path']
     : [];
-  throw new Error(withFix(cause, `correct the compose file, then run this again; see ${page('compose.md')}`, ...flags));
+  throw new Failure({
+    cause,
+    fix: [`correct the compose file, then run this again; see ${page('compose.md')}`, ...flags],
+  });
 }
 
 /** Returns the name of the stack that already has this compose file, or else docker compose's name for the project. */
@@ -222,12 +224,14 @@ function hasFile(settings: unknown, stack: string, compose: string): boolean {
 /** Returns true if an earlier run has added the stack. @throws Error if the name is invalid or taken */
 function isThere(settings: unknown, stack: string, compose: string, file: string): boolean {
   if (!stackName.safeParse(stack).success)
-    throw new UsageError(
-      withFix(`"${stack}" is not a valid stack name`, 'add --name, with lower-case letters, digits, - and _'),
-    );
+    throw new Failure({
+      code: 'usage',
+      cause: `"${stack}" is not a valid stack name`,
+      fix: 'add --name, with lower-case letters, digits, - and _',
+    });
   if (valueAt(settings, ['stacks', stack]) === undefined) return false;
   if (!hasFile(settings, stack, compose))
-    throw new Error(withFix(`${file} has another stacks.${stack} already`, 'choose another name with --name'));
+    throw new Failure({ cause: `${file} has another stacks.${stack} already`, fix: 'choose another name with --name' });
   return true;
 }
 
@@ -246,9 +250,10 @@ function withAnswers(paths: readonly MountedPath[], options: OwnOptions): Mounte
   const answers = new Map<string, MountKind>();
   for (const kind of Object.keys(MEANINGS) as MountKind[]) {
     for (const one of (options[kind] ?? []).map(writtenPath)) {
-      if (!known.includes(one)) throw new UsageError(`--${kind}: no service mounts ${one} (${hintAt(one, known)})`);
+      if (!known.includes(one))
+        throw new Failure({ code: 'usage', cause: `--${kind}: no service mounts ${one} (${hintAt(one, known)})` });
       if ((answers.get(one) ?? kind) !== kind)
-        throw new UsageError(`${one} can't be both ${answers.get(one)} and ${kind}`);
+        throw new Failure({ code: 'usage', cause: `${one} can't be both ${answers.get(one)} and ${kind}` });
       answers.set(one, kind);
     }
   }
@@ -257,12 +262,10 @@ function withAnswers(paths: readonly MountedPath[], options: OwnOptions): Mounte
     return problem === undefined || answers.has(one) ? [] : `${one}: ${problem}`;
   });
   if (refused.length > 0)
-    throw new Error(
-      withFix(
-        refused.join('\n'),
-        'mount a folder that has the file; or, if the service only reads the file, add --content and its path',
-      ),
-    );
+    throw new Failure({
+      cause: refused.join('\n'),
+      fix: 'mount a folder that has the file; or, if the service only reads the file, add --content and its path',
+    });
   return paths.map((one) => (answers.has(one.path) ? { ...one, kind: answers.get(one.path), isGuess: false } : one));
 }
 
@@ -277,7 +280,7 @@ async function askForGuesses(paths: readonly MountedPath[]): Promise<MountedPath
   if (!canAsk()) {
     const flags = guesses.map(({ path: one, kind }) => `--${kind} ${quote(one)}`).join(' ');
     const cause = ['there is no terminal to ask on', ...guesses.map(about), ...meanings].join('\n');
-    throw new Error(withFix(cause, `if these guesses are right, run this again with: ${flags}`));
+    throw new Failure({ cause, fix: `if these guesses are right, run this again with: ${flags}` });
   }
   printError(meanings.join('\n'));
   const decided: MountedPath[] = [];

@@ -1,6 +1,6 @@
 /** `init --from`: describes a running swarm in an environment file and compose files, without changing the swarm. */
 import * as path from 'node:path';
-import { withFix } from '../../../../core/errors';
+import { Failure } from '../../../../core/errors';
 import { readBytes } from '../../../../core/read-text';
 import type { Owner } from '../../../../core/swarm/owner';
 import { type FoundStack, VARIABLES_FILE } from '../../../../core/swarm/takeover/found-stacks';
@@ -82,5 +82,5 @@ function folderFor(stack: FoundStack, project: string, environment: string): str
   const folder = candidates.find(isFree);
   if (folder !== undefined) return folder;
   const problem = `${candidates.join(' and ')} have other files already; nothing was written`;
-  throw new Error(withFix(problem, 'move one of these folders away, then run this again'));
+  throw new Failure({ cause: problem, fix: 'move one of these folders away, then run this again' });
 }

@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import type { EnvironmentFile, NodeEntry } from '../../../../config/schema';
 import { Connections, DEFAULT_KEY_FILE, type SshTarget } from '../../../../config/ssh';
 import type { ApiNode } from '../../../../core/docker/types';
-import { messageOf, StepError, withFix } from '../../../../core/errors';
+import { Failure, messageOf, StepError } from '../../../../core/errors';
 import { canonicalAddress, isPublicAddress } from '../../../../core/ip-addresses';
 import type { Connection } from '../../../../core/ssh/connection';
 import { asksForPassword } from '../../../../core/ssh/errors/sudo-refusals';
@@ -14,7 +14,6 @@ import { addressOf, hostnameOf } from '../../../../core/swarm/nodes';
 import type { Access, AccessContext } from '../../../../operations/access/access';
 import { firstLogin, type Visited } from '../../../../operations/access/first-login';
 import { configuredUsers, hasOpenSsh } from '../../local-ssh';
-import { UsageError } from '../../project';
 import { askHidden } from '../../secret/value';
 
 /** The SSH address of a machine, with the key names of a node. Without `user`, the shared settings or ~/.ssh/config decide. */
@@ -41,7 +40,7 @@ export interface Reached {
   machine: Visited;
 }
 
-/** Parses `[user@]host[:port]`, with brackets around an IPv6 address that has a port. @throws UsageError */
+/** Parses `[user@]host[:port]`, with brackets around an IPv6 address that has a port. @throws Failure with the code `usage` */
 export function parsePlace(text: string): Place {
   const form =
     /^(?:ssh:\/\/)?(?:([^\s@:-][^\s:]*)@)?(?:(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d+))?|([\da-f]*:[\da-f.]*:[\da-f:.]*))$/i;
@@ -50,7 +49,11 @@ export function parsePlace(text: string): Place {
   const isBadPort = port !== undefined && (Number(port) < 1 || Number(port) > 65_535);
   // The error doesn't quote the text, which may have a password before the @.
   if (host === undefined || isBadPort)
-    throw new UsageError(withFix('that is not the address of a machine', 'write it as [user@]host[:port]'));
+    throw new Failure({
+      code: 'usage',
+      cause: 'that is not the address of a machine',
+      fix: 'write it as [user@]host[:port]',
+    });
   return { host, ...(port !== undefined && { port: Number(port) }), ...(user !== undefined && { user }) };
 }
 
@@ -127,9 +130,11 @@ export class Logins {
     const stranger = named.find(({ machine }) => !nodes.some(({ ID }) => ID === machine.info.Swarm.NodeID));
     if (stranger) {
       const problem = `${stranger.route.host} is not a node of the swarm of ${manager.route.host}`;
-      throw new UsageError(
-        withFix(problem, 'leave that machine out, and add it to the environment file after the first `up`'),
-      );
+      throw new Failure({
+        code: 'usage',
+        cause: problem,
+        fix: 'leave that machine out, and add it to the environment file after the first `up`',
+      });
     }
     const found = new Map<string, Reached | { failure: string }>(
       [...named, manager].map((one) => [one.machine.info.Swarm.NodeID, one]),
@@ -181,7 +186,7 @@ export class Logins {
       } catch (error) {
         failures.push(`${way}: ${error instanceof StepError ? error.parts.cause : messageOf(error)}`);
         // Trying another route would bypass the check of the host key.
-        if (error instanceof StepError && error.kind === 'host-key') break;
+        if (error instanceof StepError && error.code === 'host-key') break;
       }
     }
     return { failure: [...new Set(failures)].join('; ') || 'the swarm knows no address of the node' };
@@ -193,7 +198,7 @@ export class Logins {
     const entry: NodeEntry = { name, role: 'worker', labels: {}, ...route, sudoPassword: this.sudoPassword };
     const { jumpHost, ...target } = connections.forExisting(entry, 'node');
     const [problem] = connections.problems;
-    if (problem) throw new UsageError(withFix(problem.message, 'name your key with --key'));
+    if (problem) throw new Failure({ code: 'usage', cause: problem.message, fix: 'name your key with --key' });
     const connection = { ...connectionOf(target), proxy: jumpHost && connectionOf(jumpHost) };
     const machine = await firstLogin(this.access, { name, connection }, this.context);
     return { route: { ...route, hostKey: machine.hostKey }, machine };
@@ -237,11 +242,11 @@ function connectionOf({ connection, knownHostKeys: [known] }: SshTarget): Connec
 
 /** Replaces the fix of a connection error, as the usual fixes name an environment file that doesn't exist yet. */
 function withOptions(error: StepError): StepError {
-  if (error.kind === 'host-key' && error.parts.fix?.includes('hostKey')) {
+  if (error.code === 'host-key' && error.parts.fix?.includes('hostKey')) {
     const fix =
       'if the machine was reinstalled, remove its old key with `ssh-keygen -R`; otherwise this may be an attack';
     return new StepError({ ...error.parts, fix });
   }
-  if (error.kind !== 'login') return error;
+  if (error.code !== 'login') return error;
   return new StepError({ ...error.parts, fix: 'name the login with --user and --key, or in ~/.ssh/config' });
 }

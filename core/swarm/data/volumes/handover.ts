@@ -1,6 +1,6 @@
 /** Decides what a move or a restore of a volume changes: which services stop, and which volumes go along. */
 import type { ApiNode, ApiService, ServiceSpec } from '../../../docker/types';
-import { type FailureParts, StepError } from '../../../errors';
+import { type Step, StepError } from '../../../errors';
 import { lacksImageOf } from '../../missing-images';
 import { isNamed, nameOf, takesTasks } from '../../nodes';
 import { matchesConstraints } from '../../services/constraints';
@@ -27,7 +27,13 @@ export interface Handover {
 
 /** Returns the error for a move or restore that is refused. */
 export function refusal(volume: string, cause: string, fix: string): StepError {
-  return new StepError({ machine: `volume ${volume}`, step: 'checking it (nothing was changed)', cause, fix });
+  return new StepError({
+    subject: `volume ${volume}`,
+    step: 'checking it',
+    outcome: 'nothing was changed',
+    cause,
+    fix,
+  });
 }
 
 /**
@@ -131,11 +137,7 @@ function candidatesWithoutLabel(users: readonly ApiService[], copies: readonly A
 }
 
 /** @throws StepError if a move or restore has stopped the service, as its files may be incomplete */
-export function assertNotStopped(
-  spec: ServiceSpec,
-  environment: string,
-  work: Pick<FailureParts, 'machine' | 'step'>,
-): void {
+export function assertNotStopped(spec: ServiceSpec, environment: string, work: Step): void {
   if (replicasBeforeStop(spec) === undefined) return;
   const [volume = '<volume>'] = volumeMounts(spec).map((mount) => mount.volume);
   throw new StepError({

@@ -1,6 +1,6 @@
 /** Applies the guard for data (operations/data/guard.ts) to the stacks of a program. */
 import { type Agreements } from '../../../../core/agreements';
-import { withFix } from '../../../../core/errors';
+import { reportText, type Step } from '../../../../core/errors';
 import type { Inventory } from '../../../../core/swarm/data/inventory';
 import type { DataRecord } from '../../../../core/swarm/data/record';
 import type { AttemptedChange } from '../../../../core/swarm/data/refusals';
@@ -11,8 +11,12 @@ import { readRecords, removeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
 import type { OperationContext } from '../../../protocol/resource';
 
-export function attemptedChange(stack: string, step: string, agreements: Agreements): AttemptedChange {
-  return { machine: `stack ${stack}`, step, command: agreements.upCommand };
+export function attemptedChange(
+  stack: string,
+  { step, outcome }: Omit<Step, 'subject'>,
+  agreements: Agreements,
+): AttemptedChange {
+  return { subject: `stack ${stack}`, step, outcome, command: agreements.upCommand };
 }
 
 /**
@@ -36,8 +40,8 @@ export function currentRecord(
 export function reportData(inventory: Inventory, context: OperationContext): void {
   // The command's screen ends with these findings.
   if (context.report) return;
-  for (const { severity, message, fix = '' } of dataFindings(context.agreements, inventory))
-    context[severity === 'advice' ? 'info' : 'warn'](withFix(message, fix));
+  for (const finding of dataFindings(context.agreements, inventory))
+    context[finding.severity === 'advice' ? 'info' : 'warn'](reportText(finding));
 }
 
 /** Moves the files of unnamed volumes to named ones, which outlast the stack, and removes its record. */
@@ -56,7 +60,9 @@ export async function secureBeforeRemoval(
   ]);
   const record = currentRecord(stored, records);
   const touched = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
-  const attempted = isDestroy ? undefined : attemptedChange(stack, 'removing it (it keeps running)', agreements);
+  const attempted = isDestroy
+    ? undefined
+    : attemptedChange(stack, { step: 'removing it', outcome: 'it keeps running' }, agreements);
   const guard = await DataGuard.check({ record, snapshot, specs: [], touched, attempted }, access, context);
   if (await guard.secure({ leavesStopped: true })) await guard.writeRecord();
   await removeRecord(stack, snapshot, onManager, new NodeReader(access.machineOf, signal));

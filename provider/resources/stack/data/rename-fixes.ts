@@ -41,8 +41,9 @@ export function unlessAllowed(stack: string, context: OperationContext): (error:
   return (error) => {
     if (context.agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) return {};
     throw new StepError({
-      machine: `stack ${stack}`,
-      step: 'reading from the state whether it replaces a stack with data (nothing was changed)',
+      subject: `stack ${stack}`,
+      step: 'reading from the state whether it replaces a stack with data',
+      outcome: 'nothing was changed',
       cause: messageOf(error),
       fix: `run it where \`pulumi stack export --stack ${environmentOf(context.urn)}\` works; or skip this check: ${overrideCommand(context)}`,
     });

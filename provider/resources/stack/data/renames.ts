@@ -64,6 +64,7 @@ interface Change {
   /** Of all stacks with a service that is no longer declared. */
   records: readonly DataRecord[];
   step: string;
+  outcome: string;
 }
 
 /** Compares the swarm with all declared stacks, so that the old and the new stack of a service come to the same result. */
@@ -135,7 +136,7 @@ export class RenameGuard {
     const stored = needsState ? await this.storedBeside(inputs, context).catch(unlessAllowed(name, context)) : {};
     const isOwn = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
     const switches = this.switchesOf(inputs, only(running, isOwn), records);
-    const change = { inputs, records, step: 'deploying it (nothing was changed)' };
+    const change = { inputs, records, step: 'deploying it', outcome: 'nothing was changed' };
     const found = await this.assertFilled(switches, change, snapshot, context);
     await this.checkHeirs(change, snapshot, context);
     await this.labelLiveCopies(inputs, found, snapshot, context);
@@ -187,7 +188,7 @@ export class RenameGuard {
     const before = only(running, (stack) => stack === name || Object.hasOwn(this.declared, stack));
     const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
     const switches = this.switchesOf({ name, volumes: policies }, before, records);
-    const change = { inputs, records, step: 'removing it (it keeps running)' };
+    const change = { inputs, records, step: 'removing it', outcome: 'it keeps running' };
     const found = await this.assertFilled(switches, change, snapshot, context);
     await this.checkHeirs(change, snapshot, context);
     await this.labelLiveCopies(inputs, found, snapshot, context);
@@ -236,7 +237,7 @@ export class RenameGuard {
    * the old services are gone.
    */
   private async checkHeirs(
-    { inputs, records, step }: Change,
+    { inputs, records, ...step }: Change,
     snapshot: SwarmSnapshot,
     context: OperationContext,
   ): Promise<void> {
@@ -272,7 +273,7 @@ export class RenameGuard {
   /** @returns the nodes on which the new volumes have data */
   private async assertFilled(
     switches: readonly VolumeSwitch[],
-    { inputs, records, step }: Change,
+    { inputs, records, ...step }: Change,
     snapshot: SwarmSnapshot,
     context: OperationContext,
   ): Promise<LabelledNodes> {

@@ -45,8 +45,9 @@ export async function restoredImages(
   }
   if (refusals.length > 0) {
     throw new StepError({
-      machine: `stack ${stack}`,
-      step: 'finding the images for its restored data (no service was started)',
+      subject: `stack ${stack}`,
+      step: 'finding the images for its restored data',
+      outcome: 'no service was started',
       cause: refusals.map(({ cause }) => cause).join('; '),
       fix: [...new Set(refusals.map(({ fix }) => fix))].join('; '),
     });

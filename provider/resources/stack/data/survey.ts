@@ -1,5 +1,5 @@
 /** Records the data of a stack that doesn't change, and pins its services to it, as after an upgrade. Restarts no task. */
-import { ChangeRefusal } from '../../../../core/errors';
+import { changeRefusal } from '../../../../core/errors';
 import { joinCauses } from '../../../../core/swarm/cause';
 import { describeMissing } from '../../../../core/swarm/data/describe';
 import { homesOf, type Inventory } from '../../../../core/swarm/data/inventory';
@@ -56,7 +56,7 @@ export async function surveyData(
 
 /**
  * Pins the services that lack a pin to the nodes on which they have run. Jobs get theirs with their next change.
- * @throws ChangeRefusal if the record has a service's data on another node
+ * @throws StepError `refused` if the record has a service's data on another node
  */
 async function pinInPlace(
   inventory: Inventory,
@@ -71,8 +71,8 @@ async function pinInPlace(
   const due = placements.filter((placement) => isDue(placement, inventory));
   const contradictions = due.flatMap((placement) => describeContradictions(placement, inventory, agreements));
   if (contradictions.length > 0) {
-    const work = { machine: `stack ${record.stack}`, step: 'pinning its services (no service was changed)' };
-    throw new ChangeRefusal({ ...work, ...joinCauses(contradictions) });
+    const work = { subject: `stack ${record.stack}`, step: 'pinning its services', outcome: 'no service was changed' };
+    throw changeRefusal({ ...work, ...joinCauses(contradictions) });
   }
   const labels = [...labelsOfPlacements(specs, due)].filter(([, nodes]) => nodes.length > 0);
   await labelNodes(onManager, new Map(labels), context);

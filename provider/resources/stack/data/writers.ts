@@ -35,7 +35,7 @@ export function assertOneWriter(
     const known = { deploy, volumes: mounts, command, entrypoint, image: getResolved(service.image) ?? '' } as Outline;
     return describeSecondWriter({ spec: outlineSpec(stack, name, known, volumes) }, policies) ?? [];
   });
-  if (risks.length > 0) throw new StepError({ machine: `stack ${stack}`, step: 'checking it', ...joinCauses(risks) });
+  if (risks.length > 0) throw new StepError({ subject: `stack ${stack}`, step: 'checking it', ...joinCauses(risks) });
 }
 
 /** Returns as much of a service's spec as says who writes where. */

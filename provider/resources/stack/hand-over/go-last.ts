@@ -32,8 +32,9 @@ export async function goLast(
   const failed = failures.names('stack');
   if (failed.length > 0) {
     throw new StepError({
-      machine: wait.machine,
-      step: 'taking over a site (nothing was changed)',
+      subject: wait.machine,
+      step: 'taking over a site',
+      outcome: 'nothing was changed',
       cause: `the site would stay down, as the proxies can’t follow after the failure of ${failed.join(', ')}`,
       fix: 'correct that stack or take its change back, then run it again',
     });

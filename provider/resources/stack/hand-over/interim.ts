@@ -1,6 +1,6 @@
 /** Keeps, takes and ends the interim ports and services of stacks (core/https/interim.ts). */
 import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
-import { ChangeRefusal, messageOf, StepError } from '../../../../core/errors';
+import { messageOf, StepError } from '../../../../core/errors';
 import {
   asInterimService,
   type InterimPlan,
@@ -126,8 +126,13 @@ export class Interims implements PortLender {
     const restart = { stack, names: [spec.Name], registries: settings?.registries, limits: settings, change };
     await restartServices(restart, this.access, this.context).catch((error: unknown) => {
       // The current stack may have changed already, so this must not pass for a refusal of that stack.
-      if (!(error instanceof ChangeRefusal)) throw error;
-      throw new StepError({ ...error.parts, step: `changing its ${portsText(spec)}` });
+      if (!(error instanceof StepError) || error.code !== 'refused') throw error;
+      throw new StepError({
+        ...error.parts,
+        code: 'failed',
+        step: `changing its ${portsText(spec)}`,
+        outcome: undefined,
+      });
     });
   }
 

@@ -43,8 +43,9 @@ export class Predecessors {
     // After a failed run the claims have already moved. Only the state then tells the stack from one deployed by hand.
     const stored = await this.stored.beside(urn, clusterId, round).catch((error: unknown) => {
       throw new StepError({
-        machine: `stack ${name}`,
-        step: `finding out whether it replaces the stack ${stack} (nothing was changed)`,
+        subject: `stack ${name}`,
+        step: `finding out whether it replaces the stack ${stack}`,
+        outcome: 'nothing was changed',
         cause: `the state can’t be read: ${messageOf(error)}`,
         fix: 'run it again when `pulumi stack export` works',
       });

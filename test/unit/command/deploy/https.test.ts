@@ -5,6 +5,7 @@ import { createServer } from 'node:tls';
 import * as fc from 'fast-check';
 import { checkDns, resolveHere } from '../../../../command/deploy/summary/dns';
 import { renderHttps } from '../../../../command/deploy/summary/https-summary';
+import { headline } from '../../../../core/errors';
 import {
   type CertificateHealth,
   certificateFindings,
@@ -160,7 +161,7 @@ describe('DNS', () => {
     ]);
     expect(warnings).toEqual(['new.org is not in DNS yet']);
     expect(certificatesTable(certificates)).toMatch(/^here\.org +node2 +acme +valid +2027-03-26T00:00:00Z$/m);
-    expect(certificateFindings(certificates).map(({ message }) => message)).toContain(
+    expect(certificateFindings(certificates).map(headline)).toContain(
       'new.org on node1, node2: no certificate: NXDOMAIN',
     );
   });

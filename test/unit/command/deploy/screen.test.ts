@@ -1,7 +1,7 @@
 /** The screen, from Pulumi's events. provider/command/screens has whole screens of real runs. */
 import type { EngineEvent } from '@pulumi/pulumi/automation';
 import fc from 'fast-check';
-import { eventsIn } from '../../../../command/project/pulumi/events';
+import { eventReader } from '../../../../command/project/pulumi/events';
 import { withoutChecksumWarnings } from '../../../../command/project/pulumi/messages';
 import { plannedIn } from '../../../../command/project/pulumi/steps';
 import { inLog } from '../../../../command/screen/live-lines';
@@ -28,7 +28,7 @@ let saved: readonly string[];
 let screen: Screen;
 
 function follow(...events: object[]): void {
-  for (const event of events.flatMap((one) => eventsIn(one as EngineEvent))) screen.follow(event);
+  for (const event of (events as EngineEvent[]).flatMap(eventReader())) screen.follow(event);
 }
 
 async function run(...events: object[]): Promise<string[]> {

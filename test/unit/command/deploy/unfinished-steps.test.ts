@@ -1,5 +1,5 @@
 import { recordAfter } from '../../../../command/deploy/unfinished-steps';
-import { causeIn, stillUnfinished, withoutStep, withSteps } from '../../../../core/swarm/releases/unfinished';
+import { recordedFailure, stillUnfinished, withoutStep, withSteps } from '../../../../core/swarm/releases/unfinished';
 
 const urn = (name: string): string => `urn:pulumi:home::swarm::swarm:index:Stack::${name}`;
 const stored = { time: '2026-01-01T00:00:00Z', steps: [{ urn: urn('shop'), error: 'old' }, { urn: urn('blog') }] };
@@ -39,6 +39,8 @@ it('a new failure doesn’t bring back the steps that a run without changes has 
   expect(stillUnfinished(withoutStep(record, wiki.urn), wasDeployedSince)).toBeUndefined();
 });
 
+const causeIn = (text: string, summary?: string): string => recordedFailure(text, { summary }).error;
+
 it('the cause of a failure is one printable line', () => {
   expect(causeIn('\x1b[31mnode2: building failed: \x07exit code 2\n  fix: correct it\x1b[0m')).toBe(
     'node2: building failed: \\u0007exit code 2',
@@ -48,10 +50,9 @@ it('the cause of a failure is one printable line', () => {
 });
 
 it('the cause of a failed release keeps its lines, and its end however long it is', () => {
-  const error = (log: string): string =>
-    `the release of shop has failed\n  shop_db has failed\n${log}  rolled back\n  fix: x`;
-  expect(causeIn(error('    no table\n    \n'))).toBe('shop_db has failed\n  no table\nrolled back');
-  expect(causeIn(error('    x\n'.repeat(99)))).toMatch(/^shop_db has failed\n(.*\n){19}rolled back$/);
+  const causeWith = (log: string): string => causeIn('the whole error', `shop_db has failed\n${log}rolled back`);
+  expect(causeWith('  no table\n  \n')).toBe('shop_db has failed\n  no table\nrolled back');
+  expect(causeWith('  x\n'.repeat(99))).toMatch(/^shop_db has failed\n(.*\n){19}rolled back$/);
 });
 
 it('an interrupted run forgets the earlier failure of a stack that it has released', () => {

@@ -1,7 +1,10 @@
 import type { ApiNode } from '../../../../core/docker/types';
+import { StepError } from '../../../../core/errors';
+import { factsOf } from '../../../../core/failure-facts';
 import { describeHalfSetUp } from '../../../../core/swarm/data/half-set-up';
 import { shareOf } from '../../../../core/swarm/data/places';
-import { causeIn } from '../../../../core/swarm/releases/unfinished';
+import { recordedFailure } from '../../../../core/swarm/releases/unfinished';
+import { withAftermath } from '../../../../operations/release/failures';
 
 it.each([
   ['nfs', 'addr=nas,rw', ':/srv/db', 'nas/srv/db'],
@@ -13,15 +16,13 @@ it.each([
   expect(shareOf({ Options: { type, o, device } })).toBe(share);
 });
 
-it.each([false, true])('the record of a failure has no advice to delete files (remote: %s)', (isRemote) => {
+it('the record of a failure has what has happened, but no advice that could outlast its reason', () => {
   const node = { Spec: { Labels: {} }, Description: { Hostname: 'n1' } } as ApiNode;
   const place = { kind: 'volume', source: 'app_data' } as const;
-  const { cause, fixes } = describeHalfSetUp([{ place, node, markers: [], isRemote }], 'dev');
-  expect(causeIn(['the release of app has failed', cause, ...fixes].join('\n  '))).toBe(cause);
-});
-
-it('the record of a failure has no advice to go back, but log lines that look like advice', () => {
-  const lines = ['app_db has failed', '  last log lines:', '    to do: convert', 'app_db keeps running'];
-  const error = ['the release of app has failed', ...lines, 'to follow it: logs', 'to go back: rollback'].join('\n  ');
-  expect(causeIn(error)).toBe(lines.join('\n'));
+  const { cause, fixes } = describeHalfSetUp([{ place, node, markers: [], isRemote: false }], 'dev');
+  const summary = ['app_db has failed', '  last log lines:', '    to do: convert'];
+  const failed = { subject: 'stack app', step: 'waiting for its services', cause: 'app_db has failed', summary };
+  const error = new StepError(withAftermath(failed, { facts: [cause], advice: fixes }));
+  expect(error.inLines).toContain(fixes[0]);
+  expect(recordedFailure(error.inLines, factsOf(error, String)).error).toBe([...summary, cause].join('\n'));
 });

@@ -1,14 +1,14 @@
 import { ApiError } from '../../../../core/docker/engine-api';
-import { type FailureKind, StepError } from '../../../../core/errors';
+import { type FailureCode, StepError } from '../../../../core/errors';
 import { TimeLimitError } from '../../../../core/time-limit';
 import { mayComeBack, NoManager } from '../../../../operations/no-manager';
 
 const managers = ['a', 'b'].map((name) => ({ name, address: name, connection: { host: name } }));
-const failure = (kind: FailureKind): StepError =>
-  new StepError({ machine: 'a', step: 'x', kind, cause: 'no', fix: `fix of ${kind}` });
+const failure = (kind: FailureCode): StepError =>
+  new StepError({ subject: 'a', step: 'x', code: kind, cause: 'no', fix: `fix of ${kind}` });
 
 describe('a swarm without a working manager', () => {
-  it.each<FailureKind>(['login', 'credentials', 'host-key'])(
+  it.each<FailureCode>(['login', 'credentials', 'host-key'])(
     'gets the advice for a refusal (%s), and no further attempt',
     (kind) => {
       const error = new NoManager(managers, [failure(kind), failure(kind)]);

@@ -54,7 +54,7 @@ describe('an engine whose join was interrupted', () => {
   it('is not made to leave after a single failed request, if it is in no swarm', async () => {
     const Swarm = { LocalNodeState: 'inactive' };
     const info = jest.fn().mockResolvedValue({ Swarm });
-    info.mockRejectedValueOnce(new StepError({ machine: 'node5', step: 'reading its state', cause: 'no answer' }));
+    info.mockRejectedValueOnce(new StepError({ subject: 'node5', step: 'reading its state', cause: 'no answer' }));
     const ssh = { run: () => Promise.resolve('') };
     const machine = { name: 'node5', api: { info }, ssh } as unknown as ConnectedMachine;
     expect(await waitForMembership(machine, 40, operation('swarm:index:Node'))).toEqual(Swarm);

@@ -1,7 +1,10 @@
 /** The images and the judge of drains, removals, updates and moves, on a simulated swarm. */
 import { Agreements } from '../../../../core/agreements';
 import { EngineApi } from '../../../../core/docker/engine-api';
+import { messageOf } from '../../../../core/errors';
+import { factsOf } from '../../../../core/failure-facts';
 import { takesTasks } from '../../../../core/swarm/nodes';
+import { recordedFailure } from '../../../../core/swarm/releases/unfinished';
 import { withDefaultLimits } from '../../../../operations/access/limits';
 import { type WantedImage } from '../../../../operations/images/supply';
 import { Original } from '../../../../operations/images/transfer/copy';
@@ -151,8 +154,9 @@ it('no longer says that a volume is gone once it is back', async () => {
   await deploy({}, ['data:/data']);
   machine('n4').volumes.delete('app_data');
   const access = { onManager: app.onManager, signal: app.scene.context.signal };
-  const error = await errorOf(deploy({ image: 'db:2' }, ['data:/data']));
-  await changeUnfinishedDeployment(access, () => ({ time: '', steps: [{ urn: APP_URN, error }] }));
+  const error = await deploy({ image: 'db:2' }, ['data:/data']).catch((thrown: unknown) => thrown);
+  const failure = recordedFailure(messageOf(error), factsOf(error, String));
+  await changeUnfinishedDeployment(access, () => ({ time: '', steps: [{ urn: APP_URN, ...failure }] }));
   await move();
   expect((await readUnfinishedDeployment(access))?.steps[0]?.error).toMatch(/app_data, which is back now$/);
 });

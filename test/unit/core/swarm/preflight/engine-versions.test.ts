@@ -11,7 +11,7 @@ const mixed = [machine('one', '28.2.2'), machine('two')];
 
 it('refuses a server with Ubuntu’s Docker beside one that gets Docker’s own', () => {
   expect(engineVersionFindings(mixed, { source })).toMatchObject([
-    { machine: 'two', what: 'it gets the newest Docker, and one keeps Docker 28.2.2' },
+    { subject: 'two', cause: 'it gets the newest Docker, and one keeps Docker 28.2.2' },
   ]);
   expect(engineVersionFindings([machine('one', '28.2.2'), machine('two', '27.5.1')], {})).toHaveLength(1);
 });

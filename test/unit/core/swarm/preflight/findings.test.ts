@@ -8,7 +8,7 @@ const node = { name: 'node1', role: 'manager' } as const;
 const findings = (changes: Partial<MachineState>, wanted: typeof settings & Plans = settings): Finding[] =>
   machineFindings(node, fit(changes), wanted);
 const said = (changes: Partial<MachineState>, wanted: typeof settings & Plans = settings): string[] =>
-  findings(changes, wanted).map(({ severity, what }) => `${severity}: ${what}`);
+  findings(changes, wanted).map(({ severity, cause: what }) => `${severity}: ${what}`);
 
 describe('in preflight, a machine', () => {
   it('with nothing wrong has no findings', () => {
@@ -17,7 +17,7 @@ describe('in preflight, a machine', () => {
 
   it('gets a finding for every kernel feature that it lacks, with its purpose', () => {
     const lacking = findings({ features: featuresBut('ip_vs', 'vxlan') });
-    expect(lacking.map(({ what, why }) => `${what}: ${why}`)).toEqual([
+    expect(lacking.map(({ cause: what, why }) => `${what}: ${why}`)).toEqual([
       'its kernel 6.1.0-43-amd64 lacks vxlan: needed for overlay networks between machines',
       'its kernel 6.1.0-43-amd64 lacks ip_vs: needed for the routing mesh and load balancing between replicas',
     ]);
@@ -61,7 +61,7 @@ describe('in preflight, a machine', () => {
   it('with dnf gets the package of extra modules as the fix for a missing module', () => {
     const fixes = (...programs: string[]): string[] =>
       findings({ features: featuresBut('xt_addrtype', 'POSIX_MQUEUE'), programs: new Set(programs) }).map(
-        ({ what, fix }) => `${what.split(' ').at(-1) ?? ''}: ${fix}`,
+        ({ cause: what, fix }) => `${what.split(' ').at(-1) ?? ''}: ${fix}`,
       );
     expect(fixes('dnf')).toEqual([
       expect.stringMatching(/^POSIX_MQUEUE: boot a kernel/),
@@ -85,7 +85,7 @@ describe('in preflight, a machine', () => {
   });
 
   it('whose features are unknown lacks all of them, rather than none', () => {
-    const missing = findings({ features: new Map() }).map(({ what }) => what);
+    const missing = findings({ features: new Map() }).map(({ cause: what }) => what);
     expect(missing).toHaveLength(17);
     expect(missing).toEqual(
       expect.arrayContaining([expect.stringMatching(/ip_vs$/), expect.stringMatching(/overlay$/)]),
@@ -95,7 +95,7 @@ describe('in preflight, a machine', () => {
   it('without the memory cgroup gets a warning with the kernel parameter to add', () => {
     const [warning, ...others] = findings({ controlGroups: { version: 2, controllers: new Set(['cpu', 'pids']) } });
     expect(others).toEqual([]);
-    expect(warning).toMatchObject({ severity: 'warning', what: 'control groups lack memory' });
+    expect(warning).toMatchObject({ severity: 'warning', cause: 'control groups lack memory' });
     expect(warning?.fix).toContain('cgroup_enable=memory');
   });
 
@@ -131,7 +131,7 @@ describe('in preflight, a machine', () => {
       ['udp/53', 'docker-proxy'],
     ] as const;
     const taken = findings({ portOwners: new Map(owners) }, wanted);
-    expect(taken.map(({ severity, what, fix }) => `${severity}: ${what}: ${fix}`)).toEqual([
+    expect(taken.map(({ severity, cause: what, fix }) => `${severity}: ${what}: ${fix}`)).toEqual([
       'error: tcp 80 is in use by nginx: stop it, or publish another port',
       'error: udp 53 is in use by a container: stop it, or publish another port',
     ]);
@@ -181,7 +181,7 @@ describe('in preflight, a machine', () => {
     const [warning, ...others] = findings({ namesNotFound });
     expect(others).toEqual([]);
     expect(warning?.severity).toBe('warning');
-    expect(warning?.what).toBe('it cannot resolve download.docker.com, registry-1.docker.io');
+    expect(warning?.cause).toBe('it cannot resolve download.docker.com, registry-1.docker.io');
     expect(warning?.fix).toMatch(/check that its name servers are reachable/);
     expect(findings({ namesNotFound, hasNameServer: false })[0]?.fix).toMatch(/set a name server/);
   });
@@ -191,7 +191,7 @@ describe('in preflight, clocks', () => {
   const clocks = (ahead: Record<string, number>, concerned?: string[]): string[] => {
     const states = new Map(Object.entries(ahead).map(([name, seconds]) => [name, fit({ clockAheadSeconds: seconds })]));
     return clockFindings(states, concerned && new Set(concerned)).map(
-      ({ machine, severity, what }) => `${machine} ${severity}: ${what}`,
+      ({ subject: machine, severity, cause: what }) => `${machine} ${severity}: ${what}`,
     );
   };
 
@@ -231,7 +231,7 @@ describe('architectures', () => {
       ['pc', fit()],
       ['board', fit({ architecture: 'aarch64' })],
     ]);
-    expect(mixedArchitectures(states).map(({ severity, machine }) => `${severity} ${machine}`)).toEqual([
+    expect(mixedArchitectures(states).map(({ severity, subject: machine }) => `${severity} ${machine}`)).toEqual([
       'note pc',
       'note board',
     ]);

@@ -31,7 +31,7 @@ describe('the reachability probes', () => {
   it('go only outwards from a machine with the rules of a former swarm, which gets a note', () => {
     const members = [member('1'), member('2', { hasStaleFirewall: true })];
     expect(asked(probesOf(members, plain))).toEqual(['2 → 1 tcp/7946', '2 → 1 udp/7946', '2 → 1 udp/4789']);
-    expect(staleFirewallNotes(members)).toMatchObject([{ machine: '2', severity: 'note' }]);
+    expect(staleFirewallNotes(members)).toMatchObject([{ subject: '2', severity: 'note' }]);
   });
 
   it('go from each member to each other one, with one more port for managers', () => {
@@ -98,7 +98,7 @@ describe('the findings for unanswered probes', () => {
       questions,
       questions.filter(isSilent).map((question) => ({ ...question, why })),
       plain,
-    ).map(({ machine, what }) => `${machine}: ${what}`);
+    ).map(({ subject: machine, cause: what }) => `${machine}: ${what}`);
 
   it('are none when all have answered', () => {
     expect(rows(() => false)).toEqual([]);
@@ -108,9 +108,9 @@ describe('the findings for unanswered probes', () => {
     const silence = { from: '2', to: '1', port: 'udp/4789', why: 'no answer' };
     expect(reachabilityFindings(questions, [silence], plain)).toEqual([
       {
-        machine: '2 → 1',
+        subject: '2 → 1',
         severity: 'error',
-        what: 'udp 4789 gets no answer',
+        cause: 'udp 4789 gets no answer',
         why: 'overlay networks between them would not work',
         fix: 'open udp 4789 between members (firewall, security group)',
       },
@@ -175,7 +175,7 @@ describe('an active ufw or firewalld', () => {
   it('is not tested if the set-up opens it, which a note says; other machines still are', () => {
     const opening = { ...plain, setupOpensFirewalls: true };
     expect(new Set(probesOf(members, opening).map(({ to }) => to))).toEqual(new Set(['3']));
-    expect(firewallFindings(members, [], opening).map(({ severity, what }) => `${severity}: ${what}`)).toEqual([
+    expect(firewallFindings(members, [], opening).map(({ severity, cause: what }) => `${severity}: ${what}`)).toEqual([
       'note: ufw is active',
       'note: firewalld is active',
     ]);

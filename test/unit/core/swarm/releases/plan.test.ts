@@ -92,7 +92,7 @@ function wantedIn({ kind, services }: Case): WantedRelease {
     environment: 'production',
     agreements: new Agreements('production'),
     stack: 'app',
-    attempted: { machine: 'stack app', step: 'trying it (no service was changed)', command: 'up' },
+    attempted: { subject: 'stack app', step: 'trying it (no service was changed)', command: 'up' },
     specs,
     waves: [names.slice(0, 2), names.slice(2)],
     unwanted: [],
