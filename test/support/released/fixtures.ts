@@ -101,7 +101,7 @@ export function programOf(release: string, file: string): string {
 }
 
 /** Returns the path of an archive with the folder `repository`, to which the release has backed up n1. */
-export function backupArchiveOf(release: string, name: string): string {
+export function backupArchiveOf(release: string, name = ''): string {
   return path.join(RELEASED, release, name, 'backup.tar.gz');
 }
 

@@ -2,7 +2,9 @@
 import { restoreStep } from '../../../../operations/backup/program';
 import { restorationsOf, writersOf } from '../../../../operations/backup/snapshots';
 import { fetchVolume, placeVolume } from '../../../../operations/backup/volume';
-import { BackupRoot } from '../../../support/hosts/backup-root';
+import { restoreMachine } from '../../../../provider/resources/backup/restore';
+import { BackupRoot, VOLUME } from '../../../support/hosts/backup-root';
+import { operation } from '../../../support/provider/operation';
 import { backupArchiveOf } from '../../../support/released/fixtures';
 
 const { signal } = new AbortController();
@@ -31,3 +33,15 @@ it.each([
   await placeVolume(root.ssh, 'today', backup, signal);
   expect(root.shell(`cd /var/lib/docker/volumes/${volume}/_data; grep --recursive '' .`)).toBe(files);
 });
+
+it.each(['1764206', '2900862', 'a5065711', '0f8d9b6f', 'eeedd1f2'])(
+  'the backup that %s made restores a volume and a folder on a new machine',
+  async (release) => {
+    const declared = { volumes: { shop_database: {} }, folders: { '/var/lib/uploads': {} } };
+    root.shell(`cd /var/lib; rm -r repository ${VOLUME}; tar --extract --file=${backupArchiveOf(release)}`);
+    root.setUp(declared);
+    const context = operation('swarm:index:Backup');
+    await restoreMachine(root.ssh, root.settings(declared), { id: 'today' }, new Set(['node1']), context);
+    expect(root.shell(`cat ${VOLUME}/_data/table /var/lib/uploads/file`)).toBe('rows\npicture');
+  },
+);

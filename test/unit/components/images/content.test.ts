@@ -227,3 +227,10 @@ describe('the tag of an image', () => {
     );
   });
 });
+
+it('a Dockerfile with a byte-order mark has the tag that 0.5.0 gave it', () => {
+  fs.rmSync(path.join(folder, 'www'), { recursive: true });
+  write('Dockerfile', '\uFEFFFROM scratch\r\n');
+  fs.chmodSync(path.join(folder, 'Dockerfile'), 0o644);
+  expect(contentTag({ ...readContext(folder, 'Dockerfile'), args: {}, platforms: [] })).toBe('81552fc9ca55e806');
+});

@@ -2,9 +2,16 @@
 import * as fc from 'fast-check';
 import { diffTrees } from '../../../../../core/compose/diff';
 import { driftLines } from '../../../../../core/compose/diff/describe';
+import { type SupportTable } from '../../../../../core/compose/support';
+import { SERVICE_KEYS } from '../../../../../core/compose/support/service';
 import { serviceSpecs } from '../../../../../core/compose/swarm-spec';
 import type { ServiceSpec } from '../../../../../core/docker/types';
-import { fingerprintService, isSame, type Fingerprint } from '../../../../../core/swarm/releases/fingerprint';
+import {
+  type Fingerprint,
+  fingerprintService,
+  isSame,
+  withComposeKeys,
+} from '../../../../../core/swarm/releases/fingerprint';
 import { EVERYTHING } from '../../compose/fixtures/everything';
 import { modelOf } from '../../compose/fixtures/read';
 import { NETWORKS, shown } from '../shown';
@@ -41,6 +48,41 @@ function driftAfter(change: (spec: ServiceSpec, container: Service) => void): st
   change(changed, changed.TaskTemplate.ContainerSpec as Service);
   return driftLines({ services: { web: printOf(Spec) } }, { services: { web: printOf(changed) } }, [], []);
 }
+
+/** Honoured keys that `docker stack deploy` doesn't know, and so aren't part of everything. */
+const BEYOND_STACK_DEPLOY = {
+  dns_opt: ['ndots:2'],
+  group_add: ['audio'],
+  security_opt: ['no-new-privileges', 'seccomp=unconfined', 'label=disable'],
+  oom_score_adj: 100,
+  mem_limit: '50m',
+  memswap_limit: '100m',
+};
+
+/** Honoured keys that leave no setting of their own in a service. */
+const WITHOUT_SETTING = ['env_file', 'expose', 'extends', 'links', 'profiles'];
+
+describe('each honoured key of a service', () => {
+  const honoured = Object.entries(SERVICE_KEYS as SupportTable)
+    .filter(([, support]) => support === 'honoured' || 'honoured' in support)
+    .map(([key]) => key);
+  const spec = specOf({ ...EVERYTHING, ...BEYOND_STACK_DEPLOY });
+
+  it.each(honoured.filter((key) => !WITHOUT_SETTING.includes(key)))('has its name in previews: %s', (key) => {
+    expect(printOf(spec)).toHaveProperty(key === 'memswap_limit' ? 'deploy.resources.limits.swap' : key);
+    expect(printOf(spec)).not.toHaveProperty('other');
+  });
+
+  it('gets that name also in a state that has it under its name in the Engine API', () => {
+    const { dns_opt, group_add, ...rest } = printOf(spec);
+    const other = {
+      'TaskTemplate.ContainerSpec.DNSConfig.Options': '["ndots:2"]',
+      'TaskTemplate.ContainerSpec.Groups': '["audio"]',
+    };
+    expect(withComposeKeys({ ...rest, other })).toEqual({ ...rest, dns_opt, group_add });
+    expect(withComposeKeys(printOf(spec))).toEqual(printOf(spec));
+  });
+});
 
 describe('the fingerprint of a service', () => {
   it('has each setting as text, at its place in the compose file', () => {
