@@ -170,7 +170,7 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   }
 }
 
-export function callerOf(target: NamedEnvironment): Caller {
+function callerOf(target: NamedEnvironment): Caller {
   return { owner: ownerNamed(target), agreements: agreementsOf(target) };
 }
 

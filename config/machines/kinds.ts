@@ -1,7 +1,7 @@
 /** What sets the kinds of machines apart, for code that has to know nothing else about them. */
 import type { EnvironmentFile } from '../schema';
 
-export type MachineKind = EnvironmentFile['machines']['kind'];
+type MachineKind = EnvironmentFile['machines']['kind'];
 
 export interface MachineTraits {
   /** True if the program creates the machines, so that `down` deletes them with their disks. */

@@ -1,6 +1,7 @@
 /** The manual and the messages are for users of the npm package, who have no Makefile. */
 import { existsSync, readFileSync } from 'node:fs';
 import * as path from 'node:path';
+import { FINDING_KINDS } from '../../operations/health/findings';
 import { filesIn } from '../support/project-files';
 
 const root = path.join(__dirname, '../..');
@@ -98,4 +99,10 @@ it('the README lists every page', () => {
   const manual = pages.filter((page) => page.startsWith('docs/'));
   const [, list = ''] = read('README.md').split('\n## Manual\n');
   expect(manual.filter((page) => !list.includes(`](${page})`))).toEqual([]);
+});
+
+it('the manual lists each code of `status --json` with its kind', () => {
+  const rows = [...read('docs/swarm-details.md').matchAll(/^\| `(\w+)` +\| (`[a-z]+-.*)\|$/gm)];
+  const listed = rows.flatMap(([, kind, codes = '']) => (codes.match(/[a-z-]+/g) ?? []).map((code) => [code, kind]));
+  expect(Object.fromEntries(listed)).toEqual(FINDING_KINDS);
 });

@@ -55,7 +55,7 @@ export function withComposeKeys({ other, ...known }: Fingerprint): Fingerprint {
     if (description !== undefined) setAt(print, to.split('.'), description);
     rest.delete(from);
   }
-  return { ...print, ...(rest.size > 0 && { other: Object.fromEntries(rest) }) } as Fingerprint;
+  return { ...print, ...(rest.size > 0 && { other: Object.fromEntries(rest) }) };
 }
 
 /**

@@ -109,7 +109,7 @@ export function upgradeLines(news: PreviewInputs<StackInputs>, old: Before, chan
 }
 
 /** The record also has the data in the `VOLUME`s of an image. */
-function isRecorded(service: string, { name, data = '[]' }: StackOutputs): boolean {
+function isRecorded(service: string, { name, data }: StackOutputs): boolean {
   return (JSON.parse(data) as DataEntry[]).some((entry) => entry.service === `${name}_${service}`);
 }
 

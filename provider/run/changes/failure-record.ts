@@ -49,7 +49,7 @@ export class FailureRecord {
 
   private async add(change: Change, error: unknown): Promise<void> {
     if (hasCode(error, 'wait-abandoned')) return;
-    const { urn, mask = (text) => text } = change.context;
+    const { urn, mask = (text: string): string => text } = change.context;
     const message = error instanceof StepError ? error.inLines : messageOf(error);
     // Masked first, as a secret is no longer recognised once its lines are cut.
     const step = { urn, ...recordedFailure(mask(message), factsOf(error, mask)) };

@@ -16,9 +16,10 @@ export const optionsWith = (environment: Variables) => ({
 export async function runCommand(args: string[], environment: Variables): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(COMMAND, args, { ...optionsWith(environment), maxBuffer: 2 ** 24 }, (error, stdout, stderr) => {
-      if (!error) return resolve(stdout);
-      const message = `exit status ${error.code ?? error.signal}: ${error.message}\n${stdout}`;
-      reject(Object.assign(new Error(message), { stdout, stderr }));
+      if (error) {
+        const message = `exit status ${error.code ?? error.signal}: ${error.message}\n${stdout}`;
+        reject(Object.assign(new Error(message), { stdout, stderr }));
+      } else resolve(stdout);
     });
   });
 }

@@ -7,7 +7,7 @@ import mayUseDocker from '../../../components/images/scripts/may-use-docker.sh';
 import { joinScripts } from '../../../core/hosts/script';
 import { shellCommand } from '../../../core/ssh/script';
 
-it('a script of a host is ended at its time limit, and names the step that it was at', async () => {
+it('a script of a host is ended at its time limit, and names the step that it was at', () => {
   const input = joinScripts('node2', [{ script: 'begin "wait for a lock"\necho waiting\nsleep 60\n' }]);
   const { status, stdout, stderr } = spawnSync('sh', ['-c', shellCommand('bash', 1)], { input });
   expect([status, stdout.toString()]).toEqual([124, 'waiting\n']);

@@ -5,7 +5,6 @@ import { type PropertyMap } from '../../../core/state/values';
 import { UNRECORDED, upgradeTags } from '../../../operations/backup/old-formats/snapshots';
 import { withOldFormats } from '../../../provider/old-formats';
 import { type AnyResource, IncompleteError } from '../../../provider/protocol/resource';
-import { type Run } from '../../../provider/run/run';
 import { operation } from '../../support/provider/operation';
 
 const LATER = /stored by a later version of pulumi-swarm \(format 9; this one knows 8\)\n {2}fix: install/;
@@ -22,7 +21,7 @@ describe('a resource', () => {
       read: (old: unknown) => Promise.resolve(old),
       ...more,
     };
-    return withOldFormats(plain as unknown as AnyResource, {} as Run);
+    return withOldFormats(plain as unknown as AnyResource, {} as never);
   };
 
   it('stores the number, also if it is only half created', async () => {

@@ -23,7 +23,11 @@ describe('machines that the swarm sees Down', () => {
   };
   const warningsOf = (of: Run, isRefresh = false): string[] => {
     const warnings: string[] = [];
-    warnAboutDownNodes(of, nodes, { urn: 'urn:pulumi:test::swarm::swarm:index:Node::node1', isRefresh, warn: (line) => void warnings.push(line) });
+    warnAboutDownNodes(of, nodes, {
+      urn: 'urn:pulumi:test::swarm::swarm:index:Node::node1',
+      isRefresh,
+      warn: (line) => void warnings.push(line),
+    });
     return warnings;
   };
 
