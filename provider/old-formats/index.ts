@@ -26,9 +26,10 @@ type Stored = Existing<PropertyMap, PropertyMap>;
 export function withOldFormats(plain: AnyResource, run: Run): AnyResource {
   const { token } = plain;
   const resource = FIRST_UPDATES[token]?.(plain, run) ?? plain;
-  const open = ({ outputs: { format, ...outputs }, ...old }: Stored): Stored => {
+  const open = (old: Stored): Stored => {
+    const { format, ...outputs } = old.outputs;
     // An import has no outputs yet.
-    const isOld = Object.keys(outputs).length > 0 && isOldFormat(`the state of ${token} ${old.id}`, format);
+    const isOld = Object.keys(old.outputs).length > 0 && isOldFormat(`the state of ${token} ${old.id}`, format);
     if (!isOld) return { ...old, outputs };
     return { ...old, ...upgradeProperties(token, { inputs: old.inputs, outputs }), isOldFormat: true };
   };
