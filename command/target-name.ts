@@ -20,7 +20,7 @@ interface KnownEnvironments {
  * The name counts as left out if one argument is missing, and the first argument is no environment. A command for
  * the nodes has any number of words, so it must then follow `--`. Otherwise `run stagin reboot` would run on production.
  * @param words all arguments of the command
- * @throws Failure with the code `usage` if the name is left out, and there isn't exactly one environment
+ * @throws Failure (`usage`) if the name is left out, and there isn't exactly one environment
  */
 export function withEnvironmentName(
   program: Command,

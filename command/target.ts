@@ -35,7 +35,7 @@ export function collect(value: string, earlier: string[] = []): string[] {
 }
 
 /**
- * Parses the arguments of such a subcommand. @throws Failure with the code `usage` if the name is missing and there isn't exactly one
+ * Parses the arguments of such a subcommand. @throws Failure (`usage`) if the name is missing and there isn't exactly one
  * environment
  */
 export function targetOf(first: string | undefined, rest: readonly string[] = []): Target {
@@ -51,7 +51,7 @@ export function agreementsOf({ environment }: Pick<NamedEnvironment, 'environmen
   return new Agreements(environment, process.env);
 }
 
-/** @throws Failure with the code `usage` unless there is exactly one name */
+/** @throws Failure (`usage`) unless there is exactly one name */
 export function onlyEnvironment([only, ...others]: readonly string[]): string {
   if (only !== undefined && others.length === 0) return only;
   if (only === undefined)

@@ -42,7 +42,7 @@ export class Failures {
     return this.known.get('machine')?.get(name);
   }
 
-  /** Ends a wait for other resources once the run is ending. @throws StepError `wait-abandoned` */
+  /** Ends a wait for other resources once the run is ending. @throws StepError (`wait-abandoned`) */
   abandonWaitIfEnding(wait: { machine: string; step: string }, { urn }: { urn: string }): void {
     if (!this.isRunEnding) return;
     this.record('wait', urn);

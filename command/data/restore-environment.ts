@@ -117,7 +117,7 @@ async function inspect(
       'if there are backups, add that section with their repository and password',
       `to start empty: ${emptyStartCommand(agreements)}`,
     ] as const;
-    throw new Failure({ cause: `${environment} has no backups: its file has no section backup`, fix: [...fixes] });
+    throw new Failure({ cause: `${environment} has no backups: its file has no section backup`, fix: fixes });
   }
   // With the machines, the state forgets their host keys. Only a new address is a first contact.
   const pinned = sightings.filter(({ name }) =>

@@ -49,7 +49,7 @@ function onlyVolume(volume: string, earlier: string | undefined): string {
   return volume;
 }
 
-/** @throws Failure with the code `usage` with the commands that fetch a lost project from its backup */
+/** @throws Failure (`usage`) with the commands that fetch a lost project from its backup */
 function requireProject(environment: string | undefined): void {
   try {
     Project.find();

@@ -118,9 +118,7 @@ async function rollBack(
     const fix = `run it again, and name release ${to.number} with --to`;
     throw new Failure(
       { cause: 'interrupted; swarm goes on with the services that were changed so far', fix },
-      {
-        cause: error,
-      },
+      { cause: error },
     );
   });
   print(`${stack} runs release ${to.number}, until the next up deploys what the files say`);
@@ -146,7 +144,7 @@ async function approve(
     const fix = `choose another release, or check out the commit of this one and run ${commandLine('up', environment)}`;
     throw new Failure({
       cause: `${stack} can’t return to release ${number}; nothing was changed`,
-      details: [...refusals],
+      details: refusals,
       fix,
     });
   }

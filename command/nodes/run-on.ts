@@ -69,7 +69,7 @@ export function textOf({ status, stdout, stderr, failure }: NodeResult): string 
   return `${stdout}${stderr}${end}` || 'done';
 }
 
-/** @throws Failure with the code `usage` with the names that exist */
+/** @throws Failure (`usage`) with the names that exist */
 export function nodeNamed(nodes: readonly StoredNode[], name: string): StoredNode {
   const found = nodes.find((node) => node.name === name);
   if (found) return found;

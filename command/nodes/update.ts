@@ -49,9 +49,7 @@ export function addUpdate(program: Command): void {
         if (!signal.aborted) throw error;
         throw new Failure(
           { cause: 'interrupted', fix: `to continue, run: ${commandLine('update', target.environment)}` },
-          {
-            cause: error,
-          },
+          { cause: error },
         );
       }
     });

@@ -26,7 +26,7 @@ export class Project {
   /** @param folder contains Pulumi.yaml */
   constructor(readonly folder: string) {}
 
-  /** Finds the project in this folder or a parent, as Pulumi does. @throws Failure with the code `usage` if there is none */
+  /** Finds the project in this folder or a parent, as Pulumi does. @throws Failure (`usage`) if there is none */
   static find(from = process.env.SWARM_PROJECT ?? process.cwd()): Project {
     for (let folder = realpathSync(from); ; folder = path.dirname(folder)) {
       if (existsSync(path.join(folder, 'Pulumi.yaml'))) return new Project(folder);

@@ -121,7 +121,7 @@ export const MAX_VARIABLE_BYTES = 128 * 1024;
 /**
  * Checks the size of the environment: Pulumi passes it to the program as one variable, and only reports "argument list
  * too long".
- * @throws Failure with the code `environment-file`
+ * @throws Failure (`environment-file`)
  */
 export function assertFits(environment: unknown): void {
   const variable = `PULUMI_CONFIG=${JSON.stringify({ [CONFIG_KEY]: JSON.stringify(environment) })}`;

@@ -94,7 +94,7 @@ export async function printLog(
   );
 }
 
-/** Returns the service of that name, else those of the stack. @throws Failure with the code `usage` with the existing names */
+/** Returns the service of that name, else those of the stack. @throws Failure (`usage`) with the existing names */
 function servicesNamed(all: readonly ApiService[], name: string): ApiService[] {
   const sorted = all.toSorted((one, other) => byText(one.Spec.Name, other.Spec.Name));
   const named = sorted.filter(({ Spec }) => Spec.Name === name);

@@ -51,9 +51,7 @@ export function addRestart(program: Command): void {
       const fix = `to see the progress: ${commandLine('tasks', environment, name)}`;
       throw new Failure(
         { cause: 'interrupted; if the rolling update has begun, swarm continues it', fix },
-        {
-          cause: error,
-        },
+        { cause: error },
       );
     });
   });

@@ -14,7 +14,7 @@ export function serviceCommand(program: Command, name: string, description: stri
     .argument('<service>', `name of the service, including its stack, as in home_httpd${alternative}`);
 }
 
-/** @param name as shown by `docker service ls`, such as home_httpd @throws Failure with the code `usage` with the existing names */
+/** @param name as shown by `docker service ls`, such as home_httpd @throws Failure (`usage`) with the existing names */
 export async function serviceNamed({ api }: ConnectedMachine, name: string): Promise<ApiService> {
   const services = await api.services();
   const found = services.find(({ Spec }) => Spec.Name === name);

@@ -24,7 +24,7 @@ export async function confirm(
   fixes: [string, ...string[]] = [AGREE_FIX],
 ): Promise<void> {
   printError(`${consequences}\n`);
-  if (!canAsk()) throw new Failure({ cause: `${reason}, and there is no terminal to ask on`, fix: [...fixes] });
+  if (!canAsk()) throw new Failure({ cause: `${reason}, and there is no terminal to ask on`, fix: fixes });
   process.stderr.write(`To continue, type the name of the environment (${environment}): `);
   if ((await readLine())?.trim() !== environment) throw new Error('not confirmed, so nothing was changed');
 }

@@ -15,7 +15,7 @@ export function environmentsAmong(files: readonly string[]): string[] {
 
 /**
  * Parses the text of an environment file.
- * @throws Failure with the code `environment-file` with the line number, but no content, which may be secret
+ * @throws Failure (`environment-file`) with the line number, but no content, which may be secret
  */
 export function parseEnvironmentFile(text: string): Record<string, unknown> {
   return parseEnvironmentDocument(text).value;
@@ -30,7 +30,7 @@ export interface EnvironmentDocument {
 
 /**
  * Parses the text of an environment file or a shared file, also to a document that can be changed.
- * @throws Failure with the code `environment-file` with the line number, but no content
+ * @throws Failure (`environment-file`) with the line number, but no content
  */
 export function parseEnvironmentDocument(text: string): EnvironmentDocument {
   try {

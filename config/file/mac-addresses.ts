@@ -7,7 +7,7 @@ const withNodes = z.object({ nodes: z.array(z.object({ name: z.string(), macAddr
 /**
  * Reads `macAddress` of the nodes from an environment file, by name. It isn't in the state, so that it can be added while the
  * machines are off. Empty if a program declares the nodes itself.
- * @throws Failure with the code `environment-file`
+ * @throws Failure (`environment-file`)
  */
 export function declaredMacAddresses(file: string): Map<string, string | undefined> {
   const read = readText(file);

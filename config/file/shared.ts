@@ -33,7 +33,7 @@ export class MergedSettings {
   /**
    * @param source the environment file, or `environment <name>` if the program passes the environment itself
    * @param own the value of `swarm:environment`
-   * @throws Failure with the code `shared-file`
+   * @throws Failure (`shared-file`)
    */
   constructor(
     readonly source: string,

@@ -35,7 +35,7 @@ import { ownRecord, recordData } from './record';
 import { createSubfolders, secureService } from './secure';
 import { type Rescue, rescueUnnamed, undoRescue } from './unnamed';
 
-/** Tells the user the notices of a ruling. @throws StepError `refused` if it refuses */
+/** Tells the user the notices of a ruling. @throws StepError (`refused`) if it refuses */
 export function enforce({ refusal, notices }: Ruling, context: Pick<StepContext, 'info' | 'warn'>): void {
   tell(notices, context);
   if (refusal) throw changeRefusal(refusal);
@@ -98,7 +98,7 @@ export class DataGuard implements StackData {
     return new DataGuard(change, read, planData(change, inventory), pullFailure, access, context);
   }
 
-  /** Reads, and rules on what was read. @throws StepError `refused` if a service would start without its data */
+  /** Reads, and rules on what was read. @throws StepError (`refused`) if a service would start without its data */
   static async check(change: GuardedChange, access: DataAccess, context: StepContext): Promise<DataGuard> {
     const guard = await DataGuard.read(change, access, context);
     enforce(ruleOnData(guard, change.attempted, access.agreements), context);

@@ -25,7 +25,7 @@ export class AcquiredLocks {
   private readonly timers = new Map<string, NodeJS.Timeout>();
   private readonly failure = new AbortController();
   private readonly ending = new AbortController();
-  /** Aborted with a Failure with the code `lock-taken` or `lock-lost`. */
+  /** Aborted with a Failure (`lock-taken` or `lock-lost`). */
   readonly signal = this.failure.signal;
 
   constructor(
@@ -37,7 +37,7 @@ export class AcquiredLocks {
     return this.leases.has(swarmId);
   }
 
-  /** Makes sure that this run has the lock. Needs no call while the renewals succeed. @throws Failure with the code `lock-taken` or `lock-lost` */
+  /** Makes sure that this run has the lock. Needs no call while the renewals succeed. @throws Failure (`lock-taken` or `lock-lost`) */
   async confirm(swarmId: string, api: EngineApi, { signal, status }: LockContext): Promise<void> {
     this.signal.throwIfAborted();
     if (Date.now() - (this.leases.get(swarmId)?.renewedAt ?? 0) < TRUST_SECONDS * 1000) return;

@@ -17,7 +17,7 @@ import { type LockContext } from './lease';
 /**
  * Runs work with the swarm's lock. Nested and concurrent calls share it.
  * @param what for the messages of other runs, such as `a rollback of shop`. The first call decides.
- * @throws Failure with the code `lock-taken` or `lock-lost`
+ * @throws Failure (`lock-taken` or `lock-lost`)
  */
 export type WithLock = <T>(what: string, work: () => Promise<T>) => Promise<T>;
 
@@ -67,8 +67,8 @@ export class SwarmLock {
 
   /**
    * Keeps the lock until {@link release}. Takes it at once if a manager has answered before, and still does.
-   * @returns a signal that is aborted with a later Failure with the code `lock-taken` or `lock-lost`
-   * @throws Failure with the code `lock-taken` or `lock-lost`
+   * @returns a signal that is aborted with a later Failure (`lock-taken` or `lock-lost`)
+   * @throws Failure (`lock-taken` or `lock-lost`)
    */
   async acquire(what: string, context: LockContext): Promise<AbortSignal> {
     this.users++;
@@ -89,7 +89,7 @@ export class SwarmLock {
     return acquired.signal;
   }
 
-  /** Does nothing unless this process has asked for the lock. @throws Failure with the code `lock-taken` or `lock-lost` */
+  /** Does nothing unless this process has asked for the lock. @throws Failure (`lock-taken` or `lock-lost`) */
   async confirm({ api, swarm }: Manager, context: LockContext): Promise<void> {
     await this.acquired?.confirm(swarm.ID, api, context);
   }

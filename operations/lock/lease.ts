@@ -30,7 +30,7 @@ export async function readLock(api: EngineApi, signal: AbortSignal): Promise<Loc
   return lockAmong(await api.configs({ name: [LOCK_NAME] }, { signal }));
 }
 
-/** @throws Failure with the code `lock-taken` */
+/** @throws Failure (`lock-taken`) */
 export async function takeLease(api: EngineApi, content: LockContent, context: LockContext): Promise<Lease> {
   const { signal } = context;
   for (;;) {
@@ -77,7 +77,7 @@ async function isInUse(api: EngineApi, lock: Lock, { signal, status }: LockConte
   return false;
 }
 
-/** @throws Failure with the code `lock-lost` */
+/** @throws Failure (`lock-lost`) */
 export async function renewLease(api: EngineApi, lease: Lease, signal: AbortSignal): Promise<void> {
   const begin = Date.now();
   const lock = await readLock(api, signal);

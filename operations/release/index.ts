@@ -34,7 +34,7 @@ export async function withSwarmForRelease<Result>(
 
 /**
  * Reads the nodes, plans the release, and provides its images. Changes no service.
- * @throws StepError `refused`
+ * @throws StepError (`refused`)
  */
 export async function planOrRefuse(
   request: ReleaseRequest,

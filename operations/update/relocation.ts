@@ -40,7 +40,7 @@ export class Relocation {
     private readonly logins: Logins,
   ) {}
 
-  /** Changes no service. @throws StepError `refused` if a task would stop whose successor can't start */
+  /** Changes no service. @throws StepError (`refused`) if a task would stop whose successor can't start */
   static async prepare(plan: RelocationPlan, access: DataAccess, context: StepContext): Promise<Relocation> {
     const { swarm, starts, essential, names, work, registries = {} } = plan;
     const nodeAccess = { machineOf: access.machineOf, signal: context.signal };
@@ -60,7 +60,7 @@ export class Relocation {
   /**
    * Waits until services keep running, and answer as they did before.
    * @param terms `before`: ids of the tasks that don't count. `limits`: default: those of a release
-   * @throws StepError `not-relocated` with the errors of the tasks and their last log lines
+   * @throws StepError (`not-relocated`) with the errors of the tasks and their last log lines
    */
   async judge(
     {
@@ -105,7 +105,7 @@ interface Drain {
 /**
  * Brings the images to where the tasks of a node will go. The node may also have the last copy of any other built image.
  * @returns the judge, to be called after the drain
- * @throws StepError `refused`
+ * @throws StepError (`refused`)
  */
 export async function prepareDrain(
   drain: Drain,

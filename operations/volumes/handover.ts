@@ -36,7 +36,7 @@ import { NOWHERE, stopped, stopServices } from '../services/stop';
 import { Relocation } from '../update/relocation';
 import type { VolumeSwarm } from './swarm';
 
-/** Brings the images to the nodes on which the services will start. @throws StepError `refused` if a running one couldn't */
+/** Brings the images to the nodes on which the services will start. @throws StepError (`refused`) if a running one couldn't */
 export function prepareUsers(swarm: VolumeSwarm, handover: Handover, snapshot: SwarmSnapshot): Promise<Relocation> {
   const starts = handover.stopping.flatMap((service): Start[] => {
     const spec = started(service.Spec);

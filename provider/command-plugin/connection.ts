@@ -68,9 +68,7 @@ async function assertAgent(path: string, { host, agentSocketPath }: Connection):
     const fix = agentSocketPath === undefined ? 'run `unset SSH_AUTH_SOCK`' : 'correct agentSocketPath';
     throw new Failure(
       { cause: `${host}: the SSH agent at ${path} doesn't answer (${messageOf(error)})`, fix },
-      {
-        cause: error,
-      },
+      { cause: error },
     );
   } finally {
     socket.destroy();

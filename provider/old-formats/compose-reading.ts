@@ -21,7 +21,7 @@ interface ChangedText {
   after: unknown;
 }
 
-/** @throws StepError `refused` if a service would get another value or image, although its files say the same as before */
+/** @throws StepError (`refused`) if a service would get another value or image, although its files say the same as before */
 export function assertSameReading(
   news: PreviewInputs<StackInputs>,
   old: Existing<StackInputs, StackOutputs>,

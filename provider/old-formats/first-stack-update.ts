@@ -80,7 +80,7 @@ function upgradeNotes({ inputs, outputs }: StoredStack): string[] {
   return notes;
 }
 
-/** @throws StepError `refused` if a running RabbitMQ has the id of its container as its host name, and would get the default */
+/** @throws StepError (`refused`) if a running RabbitMQ has the id of its container as its host name, and would get the default */
 async function assertQueuesKept(
   { name, model, stableHostnames }: StackInputs,
   record: DataRecord,

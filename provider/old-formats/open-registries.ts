@@ -15,7 +15,7 @@ export function withOpenRegistryCheck(resource: AnyResource): AnyResource {
   } satisfies Partial<AnyResource>);
 }
 
-/** @throws StepError `refused` with the rule that keeps the ports open, and the rule that accepts the change */
+/** @throws StepError (`refused`) with the rule that keeps the ports open, and the rule that accepts the change */
 export function assertNoPortCloses(old: PreflightInputs, news: PreviewInputs<PreflightInputs>): void {
   // Pulumi stores new inputs also without an update, which alone would store the number of the format.
   const ports = old.limitedPorts === undefined ? (getResolved(news.limitedPorts) ?? []) : [];

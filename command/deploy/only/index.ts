@@ -19,7 +19,7 @@ export function onlyOption(): Option {
   return new Option('--only <stack>', description).argParser(collect);
 }
 
-/** @throws Failure with the code `usage` for a word that is probably a stack, or options for Pulumi that choose resources beside `--only` */
+/** @throws Failure (`usage`) for a word that is probably a stack, or options for Pulumi that choose resources beside `--only` */
 export function checkOptions({ options }: Target, only: readonly string[] = []): void {
   const [first = '-'] = options;
   if (!first.startsWith('-')) {

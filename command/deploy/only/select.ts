@@ -22,7 +22,7 @@ const WHOLE_RUN = 'run `up` without --only';
 /**
  * @param names of the stacks to deploy or remove
  * @param resources of a whole run, with those that change nothing
- * @throws Failure with the code `inseparable`; Failure with the code `usage` for an unknown name
+ * @throws Failure (`inseparable`); Failure (`usage`) for an unknown name
  */
 export function select(names: readonly string[], resources: readonly Planned[]): Selection {
   const stacks = resources.filter(({ kind }) => kind === 'stack');

@@ -76,7 +76,7 @@ export function addAdd(program: Command): void {
     });
 }
 
-/** @throws Failure with the code `usage` if a program has the settings, which `add` can't edit */
+/** @throws Failure (`usage`) if a program has the settings, which `add` can't edit */
 function requireSettings({ project, environment }: Target): void {
   if (project.fileOf(environment).merged.own !== undefined) return;
   throw new Failure({

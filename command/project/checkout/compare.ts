@@ -36,7 +36,7 @@ function compare(checkout: Checkout, { commit, startTime, isDirty }: Deployment)
     : 'lacks';
 }
 
-/** All methods throw Failure `git` if git can't answer. */
+/** All methods throw Failure (`git`) if git can't answer. */
 class Checkout {
   constructor(private readonly folder: string) {}
 

@@ -189,7 +189,7 @@ function checkManagers({ kind, managers }: ProjectSettings): void {
   });
 }
 
-/** Collects what the files of the project depend on. @throws Failure with the code `usage` if the package isn't installed */
+/** Collects what the files of the project depend on. @throws Failure (`usage`) if the package isn't installed */
 function inspectFolder(folder: string): ProjectFolder {
   const own = path.join(folder, 'package.json');
   const isModule = existsSync(own) && (JSON.parse(requireText(own)) as { type?: string }).type === 'module';

@@ -19,9 +19,7 @@ export function readProjectFile(folder: string): { name?: string; backend?: { ur
   } catch (error) {
     throw new Failure(
       { cause: `Pulumi.yaml: ${messageOf(error)}`, fix: 'correct the file, then run this again' },
-      {
-        cause: error,
-      },
+      { cause: error },
     );
   }
 }

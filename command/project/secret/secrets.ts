@@ -130,7 +130,7 @@ export class Secrets {
     });
   }
 
-  /** @throws Failure with the code `usage` unless the environment has a place for this secret. Quotes no name that may be a value. */
+  /** @throws Failure (`usage`) unless the environment has a place for this secret. Quotes no name that may be a value. */
   private settableKeys(name: string): Keys {
     const settings = this.settings;
     const keys = keysOfSecret(name, settings);
@@ -152,7 +152,7 @@ export class Secrets {
     return keys;
   }
 
-  /** @throws Failure with the code `usage` unless the stack, node or site of a secret exists, as a mapping that can take another key */
+  /** @throws Failure (`usage`) unless the stack, node or site of a secret exists, as a mapping that can take another key */
   private requireOwner(keys: Keys): void {
     const depth = OWNER_DEPTHS.get(String(keys[0]));
     if (depth === undefined) return;

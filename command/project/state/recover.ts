@@ -90,7 +90,7 @@ export function requireEnded(environment: string, locks: readonly Lock[]): void 
   const details = running.timestamp ? [`locked by ${describeLock(running)}`] : [];
   throw new Failure({
     cause: `environment ${environment} is being changed by another pulumi (process ${running.pid})`,
-    details: [...details],
+    details,
     fix: `wait until it is done, or stop it: kill -INT ${running.pid}`,
   });
 }

@@ -23,7 +23,7 @@ export class Authentication {
   private agentProblem = '';
   readonly user: string;
 
-  /** @throws Failure with the code `credentials` if the private key can't be used */
+  /** @throws Failure (`credentials`) if the private key can't be used */
   constructor(connection: Connection) {
     this.user = connection.user ?? DEFAULT_USER;
     this.agentSocketPath = connection.agentSocketPath;
@@ -101,7 +101,7 @@ function usableKey(privateKey: string, passphrase: string | undefined): ParsedKe
 class OneKeyAgent extends OpenSSHAgent {
   private readonly blob: Buffer;
 
-  /** @param file has the public or the private key @throws Failure with the code `credentials` if it has neither */
+  /** @param file has the public or the private key @throws Failure (`credentials`) if it has neither */
   constructor(
     socketPath: string,
     private readonly file: string,

@@ -62,7 +62,7 @@ export async function waitForRelief(
 /**
  * @param removed ids of the nodes that are being removed. Default: none
  * @returns the judge, to be called after the drain. If it fails, the node takes tasks again
- * @throws StepError `refused` if a task can't start on the other nodes
+ * @throws StepError (`refused`) if a task can't start on the other nodes
  */
 export async function prepareRelief(
   run: RunParts<'access' | 'checked' | 'environment' | 'membership'>,

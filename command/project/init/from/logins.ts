@@ -40,7 +40,7 @@ export interface Reached {
   machine: Visited;
 }
 
-/** Parses `[user@]host[:port]`, with brackets around an IPv6 address that has a port. @throws Failure with the code `usage` */
+/** Parses `[user@]host[:port]`, with brackets around an IPv6 address that has a port. @throws Failure (`usage`) */
 export function parsePlace(text: string): Place {
   const form =
     /^(?:ssh:\/\/)?(?:([^\s@:-][^\s:]*)@)?(?:(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d+))?|([\da-f]*:[\da-f.]*:[\da-f:.]*))$/i;

@@ -56,7 +56,7 @@ export async function surveyData(
 
 /**
  * Pins the services that lack a pin to the nodes on which they have run. Jobs get theirs with their next change.
- * @throws StepError `refused` if the record has a service's data on another node
+ * @throws StepError (`refused`) if the record has a service's data on another node
  */
 async function pinInPlace(
   inventory: Inventory,
