@@ -1,6 +1,6 @@
 /** Fills in the environment's name on a command line that leaves it out. */
 import type { Command } from 'commander';
-import { Failure, withFix } from '../core/errors';
+import { usageError, withFix } from '../core/errors';
 import { suggest } from '../core/text/suggest';
 import { Project } from './project/project';
 import { findStack } from './project/state/presence';
@@ -53,7 +53,7 @@ export function withEnvironmentName(
     `name the environment: ${typed} ${onlyEnvironment(names)} ${usage}`,
     ...(lacksOne ? [] : [`or put -- before the command: ${typed} ${usage}`]),
   );
-  throw isComplete ? new Error(message) : new Failure({ code: 'usage', cause: message });
+  throw isComplete ? new Error(message) : usageError(message);
 }
 
 /**

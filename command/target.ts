@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { Agreements } from '../core/agreements';
 import { commandLine } from '../core/command-line';
-import { Failure } from '../core/errors';
+import { usageError } from '../core/errors';
 import { Project } from './project/project';
 
 export interface NamedEnvironment {
@@ -54,15 +54,6 @@ export function agreementsOf({ environment }: Pick<NamedEnvironment, 'environmen
 /** @throws Failure (`usage`) unless there is exactly one name */
 export function onlyEnvironment([only, ...others]: readonly string[]): string {
   if (only !== undefined && others.length === 0) return only;
-  if (only === undefined)
-    throw new Failure({
-      code: 'usage',
-      cause: 'there is no environment yet',
-      fix: `create one: ${commandLine('init')}`,
-    });
-  throw new Failure({
-    code: 'usage',
-    cause: 'no environment is given',
-    fix: `name one of them: ${[only, ...others].join(', ')}`,
-  });
+  if (only === undefined) throw usageError('there is no environment yet', `create one: ${commandLine('init')}`);
+  throw usageError('no environment is given', `name one of them: ${[only, ...others].join(', ')}`);
 }

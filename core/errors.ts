@@ -90,6 +90,9 @@ export interface FailureParts extends Omit<Report, 'subject'>, Step {
   missingVolumes?: readonly string[];
 }
 
+/** Why a step has failed, for a caller that knows the step. */
+export type Explanation = Pick<FailureParts, 'code' | 'cause' | 'fix'>;
+
 /** An error for the user. */
 export class Failure<Parts extends Report = Report> extends Error {
   constructor(
@@ -125,6 +128,11 @@ export class StepError extends Failure<FailureParts> {
 /** Returns the error for a change that is refused before any service was changed. */
 export function changeRefusal(parts: FailureParts): StepError {
   return new StepError({ ...parts, code: 'refused' });
+}
+
+/** Returns the error for a mistake on the command line. */
+export function usageError(cause: string, fix?: Report['fix']): Failure {
+  return new Failure({ code: 'usage', cause, fix });
 }
 
 export function hasCode<Code extends FailureCode>(error: unknown, ...codes: Code[]): error is Failure & { code: Code } {

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine, page } from '../../core/command-line';
-import { Failure, hasCode, withFix } from '../../core/errors';
+import { Failure, hasCode, usageError, withFix } from '../../core/errors';
 import { servicesAround } from '../../core/swarm/data/restore/dependents';
 import { requireHealthChecks, requireLogins, requireSites } from '../../operations/backup/application';
 import { DECRYPT_PROJECT } from '../../operations/backup/keys';
@@ -32,7 +32,7 @@ export function addRestore(program: Command): void {
     .action(
       async (name: string | undefined, { volume, verbose, ...options }: ScreenChoice & Partial<VolumeRestore>) => {
         if (volume === undefined && (options.node ?? options.from) !== undefined) {
-          throw new Failure({ code: 'usage', cause: 'a node is named, but no volume', fix: 'add --volume' });
+          throw usageError('a node is named, but no volume', 'add --volume');
         }
         requireProject(name);
         const target = targetOf(name);

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { Failure } from '../../core/errors';
+import { Failure, usageError } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
 import { isSharedFiles, withDeletableFiles } from '../../core/state/shared-files';
 import { REMOVAL_WORK } from '../../core/swarm/lock';
@@ -59,8 +59,7 @@ export function addDown(program: Command): void {
 /** With options, only runs `pulumi destroy`: they may select some resources, or ask for a preview. */
 async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions): Promise<void> {
   const { project, environment, options } = target;
-  if (leaves && options.length > 0)
-    throw new Failure({ code: 'usage', cause: '--leave takes no options for Pulumi', fix: 'remove them' });
+  if (leaves && options.length > 0) throw usageError('--leave takes no options for Pulumi', 'remove them');
   const settings = project.fileOf(environment).settings;
   requireState(target);
   requireCompleteState(target);

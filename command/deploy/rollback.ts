@@ -1,7 +1,7 @@
 /** Lists the last releases of a stack, and returns to one of them. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { Failure } from '../../core/errors';
+import { Failure, usageError } from '../../core/errors';
 import { rollbackWork } from '../../core/swarm/lock';
 import { isReady, isStaleJoin, nameOf } from '../../core/swarm/nodes';
 import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
@@ -73,7 +73,7 @@ function stackNamed({ environment, resources }: RunningEnvironment, name: string
   if (found) return found;
   const names = stacks.map((stack) => stack.name).sort();
   const fix = names.length > 0 ? `use one of: ${names.join(', ')}` : commandLine('up', environment);
-  throw new Failure({ code: 'usage', cause: `${environment} has no stack '${name}'`, fix });
+  throw usageError(`${environment} has no stack '${name}'`, fix);
 }
 
 function historyOf(running: RunningEnvironment, stack: string): Promise<History> {
@@ -129,7 +129,7 @@ async function rollBack(
 function noSuchRelease(environment: string, stack: string, number: number | undefined): Error {
   const missing = number === undefined ? 'no release before the running one' : `no release ${number}`;
   const fix = `name one from the list with --to, or check out an older commit and run ${commandLine('up', environment)}`;
-  return new Failure({ code: 'usage', cause: `the swarm has ${missing} of ${stack}`, fix });
+  return usageError(`the swarm has ${missing} of ${stack}`, fix);
 }
 
 /** Shows the changes. @throws Error if they are impossible, or put data or a private port at risk and the user doesn't agree */

@@ -1,6 +1,6 @@
 /** Chooses nodes, and runs a command on them in parallel. */
 import { Option } from 'commander';
-import { Failure, messageOf } from '../../core/errors';
+import { Failure, messageOf, usageError } from '../../core/errors';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type SwarmAccess } from '../../operations/access/access';
 import { type StoredNode } from '../stored';
@@ -73,9 +73,5 @@ export function textOf({ status, stdout, stderr, failure }: NodeResult): string 
 export function nodeNamed(nodes: readonly StoredNode[], name: string): StoredNode {
   const found = nodes.find((node) => node.name === name);
   if (found) return found;
-  throw new Failure({
-    code: 'usage',
-    cause: `there is no node '${name}'`,
-    fix: `use one of: ${nodes.map((node) => node.name).join(', ')}`,
-  });
+  throw usageError(`there is no node '${name}'`, `use one of: ${nodes.map((node) => node.name).join(', ')}`);
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { Failure } from '../../core/errors';
+import { usageError } from '../../core/errors';
 import { withEnvironment } from '../open';
 import { Project } from '../project/project';
 import { ENVIRONMENT_HELP } from '../target';
@@ -27,8 +27,7 @@ export function addRun(program: Command): void {
       const { command, splitsWords } = remoteCommand(words, literal);
       if (splitsWords) console.error(SPLIT_WARNING);
       const sample = commandLine('run', environment, 'uptime');
-      if (command.trim() === '')
-        throw new Failure({ code: 'usage', cause: 'no command is given', fix: `add one, as in: ${sample}` });
+      if (command.trim() === '') throw usageError('no command is given', `add one, as in: ${sample}`);
       const results = await withEnvironment({ project: Project.find(), environment }, {}, async (running) => {
         const chosen = selectNodes(running.nodes, nodes);
         await running.requireOwnSwarm();

@@ -5,7 +5,7 @@ import * as path from 'node:path';
 import { promisify } from 'node:util';
 import { environmentsAmong } from '../../config/file/environment-file';
 import { PACKAGE } from '../../core/command-line';
-import { Failure, withFix } from '../../core/errors';
+import { usageError, withFix } from '../../core/errors';
 import { ProgramFailure, runProgram, statusUnlessInterrupted, supervise } from '../terminal/process';
 import { isAgentGone } from './local-ssh';
 import { withoutChecksumWarnings } from './pulumi/messages';
@@ -32,11 +32,10 @@ export class Project {
       if (existsSync(path.join(folder, 'Pulumi.yaml'))) return new Project(folder);
       if (folder === path.dirname(folder)) break;
     }
-    throw new Failure({
-      code: 'usage',
-      cause: `there is no Pulumi.yaml in ${from} or a parent folder`,
-      fix: `create a project here: npx ${PACKAGE} init`,
-    });
+    throw usageError(
+      `there is no Pulumi.yaml in ${from} or a parent folder`,
+      `create a project here: npx ${PACKAGE} init`,
+    );
   }
 
   /** Names of all environments, from their files. */

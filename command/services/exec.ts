@@ -1,6 +1,6 @@
 /** Runs a command in a task of a service, or in a fresh container. */
 import { type Command, Option } from 'commander';
-import { Failure } from '../../core/errors';
+import { Failure, usageError } from '../../core/errors';
 import { quote } from '../../core/ssh/shell';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { targetOf } from '../target';
@@ -60,11 +60,7 @@ async function lacksShell({ machine, container }: ReachedTask, signal: AbortSign
 }
 
 function noShell(service: string): Failure {
-  return new Failure({
-    code: 'usage',
-    cause: `the image of ${service} has no shell`,
-    fix: 'name one of its programs as the command',
-  });
+  return usageError(`the image of ${service} has no shell`, 'name one of its programs as the command');
 }
 
 function execFresh(

@@ -1,7 +1,7 @@
 /** Chooses the node for a fresh container of a service, and logs in to it. */
 import { constants } from 'node:os';
 import type { ApiNode } from '../../core/docker/types';
-import { Failure, isConnectionFailure } from '../../core/errors';
+import { Failure, isConnectionFailure, usageError } from '../../core/errors';
 import { volumesText } from '../../core/swarm/data/volumes/local';
 import { entrypointOf, freshPlaces } from '../../core/swarm/exec/fresh';
 import { isAt, nameOf } from '../../core/swarm/nodes';
@@ -56,7 +56,7 @@ function nodeNamed({ nodes }: RunningEnvironment, name: string, members: readonl
   const found = members.find((member) => nodes.some((node) => node.name === name && isAt(member, node)));
   if (found) return found;
   const names = nodes.map((node) => node.name).join(', ');
-  throw new Failure({ code: 'usage', cause: `the swarm has no node '${name}'`, fix: `use one of: ${names}` });
+  throw usageError(`the swarm has no node '${name}'`, `use one of: ${names}`);
 }
 
 async function firstReachable(

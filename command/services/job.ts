@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { commandLine, page } from '../../core/command-line';
 import type { ApiService } from '../../core/docker/types';
-import { Failure, messageOf } from '../../core/errors';
+import { Failure, messageOf, usageError } from '../../core/errors';
 import { isScheduled, jobStateOf, tasksOfLastRun, withRunStopped } from '../../core/swarm/schedules/marks';
 import { nodeNameOf } from '../../core/swarm/services/tasks';
 import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
@@ -28,11 +28,7 @@ export function addJob(program: Command): void {
         const { onManager, signal } = running;
         const job = await onManager((manager) => serviceNamed(manager, name));
         if (!isScheduled(job.Spec)) {
-          throw new Failure({
-            code: 'usage',
-            cause: `${name} has no schedule`,
-            fix: `add a schedule to the service, see ${page('schedules.md')}`,
-          });
+          throw usageError(`${name} has no schedule`, `add a schedule to the service, see ${page('schedules.md')}`);
         }
         await (stop ? stopRun(onManager, job, signal) : run(running, job));
       });

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { byText } from '../../core/compose/yaml/cursor';
 import type { LogLine } from '../../core/docker/service-log';
 import type { ApiService } from '../../core/docker/types';
-import { Failure, messageOf } from '../../core/errors';
+import { messageOf, usageError } from '../../core/errors';
 import { hostnameOf, isReady } from '../../core/swarm/nodes';
 import { stackOf } from '../../core/swarm/specs';
 import type { ConnectedMachine } from '../../operations/access/access';
@@ -41,7 +41,7 @@ export function addLogs(program: Command): void {
 
 function parseLines(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
-  throw new Failure({ code: 'usage', cause: `'${text}' is not a number of lines` });
+  throw usageError(`'${text}' is not a number of lines`);
 }
 
 /** @param name of a service, or of a stack: then each line also has its service */
@@ -125,9 +125,5 @@ export function parseSince(text: string, now: number): number {
   if (ago) return Math.floor(now / 1000) - Number(ago[1]) * SECONDS[ago[2] as keyof typeof SECONDS];
   const date = /^\d{4}-\d\d-\d\d/.test(text.trim()) ? Date.parse(text.trim()) : Number.NaN;
   if (!Number.isNaN(date)) return Math.floor(date / 1000);
-  throw new Failure({
-    code: 'usage',
-    cause: `'${text}' is not a time`,
-    fix: 'use a duration (90s, 10m, 2h, 1d) or a date (2026-01-31T12:00:00Z)',
-  });
+  throw usageError(`'${text}' is not a time`, 'use a duration (90s, 10m, 2h, 1d) or a date (2026-01-31T12:00:00Z)');
 }

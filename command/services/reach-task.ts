@@ -1,7 +1,7 @@
 /** Finds a running task of a service, and logs in to its node. */
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
-import { Failure, isConnectionFailure } from '../../core/errors';
+import { Failure, isConnectionFailure, usageError } from '../../core/errors';
 import { isAt, nameOf } from '../../core/swarm/nodes';
 import { type RunningTask, runningTasks } from '../../core/swarm/services/running-tasks';
 import type { ConnectedMachine, RunOnManager } from '../../operations/access/access';
@@ -21,7 +21,7 @@ export function withTaskChoice(command: Command): Command {
 
 function parseReplica(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
-  throw new Failure({ code: 'usage', cause: `'${text}' is not the number of a replica` });
+  throw usageError(`'${text}' is not the number of a replica`);
 }
 
 export interface TaskSearch extends TaskChoice {
@@ -76,12 +76,5 @@ export async function reachTask(
       failures.push(error);
     }
   }
-  throw (
-    failures[0] ??
-    new Failure({
-      code: 'usage',
-      cause: `${service} has no such task`,
-      fix: `choose one of: ${running.map(placeOf).join(', ')}`,
-    })
-  );
+  throw failures[0] ?? usageError(`${service} has no such task`, `choose one of: ${running.map(placeOf).join(', ')}`);
 }

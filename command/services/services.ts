@@ -1,7 +1,7 @@
 /** Finds services of a swarm by name. */
 import type { Command } from 'commander';
 import type { ApiService } from '../../core/docker/types';
-import { Failure } from '../../core/errors';
+import { Failure, usageError } from '../../core/errors';
 import type { ConnectedMachine } from '../../operations/access/access';
 import { ENVIRONMENT_HELP } from '../target';
 
@@ -26,5 +26,5 @@ export async function serviceNamed({ api }: ConnectedMachine, name: string): Pro
 export function noSuchService(missing: string, names: readonly string[]): Failure {
   const fix =
     names.length > 0 ? `use one of: ${names.join(', ')}` : 'deploy a stack first, as the swarm has no services';
-  return new Failure({ code: 'usage', cause: `there is no ${missing}`, fix });
+  return usageError(`there is no ${missing}`, fix);
 }

@@ -1,6 +1,6 @@
 /** Makes a port of a service available on this computer. */
 import type { Command } from 'commander';
-import { Failure, isConnectionFailure, messageOf } from '../../core/errors';
+import { Failure, isConnectionFailure, messageOf, usageError } from '../../core/errors';
 import { whenAborted } from '../../core/time-limit';
 import { type ContainerNetwork, listenersOf, networkOf, portsOf, relay } from '../../operations/tunnel/container-port';
 import { Listener, LOOPBACK } from '../../operations/tunnel/listener';
@@ -41,21 +41,13 @@ export function addTunnel(program: Command): void {
 function parseServicePort(text: string): TunnelEnd {
   const [, service, port] = /^([^:]+):([^:]+)$/.exec(text) ?? [];
   if (service && port) return { service, port: parsePort(port, 1) };
-  throw new Failure({
-    code: 'usage',
-    cause: `'${text}' is not a service and a port`,
-    fix: 'name both, as in shop_db:5432',
-  });
+  throw usageError(`'${text}' is not a service and a port`, 'name both, as in shop_db:5432');
 }
 
 function parsePort(text: string, lowest: number): number {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : NaN;
   if (port >= lowest && port <= 65_535) return port;
-  throw new Failure({
-    code: 'usage',
-    cause: `'${text}' is not a TCP port`,
-    fix: `use a number from ${lowest} to 65535`,
-  });
+  throw usageError(`'${text}' is not a TCP port`, `use a number from ${lowest} to 65535`);
 }
 
 /** Serves connections until the signal is aborted. @param reach finds a task, at first and whenever the last one is gone */

@@ -1,5 +1,5 @@
 /** Reaches Docker's socket through its command line, where sshd can't or won't forward it. */
-import { type FailureParts } from '../errors';
+import { type Explanation } from '../errors';
 import { type ExecResult } from './channel';
 import { lastLines } from './output';
 import { quote } from './shell';
@@ -16,7 +16,7 @@ export function explainClosedSocket(
   path: string,
   user: string,
   { code, stderr }: Pick<ExecResult, 'code' | 'stderr'>,
-): Pick<FailureParts, 'cause' | 'fix' | 'code'> | undefined {
+): Explanation | undefined {
   if (code === NOT_FOUND) {
     const cause = `${path} can't be reached: Docker isn't installed, or lacks its program docker (${lastLines(stderr)})`;
     return {

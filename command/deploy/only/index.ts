@@ -1,6 +1,6 @@
 /** The option `--only` of `up` and `preview`. */
 import { Option } from 'commander';
-import { Failure } from '../../../core/errors';
+import { usageError } from '../../../core/errors';
 import { listFirst } from '../../../core/text/list-first';
 import { previewRun } from '../../project/pulumi/preview';
 import { isSelectionOption } from '../../project/pulumi/selection';
@@ -23,19 +23,11 @@ export function onlyOption(): Option {
 export function checkOptions({ options }: Target, only: readonly string[] = []): void {
   const [first = '-'] = options;
   if (!first.startsWith('-')) {
-    throw new Failure({
-      code: 'usage',
-      cause: `unexpected argument '${first}'`,
-      fix: `for one stack, write: --only ${first}`,
-    });
+    throw usageError(`unexpected argument '${first}'`, `for one stack, write: --only ${first}`);
   }
   const choice = options.find(isSelectionOption);
   if (only.length === 0 || choice === undefined) return;
-  throw new Failure({
-    code: 'usage',
-    cause: `--only and Pulumi’s ${choice.split('=')[0]} exclude each other`,
-    fix: 'remove one of them',
-  });
+  throw usageError(`--only and Pulumi’s ${choice.split('=')[0]} exclude each other`, 'remove one of them');
 }
 
 /**

@@ -2,7 +2,7 @@
  * Decides what `--only` leaves out, from the preview of a whole run. It uses exclusions and not Pulumi's targets: with these,
  * the provider learns nothing of the port filters, and the run fails if another stack has left the file.
  */
-import { Failure } from '../../../core/errors';
+import { Failure, usageError } from '../../../core/errors';
 import { HTTPS_STACK } from '../../../core/https/sites';
 import { typeOf } from '../../../core/state/urn';
 import { isChanged, type Planned } from '../../project/pulumi/steps';
@@ -73,7 +73,7 @@ function requireKnown(names: readonly string[], stacks: readonly Planned[]): voi
   const unknown = names.find((name) => !known.includes(name));
   if (unknown === undefined) return;
   const fix = known.length > 0 ? `name one of: ${known.join(', ')}` : 'add it under `stacks` of the environment file';
-  throw new Failure({ code: 'usage', cause: `--only: there is no stack '${unknown}'`, fix });
+  throw usageError(`--only: there is no stack '${unknown}'`, fix);
 }
 
 /** A stack stores the managers, and must not be placed on nodes that are about to go, or have none of its images. */

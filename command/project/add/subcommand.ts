@@ -7,7 +7,7 @@ import { valueAt, withItem, withValue, type Keys } from '../../../config/file/ed
 import { CONFIG_KEY } from '../../../config/file/environment-file';
 import type { MergedSettings } from '../../../config/file/shared';
 import { commandLine, home, isPackaged } from '../../../core/command-line';
-import { Failure } from '../../../core/errors';
+import { Failure, usageError } from '../../../core/errors';
 import { requireBytes, requireText } from '../../../core/read-text';
 import { hintAt } from '../../../core/text/suggest';
 import { collect, ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
@@ -39,38 +39,25 @@ export function addAdd(program: Command): void {
     .option('--secret <path>', 'a mounted file or folder that is sent as a secret; repeatable', collect)
     .option('--source <path>', 'a mount for development, which is left out; repeatable', collect)
     .action(async (name: string, environment: string | undefined, { alarms, ...own }: AddOptions) => {
-      if (alarms && name !== 'visualizer')
-        throw new Failure({ code: 'usage', cause: 'only the visualizer sends alarms' });
+      if (alarms && name !== 'visualizer') throw usageError('only the visualizer sends alarms');
       if (/\.ya?ml$/.test(environment ?? ''))
-        throw new Failure({
-          code: 'usage',
-          cause: 'add takes one compose file',
-          fix: 'add the first file, then list both files under stacks.<name>.compose',
-        });
+        throw usageError(
+          'add takes one compose file',
+          'add the first file, then list both files under stacks.<name>.compose',
+        );
       const target = targetOf(environment);
       requireSettings(target);
       if (!isShipped(name)) {
         if (!/[./]/.test(name) && !existsSync(name))
-          throw new Failure({
-            code: 'usage',
-            cause: `${name} is neither a file nor a ready-made stack (${hintAt(name, Object.keys(CATALOG))})`,
-          });
+          throw usageError(`${name} is neither a file nor a ready-made stack (${hintAt(name, Object.keys(CATALOG))})`);
         const { addOwn } = await import('./own');
         await addOwn(target, name, own);
         return;
       }
       const [flag] = Object.keys(own);
-      if (flag !== undefined)
-        throw new Failure({
-          code: 'usage',
-          cause: `--${flag} is only for a compose file, such as ./${name}/compose.yaml`,
-        });
+      if (flag !== undefined) throw usageError(`--${flag} is only for a compose file, such as ./${name}/compose.yaml`);
       if (!isPackaged() && target.project.folder === home) {
-        throw new Failure({
-          code: 'usage',
-          cause: 'a clone has these stacks already',
-          fix: 'name one in the environment file, see docs/stacks.md',
-        });
+        throw usageError('a clone has these stacks already', 'name one in the environment file, see docs/stacks.md');
       }
       add(target, name, alarms);
     });
@@ -79,11 +66,10 @@ export function addAdd(program: Command): void {
 /** @throws Failure (`usage`) if a program has the settings, which `add` can't edit */
 function requireSettings({ project, environment }: Target): void {
   if (project.fileOf(environment).merged.own !== undefined) return;
-  throw new Failure({
-    code: 'usage',
-    cause: `add edits swarm:environment, which Pulumi.${environment}.yaml lacks`,
-    fix: 'if your program has the settings, run init and add in an empty folder, and copy the stack’s files and entry from there',
-  });
+  throw usageError(
+    `add edits swarm:environment, which Pulumi.${environment}.yaml lacks`,
+    'if your program has the settings, run init and add in an empty folder, and copy the stack’s files and entry from there',
+  );
 }
 
 function add({ project, environment }: Target, name: keyof typeof CATALOG, alarms: AddRequest['alarms']): void {

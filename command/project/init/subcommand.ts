@@ -4,7 +4,7 @@ import * as path from 'node:path';
 import { Option, type Command } from 'commander';
 import { traitsOf } from '../../../config/machines/kinds';
 import { commandLine, PACKAGE, page } from '../../../core/command-line';
-import { Failure } from '../../../core/errors';
+import { Failure, usageError } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
 import { requireText } from '../../../core/read-text';
 import { print } from '../../terminal/print';
@@ -88,10 +88,7 @@ function fromHome(file: string): string {
 async function createProject(projectFolder: ProjectFolder, environment: string, options: InitOptions): Promise<string> {
   const folder = process.cwd();
   if (!/^[\w.-]+$/.test(environment))
-    throw new Failure({
-      code: 'usage',
-      cause: `'${environment}' is not a valid environment name; use letters, digits, dots and hyphens`,
-    });
+    throw usageError(`'${environment}' is not a valid environment name; use letters, digits, dots and hyphens`);
   const { isNew } = projectFolder;
   const { from } = options;
   const { backend, files, needed, notice, next } =
@@ -99,11 +96,7 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
       ? await draftFromAnswers(projectFolder, environment, options)
       : await draftFromSwarm(projectFolder, environment, { ...options, from });
   if (!isNew && backend !== undefined && backend !== readProjectFile(folder).backend?.url) {
-    throw new Failure({
-      code: 'usage',
-      cause: 'this project already keeps its state in another backend',
-      fix: commandLine('state move <url>'),
-    });
+    throw usageError('this project already keeps its state in another backend', commandLine('state move <url>'));
   }
   const kept = writeAndList(folder, files);
   const added = completeGitignore(folder);
@@ -156,11 +149,7 @@ async function draftFromSwarm(
   const folder = process.cwd();
   const file = `Pulumi.${environment}.yaml`;
   if (existsSync(path.join(folder, file)))
-    throw new Failure({
-      code: 'usage',
-      cause: `${file} exists already`,
-      fix: 'name another environment, or move that file away',
-    });
+    throw usageError(`${file} exists already`, 'name another environment, or move that file away');
   const backend = sharedBackend(state);
   const project = (projectFolder.isNew ? undefined : readProjectFile(folder).name) ?? projectFolder.project;
   // Loaded on demand, as it includes the schema of environments.
@@ -182,11 +171,10 @@ function sharedBackend(state = LOCAL_STATE): string | undefined {
 
 function checkManagers({ kind, managers }: ProjectSettings): void {
   if (traitsOf(kind).isCreated || managers.length % 2 === 1) return;
-  throw new Failure({
-    code: 'usage',
-    cause: `${managers.length} managers tolerate no more failures than ${Math.max(managers.length - 1, 0)}`,
-    fix: 'use an odd number of managers, and make the other servers workers',
-  });
+  throw usageError(
+    `${managers.length} managers tolerate no more failures than ${Math.max(managers.length - 1, 0)}`,
+    'use an odd number of managers, and make the other servers workers',
+  );
 }
 
 /** Collects what the files of the project depend on. @throws Failure (`usage`) if the package isn't installed */
@@ -205,18 +193,13 @@ function inspectFolder(folder: string): ProjectFolder {
 function packageIn(folder: string): string {
   const found = resolvePackage(folder);
   if (found === undefined) {
-    throw new Failure({
-      code: 'usage',
-      cause: `the package ${PACKAGE} is not installed in this folder`,
-      fix: 'npm install <tarball of the package>',
-    });
+    throw usageError(`the package ${PACKAGE} is not installed in this folder`, 'npm install <tarball of the package>');
   }
   if (found === folder) {
-    throw new Failure({
-      code: 'usage',
-      cause: 'this folder is a clone of the repository, which is already a project',
-      fix: `write Pulumi.<name>.yaml, then run: ${commandLine('up', '<name>')}`,
-    });
+    throw usageError(
+      'this folder is a clone of the repository, which is already a project',
+      `write Pulumi.<name>.yaml, then run: ${commandLine('up', '<name>')}`,
+    );
   }
   const usual = path.join('node_modules', PACKAGE);
   return existsSync(path.join(folder, usual)) ? `./${usual}` : path.relative(folder, found);

@@ -11,7 +11,7 @@ import type { MergedSettings } from '../../../config/file/shared';
 import { schemaProblems } from '../../../config/problems';
 import { environmentSchema } from '../../../config/schema';
 import { commandLine } from '../../../core/command-line';
-import { Failure, withFix } from '../../../core/errors';
+import { Failure, usageError, withFix } from '../../../core/errors';
 import { requireText } from '../../../core/read-text';
 import { isRecord, mapValues } from '../../../core/records';
 import type { NamedEnvironment } from '../../target';
@@ -124,10 +124,7 @@ export class Secrets {
     const names = this.list().map((secret) => secret.name);
     if (keys && names.includes(nameOfSecret(keys, this.settings))) return keys;
     const problem = `${this.target.environment} has no secret ${name}`;
-    throw new Failure({
-      code: 'usage',
-      cause: names.length > 0 ? withFix(problem, `use one of: ${names.join(', ')}`) : problem,
-    });
+    throw usageError(names.length > 0 ? withFix(problem, `use one of: ${names.join(', ')}`) : problem);
   }
 
   /** @throws Failure (`usage`) unless the environment has a place for this secret. Quotes no name that may be a value. */
@@ -135,20 +132,18 @@ export class Secrets {
     const settings = this.settings;
     const keys = keysOfSecret(name, settings);
     if (!keys || !canBeSecret(keys) || keys.join() === 'backup,credentials') {
-      throw new Failure({
-        code: 'usage',
-        cause: 'that is not the name of a secret',
-        fix:
-          'use STACK/SECRET, stacks.STACK.variables.NAME, or a key such as ' +
+      throw usageError(
+        'that is not the name of a secret',
+        'use STACK/SECRET, stacks.STACK.variables.NAME, or a key such as ' +
           'backup.password, backup.credentials.NAME or ssh.sudoPassword',
-      });
+      );
     }
     this.requireOwner(keys);
     const places = keys.map((_, index) => pathText(keys.slice(0, index + 1)));
     const problem = schemaProblems(environmentSchema, changedAt(settings, keys, 'x')).find(
       ({ path: place, code }) => places.includes(place) && (code === 'unknown-key' || code === 'wrong-type'),
     );
-    if (problem) throw new Failure({ code: 'usage', cause: `${problem.path}: ${problem.message}` });
+    if (problem) throw usageError(`${problem.path}: ${problem.message}`);
     return keys;
   }
 
@@ -160,13 +155,11 @@ export class Secrets {
     if (isRecord(owner)) return;
     const file = this.files.fileOf(keys.slice(0, depth));
     const [name, section] = [keys[depth - 1], keys.slice(0, depth - 1).join('.')];
-    throw new Failure({
-      code: 'usage',
-      cause:
-        owner === undefined
-          ? withFix(`there is no '${name}' under ${section}`, `add it to ${file} first`)
-          : withFix(`'${name}' under ${section} has no keys of its own`, `write it as a mapping in ${file} first`),
-    });
+    throw usageError(
+      owner === undefined
+        ? withFix(`there is no '${name}' under ${section}`, `add it to ${file} first`)
+        : withFix(`'${name}' under ${section} has no keys of its own`, `write it as a mapping in ${file} first`),
+    );
   }
 
   /** Runs `pulumi config` for one key, on a file that is encrypted like the environment's. */

@@ -1,7 +1,7 @@
 /** Gets the value of a secret without it appearing on the screen or in a list of arguments. */
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
-import { Failure } from '../../../core/errors';
+import { usageError } from '../../../core/errors';
 import { decodeText } from '../../../core/read-text';
 import { ProgramFailure } from '../../terminal/process';
 import { MAX_VARIABLE_BYTES } from '../settings-file';
@@ -16,30 +16,16 @@ export async function readValue(name: string): Promise<string> {
   if (!process.stdin.isTTY) return valueIn(await readInput());
   const [first = '', second] = await askHidden([`Value of ${name}: `, 'Once more: ']);
   if (first === second) return valueIn(Buffer.from(first));
-  throw new Failure({
-    code: 'usage',
-    cause: 'the two values differ',
-    fix: 'run this again; give a value of several lines on standard input',
-  });
+  throw usageError('the two values differ', 'run this again; give a value of several lines on standard input');
 }
 
 /** Drops the line break that `echo` and editors add to a single line. Several lines, as of a key, stay as they are. */
 export function valueIn(bytes: Buffer): string {
   const read = decodeText(bytes);
-  if ('failure' in read)
-    throw new Failure({
-      code: 'usage',
-      cause: 'the value is not text in UTF-8',
-      fix: 'encode it, for example with base64',
-    });
+  if ('failure' in read) throw usageError('the value is not text in UTF-8', 'encode it, for example with base64');
   const { text } = read;
   const value = /^([^\r\n]*)\r?\n$/.exec(text)?.[1] ?? text;
-  if (value === '')
-    throw new Failure({
-      code: 'usage',
-      cause: 'the value is empty',
-      fix: 'give a value on standard input, or add --generate',
-    });
+  if (value === '') throw usageError('the value is empty', 'give a value on standard input, or add --generate');
   return value;
 }
 
@@ -50,11 +36,10 @@ async function readInput(): Promise<Buffer> {
     chunks.push(chunk);
     size += chunk.length;
     if (size < MAX_VARIABLE_BYTES) continue;
-    throw new Failure({
-      code: 'usage',
-      cause: `the value is over ${MAX_VARIABLE_BYTES / 1024} KB, the limit of a whole environment`,
-      fix: 'keep the value in a file, and name that file under secrets in the compose file',
-    });
+    throw usageError(
+      `the value is over ${MAX_VARIABLE_BYTES / 1024} KB, the limit of a whole environment`,
+      'keep the value in a file, and name that file under secrets in the compose file',
+    );
   }
   return Buffer.concat(chunks);
 }

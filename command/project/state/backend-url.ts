@@ -1,5 +1,5 @@
 /** The places for a shared state, as users name them. */
-import { Failure } from '../../../core/errors';
+import { usageError } from '../../../core/errors';
 
 const PULUMI_CLOUD = 'https://api.pulumi.com';
 
@@ -9,18 +9,13 @@ export const BACKEND_HELP = 'a bucket (s3://…, gs://…, azblob://…), or clo
 export function backendUrl(text: string): string {
   if (text === 'cloud') return PULUMI_CLOUD;
   if (!/^(s3|gs|azblob|postgres|file|https?):\/\/\S/.test(text)) {
-    throw new Failure({
-      code: 'usage',
-      cause: 'that URL is not a supported backend for the state',
-      fix: `name ${BACKEND_HELP}`,
-    });
+    throw usageError('that URL is not a supported backend for the state', `name ${BACKEND_HELP}`);
   }
   if (/^\w+:\/\/[^/?]*:[^/?]*@|[?&]password=/.test(text)) {
-    throw new Failure({
-      code: 'usage',
-      cause: 'the URL contains a password, which would be committed with Pulumi.yaml',
-      fix: "leave it out, and set it in the backend's own variables",
-    });
+    throw usageError(
+      'the URL contains a password, which would be committed with Pulumi.yaml',
+      "leave it out, and set it in the backend's own variables",
+    );
   }
   return text;
 }

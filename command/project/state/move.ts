@@ -4,7 +4,7 @@ import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { withValue } from '../../../config/file/edit';
 import { commandLine } from '../../../core/command-line';
-import { Failure } from '../../../core/errors';
+import { Failure, usageError } from '../../../core/errors';
 import { resourcesIn, type StoredResource, type ExportedState } from '../../../core/state/exported';
 import { type NamedEnvironment } from '../../target';
 import { editFile } from '../edit-file';
@@ -67,11 +67,10 @@ async function writeToBackend({ stack, state, resources }: MovedState): Promise<
   const present = storedResources(stack);
   // An outdated copy of .state has the same resources as the shared state, with other values.
   if (present.length > 0 && !isDeepStrictEqual(present, resources)) {
-    throw new Failure({
-      code: 'usage',
-      cause: `that backend has another state of ${environment} already`,
-      fix: 'choose another bucket or folder in it, or another project name',
-    });
+    throw usageError(
+      `that backend has another state of ${environment} already`,
+      'choose another bucket or folder in it, or another project name',
+    );
   }
   importState(stack, state);
   if (!isDeepStrictEqual(storedResources(stack), resources)) {

@@ -1,7 +1,7 @@
 /** The subcommands that decide where a state is (docs/teams.md). */
 import type { Command } from 'commander';
 import { commandLine, page } from '../../../core/command-line';
-import { Failure } from '../../../core/errors';
+import { Failure, usageError } from '../../../core/errors';
 import { environmentCommand, targetOf } from '../../target';
 import { Project } from '../project';
 import { backendOf, hasOwnBackend, hasPassphrase } from '../pulumi/settings';
@@ -51,9 +51,8 @@ export function addState(program: Command): void {
 function destinationOf({ folder }: Project, url: string | undefined): string {
   if (hasOwnBackend(folder)) return backendUrl(url ?? '');
   if (url === undefined || backendUrl(url) === backendOf(folder)) return backendUrl(backendOf(folder));
-  throw new Failure({
-    code: 'usage',
-    cause: 'the project uses a shared backend already, and this only moves states out of .state',
-    fix: `see ${page('teams.md#state-and-outputs')}`,
-  });
+  throw usageError(
+    'the project uses a shared backend already, and this only moves states out of .state',
+    `see ${page('teams.md#state-and-outputs')}`,
+  );
 }

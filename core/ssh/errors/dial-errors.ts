@@ -1,5 +1,5 @@
 /** Explains why an SSH connection failed, with a fix for each cause. */
-import { Failure, type FailureCode, type FailureParts, hasCode, messageOf, StepError } from '../../errors';
+import { type Explanation, Failure, type FailureCode, hasCode, messageOf, StepError } from '../../errors';
 import { TimeLimitError } from '../../time-limit';
 import { addressOf, type Connection, DEFAULT_PER_DIAL_TIMEOUT, DEFAULT_PORT, usesOpenSsh } from '../connection';
 import { fingerprint, type HostKey, parseHostKey } from '../keys/host-key';
@@ -99,8 +99,6 @@ export function stoppedError(machine: string, { instanceId = '' }: Connection): 
     fix: 'start it with `pulumi-swarm on`; if it runs again, `pulumi-swarm up --refresh` finds its address',
   });
 }
-
-type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'code'>;
 
 function explain(connection: Connection, error: unknown, tries: number): Explanation {
   const cause = messageOf(error);

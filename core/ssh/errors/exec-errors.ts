@@ -1,5 +1,5 @@
 /** Explains to the user why a command failed. */
-import { type FailureParts, hasCode, messageOf } from '../../errors';
+import { type Explanation, hasCode, messageOf } from '../../errors';
 import { TimeLimitError } from '../../time-limit';
 import { type ExecResult, NotRunError, UnfinishedError } from '../channel';
 import { addressOf, type Connection, DEFAULT_USER } from '../connection';
@@ -7,8 +7,6 @@ import { isNotStarted, NO_TERMINAL } from '../link';
 import { lastLines } from '../output';
 import { needsSudo } from '../shell';
 import { sudoFix } from './sudo-refusals';
-
-type Explanation = Pick<FailureParts, 'cause' | 'fix' | 'code'>;
 
 /** Explains the exit code of a command. */
 export function explainExit(result: ExecResult, { user = DEFAULT_USER }: Connection): Explanation {

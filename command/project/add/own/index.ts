@@ -15,7 +15,7 @@ import { neededContents } from '../../../../core/compose/objects';
 import type { ComposeFile, ParsedCompose } from '../../../../core/compose/parse';
 import { buildsOf } from '../../../../core/compose/read/build';
 import { formatProblem } from '../../../../core/compose/yaml/source';
-import { Failure } from '../../../../core/errors';
+import { Failure, usageError } from '../../../../core/errors';
 import { isRegularFile, readSource } from '../../../../core/read-text';
 import { isRecord } from '../../../../core/records';
 import { quote } from '../../../../core/ssh/shell';
@@ -51,7 +51,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const merged = project.fileOf(environment).merged;
   const settings = merged.value;
   const loaded = loadComposeFiles(place, readSource);
-  if ('failure' in loaded) throw new Failure({ code: 'usage', cause: loaded.failure });
+  if ('failure' in loaded) throw usageError(loaded.failure);
   const { files } = loaded;
   const folder = realpathSync(path.dirname(files.file));
   const inProject = (name: string): string => path.relative(project.folder, path.join(folder, name));
@@ -224,11 +224,7 @@ function hasFile(settings: unknown, stack: string, compose: string): boolean {
 /** Returns true if an earlier run has added the stack. @throws Error if the name is invalid or taken */
 function isThere(settings: unknown, stack: string, compose: string, file: string): boolean {
   if (!stackName.safeParse(stack).success)
-    throw new Failure({
-      code: 'usage',
-      cause: `"${stack}" is not a valid stack name`,
-      fix: 'add --name, with lower-case letters, digits, - and _',
-    });
+    throw usageError(`"${stack}" is not a valid stack name`, 'add --name, with lower-case letters, digits, - and _');
   if (valueAt(settings, ['stacks', stack]) === undefined) return false;
   if (!hasFile(settings, stack, compose))
     throw new Failure({ cause: `${file} has another stacks.${stack} already`, fix: 'choose another name with --name' });
@@ -250,10 +246,8 @@ function withAnswers(paths: readonly MountedPath[], options: OwnOptions): Mounte
   const answers = new Map<string, MountKind>();
   for (const kind of Object.keys(MEANINGS) as MountKind[]) {
     for (const one of (options[kind] ?? []).map(writtenPath)) {
-      if (!known.includes(one))
-        throw new Failure({ code: 'usage', cause: `--${kind}: no service mounts ${one} (${hintAt(one, known)})` });
-      if ((answers.get(one) ?? kind) !== kind)
-        throw new Failure({ code: 'usage', cause: `${one} can't be both ${answers.get(one)} and ${kind}` });
+      if (!known.includes(one)) throw usageError(`--${kind}: no service mounts ${one} (${hintAt(one, known)})`);
+      if ((answers.get(one) ?? kind) !== kind) throw usageError(`${one} can't be both ${answers.get(one)} and ${kind}`);
       answers.set(one, kind);
     }
   }

@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import type { EnvironmentFile, NodeEntry } from '../../../../config/schema';
 import { Connections, DEFAULT_KEY_FILE, type SshTarget } from '../../../../config/ssh';
 import type { ApiNode } from '../../../../core/docker/types';
-import { Failure, messageOf, StepError } from '../../../../core/errors';
+import { messageOf, StepError, usageError } from '../../../../core/errors';
 import { canonicalAddress, isPublicAddress } from '../../../../core/ip-addresses';
 import type { Connection } from '../../../../core/ssh/connection';
 import { asksForPassword } from '../../../../core/ssh/errors/sudo-refusals';
@@ -49,11 +49,7 @@ export function parsePlace(text: string): Place {
   const isBadPort = port !== undefined && (Number(port) < 1 || Number(port) > 65_535);
   // The error doesn't quote the text, which may have a password before the @.
   if (host === undefined || isBadPort)
-    throw new Failure({
-      code: 'usage',
-      cause: 'that is not the address of a machine',
-      fix: 'write it as [user@]host[:port]',
-    });
+    throw usageError('that is not the address of a machine', 'write it as [user@]host[:port]');
   return { host, ...(port !== undefined && { port: Number(port) }), ...(user !== undefined && { user }) };
 }
 
@@ -130,11 +126,7 @@ export class Logins {
     const stranger = named.find(({ machine }) => !nodes.some(({ ID }) => ID === machine.info.Swarm.NodeID));
     if (stranger) {
       const problem = `${stranger.route.host} is not a node of the swarm of ${manager.route.host}`;
-      throw new Failure({
-        code: 'usage',
-        cause: problem,
-        fix: 'leave that machine out, and add it to the environment file after the first `up`',
-      });
+      throw usageError(problem, 'leave that machine out, and add it to the environment file after the first `up`');
     }
     const found = new Map<string, Reached | { failure: string }>(
       [...named, manager].map((one) => [one.machine.info.Swarm.NodeID, one]),
@@ -198,7 +190,7 @@ export class Logins {
     const entry: NodeEntry = { name, role: 'worker', labels: {}, ...route, sudoPassword: this.sudoPassword };
     const { jumpHost, ...target } = connections.forExisting(entry, 'node');
     const [problem] = connections.problems;
-    if (problem) throw new Failure({ code: 'usage', cause: problem.message, fix: 'name your key with --key' });
+    if (problem) throw usageError(problem.message, 'name your key with --key');
     const connection = { ...connectionOf(target), proxy: jumpHost && connectionOf(jumpHost) };
     const machine = await firstLogin(this.access, { name, connection }, this.context);
     return { route: { ...route, hostKey: machine.hostKey }, machine };
