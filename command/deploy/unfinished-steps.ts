@@ -24,8 +24,9 @@ export function recordAfter(
   changed: ReadonlySet<string> = new Set(),
 ): UnfinishedDeployment | undefined {
   const { unfinishedSteps = [], hasFinishedOtherSteps = true } = failure ?? {};
-  const isKept = ({ urn }: UnfinishedStep): boolean =>
-    !changed.has(urn) && (!hasFinishedOtherSteps || isLeftOut(urn, options));
+  const isUndone = (urn: string): boolean =>
+    !hasFinishedOtherSteps || isLeftOut(urn, options) || unfinishedSteps.some((step) => step.urn === urn);
+  const isKept = ({ urn }: UnfinishedStep): boolean => !changed.has(urn) && isUndone(urn);
   const kept = stored?.steps.filter(isKept) ?? [];
   if (failure) return withSteps(stored && { ...stored, steps: kept }, unfinishedSteps);
   const isLimited = options.some(isSelectionOption);

@@ -79,10 +79,10 @@ export function deploymentFindings(
   const failedStacks = stacks.filter(({ name }) => notices.some((one) => one.stack === name && one.state === 'failed'));
   const others = unfinished?.steps.filter(({ urn }) => !failedStacks.some((stack) => stack.urn === urn)) ?? [];
   const errors = others.filter(({ code }) => code !== 'repeated').flatMap(({ error }) => error ?? []);
-  if (others.length > 0)
-    findings.push(
-      problem('deployment-unfinished', `the last deployment has left undone: ${listOf(others)}`, fix, errors),
-    );
+  if (others.length > 0) {
+    const code = errors.length > 0 ? 'deployment-failed' : 'deployment-unfinished';
+    findings.push(problem(code, `the last deployment has left undone: ${listOf(others)}`, fix, errors));
+  }
   if (unfinished?.steps.length === 0)
     findings.push(problem('deployment-unfinished', 'the last deployment was interrupted', up));
   if (hasPendingRun)

@@ -75,7 +75,10 @@ export function withSteps(
 ): UnfinishedDeployment {
   const earlier = stored?.steps.map((step) => ({ time: stored.time, ...step })) ?? [];
   const kept = earlier.filter(({ urn }) => !steps.some((step) => step.urn === urn));
-  return { time: new Date().toISOString(), steps: [...steps, ...kept] };
+  // A change that this deployment hasn't begun has still failed for its earlier cause.
+  const withCause = (step: UnfinishedStep): UnfinishedStep =>
+    [step, ...earlier].find(({ urn, error }) => urn === step.urn && error !== undefined) ?? step;
+  return { time: new Date().toISOString(), steps: [...steps.map(withCause), ...kept] };
 }
 
 /**

@@ -13,15 +13,6 @@ import { type ServiceHealth } from './services';
 
 type Environment = Pick<DeclaredEnvironment, 'name' | 'isOff'>;
 
-/** For a service that has problems. */
-const CODES: Record<NonNullable<ServiceHealth['state']>, FindingCode> = {
-  complete: 'service-failing',
-  missing: 'service-missing',
-  stopped: 'service-stopped',
-  unpublished: 'service-changed',
-  drained: 'service-drained',
-};
-
 /** @param now milliseconds since 1970 */
 export function serviceFindings(environment: Environment, services: readonly ServiceHealth[], now: number): Finding[] {
   const stacks = [...grouped(services, ({ stack = '' }) => stack)];
@@ -52,13 +43,21 @@ function problemOf(environment: Environment, service: ServiceHealth): Finding {
     state === 'stopped' && environment.isOff ? ['was stopped by the command `off`'] : problems;
   return {
     severity: 'problem',
-    code: state === undefined ? 'service-failing' : CODES[state],
+    code: codeOf(service),
     ...(state !== 'drained' && { services: [name] }),
     subject: name,
     cause,
     details: [...details, ...(changed ? [changeText(changed)] : []), ...causeLines(service)],
     fix: fixOf(environment, service),
   };
+}
+
+function codeOf({ state, running }: ServiceHealth): FindingCode {
+  if (state === 'missing') return 'service-missing';
+  if (state === 'drained') return 'service-drained';
+  if (state === 'stopped' && running === 0) return 'service-stopped';
+  if (state === 'stopped' || state === 'unpublished') return 'service-changed';
+  return 'service-failing';
 }
 
 /** If all its tasks run again, the cause of the pause is gone. */

@@ -39,9 +39,9 @@ describe('the import.json of the manual', () => {
   const [, text = ''] = /^```json\n([^]*?)^```/m.exec(manual) ?? [];
   const { resources } = JSON.parse(text) as { resources: { name: string; id?: string }[] };
   const idOf = (name: string): string => resources.find((resource) => resource.name === name)?.id ?? '';
-  // The recorded swarm, reduced to the manager and the worker of the example, with its ids.
+  // The recorded swarm, reduced to the node of the example, with its ids.
   const recorded = readReleased('1764206', 'home');
-  const names: Record<string, string | undefined> = { n1: 'alpha', n4: 'beta' };
+  const names: Record<string, string | undefined> = { n1: 'alpha' };
   const swarm = {
     ...recorded.swarm,
     swarm: { ...recorded.swarm.swarm, ID: idOf('mine') },
@@ -74,6 +74,6 @@ describe('the import.json of the manual', () => {
     expect(changes.filter((change) => !/^(create|update) /.test(change))).toEqual([]);
     expect(changes.filter((change) => /^create swarm:index:(Cluster|Node|Stack) /.test(change))).toEqual([]);
     expect(simulation.record.steps).toEqual([]);
-    expect(simulation.swarm.members.map(({ id }) => id)).toEqual([idOf('alpha'), idOf('beta')]);
+    expect(simulation.swarm.members.map(({ id }) => id)).toEqual([idOf('alpha')]);
   });
 });

@@ -49,9 +49,9 @@ async function refusal(run: () => Promise<{ succeeded: boolean; text: string }>)
 }
 
 const failing =
-  (environment: Environment, ...args: Parameters<Environment['command']>) =>
+  (environment: Environment, [subcommand = '', ...args]: string[], variables = {}) =>
   async () =>
-    environment.command(...args).then(
+    environment.commandWith(variables, subcommand, ...args).then(
       (text) => ({ succeeded: true, text }),
       (error: unknown) => ({ succeeded: false, text: String(error) }),
     );
@@ -184,14 +184,14 @@ it('an added machine is refused while it runs containers under another name, or 
 
 it('a second environment is refused, also with the names of the first and leave to take over', async () => {
   staging.configure(fileOf(CAREFUL, { hosts: { firewall: { policy: 'drop' } } }));
-  const text = await refusal(failing(staging, 'up', 'SWARM_ALLOW_TAKEOVER=e2e-staging'));
+  const text = await refusal(failing(staging, ['up'], { SWARM_ALLOW_TAKEOVER: 'e2e-staging' }));
   expect(text).toContain('alpha is in the swarm of the environment e2e-production of the project swarm');
   expect(text).toContain('A second copy of an application on the same swarm is a second stack');
 });
 
 it('down is refused while the swarm has services of others', async () => {
   production.configure(fileOf(CAREFUL, { stacks: { web: WEB } }));
-  const text = await refusal(failing(production, 'down'));
+  const text = await refusal(failing(production, ['down']));
   expect(text).toContain('didn’t create: service blog_front, service data_db;');
   expect(text).toContain('down e2e-production --leave');
 });
@@ -204,10 +204,10 @@ it('can be handed over, after which the former owner changes nothing', async () 
   const runs = [
     () => production.up(),
     () => production.destroy(),
-    failing(production, 'down'),
-    failing(production, 'off'),
-    failing(production, 'status'),
-    failing(production, 'run', '--', 'true'),
+    failing(production, ['down']),
+    failing(production, ['off']),
+    failing(production, ['status']),
+    failing(production, ['run', '--', 'true']),
   ];
   for (const run of runs) expect(await refusal(run)).toContain('in the swarm of the environment e2e-staging');
   expect(await production.command('down', '--leave')).toContain('The swarm stays with swarm/e2e-staging.');

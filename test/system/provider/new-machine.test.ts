@@ -1,4 +1,5 @@
 /** Machines that are new under an old name, stopped or never answer: the provider's resources on a simulated machine. */
+import { FORMAT } from '../../../core/old-formats/format';
 import { type Connection } from '../../../core/ssh/connection';
 import { UNKNOWN, type PropertyMap } from '../../../core/state/values';
 import { importSource } from '../../../environment/import-source';
@@ -123,7 +124,7 @@ it('the Backup of a machine that a refresh cannot reach stays to be checked whil
   const outputs = { name: 'n1', program: programHash() };
   const old = await refresh('Backup', { id: 'n1', inputs: inputsOf('Backup'), outputs });
   expect(changesOf('Backup', old)).toEqual(['isUnchecked']);
-  expect(await resourceOf('Backup').update(old, old.inputs, context)).toEqual(old.outputs);
+  expect(await resourceOf('Backup').update(old, old.inputs, context)).toEqual({ ...old.outputs, format: FORMAT });
 });
 
 describe('a stopped instance, which has no address', () => {

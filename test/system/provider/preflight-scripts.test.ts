@@ -94,10 +94,10 @@ describe('the preflight script', () => {
     const state = await lookAfter(`${certificate}; ${broken}; exec 2>/dev/null`, { names: ['localhost'] });
     const machine = { ...state, programs: fit().programs, features: undefined, hasNameServer: true };
     const findings = machineFindings({ name: 'node1', role: 'manager' }, machine, settings);
-    expect(findings.filter(({ cause: what }) => !what.startsWith('control groups'))).toMatchObject([
+    expect(findings.filter(({ cause }) => !cause.startsWith('control groups'))).toMatchObject([
       {
         severity: 'warning',
-        what:
+        cause:
           'unknown: user (id), architecture (uname), clock (date), free space under /var/lib (df), ports in use (ls, awk), ' +
           'name resolution (timeout, getent), role in an existing swarm (base64), kernel features (modprobe)',
       },

@@ -339,3 +339,21 @@ describe('advice', () => {
     expect(messages(true, ['VISUALIZER_NTFY_URL_FILE=/run/secrets/ntfy-url'])).toEqual([]);
   });
 });
+
+it.each([
+  [0, 'service-stopped'],
+  [1, 'service-changed'],
+])('a service of two replicas that was scaled to %i has the code %s', (running, code) => {
+  const service = { name: 'home_web', running, desired: running, declared: 2, nodes: [], problems: ['was scaled'] };
+  const findings = serviceFindings({ name: 'home', isOff: false }, [{ ...service, state: 'stopped' }], NOW);
+  expect(findings).toMatchObject([{ code, severity: 'problem' }]);
+});
+
+it.each([
+  [{ error: 'exit code 2' }, 'deployment-failed'],
+  [{}, 'deployment-unfinished'],
+])('an image that a deployment has left with %j has the code %s', (failure, code) => {
+  const steps = [{ urn: 'urn:pulumi:home::swarm::swarm:index:NodeImage::web', ...failure }];
+  const declared = { name: 'home', stacks: [], hasPendingRun: false };
+  expect(deploymentFindings(declared, [], { time: '', steps })).toMatchObject([{ code }]);
+});

@@ -192,7 +192,7 @@ function requireValid(parsed: ParsedCompose): Extract<ParsedCompose, { problems:
     : [];
   throw new Failure({
     cause,
-    fix: [`correct the compose file, then run this again; see ${page('compose.md')}`, ...flags],
+    fix: [`correct that file, then run this again; see ${page('compose.md')}`, ...flags],
   });
 }
 

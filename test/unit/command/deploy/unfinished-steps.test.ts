@@ -21,6 +21,15 @@ it.each<[string, string[], typeof failure | undefined, object[] | undefined]>([
   expect(recordAfter(stored, options, outcome)?.steps).toEqual(steps);
 });
 
+it('a stack keeps the cause of its failure while a failed build keeps the next run from it', () => {
+  const image = { urn: urn('image'), error: 'no such file' };
+  const outcome = { unfinishedSteps: [image, { urn: urn('shop') }], hasFinishedOtherSteps: true };
+  expect(recordAfter(stored, [], outcome)?.steps).toEqual([
+    image,
+    { urn: urn('shop'), error: 'old', time: stored.time },
+  ]);
+});
+
 it('an interruption stays on record until a whole run succeeds', () => {
   const interrupted = recordAfter(undefined, [], { unfinishedSteps: [], hasFinishedOtherSteps: false });
   expect(interrupted?.steps).toEqual([]);
