@@ -167,7 +167,7 @@ describe('a kernel that can’t carry a swarm', () => {
     const settings = { dataPathPort: 4789, encryptedNetworks: false };
     const state = await readState(local, settings, new AbortController().signal);
     const findings = machineFindings({ name: 'this computer', role: 'worker' }, state, settings);
-    expect(findings.map(({ cause: what, why }) => `${what}: ${why}`)).toContainEqual(
+    expect(findings.map(({ cause, why }) => `${cause}: ${why}`)).toContainEqual(
       expect.stringMatching(/its kernel .* lacks ip_vs: needed for the routing mesh/),
     );
   });
