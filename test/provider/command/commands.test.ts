@@ -40,7 +40,7 @@ it('up --verbose without changes asks nothing, counts all services, and fails if
 it('off stops nothing after a wrong answer', async () => {
   const { status, text } = await shop.answer('off', 'no\n');
   expect(text).toMatch(/switch off {2}n1, n2, n3[^]*not confirmed/);
-  expect([status, powers()]).toEqual([2, ['on', 'on', 'on']]);
+  expect([status, powers()]).toEqual([1, ['on', 'on', 'on']]);
 });
 
 it('logs fails if a node with tasks is down, and names it', async () => {
@@ -54,6 +54,6 @@ it('down says what stays, and fails for a machine that could not leave', async (
   const { status, text } = await shop.answer('down', 'e2e-commands\n');
   expect(text).toMatch(/done +dissolve the swarm[^]*Volumes stay on their machines: shop_data/);
   expect(text).toContain('its containers may still run on n3 (unreachable)\n');
-  expect(status).toBe(2);
+  expect(status).toBe(1);
   expect(simulation.machines.filter(({ membership }) => membership).map(({ name }) => name)).toEqual(['n3']);
 });

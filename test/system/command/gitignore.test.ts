@@ -28,7 +28,6 @@ describe('init', () => {
     ['nothing in it', '', BOTH],
     ['no final line end', 'dist', `\n${BOTH}`],
     ['the line ends of Windows', 'dist\r\n*.log', '\r\n/node_modules/\r\n/.state/\r\n'],
-    ['a comment in Latin-1', '# gel\xf6scht\n', BOTH],
     ['a byte order mark, and one of the lines', '\xef\xbb\xbfnode_modules\r\n', '/.state/\r\n'],
     ['both lines in other spellings', '**/node_modules/ \n.state', ''],
     ['lines that only look alike', '# .state\n .state\n.state/logs\nweb/node_modules\n', BOTH],
@@ -41,9 +40,13 @@ describe('init', () => {
     expect(git('status', '--porcelain')).not.toMatch(/\.state|node_modules/);
   });
 
-  it('refuses a .gitignore in UTF-16, as PowerShell writes it', async () => {
-    writeFileSync(at('.gitignore'), '\ufeff.state\r\n', 'utf16le');
-    expect([await run('init', 'home'), said.at(-1)]).toEqual([1, expect.stringContaining('save it as UTF-8')]);
+  it.each([
+    ['UTF-16, as PowerShell writes it', Buffer.from('\ufeff.state\r\n', 'utf16le')],
+    ['Latin-1', Buffer.from('# gel\xf6scht\n', 'latin1')],
+  ])('refuses a .gitignore in %s', async (_, bytes) => {
+    writeFileSync(at('.gitignore'), bytes);
+    const cause = '.gitignore: not UTF-8 text; save it with that encoding';
+    expect([await run('init', 'home'), said.at(-1)]).toEqual([1, expect.stringContaining(cause)]);
   });
 });
 

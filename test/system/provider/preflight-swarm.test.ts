@@ -58,10 +58,11 @@ describe('the manager of a swarm that was made by hand', () => {
     const [first, , third] = simulation.machines;
     if (third) init(simulation, third.prepare(), {});
     first?.setPower('off');
-    const update = () => preflight.update({ id: 'preflight', inputs, outputs }, inputsOf('n1'), context);
+    const update = (agreements = context.agreements) =>
+      preflight.update({ id: 'preflight', inputs, outputs }, inputsOf('n1'), { ...context, agreements });
     await expect(update()).rejects.toThrow(/n3: .* no manager confirms that this is the environment’s swarm/);
-    context.agreements = new Agreements('test', { SWARM_ALLOW_TAKEOVER: 'test' });
-    expect(Object.keys((await update()).found)).toContain('n3');
+    const agreed = new Agreements('test', { SWARM_ALLOW_TAKEOVER: 'test' });
+    expect(Object.keys((await update(agreed)).found)).toContain('n3');
   });
 
   it('is refused while its Docker is stopped, as nothing can be compared', async () => {

@@ -5,7 +5,7 @@ import * as path from 'node:path';
 import fc from 'fast-check';
 import { parseEnvFile } from '../../../../core/compose/env-files';
 import { parseWithFiles } from '../../../../core/compose/files';
-import { readSource } from '../../../../core/read-text';
+import { readSource, requireText } from '../../../../core/read-text';
 import { dockerMerges, dockerReads } from '../../../support/compose/docker-cli';
 import { serviceWith } from '../../../unit/core/compose/fixtures/read';
 
@@ -43,8 +43,11 @@ describe('env files', () => {
       .map((text) => text.replaceAll(/=(?=["'])/g, '=x'));
     fc.assert(
       fc.property(file, (text) => {
-        const lines = parseEnvFile(text).flatMap((one) => ('name' in one ? [[one.name, one.value]] : []));
-        expect(Object.fromEntries(lines)).toEqual(readByDocker(text));
+        const expected = readByDocker(text);
+        const entries = parseEnvFile(requireText(path.join(folder, 'any.env')));
+        expect(Object.fromEntries(entries.flatMap((one) => ('name' in one ? [[one.name, one.value]] : [])))).toEqual(
+          expected,
+        );
       }),
       { numRuns: 8 },
     );
