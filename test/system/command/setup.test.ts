@@ -35,7 +35,7 @@ describe('on macOS', () => {
     expect(status).toBe(1);
     expect(stderr.trimEnd().split('\n')).toHaveLength(1);
     expect(stderr).toContain('runs Darwin');
-    expect(stderr).toContain('make up ENV=odroid');
+    expect(stderr).toContain('setup/command up odroid');
   });
 
   test('an environment of existing machines is accepted', () => {
