@@ -38,14 +38,14 @@ it('up asks before it replaces a stack', async () => {
   expect(await shop.failure('up', '--', '--replace', await stackUrn())).toMatch(/replace +stack shop[^]*add --yes/);
 });
 
-it('up shows the error of a preview that fails, and does not run', async () => {
-  shop.configure(NODES, { stakcs: {} });
-  expect(await shop.failure('up')).toMatch(/stakcs[^]*nothing was changed/);
-});
-
 it('up fails without changes if no manager answers', async () => {
   powerAll('off');
   expect(await shop.failure('up')).toContain(`it is unknown whether ${NAME} is running`);
+});
+
+it('up shows the error of a bad file, and changes nothing', async () => {
+  shop.configure(NODES, { stakcs: {} });
+  expect(await shop.failure('up')).toMatch(/stakcs[^]*this run has changed nothing/);
 });
 
 it('off does not call a machine off that it cannot reach, and remembers those that it has switched off', async () => {
