@@ -1,6 +1,6 @@
 /** Runs a command in a task of a service, or in a fresh container. */
 import { type Command, Option } from 'commander';
-import { Failure, usageError } from '../../core/errors';
+import { type Failure, usageError } from '../../core/errors';
 import { quote } from '../../core/ssh/shell';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { targetOf } from '../target';

@@ -1,7 +1,7 @@
 /** Finds services of a swarm by name. */
 import type { Command } from 'commander';
 import type { ApiService } from '../../core/docker/types';
-import { Failure, usageError } from '../../core/errors';
+import { type Failure, usageError } from '../../core/errors';
 import type { ConnectedMachine } from '../../operations/access/access';
 import { ENVIRONMENT_HELP } from '../target';
 
