@@ -10,7 +10,7 @@ import { exposuresOf, filteringNodesAmong, httpsAmong, localPortsAmong, pendingA
 
 /** @param isPendingInState true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
 export function declaredIn(running: RunningEnvironment, isPendingInState = false): DeclaredEnvironment {
-  const { environment, resources, nodes } = running;
+  const { environment, resources, nodes, copies } = running;
   const stacks = stacksAmong(resources);
   const backupNodes = backupNodesAmong(resources);
   const lastRun = unfinishedKind(running);
@@ -18,7 +18,8 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
   return {
     name: environment,
     nodes,
-    stacks,
+    stacks: stacks.map((stack) => ({ ...stack, readDeployed: () => copies.deployedOf(stack.name) })),
+    recordCopies: copies.recordOf,
     exposures: exposuresOf(stacks),
     localPorts: localPortsAmong(resources),
     backupNodes,

@@ -21,11 +21,13 @@ import type { Mutexes } from '../operations/access/mutex';
 import type { Investigation } from '../operations/access/on-node';
 import { type Caller } from '../operations/access/ownership';
 import { type Logins } from '../operations/access/registry-logins';
+import { restoreRecords } from '../operations/data/record';
 import { type WithLock } from '../operations/lock';
 import { explainLoss } from './loss';
 import { type Project } from './project/project';
 import { readProjectFile } from './project/pulumi/settings';
 import { resourcesOf } from './project/pulumi/state';
+import { StackCopies } from './stack-copies';
 import { type StoredNode, nodesAmong, stacksAmong } from './stored';
 import { agreementsOf, type NamedEnvironment } from './target';
 import { printError } from './terminal/print';
@@ -68,6 +70,7 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
 
   /** None if the environment has never got so far, or its program only deploys stacks. */
   readonly storedNodes: readonly StoredNode[];
+  readonly copies: StackCopies;
   /** For calls that have nothing to say while they wait. */
   readonly quietly: AccessContext;
   private readonly stop = new AbortController();
@@ -86,6 +89,7 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
     this.environment = target.environment;
     this.agreements = agreementsOf(target);
     this.storedNodes = nodesAmong(resources);
+    this.copies = new StackCopies(this);
     this.quietly = { signal: this.signal, status: () => undefined };
     this.stopWith(signal);
   }
@@ -118,10 +122,13 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
     return (work) => this.access.onManager(swarm, { ...this.quietly, signal, waitsForElectionsOnly: true }, work);
   }
 
+  /** First writes lost records of data again: without its record, a change would take an empty volume for the data. */
   readonly withLock: WithLock = async (what, work) => {
-    if (this.storedNodes.length > 0) await this.requireOwnSwarm();
-    return this.access.lock.during(what, { signal: this.signal, status: printError }, (failure) => {
+    const manager = this.storedNodes.length > 0 ? await this.requireOwnSwarm() : undefined;
+    return this.access.lock.during(what, { signal: this.signal, status: printError }, async (failure) => {
       this.stopWith(failure);
+      const restored = manager ? await restoreRecords(this.copies.recordOf, this.onManager, this.signal) : [];
+      for (const stack of restored) printError(`stack ${stack}: wrote the record of its data again, from the state`);
       return work();
     });
   };

@@ -7,6 +7,7 @@ import { requireBytes } from '../../core/read-text';
 import { scriptCall } from '../../core/ssh/script';
 import { requiredVolumes } from '../../core/swarm/data/backup-notes';
 import { type DataRecord } from '../../core/swarm/data/record';
+import { lostRecords } from '../../core/swarm/data/record-copies';
 import { type SwarmSnapshot } from '../../core/swarm/snapshot';
 import { sizeText } from '../../core/text/sizes';
 import { readSwarm } from '../../operations/access/services';
@@ -111,7 +112,7 @@ async function listBackups({ nodes, running }: Fleet): Promise<void> {
 async function readStackData(running: RunningEnvironment): Promise<StackData> {
   const { onManager, signal } = running;
   const [records, snapshot] = await Promise.all([readRecords(onManager, signal), readSwarm(onManager, running)]);
-  return { records: [...records.values()], snapshot };
+  return { records: [...records.values(), ...lostRecords(snapshot, records, running.copies.recordOf)], snapshot };
 }
 
 /** Tells the nodes of the deployments that they have missed. A swarm without quorum needs its backup all the more. */

@@ -13,6 +13,7 @@ import {
   recordIn,
   recordsAmong,
 } from '../../core/swarm/data/record';
+import { lostRecords, type RecordCopies } from '../../core/swarm/data/record-copies';
 import { disposableOf } from '../../core/swarm/data/volumes/marks';
 import { isOfHistory } from '../../core/swarm/releases/history';
 import { canonical } from '../../core/swarm/services/tasks';
@@ -46,6 +47,21 @@ export function ownRecord(
   const record = recordsAmong(configs).get(stack);
   if (record) return record;
   return own.some(isOfHistory) ? blankRecord(stack, swarm) : undefined;
+}
+
+/** Writes the records that the swarm has lost again, as the state has them. @returns the names of their stacks */
+export async function restoreRecords(
+  copies: RecordCopies,
+  onManager: RunOnManager,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const [records, services] = await Promise.all([
+    readRecords(onManager, signal),
+    onManager(({ api }) => api.services({}, { signal })),
+  ]);
+  const lost = lostRecords({ services }, records, copies);
+  for (const record of lost) await storeRecord(record.stack, record, onManager, signal);
+  return lost.map(({ stack }) => stack);
 }
 
 interface Changes {

@@ -3,9 +3,11 @@
  * files may have changed since.
  */
 import type { PortModel, StackModel } from '../../core/compose/model';
-import type { ServiceSpec } from '../../core/docker/types';
 import type { Exposure } from '../../core/hosts/published-ports';
+import type { RecordCopies } from '../../core/swarm/data/record-copies';
 import type { MachineEndpoint, NodeEndpoint } from '../../core/swarm/endpoints';
+import { releasedFromSpec, releasedFromState, type ReleasedService } from '../../core/swarm/releases/differences';
+import type { Fingerprint } from '../../core/swarm/releases/fingerprint';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { mayHaveStayed } from '../../core/swarm/releases/rollback';
 import { isJob } from '../../core/swarm/services/mode';
@@ -25,6 +27,8 @@ export interface DeclaredStack extends StackLimits {
   model?: StackModel;
   /** True if its last deployment has failed. */
   hasFailed: boolean;
+  /** Returns the fingerprints of its last deployment, by the names in the compose file. May have to decrypt the state. Default: unknown. */
+  readDeployed?: () => Readonly<Record<string, Fingerprint>>;
 }
 
 /** How backups pause the containers of volumes. */
@@ -41,6 +45,7 @@ export interface DeclaredEnvironment {
   name: string;
   nodes: readonly DeclaredNode[];
   stacks: readonly DeclaredStack[];
+  recordCopies: RecordCopies;
   exposures: readonly Exposure[];
   /** With containers as machines, the port on 127.0.0.1 for each published TCP port. Default: none. */
   localPorts?: ReadonlyMap<number, number>;
@@ -90,8 +95,8 @@ export interface DeclaredService {
   replicas?: number;
   /** Default: unknown. */
   ports?: readonly PortModel[];
-  /** Its spec in the release that should run. Default: unknown. */
-  released?: ServiceSpec;
+  /** Default: unknown. */
+  released?: ReleasedService;
   /** Ids of tasks whose crashes a release has excused. Default: none. */
   excusedTasks?: readonly string[];
 }
@@ -99,22 +104,23 @@ export interface DeclaredService {
 /**
  * Lists the services that a stack should have: after a rollback or a failed deployment, those of the release that runs.
  * @param all the histories of all stacks, as the release of one stack may end the tasks of another
+ * @param networkNames the name of each network by its id
  */
 export function declaredServices(
-  { name: stack, model, hasFailed }: Omit<DeclaredStack, 'urn'>,
+  declared: Omit<DeclaredStack, 'urn'>,
   history: History = { releases: [] },
   all: readonly History[] = [history],
+  networkNames: Readonly<Record<string, string>> = {},
 ): DeclaredService[] {
+  const { name: stack, model, hasFailed } = declared;
+  const released = releasedServices(declared, history, networkNames);
   // Neither a rollback nor the undoing of a deployment brings a job back.
   const specs = currentRelease(history)?.services.filter(({ Mode }) => !isJob(Mode));
-  // After a failure, some services may have kept their new version.
-  const releasedAs = (name: string): ServiceSpec | undefined =>
-    hasFailed ? undefined : specs?.find((spec) => spec.Name === name && !mayHaveStayed(spec, history));
   const excused = all.flatMap(({ releases }) => releases).flatMap((release) => release.excusedTasks ?? []);
   const excusedTasks = excused.length > 0 ? excused : undefined;
   if (specs && (hasFailed || history.rolledBackTo !== undefined)) {
     return specs.map(({ Name: name, Mode }) => {
-      return { name, stack, replicas: Mode.Replicated?.Replicas, released: releasedAs(name), excusedTasks };
+      return { name, stack, replicas: Mode.Replicated?.Replicas, released: released.get(name), excusedTasks };
     });
   }
   return Object.entries(model?.services ?? {}).map(([service, { deploy, ports }]) => {
@@ -124,8 +130,28 @@ export function declaredServices(
       stack,
       replicas: deploy.replicas,
       ports: hasFailed ? undefined : ports,
-      released: releasedAs(name),
+      released: released.get(name),
       excusedTasks,
     };
   });
+}
+
+/** Returns the services of the release that should run, by their names in the swarm. */
+function releasedServices(
+  { name: stack, model, hasFailed, readDeployed }: Omit<DeclaredStack, 'urn'>,
+  history: History,
+  networkNames: Readonly<Record<string, string>>,
+): Map<string, ReleasedService> {
+  // After a failure, some services may have kept their new version.
+  if (hasFailed) return new Map();
+  const release = currentRelease(history);
+  if (release) {
+    const isRolledBack = history.rolledBackTo !== undefined;
+    const specs = release.services.filter((spec) => !mayHaveStayed(spec, history));
+    return new Map(specs.map((spec) => [spec.Name, releasedFromSpec(spec, isRolledBack, networkNames)]));
+  }
+  // A job of an earlier version lacks today's default restart policy, which its fingerprint can't be given.
+  const isLasting = (key: string): boolean => model?.services[key]?.deploy.mode.endsWith('-job') === false;
+  const deployed = Object.entries(readDeployed?.() ?? {}).filter(([key]) => isLasting(key));
+  return new Map(deployed.map(([key, print]) => [`${stack}_${key}`, releasedFromState(print, networkNames)]));
 }

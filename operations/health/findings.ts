@@ -26,6 +26,7 @@ export const FINDING_KINDS = {
   'data-missing': 'data',
   'data-unnamed': 'data',
   'data-at-risk': 'data',
+  'record-missing': 'data',
   'image-missing': 'image',
   'port-unreachable': 'port',
   'port-unknown': 'port',

@@ -1,14 +1,10 @@
-/** Finds the changes by hand that keep a service from working as declared. `drift` finds all changes. */
+/** Finds the changes that somebody has made to a service by hand. Some of them keep it from working as declared. */
 import { type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { portName } from '../../core/hosts/published-ports';
-import { replicasBeforeStop } from '../../core/swarm/data/volumes/marks';
-import { fingerprintService } from '../../core/swarm/releases/fingerprint';
-import { canonical } from '../../core/swarm/services/tasks';
+import { replicasBeforeStop, withPlacement } from '../../core/swarm/data/volumes/marks';
+import { differencesFrom, type ReleasedService } from '../../core/swarm/releases/differences';
 import { NOWHERE } from '../services/stop';
 import { type DeclaredService } from './declared';
-
-/** The settings that decide which program runs, by their keys in a compose file. */
-const PROGRAM_KEYS = ['image', 'entrypoint', 'command', 'environment'];
 
 /** These fields become part of the service's health. */
 interface HandChanges {
@@ -48,7 +44,9 @@ export function handChanges(declared: DeclaredService, { Spec }: ApiService): Ha
   };
 }
 
-function changedKeys(released: ServiceSpec, running: ServiceSpec): string[] {
-  const [before, now] = [fingerprintService(released, {}), fingerprintService(running, {})];
-  return PROGRAM_KEYS.filter((key) => canonical(before[key]) !== canonical(now[key]));
+/** Leaves out a stop and the number of replicas, which have findings of their own. */
+function changedKeys(released: ReleasedService, running: ServiceSpec): string[] {
+  const Constraints = running.TaskTemplate.Placement?.Constraints?.filter((one) => one !== NOWHERE);
+  const keys = differencesFrom(released, withPlacement(running, { Constraints }));
+  return running.Mode.Replicated ? keys.filter((key) => key !== 'deploy.replicas') : keys;
 }

@@ -5,6 +5,7 @@ import { type UnfinishedDeployment, stillUnfinished } from '../../core/swarm/rel
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { SwarmAccess } from '../access/access';
 import { readUnfinishedDeployment } from '../release/unfinished';
+import { viewServices } from '../services/view';
 import { adviceOn } from './advice';
 import { type AskMachines, askMachines, type HealthAccess } from './answers';
 import { restoreFinding } from './backups';
@@ -43,15 +44,16 @@ export async function readHealth(declared: DeclaredEnvironment, access: HealthAc
 }
 
 export async function readDeployments(declared: DeclaredEnvironment, access: SwarmAccess): Promise<Deployments> {
-  const [configs, recorded] = await Promise.all([
+  const [configs, recorded, { networkNames }] = await Promise.all([
     access.onManager(({ api }) => api.configs({ label: [STACK_LABEL] })),
     readUnfinishedDeployment(access),
+    access.onManager(({ api }) => viewServices(api, undefined, access.signal)),
   ]);
   const unfinished = stillUnfinished(recorded, declared.wasDeployedSince);
   const histories = historiesAmong(configs);
   return {
     services: declared.stacks.flatMap((stack) =>
-      declaredServices(stack, histories.get(stack.name), [...histories.values()]),
+      declaredServices(stack, histories.get(stack.name), [...histories.values()], networkNames),
     ),
     releases: releaseNotices(declared.stacks, histories, unfinished?.steps),
     histories,
@@ -91,11 +93,7 @@ export async function examine(
     withDiagnoses(swarm.services, snapshot, access),
     readMissingImages(snapshot, access, (name) => names.has(name)),
     readJobHealth(snapshot, access),
-    readDataFindings(
-      declared.stacks.map(({ name }) => name),
-      snapshot,
-      access,
-    ),
+    readDataFindings(declared, snapshot, access),
     readPauseFindings(declared, snapshot, access),
     readSplitFindings(snapshot, access),
   ]);

@@ -94,13 +94,14 @@ async function summarize(
     finished: run.options,
     status: screen.showWait,
   };
-  const settled = await screen
+  const found = await screen
     .during('checking the services', () => settle(running, scope, waiting))
     .catch(async (error: unknown) => {
       if (screen.isVerbose) await printTables(running, outputs, undefined, undefined, only);
       throw error;
     });
-  screen.endSteps(settled.health.nodes.filter(({ state }) => state === 'down').map(({ name }) => name));
+  screen.endSteps(found.health.nodes.filter(({ state }) => state === 'down').map(({ name }) => name));
+  const settled = await withRecordsRestored(running, found);
   if (screen.isVerbose) await printTables(running, outputs, settled.health, sites, only);
   else printChangedTables(running, screen, settled.health, sites);
   const ending = {
@@ -109,6 +110,16 @@ async function summarize(
     remark: screen.isVerbose ? '' : `${screen.changed.size > 0 ? '' : '; nothing to change'} (${screen.elapsed})`,
   };
   reportVerdict(environment, settled, ending);
+}
+
+/** Without a refresh, Pulumi doesn't notice a missing record of data. The verdict has judged by its copy, and so stays true. */
+async function withRecordsRestored(running: RunningEnvironment, settled: Settled): Promise<Settled> {
+  const { health } = settled;
+  const findings = health.findings.filter(({ code }) => code !== 'record-missing');
+  if (findings.length === health.findings.length) return settled;
+  // Taking the lock writes the records.
+  await running.withLock('a repair of the records of data', () => Promise.resolve());
+  return { ...settled, health: { ...health, findings } };
 }
 
 /** Returns a line for each stack that the run has released, unless the verdict has an error for the stack. */

@@ -1,4 +1,5 @@
 import { diffTrees } from '../../compose/diff';
+import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import { chosenOptions } from '../../docker/network-options';
 import type { ApiNetwork, ServiceMode, ServiceSpec } from '../../docker/types';
 import { isRecord } from '../../records';
@@ -78,6 +79,15 @@ export function fingerprintNetwork(network: ApiNetwork, subnets: boolean): Finge
 /** Returns true if the services or networks are equivalent. */
 export function isSame(one: Fingerprint, other: Fingerprint): boolean {
   return diffTrees(one, other, () => false).length === 0;
+}
+
+/** Names the settings in which two services differ, such as `image` or `deploy.placement`. */
+export function changedSettings(one: Fingerprint, other: Fingerprint): string[] {
+  const settings = diffTrees(one, other, () => false).map(({ keys }) => {
+    if (keys.includes(IMAGE_LABEL)) return 'image';
+    return keys.slice(0, keys[0] === 'deploy' || keys[0] === 'other' ? 2 : 1).join('.');
+  });
+  return [...new Set(settings)];
 }
 
 function countsOf({ Replicated, ReplicatedJob, Global, GlobalJob }: ServiceMode): {

@@ -1,7 +1,5 @@
 /** Decides what `rollback` returns to, and what it changes for that. */
-import { diffTrees } from '../../compose/diff';
 import { isUserDefined } from '../../compose/swarm-spec';
-import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import type { ApiMount, ApiPort, ApiService, ApiSwarmFile, ServiceSpec } from '../../docker/types';
 import { type Exposure, isOpenToAll, portName, runningPorts, type ServicePort } from '../../hosts/published-ports';
 import type { LabelledRoute } from '../../https/route-labels';
@@ -24,7 +22,7 @@ import { changeOf } from './change';
 import { isDetached } from './detach';
 import { changesImageOnData, keepsImageNotice } from './downgrades';
 import { withFileIds, idOf } from './file-ids';
-import { fingerprintService } from './fingerprint';
+import { changedSettings, fingerprintService } from './fingerprint';
 import { stopsFirst } from './slow-stop';
 import { currentRelease, filesOf, type History, type Release } from './history';
 import { urlOf } from './servers';
@@ -281,10 +279,6 @@ function describeChange(
   networkNames: RunningStack['networkNames'],
 ): string {
   if (!now) return 'created again';
-  const changes = diffTrees(fingerprintService(now, networkNames), fingerprintService(spec, networkNames), () => false);
-  const settings = changes.map(({ keys }) => {
-    if (keys.includes(IMAGE_LABEL)) return 'image';
-    return keys.slice(0, keys[0] === 'deploy' ? 2 : 1).join('.');
-  });
-  return [...new Set(settings)].join(', ') || 'its paused update is repeated';
+  const settings = changedSettings(fingerprintService(now, networkNames), fingerprintService(spec, networkNames));
+  return settings.join(', ') || 'its paused update is repeated';
 }

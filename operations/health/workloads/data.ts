@@ -16,6 +16,8 @@ import {
 import { oncePerSource } from '../../../core/swarm/data/judge';
 import { missingData } from '../../../core/swarm/data/missing';
 import { contentOf } from '../../../core/swarm/data/places';
+import { type DataRecord } from '../../../core/swarm/data/record';
+import { lostRecords, type RecordCopies } from '../../../core/swarm/data/record-copies';
 import {
   describeChangingHostname,
   describeSecondWriter,
@@ -36,16 +38,31 @@ import { blankRecord, readRecords } from '../../data/record';
 import { type Finding } from '../findings';
 
 export async function readDataFindings(
-  stacks: readonly string[],
+  { stacks, recordCopies }: { stacks: readonly { name: string }[]; recordCopies: RecordCopies },
   snapshot: SwarmSnapshot,
   { agreements, onManager, machineOf, signal }: Investigation,
 ): Promise<Finding[]> {
   const records = await readRecords(onManager, signal);
+  const lost = lostRecords(snapshot, records, recordCopies);
+  const recordOf = (stack: string): DataRecord =>
+    records.get(stack) ?? lost.find((copy) => copy.stack === stack) ?? blankRecord(stack, snapshot);
   const reader = new NodeReader(machineOf, signal);
-  const inventories = stacks
-    .toSorted(compareNames)
-    .map((stack) => takeInventory(records.get(stack) ?? blankRecord(stack, snapshot), snapshot, reader));
-  return (await Promise.all(inventories)).flatMap((inventory) => dataFindings(agreements, inventory));
+  const names = stacks.map(({ name }) => name).sort(compareNames);
+  const inventories = await Promise.all(names.map((stack) => takeInventory(recordOf(stack), snapshot, reader)));
+  return [
+    ...inventories.flatMap((inventory) => dataFindings(agreements, inventory)),
+    ...lost.map(({ stack }) => missingRecord(stack, agreements.environment)),
+  ];
+}
+
+function missingRecord(stack: string, environment: string): Finding {
+  return {
+    severity: 'warning',
+    code: 'record-missing',
+    subject: `stack ${stack}`,
+    cause: 'the swarm has lost the record of its data, as after `docker config rm`; the state has a copy',
+    fix: `write it again: ${commandLine('up', environment)}`,
+  };
 }
 
 type Part = Omit<Finding, 'services'>;

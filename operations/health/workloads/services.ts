@@ -33,7 +33,7 @@ export interface ServiceHealth {
   desired: number;
   /** Number of replicas in the environment, if somebody has set another one in the swarm. */
   declared?: number;
-  /** Which of `image`, `entrypoint`, `command` and `environment` differ from its release. */
+  /** The settings that differ from its release, by their keys in a compose file. */
   changed?: string[];
   /**
    * Absent while swarm tries to keep the declared tasks running. `complete`: its work is done. `stopped`: it has fewer
@@ -80,7 +80,7 @@ export function judgeServices(declared: readonly DeclaredService[], surroundings
   const tasks = groupTasks(snapshot.tasks, ({ ServiceID }) => ServiceID);
   const found = snapshot.services.flatMap((service) => {
     const own = byName.get(service.Spec.Name);
-    if (isScheduled(service.Spec)) return stoppedSchedule(service, own);
+    if (isScheduled(service.Spec)) return changedSchedule(service, own);
     const counted = tasks.get(service.ID)?.filter(({ ID }) => !own?.excusedTasks?.includes(ID)) ?? [];
     const health = judgeTasks(service, counted, stateful.get(service), surroundings);
     return own ? comparedWith(own, service, health) : health;
@@ -94,9 +94,17 @@ function missingService({ name, stack, replicas = 0 }: DeclaredService): Service
   return { name, stack, running: 0, desired: replicas, state: 'missing', nodes: [], problems: ['is not in the swarm'] };
 }
 
-function stoppedSchedule(service: ApiService, declared: DeclaredService | undefined): ServiceHealth[] {
-  if (!declared || service.Spec.Mode.Replicated?.Replicas !== 0 || declared.replicas === 0) return [];
-  return [comparedWith(declared, service, { name: declared.name, running: 0, desired: 0, nodes: [], problems: [] })];
+function changedSchedule(service: ApiService, declared: DeclaredService | undefined): ServiceHealth[] {
+  if (!declared) return [];
+  const health = comparedWith(declared, service, {
+    name: declared.name,
+    running: 0,
+    desired: 0,
+    nodes: [],
+    problems: [],
+  });
+  const isStopped = service.Spec.Mode.Replicated?.Replicas === 0 && declared.replicas !== 0;
+  return isStopped || health.changed ? [health] : [];
 }
 
 function comparedWith(declared: DeclaredService, service: ApiService, health: ServiceHealth): ServiceHealth {

@@ -98,6 +98,7 @@ export function describeStack(
     ...(rolledBackTo === undefined ? [] : [`is rolled back to release ${rolledBackTo}; up deploys what the files say`]),
     ...(hasFailed ? [RETRY] : []),
     ...(outputs.isUnchecked ? ['no manager answered in the last refresh: checking its services'] : []),
+    ...(outputs.isRecordMissing ? ['the swarm has lost the record of its data: writing it again'] : []),
     ...downtimeLines(news, old, changes, isSecret),
     ...changeLines(changes, telling),
     ...upgradeLines(news, old, changes),

@@ -12,6 +12,7 @@ import { outlineOf } from '../../../core/swarm/data/volumes/outline';
 import { changedTriggers } from '../../../core/swarm/releases/rebalance';
 import { nameInStack } from '../../../core/swarm/specs';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
+import { readRecords } from '../../../operations/data/record';
 import { readHistory } from '../../../operations/release/history';
 import { ServicesFailed } from '../../../operations/release/rollout';
 import {
@@ -220,7 +221,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
         inputs.registries ?? {},
         context,
       );
-      return { ...old.outputs, data: JSON.stringify(entries), needsSurvey: undefined };
+      return { ...old.outputs, data: JSON.stringify(entries), needsSurvey: undefined, isRecordMissing: undefined };
     });
   }
 
@@ -237,9 +238,10 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
         : undefined;
     if (outputs.isLost ?? (await this.run.access.hasEnded(found.inputs, context))) return withoutServices(true);
     const manager = await this.run.access.liveManager(found.inputs, context);
-    const [running, { rolledBackTo }] = await Promise.all([
+    const [running, { rolledBackTo }, records] = await Promise.all([
       observeStack(manager.api, { name: id, model: found.inputs.model }, context.signal),
       readHistory(manager, id, context),
+      readRecords((work) => work(manager), context.signal),
       warnOfCrashLoops(manager, id, context),
     ]);
     if (Object.keys(running).length === 0) return withoutServices();
@@ -249,12 +251,19 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       : (outputs as StackOutputs);
     const observed = withoutNewPins(running, before.deployed);
     const isAsDeployed = isDeepStrictEqual(observed, before.deployed);
+    const isRecordMissing = !records.has(id) && storedEntries({ ...stored, outputs: before }).length > 0;
     const { replicas } = found.inputs;
     return {
       id,
       ...found,
       inputs: { ...found.inputs, ...(replicas && { replicas: observedReplicas(replicas, observed) }) },
-      outputs: { ...before, observed: isAsDeployed ? undefined : observed, rolledBackTo, isUnchecked: undefined },
+      outputs: {
+        ...before,
+        observed: isAsDeployed ? undefined : observed,
+        rolledBackTo,
+        isRecordMissing: isRecordMissing || undefined,
+        isUnchecked: undefined,
+      },
     };
   }
 

@@ -4,10 +4,15 @@ import { type ServiceSpec } from '../../../core/docker/types';
 import { environmentOf } from '../../../core/state/urn';
 import { type PropertyMap } from '../../../core/state/values';
 import { importSource } from '../../../environment/import-source';
+import { readSwarmState } from '../../../operations/access/services';
+import { declaredServices } from '../../../operations/health/declared';
+import { readHistory } from '../../../operations/release/history';
 import { withOldFormats } from '../../../provider/old-formats';
 import { IncompleteError, type AnyResource, type Existing } from '../../../provider/protocol/resource';
 import { StackResource } from '../../../provider/resources/stack/resource';
+import type { StackInputs, StackOutputs } from '../../../provider/resources/stack/state/properties';
 import { Importer } from '../../../provider/run/importer';
+import { healthOf } from '../provider/health';
 import { type Scene } from './scene';
 
 export class StackRun {
@@ -64,6 +69,24 @@ export class StackRun {
   /** Runs the checks that only a preview makes. */
   async checkInPreview(compose: string, more: PropertyMap = {}): Promise<void> {
     await this.resource.warnInPreview?.(this.check(compose, more), this.state, this.scene.context);
+  }
+
+  /** The stack as the state has it. */
+  get stored(): Existing<StackInputs, StackOutputs> {
+    if (!this.state) throw new Error('it is not deployed');
+    return this.state as unknown as Existing<StackInputs, StackOutputs>;
+  }
+
+  /** Returns the settings that `status` reports as changed by hand, by service. */
+  async changedByHand(): Promise<Record<string, string[]>> {
+    const { access, context } = this.scene;
+    const { inputs, outputs } = this.stored;
+    const stack = { name: this.name, model: inputs.model, hasFailed: false, readDeployed: () => outputs.deployed };
+    const [swarm, history] = await access.onManager((manager) =>
+      Promise.all([readSwarmState(manager, context), readHistory(manager, this.name, context)]),
+    );
+    const { services } = healthOf(swarm, { services: declaredServices(stack, history, [history], swarm.networkNames) });
+    return Object.fromEntries(services.flatMap(({ name, changed }) => (changed ? [[name, changed]] : [])));
   }
 
   /** Changes the outputs in the state, as if an earlier version had written them. */

@@ -1,6 +1,7 @@
 import { type StackModel } from '../../../core/compose/model';
 import { type ApiService, type ApiTask } from '../../../core/docker/types';
 import { ApiError } from '../../../core/docker/engine-api';
+import { releasedFromSpec } from '../../../core/swarm/releases/differences';
 import { type Release } from '../../../core/swarm/releases/history';
 import { withSchedule } from '../../../core/swarm/schedules/marks';
 import { withNodeStorage } from '../../../core/swarm/data/volumes/marks';
@@ -82,7 +83,9 @@ describe('a declared service', () => {
   });
 
   it('that got another image by hand is a warning, and the cause if it fails', () => {
-    const services = [{ ...declare('home_web', 1), released: aService({ image: 'web:0' }).Spec }];
+    const services = [
+      { ...declare('home_web', 1), released: releasedFromSpec(aService({ image: 'web:0' }).Spec, false, {}) },
+    ];
     expect(texts(healthOf(web(['running']), { services }))).toEqual([
       expect.stringMatching(/^warning: home_web: was changed by hand: image\n/),
     ]);

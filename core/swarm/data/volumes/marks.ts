@@ -61,6 +61,11 @@ export function pinOf(spec: ServiceSpec): Pin | undefined {
   return { kind, hostnames: listIn(spec, LABELS[kind]) };
 }
 
+/** True if somebody has removed the constraints of a pin, which leaves its label behind. */
+export function hasLostPin(spec: ServiceSpec): boolean {
+  return spec.Labels?.[LABELS.pinned] !== undefined && pinOf(spec) === undefined;
+}
+
 export function withPin(spec: ServiceSpec, { kind, hostnames }: Pin, volumes: readonly string[]): ServiceSpec {
   const pins = volumes.map((volume) => `node.labels.${pinLabel(spec.Name, volume)}==true`);
   const labelled = withLabel(withoutPin(spec), LABELS[kind], [...hostnames].sort().join());

@@ -16,6 +16,7 @@ import { mountedData } from '../../../../core/swarm/data/inventory';
 import { isWithin } from '../../../../core/swarm/data/paths';
 import { mayHaveFiles, type Place, placeIn } from '../../../../core/swarm/data/places';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
+import { policiesOf } from '../../../../core/swarm/data/record-copies';
 import { ruleOnLosses } from '../../../../core/swarm/data/refusals';
 import { heirsIn, withRecordedPlaces } from '../../../../core/swarm/data/successors';
 import { withoutKeptMounts } from '../../../../core/swarm/data/volumes/kept-mounts';
@@ -56,7 +57,6 @@ import { type StackInputs } from '../state/properties';
 import { StoredStacks } from '../state/stored-stacks';
 import { attemptedChange } from './guard';
 import { overrideCommand, keepingFix, revealNames, unlessAllowed } from './rename-fixes';
-import { policiesOf } from './stored-record';
 
 /** The deployment or removal of a stack. */
 interface Change {

@@ -3,7 +3,8 @@ import { type Agreements } from '../../../../core/agreements';
 import { dataVolumeKey, normalPath } from '../../../../core/compose/mounted';
 import { isOfSystem } from '../../../../core/swarm/data/paths';
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
-import { policyOf, type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
+import { policiesOf } from '../../../../core/swarm/data/record-copies';
+import { policyOf } from '../../../../core/swarm/data/volumes/local';
 import { outlineOf, sourcesIn } from '../../../../core/swarm/data/volumes/outline';
 import { type Diff, type Existing } from '../../../protocol/resource';
 import { type StackInputs, type StackOutputs } from '../state/properties';
@@ -28,10 +29,14 @@ export function storedEntries({ outputs }: ExistingStack): DataEntry[] {
   return JSON.parse(outputs.data) as DataEntry[];
 }
 
-/** A stack is updated for its record alone if that needs a survey, or if the user gives up data that may be missing. */
+/**
+ * A stack is updated for its record alone if that needs a survey or is missing from the swarm, or if the user gives up
+ * data that may be missing.
+ */
 export function recordChanges(old: ExistingStack, agreements: Agreements): Diff['changes'] {
   if (old.outputs.needsSurvey) return { format: { kind: 'add', input: false } };
-  return idleServicesToAccept(old, agreements).length > 0 ? { data: { kind: 'update', input: false } } : {};
+  const isDue = old.outputs.isRecordMissing ?? idleServicesToAccept(old, agreements).length > 0;
+  return isDue ? { data: { kind: 'update', input: false } } : {};
 }
 
 /**
@@ -48,16 +53,6 @@ export function idleServicesToAccept(old: ExistingStack, agreements: Agreements)
     )
     .map(([key]) => `${name}_${key}`)
     .filter((service) => givenUp.some((entry) => entry.service === service));
-}
-
-/** Returns the policies of volumes, in which an image's `VOLUME` that `mounts` calls `source` is disposable. */
-export function policiesOf({
-  name,
-  volumes,
-  mounts = {},
-}: Pick<StackInputs, 'name' | 'volumes' | 'mounts'>): VolumePolicies {
-  const sources = Object.keys(mounts).filter((path) => mounts[path] === 'source' && path.includes(':'));
-  return { ...volumes, ...Object.fromEntries(sources.map((path) => [`${name}_${dataVolumeKey(path)}`, 'disposable'])) };
 }
 
 /** True if a policy changes for data that isn't in a volume of the compose file: for a folder, or an image's `VOLUME`. */

@@ -40,6 +40,8 @@ export interface StackOutputs extends Checked {
   rebalanced?: Triggers;
   /** The entries of the record of its data, as JSON. */
   data: string;
+  /** True if a refresh has found that the swarm no longer has that record. */
+  isRecordMissing?: true;
   /** True if nobody has looked for its data on the nodes yet, or pinned its services there. Never stored. */
   needsSurvey?: true;
   /** True if a refresh has found that its swarm is gone. The stack stays in the state for the sake of `data`. */

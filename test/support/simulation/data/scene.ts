@@ -2,9 +2,11 @@
 import { setTimeout } from 'node:timers/promises';
 import { Agreements } from '../../../../core/agreements';
 import { type PropertyMap } from '../../../../core/state/values';
+import { type RecordCopies } from '../../../../core/swarm/data/record-copies';
 import { type VolumePolicies } from '../../../../core/swarm/data/volumes/local';
 import { findingText } from '../../../../operations/health/findings';
 import { readDataFindings } from '../../../../operations/health/workloads/data';
+import { storedRecord } from '../../../../provider/resources/stack/data/stored-record';
 import { dataAccess } from '../../../../provider/run/node-access';
 import { POPULAR_IMAGES } from '../../stacks/popular-images';
 import { type SimulatedMachine } from '../machines/machine';
@@ -111,8 +113,11 @@ export class DataScene {
     return this.app.scene.rollBack(number);
   }
 
+  readonly recordCopies: RecordCopies = () => storedRecord(this.app.run.stored.inputs, this.app.run.stored);
+
   /** Returns what `status` says about data. */
   async status(): Promise<string> {
-    return (await readDataFindings(['app'], await this.app.look(), this.access)).map(findingText).join('\n');
+    const declared = { stacks: [{ name: 'app' }], recordCopies: this.recordCopies };
+    return (await readDataFindings(declared, await this.app.look(), this.access)).map(findingText).join('\n');
   }
 }

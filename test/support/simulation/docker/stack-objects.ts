@@ -83,6 +83,12 @@ export class StackObjects {
     this[kind].delete(id);
   }
 
+  /** Does what `docker config rm $(docker config ls -q)` does: swarm refuses to remove the configs that are in use. */
+  removeUnusedConfigs(): void {
+    const specs = JSON.stringify([...this.workload.services.values()].map(({ Spec }) => Spec));
+    for (const id of this.configs.keys()) if (!specs.includes(id)) this.configs.delete(id);
+  }
+
   /**
    * Returns the spec in the form that swarm stores, with ids of networks.
    * @throws Refusal if an object doesn't exist

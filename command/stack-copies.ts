@@ -1,0 +1,44 @@
+/** Reads the state's copies of what the swarm records about its stacks, for a swarm that has lost these records. */
+import type { StackInputs } from '../core/settings/values';
+import { HIDDEN, type StoredResource } from '../core/state/exported';
+import { stackEncoding } from '../core/state/stack-encoding';
+import type { DataEntry } from '../core/swarm/data/record';
+import { policiesOf, type RecordCopies } from '../core/swarm/data/record-copies';
+import type { Fingerprint } from '../core/swarm/releases/fingerprint';
+import { allResourcesOf } from './project/pulumi/state';
+import { stacksAmong } from './stored';
+import type { NamedEnvironment } from './target';
+
+/** Decrypting the state takes longer than a whole verdict, so it waits until an encrypted copy is asked for. */
+export class StackCopies {
+  private resources: readonly StoredResource[];
+
+  constructor(private readonly running: NamedEnvironment & { resources: readonly StoredResource[] }) {
+    this.resources = running.resources;
+  }
+
+  readonly recordOf: RecordCopies = (stack) => {
+    const { inputs, outputs } = this.withReadable('data', stack) ?? {};
+    // A state up to 0.3.0 has no copy.
+    const { data } = { ...outputs } as { data?: string };
+    if (data === undefined) return undefined;
+    return { stack, policies: policiesOf(inputs as StackInputs), entries: JSON.parse(data) as DataEntry[] };
+  };
+
+  /** Returns the fingerprints of a stack's last deployment, by the names in its compose file. */
+  deployedOf(stack: string): Record<string, Fingerprint> {
+    const { outputs } = this.withReadable('deployed', stack) ?? {};
+    const { deployed = {} } = stackEncoding.decode({ ...outputs });
+    return deployed as Record<string, Fingerprint>;
+  }
+
+  /** Returns the resource of a stack, in which this output is decrypted. */
+  private withReadable(output: string, stack: string): StoredResource | undefined {
+    const { urn } = stacksAmong(this.resources).find(({ name }) => name === stack) ?? {};
+    const find = (): StoredResource | undefined => this.resources.find((resource) => resource.urn === urn);
+    const outputs: Record<string, unknown> = { ...find()?.outputs };
+    if (JSON.stringify([outputs[output]]).includes(JSON.stringify(HIDDEN)))
+      this.resources = allResourcesOf(this.running);
+    return find();
+  }
+}
