@@ -9,8 +9,8 @@ import { waitUntil, type Observation } from './wait';
 interface RoleTarget {
   name: string;
   limits?: Partial<Limits>;
-  /** Connects to the node's own machine. Only called for a promotion with autolock. */
-  connect: () => Promise<ConnectedMachine>;
+  /** Connects to the node's own machine. Only a promotion with autolock needs it. */
+  connect?: () => Promise<ConnectedMachine>;
 }
 
 /** Promotes or demotes a node, and waits for the effect. */
@@ -56,7 +56,7 @@ async function prepareUnlock(
   const key = await onManager(async ({ api }) =>
     readUnlockKey({ api, swarm: await api.swarmInspect({ signal: context.signal }) }, context),
   );
-  if (key === undefined) return undefined;
+  if (key === undefined || !connect) return undefined;
   const machine = await connect();
   return () => unlockIfLocked(machine, key, withDefaultLimits(limits).readySeconds, context);
 }

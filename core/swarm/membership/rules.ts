@@ -41,7 +41,8 @@ export function checkManagerCount(managers: number, path: string): Problem[] {
   if (managers === 0) return [{ path, message: 'no node is a manager: a swarm needs 1, 3, 5 or 7 managers' }];
   const message =
     `${managers} managers: an odd number is needed, for example 1, 3, 5 or 7 ` +
-    `(${managers} managers tolerate no more failures than ${managers - 1})`;
+    `(${managers} managers tolerate no more failures than ${managers - 1}); ` +
+    'add a manager, or give one of them `role: worker`, which also works in the run that removes a lost manager';
   return [{ path, message }];
 }
 

@@ -53,13 +53,33 @@ export function planTransition(
   const demotions = [...leaving.filter(({ reachable }) => !reachable), ...leaving.filter(({ reachable }) => reachable)];
   const steps = [...stale.map(demote), ...joins, ...demotions.map(demote)];
 
-  let members: readonly ManagerMember[] = managersOf(group);
+  const refused = firstRefused(group, steps);
+  return refused ? refuse(refused.step, refused.reason, group, leaving) : { allowed: true, steps };
+}
+
+/**
+ * Returns the unreachable managers without whose demotion the other steps of a transition would lose quorum. For example,
+ * with one of three managers lost, a second one can only become a worker once the lost one no longer counts.
+ */
+export function managersToDemoteFirst(observed: readonly ApiNode[], steps: readonly ManagerStep[]): ApiNode[] {
+  const unreachable = managersOf(observed).filter(({ reachable }) => !reachable);
+  const early = steps.filter((step) => unreachable.some(({ id }) => id === step.id));
+  const others = steps.filter((step) => !early.includes(step));
+  return firstRefused(observed, others) ? observed.filter(({ ID }) => early.some(({ id }) => id === ID)) : [];
+}
+
+/** Returns the first step that would lose quorum; undefined if none would. */
+function firstRefused(
+  observed: readonly ApiNode[],
+  steps: readonly ManagerStep[],
+): { step: ManagerStep; reason: string } | undefined {
+  let members: readonly ManagerMember[] = managersOf(observed);
   for (const step of steps) {
     const { allowed, reason } = afterStep(members, step);
-    if (!allowed) return refuse(step, reason, group, leaving);
+    if (!allowed) return { step, reason };
     members = apply(members, step);
   }
-  return { allowed: true, steps };
+  return undefined;
 }
 
 function demote({ id }: ManagerMember): ManagerStep {

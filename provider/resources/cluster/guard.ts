@@ -1,7 +1,10 @@
-/** Checks a change of the managers as a whole before its first step. */
+/** Checks a change of the managers as a whole, and clears its way, before any node changes. */
 import { StepError } from '../../../core/errors';
 import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
-import { planTransition } from '../../../core/swarm/membership/transition';
+import { managersToDemoteFirst, planTransition } from '../../../core/swarm/membership/transition';
+import { nameOf } from '../../../core/swarm/nodes';
+import { type RunOnManager } from '../../../operations/access/access';
+import { setRole } from '../../../operations/access/roles';
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { allowsQuorumLoss, overrideHint } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
@@ -14,10 +17,10 @@ import { type ClusterInputs, type ClusterOutputs } from './properties';
  * demotes them first.
  * @throws StepError with the calculation; in that case no node leaves in this run
  */
-export async function assertTransition(
+export async function prepareTransition(
   run: RunParts<'access' | 'environment' | 'membership' | 'notices'>,
   { inputs: old, outputs: { clusterId } }: Existing<ClusterInputs, ClusterOutputs>,
-  { name, managers }: ClusterInputs,
+  { name, managers, limits }: ClusterInputs,
   context: OperationContext,
 ): Promise<void> {
   const removed = old.managers.filter(({ address }) => !managers.some((manager) => manager.address === address));
@@ -25,7 +28,15 @@ export async function assertTransition(
   const observed = await listNodes(run, { managers, clusterId }, context);
   const wanted = managers.map((manager) => ({ ...manager, isReplaced: isReinstalled(manager, old.managers) }));
   const transition = planTransition(observed, wanted, removed);
-  if (transition.allowed) return;
+  if (transition.allowed) {
+    const onManager: RunOnManager = (work) => run.access.onManager({ managers, clusterId, limits }, context, work);
+    // Pulumi would remove these nodes last, after the demotions that need them gone.
+    for (const lost of managersToDemoteFirst(observed, transition.steps)) {
+      await setRole(onManager, lost.ID, 'worker', { name: nameOf(lost), limits }, context);
+      context.info(`demoted ${nameOf(lost)} first: it is unreachable, so that costs no vote`);
+    }
+    return;
+  }
   const { node, reason, missing } = transition;
   const cause = `removing ${node} would lose quorum: ${reason}`;
   // At least one manager has to remain.

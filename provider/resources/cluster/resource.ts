@@ -61,7 +61,7 @@ import {
   replacementError,
 } from './fixed-settings';
 import { formSwarm } from './form';
-import { assertTransition } from './guard';
+import { prepareTransition } from './guard';
 import { importCluster } from './import';
 import { warnOfMtu } from './mtu';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
@@ -76,7 +76,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
 
   constructor(
     private readonly run: RunParts<
-      'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices' | 'state'
+      'access' | 'checked' | 'environment' | 'failures' | 'firstContact' | 'membership' | 'notices' | 'state'
     >,
     private readonly importer: Importer,
     private readonly encryption = new Encryption(run),
@@ -186,7 +186,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     const mayBeLocked = spec.autolock || locked.length > 0 || keys.length > 0;
     const areUnlocked = mayBeLocked && (await unlockManagers(this.run.access, swarm, keys, context));
     await ensureQuorum(this.run, swarm, context);
-    await assertTransition(this.run, old, inputs, context);
+    await prepareTransition(this.run, old, inputs, context);
     // Before keys are rotated: a failure here would keep the new ones out of the state.
     await this.encryption.update(old, inputs, context);
     const outputs = await this.converge(inputs, old, context);

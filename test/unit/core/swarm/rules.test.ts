@@ -27,7 +27,8 @@ describe('the nodes of a swarm', () => {
         path: 'nodes',
         message:
           '2 managers: an odd number is needed, for example 1, 3, 5 or 7 ' +
-          '(2 managers tolerate no more failures than 1)',
+          '(2 managers tolerate no more failures than 1); ' +
+          'add a manager, or give one of them `role: worker`, which also works in the run that removes a lost manager',
       },
     ]);
     expect(checkManagerCount(0, 'nodes')).toHaveLength(1);

@@ -126,12 +126,24 @@ describe('a swarm whose managers are lost for good', () => {
       expect(steps().filter((step) => step.startsWith('demote'))).toEqual(['demote n3', 'demote n2']);
     });
 
+    it.each([
+      ['n1', 'n2'],
+      ['n2', 'n1'],
+    ])(
+      'removes the dead manager in one run, in which %s stays a manager and %s becomes a worker',
+      async (manager, worker) => {
+        expect(await deployment.up(new Map([...managers(manager), [worker, { role: 'worker' }]]))).toEqual([]);
+        expect(members()).toEqual([`${manager} manager`, worker].sort());
+        expect(steps().filter((step) => step.startsWith('demote'))).toEqual(['demote n3', `demote ${worker}`]);
+        expect(simulation.swarm.forced).toEqual([]);
+      },
+    );
+
     it('keeps the running manager when the dead one can’t be removed', async () => {
       const refusal = new Refusal(400, 'not now');
       simulation.faults.add({ request: /^POST .nodes.\w+.update$/, refusal });
       const refusals = await up('n1');
       expect(refusals).toContain('not now');
-      expect(refusals).toContain('cannot demote n2: 2 managers, 1 reachable after this step, 2 needed');
       expect(members()).toEqual(['n1 manager', 'n2 manager', 'n3 manager']);
     });
   });
