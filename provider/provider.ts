@@ -39,6 +39,7 @@ import { withSwarmLock } from './run/changes/lock';
 import { withTakeoverGuard } from './run/changes/takeover-guard';
 import { Importer } from './run/importer';
 import { withLogins } from './run/inputs';
+import { giveUpIfDown } from './run/outages/given-up';
 import { areMachinesDeleted } from './run/outages/override';
 import { PowerCheck } from './run/outages/power-check';
 import { withOwnerCheck } from './run/owner-check';
@@ -181,6 +182,8 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
         if (run.notices.isFirstTime(MANAGERS_OFF)) context.info(MANAGERS_OFF);
         return;
       }
+      const { name, connection } = old.inputs as Partial<MachineEndpoint>;
+      if (name !== undefined && connection) await giveUpIfDown(run, { name, connection }, context);
       await resource.delete(old, context).catch((error: unknown) => {
         // Its stored managers may have an address or a host key of the past.
         if (run.firstContact.isSwarmGone && error instanceof NoManager) return;

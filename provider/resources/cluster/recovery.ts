@@ -15,6 +15,7 @@ import { survey } from '../../../operations/access/survey';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { NoManager } from '../../../operations/no-manager';
 import { type OperationContext } from '../../protocol/resource';
+import { giveUp } from '../../run/outages/given-up';
 import { allowsQuorumLoss, overrideHint } from '../../run/outages/override';
 import { type RunParts } from '../../run/run';
 import { swarmIdOf } from '../node/certificate';
@@ -30,7 +31,7 @@ type KnownSwarm = SwarmTarget & { clusterId: string };
  * @throws StepError with the calculation and the fix; in that case no node leaves in this run
  */
 export async function ensureQuorum(
-  run: RunParts<'access' | 'environment' | 'membership' | 'notices'>,
+  run: RunParts<'access' | 'environment' | 'failures' | 'membership' | 'notices'>,
   swarm: KnownSwarm,
   context: OperationContext,
 ): Promise<void> {
@@ -47,7 +48,7 @@ export async function ensureQuorum(
 
 /** @param failure why no manager works */
 async function recover(
-  run: RunParts<'access' | 'environment' | 'notices'>,
+  run: RunParts<'access' | 'environment' | 'failures' | 'notices'>,
   swarm: KnownSwarm,
   failure: NoManager,
   context: OperationContext,
@@ -63,6 +64,7 @@ async function recover(
     const fix = `start the managers that are down${overrideHint(context.agreements)}`;
     throw new StepError({ ...failure.parts, cause, fix });
   }
+  for (const { name } of candidates.filter((candidate) => !candidate.swarm)) giveUp(run, name);
   await recoverFrom(plan.on, run.access, swarm, context);
   await waitForManagers(1 + others.length, run, swarm, context);
   context.info(`recovered the swarm from ${plan.on}`);
@@ -110,10 +112,8 @@ async function surveyAll(
     fix: `start Docker: ${refreshing}, or systemctl start docker on the machine; if it never answers, switch the machine off`,
   };
   return waitUntil(wait, context, async (): Promise<Observation<Candidate[]>> => {
-    const warn = (message: string): void => {
-      context.status(message);
-    };
-    const candidates = await survey(access, managers, { ...context, warn });
+    // Managers that don't answer are expected here. The refusal or the agreement that follows speaks of them.
+    const candidates = await survey(access, managers, { ...context, warn: () => undefined });
     const unanswered = managers.filter((_manager, index) => candidates[index]?.swarm === undefined);
     // The survey has already connected to every machine that can be reached.
     const attempts = unanswered.map(async (manager) =>

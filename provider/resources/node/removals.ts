@@ -13,6 +13,7 @@ import { readContents } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { guardNode } from '../../../operations/data/guard';
 import { type Existing, type OperationContext } from '../../protocol/resource';
+import { givenUpText, isGivenUp } from '../../run/outages/given-up';
 import { type RunParts } from '../../run/run';
 import { StoredStacks } from '../stack/state/stored-stacks';
 import { swarmIdOf } from './certificate';
@@ -37,7 +38,15 @@ export class Removals {
 
   constructor(
     private readonly run: RunParts<
-      'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices' | 'objects' | 'state'
+      | 'access'
+      | 'checked'
+      | 'environment'
+      | 'failures'
+      | 'firstContact'
+      | 'membership'
+      | 'notices'
+      | 'objects'
+      | 'state'
     >,
   ) {}
 
@@ -139,6 +148,11 @@ export class Removals {
     nodeId: string,
     context: OperationContext,
   ): Promise<{ machine?: ConnectedMachine; ended: boolean }> {
+    if (isGivenUp(this.run, inputs.name)) {
+      const text = givenUpText(inputs.name);
+      if (this.run.notices.isFirstTime(text)) context.warn(text);
+      return { ended: false };
+    }
     try {
       const connection = { ...inputs.connection, ...SHORT_TIMEOUTS };
       const machine = await this.run.access.connect({ ...inputs, connection }, context);

@@ -29,6 +29,7 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
+import { isGivenUp } from '../../run/outages/given-up';
 import { type FilterState } from '../../run/checked-resources';
 import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
@@ -189,6 +190,8 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
     const successor = this.declared.get(name) as PortFilterInputs | undefined;
     const members = getResolved(this.run.environment.members) ?? [...this.run.checked.nodesSoFar.values()];
     const isInUse = members.some((member) => member.name === name);
+    // Its node has said that the machine stays as it is.
+    if (isGivenUp(this.run, name)) return;
     const ssh = await connectForRefresh(this.run, successor ?? inputs, context);
     if (!ssh) {
       // No later run would remove the rules, so the delete has to fail if the machine stays in the environment.
