@@ -9,7 +9,7 @@ import { type Cause } from '../../core/swarm/cause';
 import { fullNetwork } from '../../core/swarm/causes/addresses';
 import { causeInContainer } from '../../core/swarm/causes/container';
 import { fullDisk } from '../../core/swarm/causes/node';
-import { fixForErrors } from '../../core/swarm/causes/task';
+import { fixForErrors, reportsFullDisk } from '../../core/swarm/causes/task';
 import { isReady, nameOf } from '../../core/swarm/nodes';
 import { type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
 import { type FailedPull } from '../../core/swarm/services/rollout/failure-signs';
@@ -45,15 +45,13 @@ const READ_SECONDS = 15;
 /** Evidence that can't be read is left out: the failure itself has to be reported in any case. */
 export async function diagnose(service: FailingService, investigation: Investigation): Promise<Diagnosis> {
   const { name, errors, suspect, fix } = service;
+  const reading = suspect && hasContainer(suspect) ? lastLogLines(suspect.ID, investigation) : Promise.resolve([]);
   const causeOf = async (): Promise<Cause | undefined> => {
     if (service.knownCause) return service.knownCause;
     if (!suspect || service.isServerFault) return undefined;
-    return findCause(service, suspect, investigation);
+    return findCause(service, suspect, reading, investigation);
   };
-  const [found, log] = await Promise.all([
-    causeOf(),
-    suspect && hasContainer(suspect) ? lastLogLines(suspect.ID, investigation) : [],
-  ]);
+  const [found, log] = await Promise.all([causeOf(), reading]);
   if (found) return { ...found, log };
   const command = commandLine(log.length > 0 ? 'logs' : 'tasks', investigation.environment, name);
   const unknown =
@@ -100,6 +98,7 @@ interface Scene {
 async function findCause(
   { failedPull, unaddressed }: FailingService,
   task: ApiTask,
+  log: Promise<string[]>,
   ways: Investigation,
 ): Promise<Cause | undefined> {
   const full = unaddressed && (await attempt(ways, (signal) => findFullNetwork(unaddressed, ways.onManager, signal)));
@@ -109,6 +108,8 @@ async function findCause(
   if (!hasContainer(task) && failedPull) return explainPull(failedPull, task, scene, ways);
   const found = causeInContainer(task, node, await containerOf(task, ways, scene));
   if (found || !machine) return found;
+  // The disk may have filled up only after the task had ended.
+  if (![task.Status.Err ?? '', ...(await log)].some(reportsFullDisk)) return undefined;
   const disk = (await attempt(ways, (signal) => readUsage(machine.ssh, signal)))?.disk;
   return disk && isNearlyFull(disk) ? fullDisk(node, disk) : undefined;
 }
@@ -163,8 +164,7 @@ async function explainPull(
   const error = isSilent ? logged : reported;
   const disk = usage?.disk;
   // A pull that has filled the disk gives its space back.
-  const lacksSpace = error === undefined ? disk && isNearlyFull(disk) : /no space left/i.test(error);
-  if (disk && lacksSpace)
+  if (disk && reportsFullDisk(error ?? ''))
     return { ...fullDisk(node, disk), cause: `${node} has no room for ${image}: ${freeSpaceText(disk)}` };
   if (error === undefined) {
     const space = disk ? `, with ${freeSpaceText(disk)}` : '';

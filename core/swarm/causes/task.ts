@@ -39,3 +39,8 @@ export function fixForErrors(errors: readonly string[], overdueState?: string): 
   const known = FIXES.find(([pattern]) => errors.some((error) => pattern.test(error)))?.[1];
   return known ?? (overdueState === 'preparing' ? SLOW_PULL_FIX : undefined);
 }
+
+/** True if an error or a line of a log says that a disk has no space or inodes left, in the words of libc, Node.js or a database. */
+export function reportsFullDisk(text: string): boolean {
+  return /no space left|ENOSPC|disk (is )?full/i.test(text);
+}
