@@ -78,7 +78,7 @@ async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
   );
   let failed = reportFailures(fleet, results, data, screen);
   failed += await screen.during('saving the project', () => storeProject(fleet, screen));
-  if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, results, screen));
+  if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, results, data, screen));
   screen.endSteps();
   if (failed > 0) throw new Failure({ cause: `${failed} of the steps failed, see above`, fix: page('backups.md') });
   print(`${fleet.running.environment}: backed up (${screen.elapsed})`);
@@ -131,8 +131,11 @@ async function updateNotes({ running }: Fleet, screen: Screen): Promise<StackDat
 function expectedVolumes(nodes: readonly BackupNode[], data: StackData | undefined): string[] {
   const listed = nodes.flatMap(({ backup }) => Object.keys(backup.volumes ?? {}));
   const excluded = nodes.flatMap(({ backup }) => backup.excludedVolumes ?? []);
-  const required = data?.records.flatMap((record) => requiredVolumes(record, data.snapshot)) ?? [];
-  return [...new Set([...listed, ...required])].filter((name) => !excluded.includes(name));
+  return [...new Set([...listed, ...volumesOfStacks(data)])].filter((name) => !excluded.includes(name));
+}
+
+function volumesOfStacks(data: StackData | undefined): string[] {
+  return data?.records.flatMap((record) => requiredVolumes(record, data.snapshot)) ?? [];
 }
 
 /** @returns the number of nodes where something failed, or else of the volumes that no node has saved */
@@ -221,7 +224,12 @@ function archiveOf(project: Project, environment: string, state: string): Buffer
 }
 
 /** Restores the backups that each node has just made on the next one, if that has the same repository. @returns how many could not be restored */
-async function verifyBackups(fleet: Fleet, results: Results, screen: Screen): Promise<number> {
+async function verifyBackups(
+  fleet: Fleet,
+  results: Results,
+  data: StackData | undefined,
+  screen: Screen,
+): Promise<number> {
   const { nodes } = fleet;
   const { logIn, signal } = fleet.running;
   const snapshots = await readSnapshots(fleet.nodes, fleet.running);
@@ -238,7 +246,11 @@ async function verifyBackups(fleet: Fleet, results: Results, screen: Screen): Pr
         try {
           const size = await restoreStep(await logIn(other), 'verify', 'verify', backup, signal);
           const isListed = Object.hasOwn(node.backup.volumes ?? {}, backup.name);
-          const isUseless = size === 'no files' && backup.usage === 'in use' && isListed;
+          const isUseless =
+            size === 'no files' &&
+            backup.usage === 'in use' &&
+            isListed &&
+            !volumesOfStacks(data).includes(backup.name);
           const [subject, time] = [`${node.name}: ${item}, on ${other.name}`, formatTime(backup.time)];
           if (isUseless) warn(screen, `${subject}: it is in use, but its backup has no files (${time})`);
           else screen.printResult('done', `${subject}: ${size} restored and compared (${time})`);

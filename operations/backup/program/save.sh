@@ -100,8 +100,8 @@ read_volume() {
   fi
   [[ $tags == *,recreated* ]] || note_lineage "$2" || return
   if [[ $tags == *,live:* ]]; then rm -f "$unused"; else : >"$unused" && size+=', not in use'; fi
-  # Many images have a VOLUME that they never write to, but whoever lists a volume expects data there.
-  if [ "$size" = 'no files' ] && is_listed "$1"; then
+  # A volume of a stack may well be empty, and is listed only for its options. Any other is listed for its data.
+  if [ "$size" = 'no files' ] && is_listed "$1" && ! is_noted save "$1" '*'; then
     warn 'it is in use, but has no files' 'check that it is mounted where its service keeps its data'
   fi
   echo "$size"

@@ -29,6 +29,13 @@ it('a volume with only empty folders gets a warning while it is in use', async (
   expect(backUp()).not.toContain('warning');
 });
 
+it('a stack’s volume that is listed for its options may be empty, like a new folder of uploads', () => {
+  const notes = '/var/lib/pulumi-swarm/stack-volumes';
+  root.shell(`rm ${VOLUME}/_data/table; mkdir -p ${notes}; echo 'save shop_database' >${notes}/shop`);
+  expect(backUp()).toMatch(/volume shop_database: saved in .*no files/);
+  expect(backUp()).not.toContain('warning');
+});
+
 it('a backup knows its size and the images that wrote it, also after they have stopped', () => {
   root.setUp({ volumes: { shop_database: { pause: false } }, folders: { '/etc/ssh': {} } });
   root.shell(
