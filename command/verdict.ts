@@ -30,10 +30,12 @@ export async function settle(running: RunningEnvironment, scope: Scope, options:
 }
 
 /** What a command adds to the verdict. Default: nothing. */
-interface Ending {
+export interface Ending {
   advice?: readonly Finding[];
   /** Lines between the warnings and the verdict. */
   results?: readonly string[];
+  /** Takes the place of `healthy` or `unhealthy`. */
+  verdict?: string;
   /** Ends the line of the verdict. */
   remark?: string;
 }
@@ -45,7 +47,7 @@ interface Ending {
 export function reportVerdict(
   environment: string,
   { health, failures }: Settled,
-  { advice = [], results = [], remark = '' }: Ending = {},
+  { advice = [], results = [], verdict, remark = '' }: Ending = {},
 ): void {
   const others = health.findings.filter((finding) => finding.severity !== 'advice' && !failures.includes(finding));
   for (const finding of [...others, ...advice])
@@ -56,10 +58,5 @@ export function reportVerdict(
     const lines = failures.map((finding) => findingText(finding).replace(/^/gm, '  '));
     throw new Error([`not everything in ${environment} is running`, ...lines].join('\n'));
   }
-  print(`${environment}: ${health.isHealthy ? 'healthy' : 'unhealthy, see the warnings above'}${remark}`);
-}
-
-/** Fails unless some services work. */
-export async function requireServices(running: RunningEnvironment, hasService: Scope['hasService']): Promise<void> {
-  reportVerdict(running.environment, await settle(running, { hasService }));
+  print(`${environment}: ${verdict ?? (health.isHealthy ? 'healthy' : 'unhealthy, see the warnings above')}${remark}`);
 }

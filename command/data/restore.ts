@@ -9,8 +9,9 @@ import { Project } from '../project/project';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { stacksAmong } from '../stored';
 import { environmentCommand, targetOf, type Target } from '../target';
-import { requireServices } from '../verdict';
+import { reportVerdict, settle } from '../verdict';
 import { nodesWithBackups, readSnapshots } from './backup-nodes';
+import { restoreEnding } from './restore-ending';
 import { restoreEnvironment } from './restore-environment';
 import { changeVolume } from './volume-swarm';
 
@@ -79,7 +80,8 @@ async function restoreOneVolume(target: Target, request: VolumeRestore): Promise
     await requireHealthChecks(names, running, swarm.context);
     await requireSites(names, running, swarm.context);
     await requireLogins(withOldPasswords, stacks, running, swarm.context);
-    await requireServices(running, (name) => names.includes(name));
+    const settled = await settle(running, { hasService: (name) => names.includes(name) });
+    reportVerdict(running.environment, settled, restoreEnding(running.environment, request.volume, settled.health));
   });
 }
 
