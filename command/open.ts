@@ -97,9 +97,10 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   /** @throws Error if there are none */
   get nodes(): readonly StoredNode[] {
     if (this.storedNodes.length > 0) return this.storedNodes;
+    const isDeployed = this.resources.some(({ type }) => type.startsWith('swarm:index:'));
     throw new Failure({
       code: 'no-nodes',
-      cause: `${this.environment} has no nodes`,
+      cause: `${this.environment} ${isDeployed ? 'has no nodes' : 'is not deployed yet'}`,
       fix: commandLine('up', this.environment),
     });
   }

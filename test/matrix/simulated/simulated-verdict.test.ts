@@ -62,7 +62,10 @@ afterAll(() => {
 
 it('status prints JSON although there is no swarm yet', async () => {
   const [printed = ''] = /^\{[^]*^\}/m.exec(await environment.commandOrFail('status', '--json')) ?? [];
-  expect(JSON.parse(printed)).toEqual({ isHealthy: false, error: expect.stringContaining('has no nodes') as string });
+  expect(JSON.parse(printed)).toEqual({
+    isHealthy: false,
+    error: expect.stringContaining('is not deployed yet') as string,
+  });
 });
 
 it('a first up that fails leaves a swarm that is unhealthy for its missing node and stack', async () => {
