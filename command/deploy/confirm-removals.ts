@@ -11,6 +11,7 @@ import { type Screen } from '../screen/screen';
 import type { Target } from '../target';
 import { ProgramFailure } from '../terminal/process';
 import { AGREE_FIX, confirm } from '../terminal/question';
+import { givenUpVolumeLines } from './given-up-volumes';
 import { keepsEverything } from './keeps-everything';
 import { describeRemovals, removalsIn } from './removals';
 
@@ -42,10 +43,7 @@ export async function confirmUp(
   const { environment } = target;
   // A restore only runs once the swarm is lost.
   if (restoreRequest(environment)) return;
-  const lines =
-    !planned && removesNothing(target)
-      ? []
-      : removalLines(target, planned ?? (await previewRemovals(target, screen, 'up')));
+  const lines = !planned && removesNothing(target) ? [] : await removalLines(target, screen, 'up', planned);
   if (checkout === 'behind')
     lines.unshift(`This deploys a checkout that is behind ${environment}, and may undo newer changes.`);
   const reason = isDeployJob() ? 'SWARM_CONFIRM is set' : undefined;
@@ -67,15 +65,25 @@ function removesNothing(target: Target): boolean {
 
 /** @throws Error if `pulumi destroy` would remove something, and the user doesn't agree */
 export async function confirmDestroy(target: Target, screen: Screen): Promise<void> {
-  const lines = removalLines(target, await previewRemovals(target, screen, 'destroy'));
+  const lines = await removalLines(target, screen, 'destroy');
   if (lines.length > 0) await confirm(target.environment, lines.join('\n'));
 }
 
-/** Describes what a run removes; no lines if it removes nothing. */
-function removalLines(target: Target, planned: readonly Planned[]): string[] {
+/** Describes what a run removes; no lines if it removes nothing. @param known the preview of the run, if there is one already */
+async function removalLines(
+  target: Target,
+  screen: Screen,
+  operation: 'up' | 'destroy',
+  known?: readonly Planned[],
+): Promise<string[]> {
+  const planned = known ?? (await previewRemovals(target, screen, operation));
   const removals = removalsIn(planned);
-  const text = removals.size > 0 ? describeRemovals(allResourcesOf(target), removals, planned) : undefined;
-  return text === undefined ? [] : [`This removes parts of ${target.environment}:`, text];
+  const resources = removals.size > 0 ? allResourcesOf(target) : [];
+  const text = describeRemovals(resources, removals, planned);
+  if (text === undefined) return [];
+  const going = resources.filter(({ urn }) => removals.has(urn));
+  const givenUp = operation === 'up' ? await givenUpVolumeLines(target, going) : [];
+  return [`This removes parts of ${target.environment}:`, text, ...givenUp];
 }
 
 /** @param resources the whole state @throws Error unless the user agrees */

@@ -3,21 +3,17 @@ import { type Agreements } from '../../core/agreements';
 import { type ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
 import { folderMove, moveCommand, policyLine, restoreCommand } from '../../core/swarm/data/volumes/advice';
-import { isFolder, policyOf, type VolumePolicies, volumesText } from '../../core/swarm/data/volumes/local';
-import { nodesText, servicesWithDataOnlyOn, type StatefulService } from '../../core/swarm/data/volumes/location';
+import { describeOnlyCopy, type LeavingNodes, volumesLeaving } from '../../core/swarm/data/volumes/leaving';
+import { isFolder } from '../../core/swarm/data/volumes/local';
+import { nodesText, type StatefulService } from '../../core/swarm/data/volumes/location';
 import { isReady } from '../../core/swarm/nodes';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type OperationContext } from '../protocol/resource';
 
 /** Nodes that are about to leave the swarm. */
-export interface Departure {
-  nodeIds: readonly string[];
+export interface Departure extends LeavingNodes {
   /** For the error, such as `removing the node`. */
   step: string;
-  /** Policies of this run, which its stacks only get later. */
-  policies?: VolumePolicies;
-  /** True for a volume that comes back with the machine. Default: none does. */
-  returns?: (volume: string) => boolean;
 }
 
 /**
@@ -26,31 +22,19 @@ export interface Departure {
  */
 export function assertNoVolumeLeaves(
   snapshot: SwarmSnapshot,
-  { nodeIds, step, policies, returns = () => false }: Departure,
+  departure: Departure,
   { agreements, warn }: Pick<OperationContext, 'agreements' | 'warn'>,
 ): StatefulService[] {
-  const matters = (volume: string): boolean => policyOf(volume, policies) !== 'disposable';
-  const affected = servicesWithDataOnlyOn(nodeIds, snapshot).filter(({ volumes }) => volumes.some(matters));
-  const losing = affected
-    .map((one) => ({
-      ...one,
-      nodes: one.nodes.filter(({ ID }) => nodeIds.includes(ID)),
-      volumes: one.volumes.filter((volume) => matters(volume) && !returns(volume)),
-    }))
-    .filter(({ volumes }) => volumes.length > 0);
+  const { affected, losing } = volumesLeaving(snapshot, departure);
   const [first] = losing;
   if (!first) return affected;
-  const cause = losing
-    .map(({ service, volumes, nodes }) => {
-      return `${nodesText(nodes)} has the only copy of the ${volumesText(volumes)}, which ${service.Spec.Name} uses`;
-    })
-    .join('; ');
+  const cause = losing.map(describeOnlyCopy).join('; ');
   if (agreements.has('SWARM_ALLOW_VOLUME_LOSS')) {
     warn(`continuing as requested, and services wait for a restore: ${cause}`);
     return affected;
   }
   const fix = waysOut(agreements, first.volumes[0] ?? '', first.nodes);
-  throw new StepError({ subject: nodesText(first.nodes), step, cause, fix });
+  throw new StepError({ subject: nodesText(first.nodes), step: departure.step, cause, fix });
 }
 
 function waysOut(agreements: Agreements, volume: string, nodes: readonly ApiNode[]): string {

@@ -20,6 +20,7 @@ export const NODES: Record<string, SimulatedNode> = {
 export class Shop {
   private readonly machines = machinesForPulumi();
   readonly simulation = this.machines.simulation;
+  readonly lan = this.machines.lan;
   environment!: Environment;
 
   constructor(private readonly name: string) {
