@@ -31,7 +31,9 @@ async function lose(...names: string[]): Promise<void> {
 
 async function upWith(agreement: string, answer: string): Promise<{ status: unknown; text: string }> {
   const variables = jest.replaceProperty(process, 'env', { ...process.env, [agreement]: NAME });
-  return shop.answer('up', `${answer}\n`).finally(() => variables.restore());
+  return shop.answer('up', `${answer}\n`).finally(() => {
+    variables.restore();
+  });
 }
 
 it('one run removes a lost manager of three, and makes another one a worker', async () => {
