@@ -16,7 +16,17 @@ import { isStoppedJob } from '../../../core/swarm/services/jobs';
 import { isJob } from '../../../core/swarm/services/mode';
 import { judgeService, type ServiceConvergence } from '../../../core/swarm/services/rollout/convergence';
 import { crashLoops, recentCrashLoops } from '../../../core/swarm/services/rollout/failure-signs';
-import { groupTasks, hasContainer, isComplete, isFailed, lastOf, reasonOf } from '../../../core/swarm/services/tasks';
+import { updateOf } from '../../../core/swarm/services/rollout/updates';
+import { runningTasks } from '../../../core/swarm/services/running-tasks';
+import {
+  groupTasks,
+  hasContainer,
+  isComplete,
+  isFailed,
+  isWanted,
+  lastOf,
+  reasonOf,
+} from '../../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { type Diagnosis, type FailingService } from '../../services/diagnose';
 import { type DeclaredService } from '../declared';
@@ -37,7 +47,8 @@ export interface ServiceHealth {
   changed?: string[];
   /**
    * Absent while swarm tries to keep the declared tasks running. `complete`: its work is done. `stopped`: it has fewer
-   * replicas than declared. `unpublished`: it lacks a declared port. `drained`: all its nodes are drained or paused.
+   * replicas than declared. `unpublished`: it lacks a declared port. `drained`: all its nodes are drained or paused,
+   * or a global service has no node for another reason. That fails no command: a global service may be declared without nodes.
    */
   state?: 'complete' | 'missing' | 'stopped' | 'unpublished' | 'drained';
   /** Names of the nodes that it runs on. */
@@ -137,9 +148,14 @@ function judgeTasks(
     ...(!judged.ended && { waitsFor: 'tasks' }),
     ...(hasContainer(suspect) && { failedTask: suspect?.ID }),
   });
-  // With start-first, new tasks may keep failing beside an old one.
+  if (Spec.Mode.Global && desired === 0 && runningTasks(tasks.filter(isWanted), snapshot.nodes).length === 0) {
+    const health = withProblems([noNodeText(service)]);
+    return inMaintenance(health, service, snapshot, nodes) ?? { ...health, state: 'drained' };
+  }
+  // With start-first, new tasks may keep failing, or find no node, beside an old one.
   const isStillFailing = paused.length > 0 && Object.keys(states).length > 0;
-  if (running >= desired && !isStillFailing) {
+  const isUpdateUnplaced = updateOf(service).inProgress && states.pending !== undefined;
+  if (running >= desired && !isStillFailing && !isUpdateUnplaced) {
     const loops = recentCrashLoops(places, now);
     if (loops.length === 0) return withProblems([]);
     return failing([...loops, ...errors.filter((error) => !crashLoops(service, places).includes(error))]);
@@ -147,6 +163,12 @@ function judgeTasks(
   const health = { ...failing([line.replace(`${name} `, ''), ...errors]), ...volumeProblem(judged, stateful) };
   const drained = inMaintenance(health, service, snapshot, nodes);
   return drained ?? (needsDownNode(Spec, snapshot.nodes) ? { ...health, waitsFor: 'node' } : health);
+}
+
+function noNodeText({ Spec }: ApiService): string {
+  const constraints = Spec.TaskTemplate.Placement?.Constraints ?? [];
+  const matching = constraints.length > 0 ? ` with ${constraints.join(' and ')}` : '';
+  return `no node can run it: there is no ready and active node${matching}`;
 }
 
 /** The running tasks that a restart hasn't reached serve the current version too, and so count as running. */

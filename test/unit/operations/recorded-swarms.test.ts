@@ -1,0 +1,58 @@
+/** The visualizer's verdict_test.go reads the same table, so that its page and its alarms agree with `status`. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ApiError } from '../../../core/docker/engine-api';
+import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { isProblem } from '../../../operations/health/findings';
+import { isSwarmUnreachable, NoManager } from '../../../operations/no-manager';
+import { healthOf } from '../../support/provider/health';
+
+interface Verdict {
+  name: string;
+  recording: string;
+  /** Names of the nodes and services that aren't healthy. All others are. */
+  problems: string[];
+  alarms: string[];
+}
+
+/** The answers of a real manager at one time, or its error. */
+type Recording = (SwarmSnapshot & { now: string }) | { error: { status: number; message: string } };
+
+function readTestdata(name: string): unknown {
+  const folder = join(__dirname, '../../../stacks/visualizer/visualizer/testdata');
+  return JSON.parse(readFileSync(join(folder, `${name}.json`), 'utf8'));
+}
+
+function judge(recording: Recording): { isHealthy: boolean; problems: (string | undefined)[] } {
+  if ('error' in recording) {
+    const manager = { name: 'node1', address: '10.78.0.11', connection: { host: 'node1' } };
+    const error = new ApiError('node1', 'listing the nodes', recording.error.status, recording.error.message);
+    return { isHealthy: !isSwarmUnreachable(new NoManager([manager], [error])), problems: [] };
+  }
+  const { isHealthy, findings } = healthOf(recording, {}, Date.parse(recording.now));
+  const subjects = findings.filter(isProblem).map(({ subject }) => subject);
+  return { isHealthy, problems: subjects.sort() };
+}
+
+describe('status agrees with the visualizer', () => {
+  it.each(readTestdata('verdicts') as Verdict[])('$name', ({ recording, problems, alarms }) => {
+    const verdict = judge(readTestdata(`recordings/${recording}`) as Recording);
+    expect(verdict).toEqual({ isHealthy: alarms.length === 0, problems });
+  });
+});
+
+describe('a global service without a node', () => {
+  const swarm = readTestdata('recordings/drained-node') as SwarmSnapshot;
+
+  it('is named with its constraint, and fails no command', () => {
+    const finding = healthOf(swarm).findings.find(({ subject }) => subject === 'nowhere');
+    expect(finding?.cause).toBe('no node can run it: there is no ready and active node with node.labels.gpu==yes');
+    expect(finding).not.toHaveProperty('services');
+  });
+
+  it('is no problem if the environment file drains its node', () => {
+    const nodes = [{ name: 'node2', address: '10.78.0.12', role: 'manager', availability: 'drain' } as const];
+    const proxy = healthOf(swarm, { nodes }).services.find(({ name }) => name === 'proxy');
+    expect(proxy).toMatchObject({ problems: [], drainedNodes: ['node2'] });
+  });
+});
