@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 )
 
@@ -27,8 +28,8 @@ var (
 	problemAlarms = []string{"engine", "not-manager", "locked", "no-quorum", "refused"}
 )
 
-// Alarms returns all current alarms. An unfinished job is not an alarm. If the snapshot has a problem, it is the only
-// alarm, as the state may be outdated then.
+// Alarms returns all current alarms. If the snapshot has a problem, it is the only alarm, as the state may be
+// outdated then.
 func (s *Snapshot) Alarms() []Alarm {
 	if s.Problem != nil {
 		return []Alarm{{Kind: s.Problem.Kind, Text: fmt.Sprintf("%s: %s", s.Problem.Title, s.Problem.Detail)}}
@@ -55,19 +56,37 @@ func (s *Snapshot) Alarms() []Alarm {
 			managers.Reachable, managers.Total)
 	}
 	for _, service := range s.State.Services {
-		if !service.Converged && !service.job() {
-			tasksMissing := alarm("service", service.Name, service.ID, "service %s: %d of %d tasks run",
-				service.Name, service.Running, service.Desired)
-			tasksMissing.progress = s.State.progress(service)
+		if kind, text := service.shortage(); text != "" {
+			alarm(kind, service.Name, service.ID, "%s", text).progress = s.State.progress(service)
 		}
 		if service.Schedule != nil && service.Schedule.Problem != "" {
 			alarm("job", service.Name, service.ID, "job %s: %s", service.Name, service.Schedule.Problem)
 		}
-		if strings.HasSuffix(service.Update, "paused") {
+		if service.isPaused() {
 			alarm("update", service.Name, service.ID, "service %s: %s: %s", service.Name, service.Update, service.UpdateMessage)
 		}
 	}
 	return alarms
+}
+
+// shortage returns the alarm for a service that lacks tasks; its text is "" if there is none. The text leaves out the
+// errors of tasks, which may contain a part of a command.
+func (s Service) shortage() (kind, text string) {
+	isStuck := slices.Contains([]Status{StatusFailing, StatusUnplaced, StatusNoNode, StatusStopped}, s.Status)
+	switch {
+	case s.job() && isStuck && s.Schedule == nil:
+		return "job", fmt.Sprintf("job %s: %s", s.Name, s.Status)
+	case s.job():
+		return "", ""
+	case s.Status == StatusNoNode || s.Status == StatusStopped:
+		return "service", fmt.Sprintf("service %s: %s", s.Name, s.Status)
+	case s.Running < s.Desired:
+		return "service", fmt.Sprintf("service %s: %d of %d tasks run", s.Name, s.Running, s.Desired)
+	case isStuck:
+		return "service", fmt.Sprintf("service %s: its update is %s", s.Name, s.Status)
+	default:
+		return "", ""
+	}
 }
 
 // progress returns the id of the newest running task while a service is being updated or rolled back, otherwise "".

@@ -30,7 +30,10 @@ type apiNode struct {
 		Hostname  string
 		Platform  struct{ Architecture, OS string }
 		Resources struct{ NanoCPUs, MemoryBytes int64 }
-		Engine    struct{ EngineVersion string }
+		Engine    struct {
+			EngineVersion string
+			Labels        map[string]string
+		}
 	}
 	Status        struct{ State, Message, Addr string }
 	ManagerStatus *struct {
@@ -47,6 +50,10 @@ type apiService struct {
 		Name   string
 		Labels struct {
 			Stack string `json:"com.docker.stack.namespace"`
+			// Fresh marks the temporary service of `exec --fresh`.
+			Fresh             *string `json:"pulumi-swarm.fresh"`
+			StoppedForUpdate  string  `json:"pulumi-swarm.halted"`
+			StoppedForVolumes string  `json:"pulumi-swarm.replicas-before-stop"`
 			apiScheduleLabels
 		}
 		TaskTemplate apiTaskSpec
@@ -68,6 +75,7 @@ type apiService struct {
 	UpdateStatus *struct {
 		State       string
 		Message     string
+		StartedAt   time.Time
 		CompletedAt time.Time
 	}
 	JobStatus *struct{ JobIteration apiVersion }
@@ -78,6 +86,8 @@ type apiTask struct {
 	ServiceID    string
 	NodeID       string
 	Slot         int
+	CreatedAt    time.Time
+	UpdatedAt    time.Time
 	DesiredState string
 	Spec         apiTaskSpec
 	JobIteration *apiVersion
@@ -93,7 +103,13 @@ type apiTask struct {
 type apiTaskSpec struct {
 	ContainerSpec struct{ Image string }
 	Placement     struct{ Constraints []string }
+	RestartPolicy apiRestartPolicy
 	ForceUpdate   uint64
+}
+
+type apiRestartPolicy struct {
+	Condition string
+	Delay     time.Duration
 }
 
 type apiVersion struct{ Index uint64 }

@@ -79,4 +79,4 @@ groups:
         expr: max without (instance) (swarm_alarms{kind="job"}) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'The last run of {{ $value }} scheduled jobs has failed, or was missed.'
+          summary: 'The last run of {{ $value }} jobs has failed, or was missed.'

@@ -68,13 +68,10 @@ func (s *Service) addSchedule(object apiService, now time.Time) {
 	if !object.Spec.TaskTemplate.isBetweenRuns() {
 		schedule.State = "running"
 	} else if schedule.Problem == "" {
-		s.Desired = s.Running
+		s.Desired, s.Cause = s.Running, ""
 	}
-	s.Mode += "-job"
-	s.Schedule = schedule
+	s.Schedule, s.Status = schedule, ""
 	s.Converged = schedule.Problem == "" && s.Running >= s.Desired
-	// Each run is an update for swarm.
-	s.Update, s.UpdateMessage = "", ""
 }
 
 func timeOf(seconds string) (time.Time, bool) {

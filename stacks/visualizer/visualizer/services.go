@@ -14,6 +14,10 @@ func isJob(service apiService) bool {
 	return service.Spec.Mode.ReplicatedJob != nil || service.Spec.Mode.GlobalJob != nil
 }
 
+func runsToCompletion(service apiService) bool { return isJob(service) || isScheduled(service) }
+
+func (s Service) isPaused() bool { return strings.HasSuffix(s.Update, "paused") }
+
 func (s Service) job() bool { return s.Mode == "replicated-job" || s.Mode == "global-job" }
 
 // isEarlierRun returns true if the task belongs to an earlier run of its job.
@@ -25,65 +29,46 @@ func isEarlierRun(task apiTask, service apiService) bool {
 		task.JobIteration.Index < service.JobStatus.JobIteration.Index
 }
 
-// serviceOf summarizes a service and its tasks. schedulable contains the ids of nodes that can get new tasks.
-func serviceOf(
-	object apiService, tasks []Task, slots map[string]slot, schedulable map[string]bool, now time.Time,
-) Service {
+func serviceOf(object apiService, histories map[slot]history, nodes []apiNode, now time.Time) Service {
 	service := Service{
 		ID:    object.ID,
 		Name:  object.Spec.Name,
 		Stack: object.Spec.Labels.Stack,
+		Mode:  modeOf(object),
 		Image: imageOf(object.Spec.TaskTemplate.ContainerSpec.Image),
 		Ports: portsOf(object),
 	}
-	desiredPhase := Running
-	if isJob(object) || isScheduled(object) {
-		desiredPhase = Complete
-	}
-	wanted, reached, newest := map[slot]bool{}, map[slot]bool{}, map[slot]Task{}
-	for _, task := range tasks {
-		place := slots[task.ID]
-		if other, ok := newest[place]; !ok || newer(task, other) {
-			newest[place] = task
-		}
-		if task.Phase == desiredPhase {
-			reached[place] = true
-		}
-		if task.Phase == Complete && isScheduled(object) ||
-			task.Phase != Lost && task.Desired != "shutdown" && task.Desired != "remove" {
-			wanted[place] = true
-		}
-	}
-	// Count slots instead of tasks: during an update with start-first, a slot can have two running tasks.
-	service.Running = len(reached)
-	mode := object.Spec.Mode
-	switch {
-	case mode.Replicated != nil:
-		service.Mode, service.Desired = "replicated", mode.Replicated.Replicas
-	case mode.ReplicatedJob != nil:
-		service.Mode, service.Desired = "replicated-job", mode.ReplicatedJob.TotalCompletions
-	case mode.GlobalJob != nil:
-		service.Mode, service.Desired = "global-job", len(wanted)
-	default:
-		// On a node where swarm doesn't restart a task any more, only the failed task shows that one should run there.
-		for place, task := range newest {
-			if task.Phase == Failed && schedulable[task.NodeID] {
-				wanted[place] = true
-			}
-		}
-		service.Mode, service.Desired = "global", len(wanted)
-	}
-	service.Converged = service.Running >= service.Desired
 	service.Update, service.UpdateMessage = updateOf(object, now)
+	service.judge(object, histories, nodes)
 	if isScheduled(object) {
 		service.addSchedule(object, now)
 	}
 	return service
 }
 
+func modeOf(service apiService) string {
+	mode := "replicated"
+	if isGlobal(service) {
+		mode = "global"
+	}
+	if runsToCompletion(service) {
+		return mode + "-job"
+	}
+	return mode
+}
+
+// updateStartOf returns when the service's last update began; zero if swarm knows of none.
+func updateStartOf(service apiService) time.Time {
+	if service.UpdateStatus == nil {
+		return time.Time{}
+	}
+	return service.UpdateStatus.StartedAt
+}
+
 func updateOf(object apiService, now time.Time) (update, message string) {
 	status := object.UpdateStatus
-	if status == nil {
+	// Each run of a scheduled job is an update for swarm.
+	if status == nil || isScheduled(object) {
 		return "", ""
 	}
 	switch status.State {

@@ -10,39 +10,27 @@ import (
 // NewState converts the objects of the Engine API into the state that the page shows. now only decides which failures
 // are recent.
 func NewState(objects Objects, now time.Time) *State {
-	state := &State{Nodes: []Node{}, Services: []Service{}}
-	down, schedulable := map[string]bool{}, map[string]bool{}
+	state := &State{Nodes: []Node{}, Services: []Service{}, Tasks: []Task{}}
 	for _, node := range objects.Nodes {
 		state.Nodes = append(state.Nodes, nodeOf(node))
-		down[node.ID] = node.Status.State == "down"
-		schedulable[node.ID] = node.Status.State == "ready" && node.Spec.Availability == "active"
 	}
-	services := map[string]apiService{}
+	tasks := tasksByService(objects)
 	for _, service := range objects.Services {
-		services[service.ID] = service
-	}
-	slots := map[string]slot{}
-	tasks := []Task{}
-	tasksOf := map[string][]Task{}
-	for _, object := range objects.Tasks {
-		service, known := services[object.ServiceID]
-		// A task without a service is a normal container that is attached to an overlay network.
-		if object.ServiceID == "" || isEarlierRun(object, service) || object.Spec.isBetweenRuns() {
+		histories := historiesOf(service, tasks[service.ID], now)
+		delete(tasks, service.ID)
+		if service.Spec.Labels.Fresh != nil {
 			continue
 		}
-		task := taskOf(object, down[object.NodeID])
-		// Swarm keeps old tasks of removed jobs.
-		if task.Phase.ended() && !known {
-			continue
+		state.Services = append(state.Services, serviceOf(service, histories, objects.Nodes, now))
+		for _, own := range histories {
+			state.Tasks = append(state.Tasks, own.visible(now)...)
 		}
-		tasks = append(tasks, task)
-		tasksOf[task.ServiceID] = append(tasksOf[task.ServiceID], task)
-		slots[task.ID] = slotOf(task, isGlobal(service))
 	}
-	for _, service := range objects.Services {
-		state.Services = append(state.Services, serviceOf(service, tasksOf[service.ID], slots, schedulable, now))
+	// The remaining tasks are those of removed services. Swarm keeps the ended ones of jobs.
+	for _, own := range tasks {
+		state.Tasks = append(state.Tasks, history(own).unfinished()...)
 	}
-	state.Tasks = visibleTasks(tasks, slots, now)
+	sortTasks(state.Tasks)
 	sort.Slice(state.Nodes, func(i, j int) bool {
 		a, b := state.Nodes[i], state.Nodes[j]
 		if a.Role != b.Role {
@@ -59,6 +47,28 @@ func NewState(objects Objects, now time.Time) *State {
 	})
 	state.Summary = summaryOf(state)
 	return state
+}
+
+// tasksByService returns the tasks by the id of their service; of a job, only those of its last run.
+func tasksByService(objects Objects) map[string][]Task {
+	ready := map[string]bool{}
+	for _, node := range objects.Nodes {
+		ready[node.ID] = isReady(node)
+	}
+	services := map[string]apiService{}
+	for _, service := range objects.Services {
+		services[service.ID] = service
+	}
+	tasks := map[string][]Task{}
+	for _, object := range objects.Tasks {
+		// A task without a service is a normal container that is attached to an overlay network.
+		if object.ServiceID == "" || isEarlierRun(object, services[object.ServiceID]) || object.Spec.isBetweenRuns() {
+			continue
+		}
+		nodeDown := object.NodeID != "" && !ready[object.NodeID]
+		tasks[object.ServiceID] = append(tasks[object.ServiceID], taskOf(object, nodeDown))
+	}
+	return tasks
 }
 
 // Quorum returns a problem if fewer managers are reachable than needed, otherwise nil. A leader that has lost the
@@ -95,7 +105,7 @@ func nodeOf(object apiNode) Node {
 		Availability:  object.Spec.Availability,
 		State:         object.Status.State,
 		Message:       object.Status.Message,
-		Address:       object.Status.Addr,
+		Address:       addressOf(object),
 		Labels:        []string{},
 		EngineVersion: object.Description.Engine.EngineVersion,
 		OS:            object.Description.Platform.OS,
@@ -109,10 +119,6 @@ func nodeOf(object apiNode) Node {
 	if manager := object.ManagerStatus; manager != nil {
 		node.Leader = manager.Leader
 		node.Reachability = manager.Reachability
-		// A leader may have 0.0.0.0 as its own Status.Addr (moby issue 35437).
-		if host, _, err := net.SplitHostPort(manager.Addr); err == nil {
-			node.Address = host
-		}
 	}
 	for key, value := range object.Spec.Labels {
 		if value != "" {
@@ -122,6 +128,18 @@ func nodeOf(object apiNode) Node {
 	}
 	sort.Strings(node.Labels)
 	return node
+}
+
+func isReady(node apiNode) bool { return node.Status.State == "ready" }
+
+func addressOf(node apiNode) string {
+	// A leader may have 0.0.0.0 as its own Status.Addr (moby issue 35437).
+	if manager := node.ManagerStatus; manager != nil {
+		if host, _, err := net.SplitHostPort(manager.Addr); err == nil {
+			return host
+		}
+	}
+	return node.Status.Addr
 }
 
 func taskOf(object apiTask, nodeDown bool) Task {
@@ -138,6 +156,9 @@ func taskOf(object apiTask, nodeDown bool) Task {
 		Since:       object.Status.Timestamp,
 		Image:       imageOf(object.Spec.ContainerSpec.Image),
 		ContainerID: object.Status.ContainerStatus.ContainerID,
+		createdAt:   object.CreatedAt,
+		// The leader sets CreatedAt and UpdatedAt, so a node whose clock is behind doesn't shorten the life.
+		life: max(object.Status.Timestamp.Sub(object.CreatedAt), object.UpdatedAt.Sub(object.CreatedAt)),
 	}
 	if len(task.ContainerID) > 12 {
 		task.ContainerID = task.ContainerID[:12]

@@ -89,11 +89,15 @@ func TestStatesOfTasksAndServices(t *testing.T) {
 		{"an old failure stays while nothing runs in its slot", replicated,
 			[]string{"1 a shutdown failed 2h", "2 b running running 2h"},
 			[]string{"1 failed (1)", "2 running"}, "1/2"},
+		{"an old failure is hidden once a later task has run, also after that task was moved", replicated,
+			[]string{"1 a shutdown failed 6m", "1 drained shutdown shutdown 3s", "1 b running starting 2s",
+				"2 b running running 1h"},
+			[]string{"1 starting", "2 running"}, "1/2"},
 		{"repeated failures are shown as one, with their number", replicated,
 			[]string{"1 a shutdown failed 30s", "1 a shutdown rejected 20s", "1 a shutdown failed 10s",
 				"1 a running ready 1s", "2 b running running 1h"},
 			[]string{"1 starting", "1 failed (3)", "2 running"}, "1/2"},
-		{"a global service needs one task on each node that has one", `"Global":{}`,
+		{"a global service needs one task on each node that is ready", `"Global":{}`,
 			[]string{"0 a running running 1h", "0 b running starting 2s", "0 down shutdown running 1h"},
 			[]string{"0 starting", "0 running", "0 lost"}, "1/2"},
 		{"a global service needs a task where swarm has given up, but not on a drained node", `"Global":{}`,
@@ -133,6 +137,67 @@ func TestStatesOfTasksAndServices(t *testing.T) {
 				t.Errorf("converged: got %t at %s", web.Converged, test.count)
 			}
 		})
+	}
+}
+
+func TestAFailureIsOvercomeOnceALaterTaskHasRun(t *testing.T) {
+	failed := task(t, 1, "1 a shutdown failed 1m")
+	failed.Status.Err = "task: non-zero exit (137)"
+	moved, next := task(t, 2, "1 a shutdown shutdown 3s"), task(t, 3, "1 a running starting 2s")
+	if web := judged(t, service(t, oneReplica), failed, next); web.Status != StatusFailing || web.Cause == "" {
+		t.Errorf("right after the failure: %+v", web)
+	}
+	if web := judged(t, service(t, oneReplica), failed, moved, next); web.Status != StatusStarting || web.Cause != "" {
+		t.Errorf("after a later task: %+v", web)
+	}
+}
+
+const oneReplica = `"Replicated":{"Replicas":1}`
+
+// judged returns the verdict at noon on a service in a swarm with the one node a.
+func judged(t *testing.T, web apiService, tasks ...apiTask) Service {
+	objects := Objects{Nodes: []apiNode{node(t, "a", "ready")}, Services: []apiService{web}, Tasks: tasks}
+	return NewState(objects, noon).Services[0]
+}
+
+func TestACrashLoopLastsUntilATaskHasRunTwiceAsLongAsTheFailedOnes(t *testing.T) {
+	const exit, powerCut = "task: non-zero exit (1)", "task: non-zero exit (255)"
+	for _, test := range []struct {
+		name, err     string
+		failures      int
+		life, running time.Duration
+		status        Status
+	}{
+		{"three failures", exit, 3, 10 * time.Second, 19 * time.Second, StatusFailing},
+		{"outlasted", exit, 3, 10 * time.Second, 20 * time.Second, StatusRunning},
+		{"two failures", exit, 2, 10 * time.Second, time.Second, StatusRunning},
+		{"failures far apart", exit, 3, 5 * time.Minute, time.Second, StatusRunning},
+		{"power cuts", powerCut, 3, time.Minute, time.Second, StatusRunning},
+		{"a program that exits with the code of a power cut", powerCut, 3, time.Second, time.Second, StatusFailing},
+	} {
+		tasks := []apiTask{task(t, 0, fmt.Sprint("1 a running running ", test.running))}
+		tasks[0].CreatedAt = noon.Add(-test.running)
+		for i := range test.failures {
+			failed := task(t, i+1, fmt.Sprint("1 a shutdown failed ", test.running+time.Duration(i)*test.life))
+			failed.CreatedAt, failed.Status.Err = failed.Status.Timestamp.Add(-test.life), test.err
+			tasks = append(tasks, failed)
+		}
+		if got := judged(t, service(t, oneReplica), tasks...).Status; got != test.status {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.status)
+		}
+		updated := fill[apiService](t, fmt.Sprintf(`{"ID":"web","Spec":{"Mode":{%s}},"UpdateStatus":{"StartedAt":%q}}`,
+			oneReplica, tasks[0].CreatedAt.Format(time.RFC3339)))
+		if got := judged(t, updated, tasks...).Status; got != StatusRunning {
+			t.Errorf("%s, before an update: got %q", test.name, got)
+		}
+	}
+}
+
+func TestTheTemporaryServiceOfAFreshContainerIsLeftOut(t *testing.T) {
+	fresh := fill[apiService](t, `{"ID":"web","Spec":{"Labels":{"pulumi-swarm.fresh":""},"Mode":{`+oneReplica+`}}}`)
+	state := NewState(Objects{Services: []apiService{fresh}, Tasks: []apiTask{task(t, 1, "1 - running new 1s")}}, noon)
+	if len(state.Services)+len(state.Tasks) != 0 {
+		t.Errorf("shown: %+v", state)
 	}
 }
 

@@ -15,7 +15,7 @@ const (
 	Stopping Phase = "stopping"
 	Failed   Phase = "failed"
 	Complete Phase = "complete"
-	// Lost is a task whose node is down. Swarm replaces it, but it may still be running.
+	// Lost is a task whose node isn't ready. Swarm replaces it, but it may still be running.
 	Lost Phase = "lost"
 	// Gone is a task that was shut down on purpose. It is not shown.
 	Gone Phase = "gone"
@@ -45,7 +45,8 @@ func phaseOf(task apiTask, nodeDown bool) Phase {
 		return Stopping
 	case task.Status.State == "running":
 		return Running
-	case task.NodeID == "":
+	// The task of a global service has its node before swarm checks whether it fits there.
+	case task.NodeID == "" || task.Status.State == "pending":
 		return Pending
 	default:
 		return Starting
@@ -54,54 +55,10 @@ func phaseOf(task apiTask, nodeDown bool) Phase {
 
 func (p Phase) ended() bool { return p == Failed || p == Complete }
 
-// slot identifies a place in a service that should have one running task: by number, or by node for a global service.
-type slot struct {
-	serviceID string
-	number    int
-	nodeID    string
-}
-
-func slotOf(task Task, global bool) slot {
-	if global {
-		return slot{serviceID: task.ServiceID, nodeID: task.NodeID}
-	}
-	return slot{serviceID: task.ServiceID, number: task.Slot}
-}
-
-// visibleTasks returns the tasks that the page shows: all that haven't ended, and for each slot the one that ended
-// last, if that was recently or if no task runs in the slot now.
-func visibleTasks(tasks []Task, slots map[string]slot, now time.Time) []Task {
-	running := map[slot]bool{}
-	lastEnd := map[slot]Task{}
-	endings := map[slot]int{}
-	for _, task := range tasks {
-		place := slots[task.ID]
-		if task.Phase == Running {
-			running[place] = true
-		}
-		if task.Phase.ended() {
-			endings[place]++
-			if last, ok := lastEnd[place]; !ok || newer(task, last) {
-				lastEnd[place] = task
-			}
-		}
-	}
-	visible := []Task{}
-	for _, task := range tasks {
-		place := slots[task.ID]
-		switch {
-		case task.Phase == Gone:
-			continue
-		case task.Phase.ended():
-			if task.ID != lastEnd[place].ID || (running[place] && now.Sub(task.Since) > recently) {
-				continue
-			}
-			task.Endings = endings[place]
-		}
-		visible = append(visible, task)
-	}
-	sort.Slice(visible, func(i, j int) bool {
-		a, b := visible[i], visible[j]
+// sortTasks sorts tasks by service and slot, and the newest first.
+func sortTasks(tasks []Task) {
+	sort.Slice(tasks, func(i, j int) bool {
+		a, b := tasks[i], tasks[j]
 		if a.ServiceID != b.ServiceID {
 			return a.ServiceID < b.ServiceID
 		}
@@ -113,7 +70,6 @@ func visibleTasks(tasks []Task, slots map[string]slot, now time.Time) []Task {
 		}
 		return newer(a, b)
 	})
-	return visible
 }
 
 func newer(a, b Task) bool {

@@ -80,15 +80,19 @@ type Service struct {
 	// Mode is one of replicated, global, replicated-job, global-job.
 	Mode  string `json:"mode"`
 	Image Image  `json:"image"`
-	// Running is the number of running tasks, or of completed tasks if the service is a job.
-	Running   int    `json:"running"`
+	// Running is the number of slots whose task runs, or has done its work. For a job, only completed tasks count.
+	Running int `json:"running"`
+	// Desired is at least 1 for a global service, and for a service that a command has stopped.
 	Desired   int    `json:"desired"`
+	Status    Status `json:"status,omitempty"`
 	Converged bool   `json:"converged"`
-	Ports     []Port `json:"ports"`
+	// Cause is the error of the task that shows why tasks are missing, or why an update doesn't succeed.
+	Cause string `json:"cause,omitempty"`
+	Ports []Port `json:"ports"`
 	// Update is empty, or one of updating, paused, rolling back, rollback paused, rolled back.
 	Update        string `json:"update,omitempty"`
 	UpdateMessage string `json:"updateMessage,omitempty"`
-	// Schedule is nil unless the service is a scheduled job.
+	// Schedule is nil unless the service is a scheduled job. Such a job has the state of its schedule, and no Status.
 	Schedule *Schedule `json:"schedule,omitempty"`
 }
 
@@ -119,9 +123,13 @@ type Task struct {
 	Image   Image     `json:"image"`
 	// ContainerID is shortened to 12 digits, as in `docker ps`.
 	ContainerID string `json:"containerId,omitempty"`
-	// Endings is the number of ended tasks in this slot, including this one, as far as swarm keeps them (five by
-	// default); 0 if this task hasn't ended.
+	// Endings is the number of tasks in this slot that ended in this phase, including this one, as far as swarm keeps
+	// them (up to five by default); 0 if this task hasn't ended.
 	Endings int `json:"endings,omitempty"`
+
+	createdAt time.Time
+	// life is the time from the creation of an ended task to its end.
+	life time.Duration
 }
 
 // Image is a parsed image reference.
