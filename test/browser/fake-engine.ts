@@ -22,6 +22,11 @@ export interface Task {
   Status: { Timestamp: string; State: string; Err?: string };
 }
 
+function readRecording(name: string): Swarm {
+  const file = join(__dirname, `../../stacks/visualizer/visualizer/testdata/${name}.json`);
+  return JSON.parse(readFileSync(file, 'utf8')) as Swarm;
+}
+
 /** A simulated Docker engine on a Unix socket, with a recorded swarm: node1 to node5 and the stack home. */
 export class FakeEngine {
   readonly swarm: Swarm;
@@ -29,8 +34,7 @@ export class FakeEngine {
   private readonly watchers = new Set<ServerResponse>();
 
   constructor(private readonly socket: string) {
-    const recording = join(__dirname, '../../stacks/visualizer/visualizer/testdata/swarm.json');
-    this.swarm = JSON.parse(readFileSync(recording, 'utf8')) as Swarm;
+    this.swarm = readRecording('swarm');
   }
 
   async start(): Promise<void> {
@@ -55,6 +59,11 @@ export class FakeEngine {
   change(edit: (swarm: Swarm) => void): void {
     edit(this.swarm);
     for (const watcher of this.watchers) watcher.write('{"Type":"service","Action":"update","scope":"swarm"}\n');
+  }
+
+  /** Replaces the swarm by one of testdata/recordings. */
+  play(recording: string): void {
+    this.change((swarm) => Object.assign(swarm, readRecording(`recordings/${recording}`)));
   }
 
   /** Returns the recorded task in a slot of the service httpd. */

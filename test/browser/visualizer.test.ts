@@ -3,9 +3,9 @@ import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Browser, type Page } from 'playwright-core';
+import { type Browser, type Locator, type Page } from 'playwright-core';
 import { startChromium } from '../support/chromium';
-import { FakeEngine } from './fake-engine';
+import { FakeEngine, type Task } from './fake-engine';
 import { buildVisualizer, startVisualizer, type RunningVisualizer } from './visualizer';
 
 jest.setTimeout(60_000);
@@ -118,6 +118,64 @@ test('what a node reports about itself is shown on its card', async () => {
   }
 });
 
+describe('a recorded swarm', () => {
+  beforeEach(() => open(VIEWPORTS.desktop));
+
+  test('with a global service whose only node is drained is not green', async () => {
+    engine.play('drained-node');
+    await service('proxy').waitFor();
+    expect(await service('proxy').innerText()).toMatch(/0\/1\s+no node can run it/);
+    expect(await service('proxy').getAttribute('data-phase')).toBe('failed');
+    expect(await page.title()).toBe('! 2/4 services · Swarm');
+  });
+
+  test('with failed updates has the whole cause on each card', async () => {
+    engine.play('updates');
+    await service('unplaced').getByText('scheduling constraints not satisfied').waitFor();
+    for (const name of ['paused', 'no-program']) {
+      const cause = service(name).getByText('executable file not found');
+      expect(await cause.evaluate(({ scrollHeight, clientHeight }) => scrollHeight - clientHeight)).toBe(0);
+    }
+  });
+});
+
+describe('a phone', () => {
+  const isInView = async (part: Locator): Promise<boolean> => {
+    const box = await part.boundingBox();
+    return box !== null && box.y >= 0 && box.y + box.height <= VIEWPORTS.phone.height;
+  };
+
+  beforeEach(() => open(VIEWPORTS.phone));
+
+  test('shows the tasks of a selected service below its card, and all services after a second tap', async () => {
+    engine.play('healthy');
+    const pick = service('proxy').getByRole('button');
+    await pick.click();
+    expect(await page.locator('.task').count()).toBe(1);
+    expect([await isInView(pick), await isInView(page.locator('.task'))]).toEqual([true, true]);
+    await pick.click();
+    expect([await isInView(pick), await service('web').isVisible()]).toEqual([true, true]);
+  });
+
+  test('shows a lost connection at the end of the page too, and in the title', async () => {
+    await page.locator('footer').scrollIntoViewIfNeeded();
+    visualizer.process.kill();
+    const notice = problem().getByText('The visualizer does not answer');
+    await notice.waitFor();
+    expect(await isInView(notice)).toBe(true);
+    expect(await page.title()).toBe('! The visualizer does not answer · Swarm');
+  });
+
+  test('keeps the number of tasks on one line beside a long name', async () => {
+    engine.change(({ services }) => {
+      engine.httpd(1).NodeID = engine.httpd(3).NodeID;
+      for (const { Spec } of services) Spec.Name += '-with-a-very-long-name'.repeat(2);
+    });
+    const box = await card('node4').getByText('2 tasks').boundingBox();
+    expect(box?.height).toBeLessThan(20);
+  });
+});
+
 describe('the open page', () => {
   beforeEach(() => open(VIEWPORTS.desktop));
 
@@ -150,18 +208,18 @@ describe('the open page', () => {
     expect(await service('httpd').innerText()).toMatch(/1\/3\s+failing.*non-zero exit \(137\): killed/s);
   });
 
-  test('shows why tasks of a service are missing, and why its update is paused', async () => {
+  test('shows swarm’s message for a paused update, unless a task shows the cause', async () => {
+    engine.change((swarm) => {
+      for (const one of swarm.services)
+        one.UpdateStatus = { State: 'paused', Message: 'update paused due to failure of task 1' };
+    });
+    await service('httpd').getByText('update paused due to failure of task 1').waitFor();
     engine.change(() => {
       const ended = engine.httpd(2);
       ended.DesiredState = 'shutdown';
       ended.Status = { Timestamp: new Date().toISOString(), State: 'complete' };
     });
     await service('httpd').getByText('the program ended without an error').waitFor();
-    engine.change((swarm) => {
-      for (const one of swarm.services)
-        one.UpdateStatus = { State: 'paused', Message: 'update paused due to failure of task 1' };
-    });
-    await service('httpd').getByText('update paused due to failure of task 1').waitFor();
   });
 
   test('shows tasks without a node on a separate card', async () => {
@@ -178,10 +236,41 @@ describe('the open page', () => {
     await service('visualizer').getByRole('button').focus();
     await page.keyboard.press('Enter');
     expect(await service('visualizer').getByRole('button').getAttribute('aria-pressed')).toBe('true');
-    expect(await card('node1').getAttribute('class')).not.toContain('dim');
-    expect(await card('node2').getAttribute('class')).toContain('dim');
+    expect(await page.locator('#nodes h3').allInnerTexts()).toEqual(['node1']);
     await page.keyboard.press('Escape');
-    expect(await page.locator('.dim').count()).toBe(0);
+    expect(await page.locator('#nodes h3').count()).toBe(5);
+  });
+
+  test('follows a change of the service in its address', async () => {
+    await page.evaluate('location.hash = "service=home_httpd"');
+    await service('httpd').getByRole('button', { pressed: true }).waitFor();
+  });
+
+  test('names the stack beside the tasks of a service', async () => {
+    expect(await card('node4').getByRole('heading', { level: 4 }).innerText()).toBe('httpd home');
+  });
+
+  test('keeps the details of a failure open and focused while later tasks fail', async () => {
+    const first = engine.httpd(1);
+    const crash = (task: Task, code: number): Task => ({
+      ...task,
+      DesiredState: 'shutdown',
+      Status: { Timestamp: new Date().toISOString(), State: 'failed', Err: `task: non-zero exit (${code})` },
+    });
+    engine.change(() => Object.assign(first, crash(first, 1)));
+    await summary('node2', 'exit (1)').click();
+    for (const [code, node] of [
+      [2, 'node2'],
+      [3, 'node4'],
+    ] as const) {
+      const { NodeID } = node === 'node2' ? first : engine.httpd(3);
+      const next = { ...first, ID: `crash${code}`, NodeID, CreatedAt: new Date().toISOString() };
+      engine.change(({ tasks }) => tasks.push(crash(next, code)));
+      await summary(node, `exit (${code})`).waitFor();
+      expect(await page.locator('details[open]:focus-within').innerText()).toContain(first.ID);
+    }
+    expect(await summary('node4', 'failed').innerText()).toBe('failed again');
+    expect(faults).toEqual([]);
   });
 
   test('shows a message and the greyed-out last state while the engine is down', async () => {

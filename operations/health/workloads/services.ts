@@ -48,7 +48,8 @@ export interface ServiceHealth {
   /**
    * Absent while swarm tries to keep the declared tasks running. `complete`: its work is done. `stopped`: it has fewer
    * replicas than declared. `unpublished`: it lacks a declared port. `drained`: all its nodes are drained or paused,
-   * or a global service has no node for another reason. That fails no command: a global service may be declared without nodes.
+   * or a global service has no node for another reason. That fails no command, as a global service may be declared
+   * without nodes.
    */
   state?: 'complete' | 'missing' | 'stopped' | 'unpublished' | 'drained';
   /** Names of the nodes that it runs on. */

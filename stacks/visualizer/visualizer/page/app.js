@@ -1,5 +1,5 @@
 import { setAttribute, setText } from './dom.js';
-import { drawLegend, drawProblem, drawSummary } from './header.js';
+import { drawLegend, drawProblem, drawSummary, titleOf } from './header.js';
 import { drawNodes } from './nodes.js';
 import { drawServices } from './services.js';
 import { duration } from './format.js';
@@ -9,7 +9,7 @@ const TIMEOUT = 30_000;
 const RETRY = 3_000;
 
 let snapshot = { problem: null, state: null };
-let selected = new URLSearchParams(location.hash.slice(1)).get('service') ?? '';
+let selected = serviceInAddress();
 let connectedSince = null;
 let lostSince = Date.now();
 let lastMessageAt = Date.now();
@@ -19,6 +19,10 @@ let stream = null;
 
 /** Returns the server's time: the times in the state come from its clock. */
 const now = () => Date.now() + clockOffset;
+
+function serviceInAddress() {
+  return new URLSearchParams(location.hash.slice(1)).get('service') ?? '';
+}
 
 function connect() {
   stream?.close();
@@ -59,6 +63,9 @@ function select(name) {
   selected = selected === name ? '' : name;
   history.replaceState(null, '', selected ? `#${new URLSearchParams({ service: selected })}` : location.pathname);
   draw();
+  // The page has become shorter or longer.
+  const cards = [...document.querySelectorAll('.service')];
+  cards.find((card) => card.querySelector('.pick').title === name)?.scrollIntoView({ block: 'nearest' });
 }
 
 function draw() {
@@ -70,9 +77,6 @@ function draw() {
     drawServices(state, document.getElementById('services'), selected, select);
     drawNodes(state, document.getElementById('nodes'), selected, select);
     drawAges();
-    const { services, managers } = state.summary;
-    const warning = managers.reachable < managers.needed || services.converged < services.total ? '! ' : '';
-    document.title = `${warning}${services.converged}/${services.total} services · Swarm`;
   }
   drawStatus();
 }
@@ -99,6 +103,7 @@ function drawStatus() {
     : problem;
   const staleAt = unreachable ? lostSince + clockOffset : staleSince ? Date.parse(staleSince) : null;
   drawProblem(document.getElementById('problem'), shown, state && staleAt, now());
+  document.title = titleOf(shown, state);
   document.body.classList.toggle('stale', Boolean(state && staleAt));
 }
 
@@ -122,6 +127,10 @@ function tick() {
 
 document.addEventListener('keydown', (event) => {
   if (event.key === 'Escape' && selected) select(selected);
+});
+window.addEventListener('hashchange', () => {
+  selected = serviceInAddress();
+  draw();
 });
 drawLegend(document.getElementById('legend'));
 connect();

@@ -47,6 +47,7 @@ export function sync(parent, items, key, create, update) {
     if (wanted.has(child.dataset.key)) kept.set(child.dataset.key, child);
     else child.remove();
   }
+  const focused = document.activeElement;
   let cursor = parent.firstElementChild;
   for (const item of items) {
     const id = key(item);
@@ -59,6 +60,8 @@ export function sync(parent, items, key, create, update) {
     if (element === cursor) cursor = cursor.nextElementSibling;
     else parent.insertBefore(element, cursor);
   }
+  // An element loses the focus when it is moved.
+  if (focused !== document.activeElement) focused.focus({ preventScroll: true });
 }
 
 /** Returns the elements inside `element` that have a data-part attribute, by its value. */

@@ -27,23 +27,17 @@ const EXIT_CODES = {
   143: 'terminated (SIGTERM)',
 };
 
-/** Returns why a task failed or is pending: swarm's error with the meaning of the exit code, or '' without an error. */
-export function taskError(task) {
-  const error = task.error ?? '';
+/** Returns swarm's error for a task with the meaning of its exit code, or '' without an error. */
+export function explainError(error = '') {
   const meaning = EXIT_CODES[/non-zero exit \((\d+)\)$/.exec(error)?.[1]];
   return meaning ? `${error}: ${meaning}` : error;
 }
 
-/** Returns the error of a paused update or of the newest failed task; '' if the service is fine or the cause unknown. */
-export function serviceError(service, tasks) {
-  if (service.update?.endsWith('paused')) return service.updateMessage ?? '';
-  if (service.schedule?.problem) return service.schedule.problem;
-  if (service.converged) return '';
-  const newest = tasks
-    .filter((task) => task.error || task.phase === 'complete')
-    .reduce((one, other) => (one && Date.parse(one.since) >= Date.parse(other.since) ? one : other), undefined);
-  if (newest?.phase === 'complete' && !service.mode.endsWith('job')) return 'the program ended without an error';
-  return newest ? taskError(newest) : '';
+/** Returns what is wrong with a service or its update; '' if the service is fine or the cause unknown. */
+export function serviceError({ schedule, cause, update, updateMessage = '' }) {
+  if (schedule?.problem) return schedule.problem;
+  if (cause) return explainError(cause);
+  return update === 'updating' ? '' : updateMessage;
 }
 
 /** Formats a duration in a single unit: "5s", "3m", "2h", "9d". */

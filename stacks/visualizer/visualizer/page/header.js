@@ -74,6 +74,17 @@ export function drawProblem(banner, problem, staleAt, now) {
   if (staleAt) setText(part.age, `Below is the last known state, from ${clockTime(staleAt, now)}.`);
 }
 
+/** Returns the title of the page, which begins with "!" if anything is wrong. */
+export function titleOf(problem, state) {
+  if (problem) return `! ${problem.title} · Swarm`;
+  if (!state) return 'Swarm';
+  const { managers, nodes, services } = state.summary;
+  const isComplete =
+    managers.reachable === managers.total && nodes.ready === nodes.total && services.converged === services.total;
+  const isFine = isComplete && !state.nodes.some((node) => node.problems);
+  return `${isFine ? '' : '! '}${services.converged}/${services.total} services · Swarm`;
+}
+
 function clockTime(time, now) {
   const moment = new Date(time);
   return now - time < 20 * 3600_000 ? moment.toLocaleTimeString() : moment.toLocaleString();

@@ -1,17 +1,24 @@
 import { groupBy, icon, make, parts, setAttribute, setIcon, setText, sync } from './dom.js';
-import { updateTasks } from './tasks.js';
+import { updateTasks, withTasksInUse } from './tasks.js';
 import { hue, memory, shortName } from './format.js';
 
 /** Key of the card for tasks without a node. */
 const UNPLACED = '';
 
-/** Draws a card for each node with its tasks, grouped by service, and one for tasks without a node if there are any. */
+/**
+ * Draws a card for each node with its tasks, grouped by service, and one for tasks without a node if there are any. If a
+ * service is selected, draws only its tasks and their nodes.
+ */
 export function drawNodes(state, list, selected, select) {
   const services = new Map(state.services.map((service) => [service.id, service]));
   const cards = new Map(state.nodes.map((node) => [node.id, { node, tasks: [] }]));
   const unplaced = { node: null, tasks: [] };
-  for (const task of state.tasks) (cards.get(task.nodeId) ?? unplaced).tasks.push(task);
-  const items = unplaced.tasks.length > 0 ? [unplaced, ...cards.values()] : [...cards.values()];
+  const isShown = (task) => selected === '' || services.get(task.serviceId)?.name === selected;
+  for (const task of withTasksInUse(state.tasks, list).filter(isShown))
+    (cards.get(task.nodeId) ?? unplaced).tasks.push(task);
+  const items = [unplaced, ...cards.values()].filter(
+    ({ node, tasks }) => tasks.length > 0 || (node && selected === ''),
+  );
   sync(
     list,
     items,
@@ -19,12 +26,8 @@ export function drawNodes(state, list, selected, select) {
     ({ node }) => (node ? createNode() : createUnplaced()),
     (element, { node, tasks }) => {
       if (node) updateNode(element, node);
-      updateGroups(parts(element).groups, tasks, { services, selected, select, nodeDown: node?.state === 'down' });
+      updateGroups(parts(element).groups, tasks, { services, select, nodeDown: node?.state === 'down' });
       parts(element).empty.hidden = tasks.length > 0;
-      element.classList.toggle(
-        'dim',
-        selected !== '' && !tasks.some((t) => services.get(t.serviceId)?.name === selected),
-      );
     },
   );
 }
@@ -108,7 +111,7 @@ function drawList(list, texts) {
   );
 }
 
-function updateGroups(list, tasks, { services, selected, select, nodeDown }) {
+function updateGroups(list, tasks, { services, select, nodeDown }) {
   const groups = groupBy(tasks, (task) => task.serviceId);
   const order = new Set([...services.keys(), ...groups.keys()]);
   const items = [...order].filter((id) => groups.has(id)).map((id) => ({ id, members: groups.get(id) }));
@@ -119,8 +122,6 @@ function updateGroups(list, tasks, { services, selected, select, nodeDown }) {
     ({ id }) => (services.has(id) ? id : `unknown ${id}`),
     ({ id }) => createGroup(services.get(id), select),
     (element, { id, members }) => {
-      const name = services.get(id)?.name ?? '';
-      element.classList.toggle('dim', selected !== '' && selected !== name);
       setText(parts(element).count, members.length > 1 ? `${members.length} tasks` : '');
       updateTasks(parts(element).tasks, members, { service: services.get(id), nodeDown });
     },
@@ -134,7 +135,12 @@ function createGroup(service, select) {
   const element = make(
     'li',
     { class: 'group', 'data-hue': service ? hue(service.name) : 'none' },
-    make('h4', {}, pick, make('span', { class: 'quiet', 'data-part': 'count' })),
+    make(
+      'h4',
+      {},
+      make('span', {}, pick, ' ', make('span', { class: 'quiet' }, service?.stack ?? '')),
+      make('span', { class: 'quiet count', 'data-part': 'count' }),
+    ),
     make('ul', { class: 'tasks', 'data-part': 'tasks' }),
   );
   parts(element);

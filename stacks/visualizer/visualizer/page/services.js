@@ -56,7 +56,7 @@ function createService(service, select) {
 
 function updateService(element, { service, tasks, selected }) {
   const part = parts(element);
-  const [phase, label] = statusOf(service, tasks);
+  const [phase, label] = statusOf(service);
   setAttribute(part.pick, 'aria-pressed', selected === service.name);
   setAttribute(element, 'data-phase', phase);
   element.classList.toggle('dim', selected !== '' && selected !== service.name);
@@ -64,7 +64,7 @@ function updateService(element, { service, tasks, selected }) {
   setText(part.desired, `/${service.desired}`);
   setIcon(part.icon, phase);
   setText(part.status, label);
-  const reason = serviceError(service, tasks);
+  const reason = serviceError(service);
   setText(part.reason, reason);
   part.reason.hidden = !reason;
   const mode = service.mode === 'replicated' ? '' : ` · ${service.mode.replace('-', ' ')}`;
@@ -91,20 +91,24 @@ const JOB_PHASES = {
   suspended: 'stopping',
 };
 
-function statusOf(service, tasks) {
-  if (service.schedule) return [JOB_PHASES[service.schedule.state], service.schedule.state];
-  const has = (phase) => tasks.some((task) => task.phase === phase);
-  if (service.update === 'paused' || service.update === 'rollback paused')
-    return ['failed', `update ${service.update}`];
-  if (service.update) return ['starting', service.update];
-  if (service.converged) {
-    if (service.desired === 0) return ['stopping', 'scaled to 0'];
-    return service.mode.endsWith('job') ? ['complete', 'complete'] : ['running', 'running'];
-  }
-  if (has('failed')) return ['failed', 'failing'];
-  if (has('starting')) return ['starting', 'starting'];
-  if (has('pending')) return ['pending', 'waiting for a node'];
-  return ['pending', 'waiting'];
+/** The phase whose icon and color stand for each status in verdict.go. */
+const STATUS_PHASES = {
+  running: 'running',
+  complete: 'complete',
+  'scaled to 0': 'stopping',
+  starting: 'starting',
+  failing: 'failed',
+  'waiting for a node': 'pending',
+  'no node can run it': 'failed',
+  stopped: 'failed',
+  waiting: 'pending',
+};
+
+function statusOf({ schedule, update, status }) {
+  if (schedule) return [JOB_PHASES[schedule.state], schedule.state];
+  if (update === 'paused' || update === 'rollback paused') return ['failed', `update ${update}`];
+  const phase = STATUS_PHASES[status];
+  return update && phase !== 'failed' ? ['starting', update] : [phase, status];
 }
 
 function drawPips(element, service, tasks) {

@@ -1,5 +1,5 @@
 import { icon, make, parts, setAttribute, setIcon, setText, sync } from './dom.js';
-import { imageName, taskError, taskLabel } from './format.js';
+import { explainError, imageName, taskLabel } from './format.js';
 
 const still = matchMedia('(prefers-reduced-motion: reduce)');
 
@@ -16,6 +16,18 @@ export function updateTasks(list, tasks, context) {
     createTask,
     (element, task) => updateTask(element, task, context),
   );
+}
+
+/**
+ * Returns the tasks to draw: those of the state, and the ended tasks that the user is reading. The state only has the last
+ * failure of a slot, which changes every few seconds in a crash loop.
+ */
+export function withTasksInUse(tasks, list) {
+  const boxes = list.querySelectorAll('.task:has(details[open]), .task:focus-within');
+  const replaced = [...boxes]
+    .map((box) => box.task)
+    .filter(({ id, phase }) => ['failed', 'complete'].includes(phase) && !tasks.some((task) => task.id === id));
+  return [...tasks, ...replaced].sort((one, other) => one.slot - other.slot);
 }
 
 function createTask() {
@@ -51,16 +63,18 @@ function createTask() {
 function updateTask(element, task, { service, nodeDown }) {
   const part = parts(element);
   const outdated = service && service.image.reference !== task.image.reference;
+  element.task = task;
   const before = element.dataset.phase;
   setAttribute(element, 'data-phase', task.phase);
   if (before && before !== task.phase) flash(element);
   setIcon(part.icon, task.phase);
   setText(part.slot, task.slot ? String(task.slot) : '');
-  setText(part.word, task.endings > 1 ? `${taskLabel(task)} ×${task.endings}` : taskLabel(task));
+  // No number: swarm only keeps the last few tasks, so it would go up and down.
+  setText(part.word, task.endings > 1 ? `${taskLabel(task)} again` : taskLabel(task));
   setText(part.tag, task.image.tag ? `:${task.image.tag}` : '');
   setAttribute(part.age, 'datetime', task.since);
   setAttribute(element, 'data-outdated', outdated && '');
-  const error = taskError(task);
+  const error = explainError(task.error);
   setText(part.error, error);
   part.error.hidden = !error;
   setAttribute(part.summary, 'title', error || null);
@@ -73,7 +87,7 @@ function drawDetails(list, task, { outdated, service, nodeDown }) {
   const details = [
     ['State', `${task.state}, desired ${task.desired}${nodeDown ? ', node down' : ''}`],
     ['Since', new Date(task.since).toLocaleString()],
-    ['Error', taskError(task)],
+    ['Error', explainError(task.error)],
     ['Message', task.message],
     ['Image', task.image.reference + (outdated ? `; the service now has ${imageName(service.image)}` : '')],
     ['Container', task.containerId],
