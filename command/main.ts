@@ -13,6 +13,7 @@ import { addUp } from './deploy/up';
 import { addDocker } from './nodes/docker';
 import { addOff } from './nodes/off';
 import { addOn } from './nodes/on';
+import { addRepair } from './nodes/repair';
 import { addRun } from './nodes/run';
 import { addSsh } from './nodes/ssh';
 import { addUpdate } from './nodes/update';
@@ -34,7 +35,7 @@ import { addTunnel } from './services/tunnel';
 import { withEnvironmentName } from './target-name';
 import { addCompletion } from './terminal/completion';
 import { printError } from './terminal/print';
-import { ProgramFailure } from './terminal/process';
+import { INTERRUPTED, ProgramFailure } from './terminal/process';
 import { separateRemoteCommand } from './terminal/remote-command';
 
 /** The subcommands under their headings in `--help`, by the pages of the manual that explain them. */
@@ -52,6 +53,7 @@ const GROUPS = [
       addExec,
       addTunnel,
       addRestart,
+      addRepair,
       addSsh,
       addDocker,
       addRun,
@@ -94,6 +96,11 @@ export async function main(words: readonly string[]): Promise<void> {
     }
     if (error instanceof ProgramFailure) {
       process.exitCode = error.status;
+      return;
+    }
+    // Work that has something to say about its interruption throws another error.
+    if (error instanceof DOMException && error.name === 'AbortError') {
+      process.exitCode = INTERRUPTED;
       return;
     }
     printError(`error: ${messageOf(error)}`);

@@ -18,8 +18,8 @@ export type FailureCode =
   /** Every manager that answers needs the swarm's unlock key, or the key is wrong. */
   | 'locked'
   | 'wrong-unlock-key'
-  /** A node's certificate has expired. Waiting doesn't help, as a node can only renew a valid one. */
-  | 'invalid-certificate'
+  /** A node's swarm state is damaged, or its certificate has expired. Waiting doesn't help. */
+  | 'damaged-state'
   /** A change was refused before any service was changed. */
   | 'refused'
   /** Another resource has the same failure, and its error says why. */

@@ -45,6 +45,23 @@ export async function within<T>(limits: TimeLimit, work: (signal: AbortSignal) =
   }
 }
 
+/** Runs several works at once, and ends like the first one that ends. The signal of the others is aborted then. */
+export async function firstToEnd<T>(
+  signal: AbortSignal,
+  works: readonly ((signal: AbortSignal) => Promise<T>)[],
+): Promise<T> {
+  const ended = new AbortController();
+  const forget = whenAborted(signal, (reason) => {
+    ended.abort(reason);
+  });
+  try {
+    return await Promise.race(works.map((work) => work(ended.signal)));
+  } finally {
+    forget();
+    ended.abort(new Error('its result is no longer needed'));
+  }
+}
+
 /** Waits for the promise, or throws the signal's reason as soon as it is aborted. */
 export function untilAborted<T>(signal: AbortSignal | undefined, promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {

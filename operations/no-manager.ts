@@ -1,9 +1,9 @@
 /** Errors for a swarm without a working manager, and whether it makes sense to wait. */
-import { page } from '../core/command-line';
+import { commandLine, page } from '../core/command-line';
 import { ApiError, type EngineApi, isLocked } from '../core/docker/engine-api';
 import { type FailureParts, isConnectionFailure, messageOf, StepError } from '../core/errors';
 import { CONNECTING } from '../core/ssh/errors/dial-errors';
-import { invalidCertificate } from '../core/swarm/causes/node';
+import { unusableState } from '../core/swarm/causes/node';
 import { type MachineEndpoint } from '../core/swarm/endpoints';
 import { TimeLimitError } from '../core/time-limit';
 
@@ -47,10 +47,10 @@ export async function withEngineError(error: unknown, api: EngineApi, signal: Ab
   const reason = (await api.info({ signal }).catch(() => undefined))?.Swarm.Error;
   if (!reason) return error;
   const { subject: machine, step } = error.parts;
-  const invalid = invalidCertificate(reason, 'manager');
-  return invalid
-    ? new StepError({ code: 'invalid-certificate', subject: machine, step, ...invalid })
-    : new ApiError(machine, step, error.status, reason);
+  const cause = unusableState(reason)?.cause;
+  if (cause === undefined) return new ApiError(machine, step, error.status, reason);
+  const fix = `\`${commandLine('status')}\` names the step that helps, and \`${commandLine('repair')}\` takes it`;
+  return new StepError({ code: 'damaged-state', subject: machine, step, cause, fix });
 }
 
 /** Returns true for a lost connection, and for the server error of a manager that was demoted or has no leader. */
@@ -89,10 +89,8 @@ function whyNone(errors: unknown[]): Pick<FailureParts, 'code' | 'fix'> {
     : `start the machine, or Docker on it; for a machine that locks you out, or is lost and needs \`restore\`, see ${page('recovery.md')}`;
   // If the swarm has a leader, one working login is enough, so the fix for a refused login comes first.
   const refusal = errors.some(isServerError) ? undefined : errors.find(isRefusal);
-  const invalid = errors
-    .filter((error) => error instanceof StepError)
-    .find(({ code }) => code === 'invalid-certificate');
-  const fix = invalid?.parts.fix ?? refusal?.parts.fix ?? start;
+  const damaged = errors.filter((error) => error instanceof StepError).find(({ code }) => code === 'damaged-state');
+  const fix = damaged?.parts.fix ?? refusal?.parts.fix ?? start;
   return { code: errors.some(isManagerLost) ? 'unreachable' : 'failed', fix };
 }
 

@@ -6,6 +6,7 @@ const ORDERS: Readonly<Record<string, readonly string[]>> = {
   '.': ['test', 'tools', 'lab', 'command', 'environment', 'config', 'components', 'provider', 'operations', 'core'],
   operations: [
     'health',
+    'examination',
     'volumes',
     'backup',
     'update',
@@ -19,7 +20,18 @@ const ORDERS: Readonly<Record<string, readonly string[]>> = {
     'access',
     'lock',
   ],
-  'core/swarm': ['preflight', 'takeover', 'membership', 'exec', 'releases', 'data', 'causes', 'services', 'schedules'],
+  'core/swarm': [
+    'examination',
+    'preflight',
+    'takeover',
+    'membership',
+    'exec',
+    'releases',
+    'data',
+    'causes',
+    'services',
+    'schedules',
+  ],
 };
 
 /** The program and the provider are two processes, and the command starts them. Only a review loads the provider. */

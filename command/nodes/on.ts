@@ -12,19 +12,16 @@ import { instancesAmong, startInstances, withAddresses, type Ec2Instance } from 
 import { readRecord, writeRecord, type PowerRecord } from '../../operations/power/record';
 import { wake } from '../../operations/power/wake';
 import { showSummary } from '../deploy/summary/show-summary';
-import { prepareState, up } from '../deploy/up';
+import { up } from '../deploy/up';
 import { withEnvironment, type RunningEnvironment } from '../open';
-import { messagesIn } from '../project/pulumi/messages';
-import { type Preview, previewWithNotes } from '../project/pulumi/preview';
 import { resourcesOf } from '../project/pulumi/state';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
-import { planLines } from '../screen/plan';
-import type { Screen } from '../screen/screen';
 import type { StoredNode } from '../stored';
-import { environmentCommand, type Target, targetOf } from '../target';
+import { environmentCommand, targetOf } from '../target';
 import { print, printError } from '../terminal/print';
 import { endInterruption, interruption } from '../terminal/process';
-import { canAsk, confirm, yesOption } from '../terminal/question';
+import { yesOption } from '../terminal/question';
+import { announceChanges } from './announce-changes';
 import { runOn } from './run-on';
 
 /** Time for machines to boot, and for the user to press their power buttons, in seconds. */
@@ -44,7 +41,7 @@ export function addOn(program: Command): void {
       // After the refresh of an interrupted start, each stopped service would look like an edit.
       if (record.unfinished === 'on' && project.isUnfinished(environment))
         print('continuing the start that was interrupted, which deploys what the files say');
-      else await announceChanges(target, screen, yes);
+      else await announceChanges('on', target, screen, yes);
       await withEnvironment(target, { signal: interruption(), resources }, (running) => switchOn(running, record));
       endInterruption();
       const run = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] }, screen);
@@ -58,33 +55,6 @@ export function addOn(program: Command): void {
       printError(`The swarm is not complete. After the fix, continue with: ${commandLine('on', environment)}`);
       process.exitCode = run.status;
     });
-}
-
-/** Names what the files would change. Asks only on a terminal, as a start after a power cut must need nobody. */
-async function announceChanges(target: Target, screen: Screen, yes?: true): Promise<void> {
-  const preview = await tryPreview(target, screen);
-  const changes = preview ? changeLines(preview) : ['  the changes are unknown, as their preview has failed'];
-  if (changes.length === 0) return;
-  const text = ['`on` deploys what the files say, also after an edit or a rollback:', ...changes].join('\n');
-  if (yes ?? !canAsk()) print(`warning: ${text}`);
-  else await confirm(target.environment, text);
-}
-
-function changeLines({ resources, diagnostics }: Preview): string[] {
-  const notes = diagnostics.flatMap(messagesIn).filter(({ severity }) => severity === 'info');
-  return planLines(resources, []).length > 0 ? planLines(resources, notes) : [];
-}
-
-/** Returns undefined after an error in the files. It must not keep the machines off, and the run reports it. */
-async function tryPreview(target: Target, screen: Screen): Promise<Preview | undefined> {
-  const { project, environment } = target;
-  try {
-    await project.setUp();
-    await prepareState(target, project.fileOf(environment).settings);
-  } catch {
-    return undefined;
-  }
-  return screen.during('comparing the files with the state', () => previewWithNotes(target, () => undefined));
 }
 
 /** Wakes the machines, and waits for them. */

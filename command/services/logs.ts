@@ -1,17 +1,20 @@
 /** Prints the logs of all tasks of a service, or of all services of a stack. */
 import type { Command } from 'commander';
 import { byText } from '../../core/compose/yaml/cursor';
-import type { LogLine } from '../../core/docker/service-log';
+import { IncompleteLog, type LogLine } from '../../core/docker/service-log';
 import type { ApiService } from '../../core/docker/types';
 import { messageOf, usageError } from '../../core/errors';
 import { hostnameOf, isReady } from '../../core/swarm/nodes';
 import { stackOf } from '../../core/swarm/specs';
 import type { ConnectedMachine } from '../../operations/access/access';
-import { withEnvironment } from '../open';
+import { askInTime, patienceFor } from '../../operations/examination/with-managers';
+import { type RunningEnvironment, withEnvironment } from '../open';
 import { targetOf } from '../target';
-import { interruption } from '../terminal/process';
+import { quietlyInterruptible } from '../terminal/process';
+import { tellingOfWait } from '../terminal/waiting';
 import { printInOrder } from './log-order';
 import type { TimedLine } from './log-sorter';
+import { printMachineLogs } from './machine-logs';
 import { noSuchService, serviceCommand } from './services';
 
 interface LogsOptions {
@@ -33,10 +36,20 @@ export function addLogs(program: Command): void {
     )
     .option('--tail <lines>', 'number of lines from the end of each log', parseLines)
     .action(async (environment: string, service: string, options: LogsOptions) => {
-      await withEnvironment(targetOf(environment), { signal: interruption() }, ({ onManager, signal }) =>
-        onManager((manager) => printLog(manager, service, options, signal)),
+      const target = targetOf(environment);
+      await quietlyInterruptible((signal) =>
+        withEnvironment(target, { signal }, (running) => showLog(running, service, options)),
       );
     });
+}
+
+async function showLog(running: RunningEnvironment, name: string, options: LogsOptions): Promise<void> {
+  const { nodes, onManager, signal } = running;
+  const patience = await patienceFor(running.managers, running);
+  const search = askInTime(() => onManager(({ api }) => api.swarmInspect({ signal })), signal, patience);
+  const found = await tellingOfWait(search, () => ['a manager with quorum']);
+  if ('answer' in found) await onManager((manager) => printLog(manager, name, options, signal));
+  else await printMachineLogs(nodes, name, options, running);
 }
 
 function parseLines(text: string): number {
@@ -79,6 +92,8 @@ export async function printLog(
     } catch (error) {
       // After Ctrl-C, errors of the closed connection don't matter.
       if (signal.aborted) return;
+      // The engine names the same nodes again, by their ids.
+      if (error instanceof IncompleteLog && down.length > 0) return;
       if (!isOfStack) throw error;
       // The other services go on: this one may have a logging driver that can't be read.
       console.error(`error: ${Spec.Name}: ${messageOf(error)}`);

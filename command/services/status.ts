@@ -4,8 +4,10 @@ import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { Failure, messageOf } from '../../core/errors';
 import { hasPendingOperations } from '../../core/state/exported';
-import { readHealth } from '../../operations/health';
+import { within } from '../../core/time-limit';
 import { findingJson } from '../../operations/health/findings';
+import { type LeaderlessHealth, leaderlessText } from '../../operations/health/leaderless';
+import { beginStatus } from '../../operations/health/status';
 import { healthText } from '../../operations/health/text';
 import type { Health } from '../../operations/health/verdict';
 import { isSwarmUnreachable } from '../../operations/no-manager';
@@ -17,19 +19,28 @@ import { hasEndedSince } from '../project/state/history';
 import { hasJournal } from '../project/state/journal';
 import { environmentCommand, type Target, targetOf } from '../target';
 import { formatFor, print } from '../terminal/print';
-import { interruption } from '../terminal/process';
+import { interruption, ProgramFailure, quietlyInterruptible } from '../terminal/process';
+import { printWait, tellingOfWait } from '../terminal/waiting';
 import { exportForVerdict } from '../verdict-state';
 
 const WATCH_MILLISECONDS = 2000;
 /** A deployment may change what is declared, but reading the state takes a second. */
 const STATE_MILLISECONDS = 20_000;
+/** The table of DNS records looks up the names of machines, and the verdict mustn't wait for a dead resolver. */
+const DNS_SECONDS = 5;
 const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 
 interface Status {
-  health: Health;
+  health: Health | LeaderlessHealth;
   /** Tables that aren't part of the verdict. */
   tables: string[];
 }
+
+/**
+ * @param onWait gets the things that the reading has waited for long
+ * @param since when the user has asked, as `performance.now()` counts. Default: now
+ */
+type ReadStatus = (onWait: (awaited: string) => void, since?: number) => Promise<Status>;
 
 export function addStatus(program: Command): void {
   environmentCommand(
@@ -43,35 +54,49 @@ export function addStatus(program: Command): void {
       try {
         const target = targetOf(name);
         if (watch) await watchStatus(target, interruption(), json);
-        else {
-          const status = await withHealth(target, interruption(), (read) => read());
-          printStatus(target, status, json);
-          if (!status.health.isHealthy) process.exitCode = 1;
-        }
+        else await quietlyInterruptible((signal) => showStatus(target, signal, json, 0));
       } catch (error) {
-        if (json) console.log(failureJson(error));
+        if (json && !(error instanceof ProgramFailure)) console.log(failureJson(error));
         throw error;
       }
     });
 }
 
+/** @param since when the user has asked, as `performance.now()` counts. Default: now */
+export async function showStatus(target: Target, signal: AbortSignal, json?: true, since?: number): Promise<void> {
+  const status = await withHealth(target, signal, (read) => read(printWait, since));
+  printStatus(target, status, json);
+  if (!status.health.isHealthy) process.exitCode = 1;
+}
+
 function printStatus({ environment }: Target, { health, tables }: Status, json?: true): void {
   if (json) console.log(JSON.stringify({ ...health, findings: health.findings.map(findingJson) }, undefined, 2));
-  else print(healthText(environment, health, tables));
+  else print('machines' in health ? leaderlessText(environment, health) : healthText(environment, health, tables));
 }
 
 /** Shows failures and goes on, until the user interrupts it. @throws Error if the first read of the state fails */
 async function watchStatus(target: Target, signal: AbortSignal, json?: true): Promise<void> {
-  const show = (status: Status): void => {
+  const showFrame = (draw: () => void): void => {
+    if (signal.aborted) return;
     if (!json) process.stdout.write(CLEAR_SCREEN);
-    printStatus(target, status, json);
+    draw();
+    if (!json) print(`\nas of ${clockTime()}`);
+  };
+  const show = (status: Status): void => {
+    showFrame(() => {
+      printStatus(target, status, json);
+    });
   };
   const showFailure = (error: unknown): void => {
-    if (json) console.log(failureJson(error));
-    else console.log(CLEAR_SCREEN + formatFor(process.stdout, messageOf(error)));
+    showFrame(() => {
+      console.log(json ? failureJson(error) : formatFor(process.stdout, messageOf(error)));
+    });
+  };
+  const onWait = (awaited: string): void => {
+    if (!json) print(`${clockTime()}: waiting for ${awaited}`);
   };
   const watchOneState = (): Promise<void> =>
-    withHealth(target, signal, (read) => repeat(signal, () => read().then(show, showFailure)));
+    withHealth(target, signal, (read) => repeat(signal, () => read(onWait).then(show, showFailure)));
   await watchOneState();
   while (!signal.aborted) {
     try {
@@ -83,34 +108,37 @@ async function watchStatus(target: Target, signal: AbortSignal, json?: true): Pr
   }
 }
 
+function clockTime(): string {
+  return new Date().toLocaleTimeString('en-GB');
+}
+
 /** Reads the state, and runs `work` with a function that asks the swarm. */
 function withHealth<T>(
   target: Target,
   signal: AbortSignal,
-  work: (read: () => Promise<Status>) => Promise<T>,
+  work: (read: ReadStatus) => Promise<T>,
   isSecondRead = false,
 ): Promise<T> {
   const exported = exportForVerdict(target, { withLogins: true });
-  return withEnvironment(target, { signal, resources: resourcesOf(target, exported) }, async (running) => {
+  return withEnvironment(target, { signal, resources: resourcesOf(target, exported) }, (running) => {
     running.logInEarly();
     const isPending = hasPendingOperations(exported, (time) => hasEndedSince(target, time));
     const declared = declaredIn(running, isPending || hasJournal(target));
-    const tables = await neededRecords(running);
-    return work(() =>
-      readHealth(declared, running).then(
-        (health) => {
-          // The deployment may have ended since the state was read, or not have had the lock yet.
-          const mayBeOutdated = declared.hasPendingRun && !health.running && !isSecondRead;
-          return mayBeOutdated ? withHealth(target, signal, (read) => read(), true) : { health, tables };
-        },
-        (error: unknown) => {
-          if (!declared.isOff || !isSwarmUnreachable(error)) throw error;
-          const fix = `to switch it on: ${commandLine('on', target.environment)}`;
-          const cause = `${target.environment} is off on purpose: it was shut down with \`off\``;
-          throw new Failure({ cause, fix }, { cause: error });
-        },
-      ),
-    );
+    const tables = within({ seconds: DNS_SECONDS, signal }, () => neededRecords(running)).catch(() => []);
+    return work(async (onWait, since = performance.now()) => {
+      const reading = await beginStatus(declared, running, (performance.now() - since) / 1000);
+      const health = await tellingOfWait(reading.health, reading.awaited, onWait).catch((error: unknown) => {
+        if (!declared.isOff || !isSwarmUnreachable(error)) throw error;
+        const fix = `to switch it on: ${commandLine('on', target.environment)}`;
+        const cause = `${target.environment} is off on purpose: it was shut down with \`off\``;
+        throw new Failure({ cause, fix }, { cause: error });
+      });
+      // The deployment may have ended since the state was read, or not have had the lock yet.
+      const mayBeOutdated = declared.hasPendingRun && 'nodes' in health && !health.running && !isSecondRead;
+      return mayBeOutdated
+        ? withHealth(target, signal, (read) => read(onWait), true)
+        : { health, tables: await tables };
+    });
   });
 }
 

@@ -4,6 +4,9 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 
+/** The status of a program that Ctrl-C has ended: 128 plus SIGINT. */
+export const INTERRUPTED = 130;
+
 /** Ends the command with the status of a program that has printed its own error. */
 export class ProgramFailure extends Error {
   constructor(readonly status: number) {
@@ -50,7 +53,7 @@ export async function runProgram(file: string, args: readonly string[], options:
 
 /** @throws ProgramFailure if the program was interrupted */
 export function statusUnlessInterrupted({ status, isInterrupted }: Exit): number {
-  if (isInterrupted) throw new ProgramFailure(status === 0 ? 130 : status);
+  if (isInterrupted) throw new ProgramFailure(status === 0 ? INTERRUPTED : status);
   return status;
 }
 
@@ -80,6 +83,20 @@ export function interruption(others: readonly NodeJS.Signals[] = []): AbortSigna
     });
   }
   return interrupted.signal;
+}
+
+/**
+ * Runs work that changes nothing, so that an interruption needs no message.
+ * @throws ProgramFailure with the status 130 after Ctrl-C or SIGTERM, in place of any error
+ */
+export async function quietlyInterruptible(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  const signal = interruption();
+  try {
+    await work(signal);
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  if (signal.aborted) throw new ProgramFailure(INTERRUPTED);
 }
 
 /** Lets Ctrl-C and SIGTERM end the process again, after {@link interruption}. */

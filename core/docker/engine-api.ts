@@ -3,7 +3,8 @@ import { type SshConnection } from '../ssh/session';
 import { type CallOptions, type ClientOptions, EngineClient } from './engine-client';
 import { jsonLines } from './engine-streams';
 import { ImageApi } from './image-api';
-import { type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
+import { type ServiceLogOptions, type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
+import { type LogLine, logLines } from './service-log';
 import {
   type ApiContainer,
   type ApiEvent,
@@ -184,6 +185,12 @@ export class EngineApi extends ImageApi {
   allContainers(filter?: ApiFilter, options?: CallOptions): Promise<ApiListedContainer[]> {
     const call = { step: 'listing the containers', path: '/containers/json', query: { all: true }, filter };
     return this.client.json(call, options);
+  }
+
+  /** Streams the output of a container; with `follow`, continues until it ends or the signal is aborted. */
+  containerLog(id: string, { tail, since, follow }: ServiceLogOptions, signal?: AbortSignal): AsyncGenerator<LogLine> {
+    const query = { stdout: true, stderr: true, timestamps: true, tail, since, follow };
+    return logLines(this.client.stream({ step: 'reading a log', path: `/containers/${id}/logs`, query }, signal));
   }
 
   /** Creates a container that isn't meant to start. The engine creates and fills its volumes all the same. @returns its id */

@@ -12,10 +12,13 @@ export interface LogLine {
   text: string;
 }
 
+/** The engine hasn't got the lines of all tasks. */
+export class IncompleteLog extends Error {}
+
 /**
  * @param chunks the answer to `GET /services/<id>/logs?details=true&timestamps=true`, split anywhere: frames, or plain text if the
  * service has a terminal
- * @throws Error after the last line if the engine reports that the log is incomplete
+ * @throws IncompleteLog after the last line if the engine reports that the log is incomplete
  */
 export async function* logLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<LogLine> {
   let rest: Buffer = Buffer.alloc(0);
@@ -32,7 +35,7 @@ export async function* logLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<L
   }
   if (rest.length > 0) yield parseLine(rest.toString('utf8').replace(/\r?\n$/, ''));
   yield* begun.values();
-  if (!errors.every(lacksNoLines)) throw new Error(`the log is incomplete: ${errors.join('; ')}`);
+  if (!errors.every(lacksNoLines)) throw new IncompleteLog(`the log is incomplete: ${errors.join('; ')}`);
 }
 
 /** True if the engine only misses tasks that never had a node, such as that of a scheduled job between its runs. */

@@ -42,7 +42,7 @@ const NEARLY_FULL = { share: 0.9, freeBytes: 5e9 };
 const FEW_INODES = 0.95;
 
 /**
- * @param text output of operations/services/usage.sh
+ * @param text output of usage.sh
  * @param asked when the script was started, and when it had answered: milliseconds since 1970
  */
 export function parseUsage(text: string, asked: { begin: number; end: number }): Usage {
@@ -97,12 +97,17 @@ function fullnessOf(disk: Disk): number {
 }
 
 export function isNearlyFull(disk: Disk): boolean {
-  return (usedShare(disk) >= NEARLY_FULL.share && disk.free < NEARLY_FULL.freeBytes) || disk.inodesUsed >= FEW_INODES;
+  return (usedShare(disk) >= NEARLY_FULL.share && disk.free < NEARLY_FULL.freeBytes) || lacksInodes(disk);
+}
+
+export function lacksInodes({ inodesUsed }: Disk): boolean {
+  return inodesUsed >= FEW_INODES;
 }
 
 /** Returns `8 MB of 5.2 GB free on /`. */
-export function freeSpaceText({ path, used, free, inodesUsed }: Disk): string {
-  const inodes = inodesUsed >= FEW_INODES ? `, and ${percent(inodesUsed)} of its inodes in use` : '';
+export function freeSpaceText(disk: Disk): string {
+  const { path, used, free, inodesUsed } = disk;
+  const inodes = lacksInodes(disk) ? `, and ${percent(inodesUsed)} of its inodes in use` : '';
   return `${sizeText(free)} of ${sizeText(used + free)} free on ${path}${inodes}`;
 }
 

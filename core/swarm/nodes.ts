@@ -39,6 +39,12 @@ export function isNamed(node: ApiNode, { name }: { name: string }): boolean {
   return hostnameOf(node).toLowerCase() === name.toLowerCase();
 }
 
+/** Finds a node's entry by address or name: its host name may have changed, or the swarm may also have a stale entry. */
+export function entryOf(node: { name: string; address: string }, entries: readonly ApiNode[]): ApiNode | undefined {
+  const own = [...entries.filter((entry) => isAt(entry, node)), ...entries.filter((entry) => isNamed(entry, node))];
+  return own.find(isReady) ?? own.find((entry) => isNamed(entry, node)) ?? own[0];
+}
+
 /** Returns a node's host name, or its id if it has none. */
 export function nameOf(node: ApiNode): string {
   return hostnameOf(node) || node.ID;

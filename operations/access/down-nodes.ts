@@ -1,10 +1,11 @@
 /** Asks the swarm which nodes are Down, so that a run doesn't wait for a login to a machine that it can skip. */
+import { commandLine } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
-import { StepError } from '../../core/errors';
+import { type Step, StepError } from '../../core/errors';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { addressOf, hostnameOf, isReady } from '../../core/swarm/nodes';
-import { pause, whenAborted } from '../../core/time-limit';
+import { firstToEnd, pause } from '../../core/time-limit';
 import { type Access, type AccessContext } from './access';
 
 /**
@@ -58,22 +59,28 @@ export class DownNodes {
    * @param seconds time for the login before the swarm is asked
    * @throws StepError
    */
-  async logIn(machine: MachineEndpoint, context: AccessContext, seconds = LOGIN_SECONDS): Promise<SshConnection> {
-    const attempt = new AbortController();
-    const forget = whenAborted(context.signal, (reason) => {
-      attempt.abort(reason);
-    });
-    const giveUpIfDown = async (): Promise<never> => {
-      do await pause(seconds, attempt.signal);
-      while (!(await this.isDown(machine.name, context)));
-      throw downError(machine.name);
+  logIn(machine: MachineEndpoint, context: AccessContext, seconds = LOGIN_SECONDS): Promise<SshConnection> {
+    const logIn = (signal: AbortSignal): Promise<SshConnection> => this.access.ssh(machine, { ...context, signal });
+    return this.unlessDown({ subject: machine.name, step: 'connecting over SSH' }, context, logIn, seconds);
+  }
+
+  /**
+   * Waits for a short step on a machine, and gives up early if the swarm reports it as Down. So an engine that hangs costs
+   * no more time than a machine that is off.
+   * @throws StepError (`unreachable`), or the error of the work
+   */
+  unlessDown<T>(
+    step: Step,
+    context: Context,
+    work: (signal: AbortSignal) => Promise<T>,
+    seconds = LOGIN_SECONDS,
+  ): Promise<T> {
+    const giveUpIfDown = async (signal: AbortSignal): Promise<never> => {
+      do await pause(seconds, signal);
+      while (!(await this.isDown(step.subject, context)));
+      throw downError(step);
     };
-    try {
-      return await Promise.race([this.access.ssh(machine, { ...context, signal: attempt.signal }), giveUpIfDown()]);
-    } finally {
-      forget();
-      attempt.abort(new Error('the login has ended'));
-    }
+    return firstToEnd(context.signal, [work, giveUpIfDown]);
   }
 
   /** Of several entries for one machine, takes the one that is Ready, or else the newest. */
@@ -95,12 +102,11 @@ export class DownNodes {
   }
 }
 
-function downError(machine: string): StepError {
+function downError(step: Step): StepError {
   return new StepError({
-    subject: machine,
-    step: 'connecting over SSH',
+    ...step,
     code: 'unreachable',
     cause: 'no answer, and the swarm reports the node as Down',
-    fix: 'check that the machine is running, and connected to its network',
+    fix: `see why: ${commandLine('status')}`,
   });
 }

@@ -1,12 +1,16 @@
 /** Runs the scripts of a verdict on the machines. They take seconds, so `up` starts them while Pulumi still runs. */
+import { ANSWER_SECONDS } from '../../core/swarm/causes/route';
+import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { canonical, isWanted } from '../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { SwarmAccess } from '../access/access';
 import type { Investigation } from '../access/on-node';
+import { Examination, PATIENT } from '../examination';
+import { Deadline } from './deadline';
 import type { DeclaredEnvironment } from './declared';
-import { withMachines } from './machines';
-import { undeclaredNodeProblems } from './network/ports';
+import { sparingSilent, withMachines } from './machines';
+import { type FilterProblem, undeclaredNodeProblems } from './network/ports';
 import { readReachability } from './network/reachability';
 import { readCertificates } from './network/read-certificates';
 import { readRoutes } from './network/routes';
@@ -41,28 +45,33 @@ export type AskMachines = (questions: Questions, access: HealthAccess) => Promis
 /** Asks all machines at the same time. */
 export async function askMachines(
   { declared, histories, snapshot }: Questions,
-  access: HealthAccess,
+  given: HealthAccess,
+  examination = new Examination(declared.nodes, Promise.resolve(snapshot.nodes), given, PATIENT),
+  deadline = new Deadline(),
 ): Promise<Answers> {
+  const access = sparingSilent(given, declared.nodes, examination);
   const listed = judgeNodes(snapshot.nodes, declared.nodes);
   const isDown = (name: string): boolean => listed.some((node) => node.name === name && node.state !== 'ready');
-  // A login on a node that is down would only wait for its timeout.
-  const quick: SwarmAccess = {
-    onManager: access.onManager,
-    signal: access.signal,
-    logIn: (node) => (isDown(node.name) ? Promise.reject(new Error('its node is down')) : access.logIn(node)),
-  };
+  const answerSeconds = deadline.fit(ANSWER_SECONDS);
   const unusedPorts = [...histories.values()].flatMap((history) => currentRelease(history)?.unusedPorts ?? []);
   const filtering = declared.filteringNodes.filter(({ name }) => !isDown(name));
-  const [nodes, paused, reachability, filters, backups, certificates, routes, siteErrors] = await Promise.all([
-    withMachines(listed, declared.nodes, access),
-    readPausedTasks(snapshot, access),
-    readReachability(snapshot, declared.exposures, access, unusedPorts),
-    Promise.all(filtering.map((node) => readFilterProblems(node, access, declared.isReplacingFilters))),
-    Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, quick))),
-    readCertificates(declared.https, quick),
-    readRoutes(snapshot, access),
-    readSiteErrors(snapshot, histories, access),
+  const readFilter = (node: MachineEndpoint): Promise<FilterProblem[]> =>
+    readFilterProblems(node, access, declared.isReplacingFilters);
+  const [machines, paused, reachability, filters, backups, certificates, routes, siteErrors] = await Promise.all([
+    examination.machines,
+    deadline.meet('the containers', readPausedTasks(snapshot, access), []),
+    deadline.meet(
+      'the published ports',
+      readReachability(snapshot, declared.exposures, access, unusedPorts, deadline),
+      [],
+    ),
+    deadline.meet('the rules for ports', Promise.all(filtering.map(readFilter)), []),
+    deadline.meet('the backups', Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, access))), []),
+    deadline.meet('the certificates', readCertificates(declared.https, access), []),
+    deadline.meet('the sites', readRoutes(snapshot, access, answerSeconds), []),
+    deadline.meet('the sites’ pages', readSiteErrors(snapshot, histories, access, answerSeconds), []),
   ]);
+  const nodes = withMachines(listed, machines);
   const filterProblems = [...filters.flat(), ...undeclaredNodeProblems(listed, snapshot, declared.exposures)];
   return { nodes, paused, reachability, filterProblems, backups, certificates, routes, siteErrors };
 }
@@ -72,7 +81,7 @@ export function areAllGood(answers: Answers): boolean {
   const { nodes, paused, reachability, filterProblems, backups, certificates, routes, siteErrors } = answers;
   if (paused.length + filterProblems.length + siteErrors.length > 0) return false;
   return (
-    nodes.every(({ problem, warning }) => problem === undefined && warning === undefined) &&
+    nodes.every(({ problem }) => problem === undefined) &&
     reachability.every(({ state, isUnused }) => state === 'ok' || isUnused) &&
     backups.every(({ state }) => state !== 'unknown') &&
     certificates.every(({ state }) => state === 'valid') &&

@@ -1,13 +1,16 @@
 /** The findings that make up the verdict on an environment. */
 import { headline, type Report, reportText } from '../../core/errors';
+import { type RepairStep } from '../../core/swarm/examination/ladder';
 
 /** The kind of each code. `status --json` prints both, and docs/swarm-details.md lists them. */
 export const FINDING_KINDS = {
   'node-missing': 'membership',
+  'no-quorum': 'node',
   'node-down': 'node',
   'node-drained': 'node',
   'machine-problem': 'machine',
   'machine-unknown': 'machine',
+  'check-unfinished': 'machine',
   'hostname-changed': 'machine',
   'unit-stopped': 'machine',
   'split-encryption': 'machine',
@@ -60,6 +63,8 @@ export interface Finding extends Report<FindingCode> {
   /** Names of the affected services. Absent if the cause is the user's own maintenance. */
   services?: string[];
   fix?: string;
+  /** The step that `repair` would take. */
+  step?: RepairStep;
 }
 
 const PREFIXES = { problem: '', warning: 'warning: ', intended: 'on purpose: ', advice: 'note: ' };

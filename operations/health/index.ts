@@ -9,6 +9,7 @@ import { viewServices } from '../services/view';
 import { adviceOn } from './advice';
 import { type AskMachines, askMachines, type HealthAccess } from './answers';
 import { restoreFinding } from './backups';
+import { Deadline } from './deadline';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices, type RunningChange } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
 import { portStatuses } from './network/ports';
@@ -35,12 +36,26 @@ export interface Deployments {
   running?: RunningChange;
 }
 
-/** @throws NoManager */
+/** What the managers say. */
+export interface SwarmReading {
+  snapshot: SwarmSnapshot;
+  deployments: Deployments;
+}
+
+/** Gives each machine all the time it needs. For `status`, see status.ts. @throws NoManager */
 export async function readHealth(declared: DeclaredEnvironment, access: HealthAccess): Promise<Health> {
+  const { snapshot, deployments } = await askManagers(declared, access);
+  return examine(declared, deployments, snapshot, access);
+}
+
+/** @throws NoManager */
+export async function askManagers(declared: DeclaredEnvironment, access: HealthAccess): Promise<SwarmReading> {
   const [snapshot, deployments] = await Promise.all([readSnapshot(access), readDeployments(declared, access)]);
   const running = (await readRunningChange(snapshot, deployments.services, access)) ?? declared.runningHere;
-  const services = declaredDuring(running, deployments.services);
-  return examine(declared, { ...deployments, services, running }, snapshot, access);
+  return {
+    snapshot,
+    deployments: { ...deployments, services: declaredDuring(running, deployments.services), running },
+  };
 }
 
 export async function readDeployments(declared: DeclaredEnvironment, access: SwarmAccess): Promise<Deployments> {
@@ -85,17 +100,22 @@ export async function examine(
   snapshot: SwarmSnapshot,
   access: HealthAccess,
   ask: AskMachines = askMachines,
+  deadline = new Deadline(),
 ): Promise<Health> {
   const swarm = judgeSnapshot(snapshot, { nodes: declared.nodes, services: wanted });
   const names = new Set(wanted.map(({ name }) => name));
   const [{ nodes, ...answers }, services, missingImages, jobs, data, pauses, splits] = await Promise.all([
     ask({ declared, histories, snapshot }, access),
-    withDiagnoses(swarm.services, snapshot, access),
-    readMissingImages(snapshot, access, (name) => names.has(name)),
-    readJobHealth(snapshot, access),
-    readDataFindings(declared, snapshot, access),
-    readPauseFindings(declared, snapshot, access),
-    readSplitFindings(snapshot, access),
+    deadline.meet('the causes of failed tasks', withDiagnoses(swarm.services, snapshot, access), swarm.services),
+    deadline.meet(
+      'the images',
+      readMissingImages(snapshot, access, (name) => names.has(name)),
+      [],
+    ),
+    deadline.meet('the jobs', readJobHealth(snapshot, access), []),
+    deadline.meet('the volumes', readDataFindings(declared, snapshot, access), []),
+    deadline.meet('the backups', readPauseFindings(declared, snapshot, access), []),
+    deadline.meet('the encrypted networks', readSplitFindings(snapshot, access), []),
   ]);
   const parts = {
     releases,
@@ -120,5 +140,6 @@ export async function examine(
     ...data,
     ...pauses,
     ...advice,
+    ...deadline.findings(),
   ]);
 }

@@ -1,75 +1,66 @@
-/** Reads facts from the machines that swarm doesn't report: disk usage, clocks, and why a node is down. */
-import { EngineApi } from '../../core/docker/engine-api';
-import { firstLineOf } from '../../core/errors';
-import { isNearlyFull, type Usage } from '../../core/hosts/usage';
-import { canonicalAddress } from '../../core/ip-addresses';
-import { type Cause } from '../../core/swarm/cause';
-import { fullDisk, invalidCertificate, LOCKED, STOPPED_DOCKER } from '../../core/swarm/causes/node';
-import { type NodeEndpoint } from '../../core/swarm/endpoints';
-import { clockFindings } from '../../core/swarm/preflight/together';
-import { within } from '../../core/time-limit';
-import { type SwarmAccess } from '../access/access';
-import { readUsage } from '../services/usage';
+/** Joins the examination of the machines with what the swarm says of their nodes. */
+import { isThere } from '../../core/swarm/examination/evidence';
+import type { ExaminedMachine } from '../../core/swarm/examination/judge';
+import { isAt } from '../../core/swarm/nodes';
+import type { SwarmAccess } from '../access/access';
+import type { Investigation } from '../access/on-node';
+import type { Examination } from '../examination';
+import type { DeclaredNode } from './declared';
 import { type NodeHealth } from './nodes';
 
-/** A node that is down is usually off, and a login would only wait for its timeout. */
-const DOWN_SECONDS = 3;
-
-/** Returns the nodes with their usage, and with the problems that only their machines show. */
-export async function withMachines(
-  nodes: readonly NodeHealth[],
-  machines: readonly NodeEndpoint[],
-  access: SwarmAccess,
-): Promise<NodeHealth[]> {
-  const asked = nodes.map(async (node): Promise<NodeHealth> => {
-    const machine = machines.find(({ address }) => canonicalAddress(address) === node.address);
-    if (!machine || node.isMissing) return node;
-    if (node.state !== 'ready') return withEngineProblem(node, machine, access).catch(() => node);
-    try {
-      return { ...node, usage: await readUsage(await access.logIn(machine), access.signal) };
-    } catch (error) {
-      return { ...node, warning: `its disk and clock are unknown: ${firstLineOf(error)}` };
-    }
-  });
-  return withUsageProblems(await Promise.all(asked));
-}
-
-/** Looks up why a node is down, if its machine still answers over SSH. */
-async function withEngineProblem(node: NodeHealth, machine: NodeEndpoint, access: SwarmAccess): Promise<NodeHealth> {
-  const { signal } = access;
-  const ssh = await within({ signal, seconds: DOWN_SECONDS }, () => access.logIn(machine));
-  const usage = await readUsage(ssh, signal);
-  if (usage.isDockerStopped) return { ...node, usage };
-  const { LocalNodeState: state, Error: error } = (await new EngineApi(ssh).info({ signal })).Swarm;
-  if (state === 'locked') return withCauses({ ...node, usage }, [LOCKED]);
-  if (state === 'inactive' && !node.isUndeclared)
-    return { ...node, usage, isMissing: true, problem: 'has left the swarm' };
-  if (!error) return { ...node, usage };
-  const fix = 'correct that, and restart Docker there; `journalctl -u docker` has more';
-  const cause = invalidCertificate(error, node.role) ?? { cause: `its engine says: ${error}`, fix };
-  return withCauses({ ...node, usage }, [cause]);
-}
-
-/** Judges clocks as preflight does. */
-function withUsageProblems(nodes: readonly NodeHealth[]): NodeHealth[] {
-  const usages = new Map(nodes.flatMap(({ name, usage }): [string, Usage][] => (usage ? [[name, usage]] : [])));
-  const wrongClocks = clockFindings(usages).filter(({ severity }) => severity === 'error');
+/** Returns the nodes with their usage, and with the faults that their machines show. */
+export function withMachines(nodes: readonly NodeHealth[], machines: readonly ExaminedMachine[]): NodeHealth[] {
+  const byName = new Map(machines.map((machine) => [machine.name, machine]));
+  const byAddress = new Map(machines.map((machine) => [machine.address, machine]));
   return nodes.map((node) => {
-    const disk = node.usage?.disk;
-    const clocks = wrongClocks.filter(({ subject }) => node.usage && subject === node.name);
-    return withCauses(node, [
-      ...(node.usage?.isDockerStopped ? [STOPPED_DOCKER] : []),
-      ...(disk && isNearlyFull(disk) ? [fullDisk(node.name, disk)] : []),
-      ...clocks.map(({ cause, fix }) => ({ cause, fix })),
-    ]);
+    const machine = node.isUndeclared ? undefined : (byAddress.get(node.address) ?? byName.get(node.name));
+    return machine ? withMachine(node, machine) : node;
   });
 }
 
-function withCauses(node: NodeHealth, causes: readonly Cause[]): NodeHealth {
-  if (causes.length === 0) return node;
-  return {
+function withMachine(node: NodeHealth, machine: ExaminedMachine): NodeHealth {
+  const [fault, ...others] = machine.faults;
+  const { answers, unknownPeers } = machine;
+  const seen = {
     ...node,
-    problem: [node.problem ?? [], causes.map(({ cause }) => cause)].flat().join('; '),
-    fix: [node.fix ?? [], causes.map(({ fix }) => fix)].flat().join('; '),
+    usage: answers.usage,
+    isMachineThere: isThere(machine),
+    ...(unknownPeers.length > 0 && { unknownPeers }),
+  };
+  if (!fault) return seen;
+  const problems = fault.isOutside ? [fault.cause] : [node.problem ?? [], fault.cause].flat();
+  return {
+    ...seen,
+    problem: problems.join('; '),
+    fix: fault.fix,
+    ...(fault.step && { step: fault.step }),
+    ...(others.length > 0 && { details: others.map(({ cause }) => `also: ${cause}`) }),
+    ...(fault.isOutside && { isMissing: true }),
+    ...(machine.faults.some(({ isMild }) => !isMild) && { isBroken: true }),
+  };
+}
+
+/** Returns an access that doesn't wait for a machine or an engine that the examination has found silent. */
+export function sparingSilent(
+  access: SwarmAccess & Investigation,
+  nodes: readonly DeclaredNode[],
+  examination: Examination,
+): SwarmAccess & Investigation {
+  const { environment, agreements, onManager, logins, signal } = access;
+  return {
+    environment,
+    agreements,
+    onManager,
+    logins,
+    signal,
+    logIn: async (machine) => {
+      await examination.require(machine.name, 'machine');
+      return access.logIn(machine);
+    },
+    machineOf: async (node) => {
+      const machine = nodes.find((one) => isAt(node, one));
+      if (machine) await examination.require(machine.name, 'engine');
+      return access.machineOf(node);
+    },
   };
 }

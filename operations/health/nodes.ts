@@ -3,12 +3,16 @@ import { commandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { type Usage, usageCells } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
+import { type NodeStep } from '../../core/swarm/examination/evidence';
 import { quorumOf } from '../../core/swarm/membership/quorum';
-import { addressOf, compareNames, isAt, isManager, isNamed, isReady, nameOf } from '../../core/swarm/nodes';
+import { addressOf, compareNames, entryOf, isManager, isNamed, isReady, nameOf } from '../../core/swarm/nodes';
 import { align } from '../../core/text/columns';
 import { isDrainedByProvider } from '../update/drain';
 import type { DeclaredNode } from './declared';
 import type { Finding, FindingCode } from './findings';
+
+/** For a node that wasn't examined, as the environment has no login for it. */
+const START_FIX = 'start the machine, or remove the node from the swarm';
 
 type Declared = Omit<DeclaredNode, 'connection'>;
 
@@ -36,10 +40,17 @@ export interface NodeHealth {
   isUnreachable?: true;
   /** Undefined if the node is healthy. */
   problem?: string;
-  /** Default: start the machine. */
   fix?: string;
-  /** Something that isn't right, and doesn't make the swarm unhealthy. */
-  warning?: string;
+  /** Further faults, which may be effects of its problem. */
+  details?: string[];
+  /** The step that `repair` would take. */
+  step?: NodeStep;
+  /** True if a fault of its machine may keep tasks from running or being reached there. */
+  isBroken?: true;
+  /** Names of some nodes that it doesn't know by gossip. */
+  unknownPeers?: string[];
+  /** True if its machine answers. Absent if it wasn't asked. */
+  isMachineThere?: boolean;
   /** Absent if the machine wasn't asked, or didn't answer. */
   usage?: Usage;
 }
@@ -65,12 +76,6 @@ export function judgeNodes(entries: readonly ApiNode[], declared: readonly Decla
     ...entries.map((entry) => nodeHealth(entry, owners.get(entry))),
     ...declared.filter((node) => !found.get(node)).map(missingNode),
   ].sort((one, other) => compareNames(one.name, other.name));
-}
-
-/** Finds a node's entry by address or name: its host name may have changed, or the swarm may also have a stale entry. */
-function entryOf(node: Declared, entries: readonly ApiNode[]): ApiNode | undefined {
-  const own = [...entries.filter((entry) => isAt(entry, node)), ...entries.filter((entry) => isNamed(entry, node))];
-  return own.find(isReady) ?? own.find((entry) => isNamed(entry, node)) ?? own[0];
 }
 
 function nodeHealth(node: ApiNode, declared: Declared | undefined): NodeHealth {
@@ -126,14 +131,12 @@ function missingNode({ name, role, address }: Declared): NodeHealth {
 export function nodeFindings(environment: string, nodes: readonly NodeHealth[]): Finding[] {
   const refresh = commandLine('up', environment, '--refresh');
   return nodes.flatMap((node) => {
-    const { name, problem, warning, hostname, inactiveBy } = node;
+    const { name, problem, details, step, hostname, inactiveBy } = node;
     const findings: Finding[] = [];
     if (problem !== undefined) {
-      const fix = node.fix ?? (node.isMissing ? `let it join again: ${refresh}` : startFix(node));
-      findings.push({ severity: 'problem', code: codeOf(node), subject: name, cause: problem, fix });
+      const fix = node.fix ?? (node.isMissing ? `let it join again: ${refresh}` : START_FIX);
+      findings.push({ severity: 'problem', code: codeOf(node), subject: name, cause: problem, details, fix, step });
     }
-    if (warning !== undefined)
-      findings.push({ severity: 'warning', code: 'machine-unknown', subject: name, cause: warning });
     if (hostname !== undefined) {
       const cause = `${name} has the host name ${hostname}, so constraints on node.hostname no longer match ${name}`;
       findings.push({ severity: 'warning', code: 'hostname-changed', cause, fix: `restore the host name: ${refresh}` });
@@ -157,16 +160,11 @@ function unitFindings(environment: string, { name, usage = {} }: NodeHealth): Fi
   ];
 }
 
-function codeOf({ isMissing, isUndeclared, state, isUnreachable }: NodeHealth): FindingCode {
+function codeOf({ isMissing, isUndeclared, state, isUnreachable, usage, isMachineThere }: NodeHealth): FindingCode {
   if (isMissing) return 'node-missing';
   if (isUndeclared) return 'machine-problem';
-  return state !== 'ready' || isUnreachable ? 'node-down' : 'machine-problem';
-}
-
-function startFix({ role }: NodeHealth): string {
-  return role === 'manager'
-    ? 'start the machine; if it is lost for good, remove it from the environment file and make another node a manager'
-    : 'start the machine; its tasks run on other nodes in the meantime, unless they are pinned to it';
+  if (state !== 'ready' || isUnreachable) return 'node-down';
+  return usage || isMachineThere === undefined ? 'machine-problem' : 'machine-unknown';
 }
 
 function maintenanceFinding(

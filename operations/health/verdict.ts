@@ -6,6 +6,7 @@ import { certificateFindings, type CertificateHealth } from './network/certifica
 import type { DeclaredEnvironment, RunningChange } from './declared';
 import { deploymentFindings, type ReleaseNotice } from './deployments';
 import { bySeverity, type Finding, isProblem } from './findings';
+import { explainedByNodes } from './network/explained';
 import { type SiteError, siteErrorFinding } from './network/site-errors';
 import { withSplit } from './network/split-encryption';
 import { findingsDuring } from './running-change';
@@ -61,30 +62,32 @@ export function verdictOn(
   const { nodes, services, releases = [], unfinished, pending = [], missingImages = [], reachability = [] } = observed;
   const { paused = [], filterProblems = [], jobs = [], backups = [], certificates = [], routes = [] } = observed;
   const rolledBack = releases.filter(({ state }) => state === 'rolled back').map(({ stack }) => stack);
-  // The finding of a node that is down explains why its backup and its certificates are unknown.
+  // The finding of a node explains why its rules, its backup and its certificates are unknown.
   const down = new Set(nodes.filter(({ state }) => state !== 'ready').map((node) => node.name));
-  const isUp = ({ node }: { node: string }): boolean => !down.has(node);
+  const broken = new Set(nodes.filter(({ isBroken }) => isBroken).map((node) => node.name));
+  const needsFinding = ({ node, state, isUnknown }: { node: string; state?: string; isUnknown?: true }): boolean =>
+    !down.has(node) && !(broken.has(node) && (state === 'unknown' || isUnknown));
   const drained = nodes.filter(({ inactiveBy }) => inactiveBy === 'file').map((node) => node.name);
   const hasPendingRun = declared.hasPendingRun && !observed.running;
   const all = [
     ...nodeFindings(name, nodes),
     ...deploymentFindings({ ...declared, hasPendingRun }, releases, unfinished),
-    ...serviceFindings(declared, services, now),
+    ...serviceFindings(declared, services, now, nodes),
     ...pausedFindings(name, paused, backups),
     ...pendingFindings(name, pending),
     ...imageFindings(name, missingImages),
-    ...reachabilityFindings(reachability),
-    ...filterFindings(name, filterProblems),
-    ...routeFindings(routes),
+    ...reachabilityFindings(explainedByNodes(reachability, nodes)),
+    ...filterFindings(name, filterProblems.filter(needsFinding)),
+    ...routeFindings(explainedByNodes(routes, nodes)),
     ...(observed.siteErrors ?? []).map(siteErrorFinding),
     ...deadEndFindings(
       name,
       routes,
       services.map((service) => service.name),
     ),
-    ...certificateFindings(certificates.filter(isUp), drained),
+    ...certificateFindings(certificates.filter(needsFinding), drained),
     ...jobFindings(name, jobs),
-    ...backupFindings(name, backups.filter(isUp)),
+    ...backupFindings(name, backups.filter(needsFinding)),
     ...more,
   ];
   const findings = bySeverity(findingsDuring(observed.running, withSplit(all, splits))).map((finding) =>

@@ -86,7 +86,8 @@ export class ImageSupply {
     const { name, connection } = machine;
     this.declare([{ name, connection }]);
     const ssh = await this.downNodes.logIn(machine, context);
-    const stock = await stockOf(ssh, wanted.image, context.signal);
+    const step = { subject: name, step: 'looking for the image' };
+    const stock = await this.downNodes.unlessDown(step, context, (signal) => stockOf(ssh, wanted.image, signal));
     if (!lacks(stock, wanted)) return;
     const { image, context: folder, dockerfile, args, target } = wanted;
     const key = JSON.stringify([stock.platform, image, folder, dockerfile, args, target]);

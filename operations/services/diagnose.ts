@@ -74,7 +74,8 @@ export async function lastLogLines(task: string, ways: Pick<Investigation, 'onMa
   const text = await attempt(ways, (signal) =>
     ways.onManager(({ api }) => api.taskLogs(task, { tail: LOG_LINES, signal })),
   );
-  return logExcerpt(text ?? '');
+  // The engine's complaint about a node that is down is no line of the task.
+  return logExcerpt(text?.replace(/^Error grabbing logs: .*$/gm, '') ?? '');
 }
 
 async function attempt<T>(

@@ -44,6 +44,7 @@ export const DURATIONS: Durations = {
   'pulumi-work': 180,
   'simulated-options': 260,
   takeover: 300,
+  incidents: 1500,
   'init-from': 600,
   'cluster-keys': 580,
   faults: 220,

@@ -1,42 +1,35 @@
-/** Explains what is wrong with a node: its disk, a stopped engine, or the error that keeps its engine out of the swarm. */
+/** Explains what is wrong with a node: its disk, or the error that keeps its engine out of the swarm. */
 import { page } from '../../command-line';
 import { type Disk, freeSpaceText } from '../../hosts/usage';
 import type { Cause } from '../cause';
 
-export const STOPPED_DOCKER: Cause = {
-  cause: 'the machine runs, but Docker is stopped',
-  fix: 'run `systemctl start docker` there, or `up` with --refresh; if it stops again, `journalctl -u docker` says why',
-};
-
-export const LOCKED: Cause = {
-  cause: 'it is locked',
-  fix: '`up` with --refresh unlocks the managers of the environment',
-};
-
 export function fullDisk(node: string, disk: Disk): Cause {
   return {
     cause: `the disk of ${node} is nearly full: ${freeSpaceText(disk)}`,
-    fix: `free some space on ${node}: \`docker system df\` there shows what Docker takes; see ${page('recovery.md#full-disk')}`,
+    fix: `free some space on ${node}: \`du -xh -d 3 ${disk.path} | sort -h\` there shows the largest folders; see ${page('recovery.md#full-disk')}`,
   };
 }
 
+/** Why an engine can't use the files in its folder `swarm`. */
+export interface UnusableState {
+  cause: string;
+  /** False if only the machine's clock is wrong. */
+  isLost: boolean;
+}
+
 /**
- * Explains `Swarm.Error` of an engine. Source of the texts: swarmkit, ca/certificates.go, checkCertValidity.
- * @returns undefined if it isn't about the node's certificate
+ * Explains `Swarm.Error` of an engine. Source of the texts: swarmkit, ca/certificates.go and manager/state/raft/storage.go.
+ * @param now by this computer's clock, in milliseconds since 1970
+ * @returns undefined for an error that isn't about those files
  */
-export function invalidCertificate(error: string, role: 'manager' | 'worker'): Cause | undefined {
-  const [, side, date = '', now = ''] =
+export function unusableState(error: string, now = Date.now()): UnusableState | undefined {
+  const [, side, date = '', clock] =
     /not valid (after|before) (.+?), and it is currently (.+?): x509/.exec(error) ?? [];
-  if (side === undefined) return undefined;
-  const clock = 'correct the clock of the machine, and restart Docker there';
-  if (side === 'before')
-    return { cause: `its certificate for the swarm begins on ${date}, but its clock says ${now}`, fix: clock };
-  const renewal =
-    role === 'worker'
-      ? 'run `docker swarm leave --force` there, and then `up` with --refresh'
-      : `see ${page('recovery.md#expired-certificates')}`;
-  return {
-    cause: `its certificate for the swarm has expired on ${date}; its clock says ${now}`,
-    fix: `if that date is wrong, ${clock}; otherwise ${renewal}`,
-  };
+  if (side !== undefined) {
+    const limit = side === 'after' ? 'has expired' : 'begins';
+    const isLost = side === 'after' && Date.parse(date) < now;
+    return { cause: `its certificate for the swarm ${limit} on ${date}; its clock says ${clock}`, isLost };
+  }
+  const isDamaged = /\bWAL\b|snapshot|error while (loading|validating)/.test(error);
+  return isDamaged ? { cause: `its swarm state is damaged: ${error}`, isLost: true } : undefined;
 }

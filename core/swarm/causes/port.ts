@@ -20,6 +20,10 @@ export interface PortVerdict extends Partial<Cause> {
   isUnused?: true;
   /** True if the service may still open the port by itself. */
   mayBeStarting?: true;
+  /** True if only a connection from another node can tell whether the port works. */
+  needsNeighbour?: true;
+  /** Names of the nodes of the tasks that weren't reached. */
+  taskNodes?: string[];
 }
 
 /** The container's side of a published port. */
@@ -42,6 +46,13 @@ export interface PacketRise {
 
 /** Stands in a fix for the name of the node, so that all nodes with one cause share a message. */
 export const NODE_IN_FIX = '<node>';
+
+const DEAD_PORT = {
+  state: 'broken',
+  cause: 'no task takes the connection: each is busy, has just ended, or can’t be inspected',
+  fix: 'check the service’s log, and restart it',
+  mayBeStarting: true,
+} as const;
 
 /** A connection from the routing mesh straight to a task, and the task's sockets after it. */
 export interface TaskResult {
@@ -119,12 +130,24 @@ export function brokenOnNode(
   if (result === 'silent' && lacksRule && mode !== 'host') return rulesAreGone;
   const unreached = unreachedTasks(target, tasks);
   // In host mode, no overlay network lies between the node and its task.
-  if (unreached && !(mode === 'host' && unreached.fix === OVERLAY_FIX)) return unreached;
+  if (unreached && !(mode === 'host' && unreached.fix === OVERLAY_FIX)) {
+    const taskNodes = tasks.filter((task) => task.result !== 'ok').map(({ node }) => node);
+    // The port has taken no connection in two rounds of tries, so only its cause is unknown.
+    const isDead = unreached.state === 'unknown' && result !== 'ok';
+    return { ...unreached, ...(isDead && DEAD_PORT), taskNodes };
+  }
   if (result === 'ok') return { state: 'ok' };
   if (entered > 0 && mode !== 'host') return broken('the routing mesh doesn’t pass connections on to the tasks');
   // The service may have been removed or changed since the snapshot.
   if (lacksRule) return { state: 'unknown', cause: 'Docker doesn’t publish the port there just now' };
-  return { state: 'unknown', cause: 'the node can’t connect to itself, as with a firewall for outgoing traffic' };
+  const cause = 'the node can’t connect to itself, as with a firewall for outgoing traffic';
+  return { state: 'unknown', cause, needsNeighbour: true };
+}
+
+/** Judges a port whose tasks answer, and which takes no connection from its own node or from another one. */
+export function closedToAll(environment: string): PortVerdict {
+  const cause = 'its tasks answer, but neither the node itself nor another one gets a connection';
+  return { state: 'broken', cause, fix: restartFix(environment) };
 }
 
 /**
@@ -142,7 +165,7 @@ export function brokenFromOutside(
   if (result !== undefined && translated > 0 && entered === 0) {
     return {
       state: 'broken',
-      cause: 'the node’s packet filter drops connections from other machines, or net.ipv4.ip_forward is 0',
+      cause: 'the node’s packet filter drops connections from other machines',
       fix:
         'remove your own rule that drops them, as in the chain DOCKER-USER, or name the sources in hosts.firewall.allow; ' +
         `if there is none, ${restartFix(environment)}`,

@@ -44,6 +44,7 @@ export function brokenRoute(
   { service, port }: { service: string; port: number },
   result: Failure,
   task: TaskSockets | undefined,
+  answerSeconds = ANSWER_SECONDS,
 ): RouteCause {
   if (result === 'tls') {
     return {
@@ -55,7 +56,7 @@ export function brokenRoute(
   const isQueueFull = result === 'silent' && task?.listeners.some((one) => one.port === port && one.isBusy);
   if (result === 'hangs' || isQueueFull) {
     return {
-      cause: `it listens on port ${port}, but ${isQueueFull ? 'accepts no connection' : `gives no answer within ${ANSWER_SECONDS} s`}`,
+      cause: `it listens on port ${port}, but ${isQueueFull ? 'accepts no connection' : `gives no answer within ${answerSeconds} s`}`,
       fix: 'check its log for what it is waiting for, and restart it; with a healthcheck, swarm replaces a task that hangs',
       mayBeStarting: true,
     };

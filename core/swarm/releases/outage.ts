@@ -1,7 +1,7 @@
 /** Decides which services can be deployed while nodes are down, or lack an image that they have missed. */
+import { commandLine } from '../../command-line';
 import type { ApiNode, ApiService, ServiceSpec } from '../../docker/types';
 import type { FailureParts } from '../../errors';
-import { lostVolumeFix } from '../data/volumes/advice';
 import { hasPlatform } from '../data/volumes/choose-nodes';
 import { dataVolumes, nodesText } from '../data/volumes/location';
 import { ownConstraints, pinConstraints, pinOf, withoutMarks } from '../data/volumes/marks';
@@ -98,7 +98,7 @@ function fixFor({ spec, reason, nodes, room }: Shortage, all: readonly ServiceSp
   const [volume] = pinOf(spec) ? dataVolumes(spec, all) : [];
   return volume === undefined
     ? `${again}; or change the constraints of ${spec.Name}, so that it doesn’t need that node`
-    : `${again}; or first ${lostVolumeFix(environment, volume)}`;
+    : `${again}; \`${commandLine('status', environment)}\` says why it is down, and how to go on if it is lost with ${volume}`;
 }
 
 /** Returns the nodes that a service may run on, whatever their state. */

@@ -45,6 +45,8 @@ targets=("${ports[@]}")
 try_all
 wait
 
+# Most nodes have no connection in the state CLOSE_WAIT, and grep is quicker than ss.
+grep -qsE '^ *[0-9]+: [^ ]+ [^ ]+ 08 ' /proc/net/tcp /proc/net/tcp6 || exit 0
 set -o pipefail
 before=$(unaccepted) || exit
 [ -n "$before" ] || exit 0

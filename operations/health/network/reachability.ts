@@ -9,6 +9,7 @@ import { type RemoteScript, scriptCall } from '../../../core/ssh/script';
 import {
   brokenFromOutside,
   brokenOnNode,
+  closedToAll,
   type PacketRise,
   type PortResult,
   type PortVerdict,
@@ -18,6 +19,7 @@ import { type Listener } from '../../../core/swarm/causes/route';
 import { nameOf } from '../../../core/swarm/nodes';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { type Investigation, onNode } from '../../access/on-node';
+import { Deadline } from '../deadline';
 import countersScript from './port-counters.sh';
 import {
   outsideTarget,
@@ -44,6 +46,7 @@ export interface PortReach extends PortVerdict {
 type NodeAccess = Pick<Investigation, 'environment' | 'machineOf' | 'signal'>;
 
 interface ProbeAccess extends NodeAccess {
+  deadline: Deadline;
   /** Returns the task's sockets as they were at some time after `since`; undefined if it has ended. */
   listenersOf: (task: PortTask, since: number) => Promise<readonly Listener[] | undefined>;
 }
@@ -74,9 +77,10 @@ export async function readReachability(
   declared: readonly Exposure[],
   access: NodeAccess,
   unusedPorts: readonly string[] = [],
+  deadline = new Deadline(),
 ): Promise<PortReach[]> {
   const plans = plansOf(snapshot, declared, unusedPorts);
-  const probing = { ...access, listenersOf: sharedListeners(access) };
+  const probing = { ...access, deadline, listenersOf: sharedListeners(access) };
   const calls = new Map(
     plans.map(({ node, tried, direct }) => {
       const other = plans.find(({ neighbour }) => neighbour === node);
@@ -98,10 +102,13 @@ export async function readReachability(
     );
     // If the neighbour is unreachable, only the neighbour's own ports are reported as unknown.
     const fromOutside = outside instanceof ProbeFailure ? undefined : outside;
-    const blockedFromOutside = plan.tried.filter((port) => {
+    const unreached = plan.tried.filter((port) => {
       const target = outsideTarget(plan, port);
-      return verdicts.get(port)?.state === 'ok' && target && fromOutside && fromOutside(target) !== 'ok';
+      return target && fromOutside && fromOutside(target) !== 'ok';
     });
+    const blockedFromOutside = unreached.filter((port) => verdicts.get(port)?.state === 'ok');
+    for (const port of unreached)
+      if (verdicts.get(port)?.needsNeighbour) verdicts.set(port, closedToAll(access.environment));
     const filtered = await judgeFilter(plan, blockedFromOutside, access).catch((error: unknown) =>
       allUnknown(blockedFromOutside, firstLineOf(error)),
     );
@@ -156,7 +163,7 @@ async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing:
     ...tasks.map((task) => taskTarget(port, task)),
   ]);
   const stopCounting = await startCounting(node, [...suspects.keys()], probing);
-  const results = await connect(node, targets, RETRY_SECONDS, probing);
+  const results = await connect(node, targets, probing.deadline.fit(RETRY_SECONDS), probing);
   const end = performance.now();
   const riseOf = await stopCounting();
   const verdicts = [...suspects].map(async ([port, tasks]): Promise<Verdicts[number]> => {

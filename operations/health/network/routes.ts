@@ -28,16 +28,18 @@ export interface RouteHealth {
   cause?: string;
   fix?: string;
   mayBeStarting?: true;
+  /** Name of the node of the task that the proxy doesn't reach. */
+  taskNodes?: string[];
 }
 
 /** Maximum number of nodes to test for each service. Every connection takes three processes on the proxy's node. */
 const MOST_NODES = 10;
 
-/** @param isWanted by the name of a service. Default: all */
+/** @param answerSeconds time for a server to begin its answer */
 export async function readRoutes(
   snapshot: SwarmSnapshot,
   access: NodeAccess,
-  isWanted: (service: string) => boolean = () => true,
+  answerSeconds = ANSWER_SECONDS,
 ): Promise<RouteHealth[]> {
   const serviceNamed = (name: string): SwarmSnapshot['services'][number] | undefined =>
     snapshot.services.find(({ Spec }) => Spec.Name === name);
@@ -48,7 +50,7 @@ export async function readRoutes(
     return runningTasks(own, snapshot.nodes);
   };
   const proxy = `${HTTPS_STACK}_${PROXY_SERVICE}`;
-  const routes = routesAmong(snapshot.services).filter(({ service }) => isWanted(service));
+  const routes = routesAmong(snapshot.services);
   const targets = [...new Map(routes.map((route) => [targetOf(route), route]))];
   const proxies = tasksOf(proxy).sort((one, other) => compareNames(nameOf(one.node), nameOf(other.node)));
   const sockets = new Map<string, Promise<TaskSockets | undefined>>();
@@ -63,6 +65,7 @@ export async function readRoutes(
       from,
       probed.flatMap(({ route, probes }) => probes.map(({ to }) => `${to}/${route.name}${route.path}`)),
       access,
+      answerSeconds,
     );
     const states = probed.map(async ({ target, route, probes }): Promise<RouteHealth> => {
       if (probes.length === 0) return { target, node, state: 'stopped' };
@@ -71,7 +74,8 @@ export async function readRoutes(
         const result = results.get(to) ?? 'silent';
         if (result === 'ok') continue;
         if (!sockets.has(task.container)) sockets.set(task.container, socketsOf(task, access));
-        return { target, node, state: 'broken', ...brokenRoute(route, result, await sockets.get(task.container)) };
+        const cause = brokenRoute(route, result, await sockets.get(task.container), answerSeconds);
+        return { target, node, state: 'broken', taskNodes: [nameOf(task.node)], ...cause };
       }
       return { target, node, state: 'ok' };
     });
@@ -112,6 +116,7 @@ async function connectFrom(
   { node, container }: RunningTask,
   targets: readonly string[],
   access: NodeAccess,
+  answerSeconds: number,
 ): Promise<Map<string, ConnectionResult> | ProbeFailure> {
   if (targets.length === 0) return new Map();
   const ask = async ({ api, ssh }: ConnectedMachine, signal: AbortSignal): Promise<Map<string, ConnectionResult>> => {
@@ -119,7 +124,7 @@ async function connectFrom(
     const variables = {
       PROXY_PID: String(State.Pid),
       RESOLV_CONF: ResolvConfPath,
-      ANSWER_SECONDS: String(ANSWER_SECONDS),
+      ANSWER_SECONDS: String(answerSeconds),
     };
     const { command, stdin } = scriptCall({
       shell: 'bash',
@@ -130,7 +135,7 @@ async function connectFrom(
     const text = await ssh.run('connecting from the proxy', command, { stdin, signal });
     return new Map(text.split('\n').map((line) => line.split(' ') as [string, ConnectionResult]));
   };
-  return onNode(node, access, ask, NODE_SECONDS + ANSWER_SECONDS).catch((error: unknown) => new ProbeFailure(error));
+  return onNode(node, access, ask, NODE_SECONDS + answerSeconds).catch((error: unknown) => new ProbeFailure(error));
 }
 
 /** A test that couldn't be run, as opposed to one that has found a broken connection. */

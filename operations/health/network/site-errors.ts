@@ -21,16 +21,19 @@ export async function readSiteErrors(
   snapshot: SwarmSnapshot,
   histories: ReadonlyMap<string, History>,
   access: Investigation,
+  answerSeconds?: number,
 ): Promise<SiteError[]> {
   const worked = new Set([...histories.values()].flatMap((history) => currentRelease(history)?.workingUrls ?? []));
   const routes = routesAmong(snapshot.services).filter((route) => worked.has(urlOf(route)));
   const servers = serversBehind(routes, snapshot);
-  const errors = (await tryServers(servers, routes, access)).map(async ({ service: { Spec }, task, reading }) => {
-    const [error] = reading ? routes.flatMap((route) => siteError(route, reading, worked) ?? []) : [];
-    if (!error) return [];
-    const fix = `${error.fix}: ${commandLine('logs', access.environment, Spec.Name)}`;
-    return [{ service: Spec.Name, cause: error.cause, fix, log: await lastLogLines(task.ID, access) }];
-  });
+  const errors = (await tryServers(servers, routes, access, answerSeconds)).map(
+    async ({ service: { Spec }, task, reading }) => {
+      const [error] = reading ? routes.flatMap((route) => siteError(route, reading, worked) ?? []) : [];
+      if (!error) return [];
+      const fix = `${error.fix}: ${commandLine('logs', access.environment, Spec.Name)}`;
+      return [{ service: Spec.Name, cause: error.cause, fix, log: await lastLogLines(task.ID, access) }];
+    },
+  );
   return (await Promise.all(errors)).flat();
 }
 

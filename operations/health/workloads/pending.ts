@@ -42,6 +42,6 @@ export function pendingFindings(environment: string, changes: readonly PendingCh
     severity: 'problem',
     code: 'change-pending',
     cause: `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
-    fix: `once the machine is running: ${commandLine('up', environment)}`,
+    fix: `once the node is back: ${commandLine('up', environment)}`,
   }));
 }

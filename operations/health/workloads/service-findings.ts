@@ -7,21 +7,27 @@ import { formatAge } from '../../backup/snapshots';
 import { diagnosisLines } from '../../services/diagnose';
 import { type DeclaredEnvironment } from '../declared';
 import { type Finding, type FindingCode } from '../findings';
-import { activateCommand } from '../nodes';
+import { nodeFirst } from '../network/explained';
+import { activateCommand, type NodeHealth } from '../nodes';
 import { type Restarts } from './restarts';
 import { type ServiceHealth } from './services';
 
 type Environment = Pick<DeclaredEnvironment, 'name' | 'isOff'>;
 
 /** @param now milliseconds since 1970 */
-export function serviceFindings(environment: Environment, services: readonly ServiceHealth[], now: number): Finding[] {
+export function serviceFindings(
+  environment: Environment,
+  services: readonly ServiceHealth[],
+  now: number,
+  nodes: readonly NodeHealth[] = [],
+): Finding[] {
   const stacks = [...grouped(services, ({ stack = '' }) => stack)];
   const missing = stacks.filter(([, own]) => own.length > 1 && own.every(({ state }) => state === 'missing'));
   const others = services.filter(({ stack }) => !missing.some(([name]) => name === stack));
   return [
     ...missing.map(([stack, own]) => missingStack(environment.name, stack, own)),
     ...others.flatMap((service) =>
-      service.problems.length > 0 ? problemOf(environment, service) : remarksOn(environment.name, service, now),
+      service.problems.length > 0 ? problemOf(environment, service, nodes) : remarksOn(environment.name, service, now),
     ),
   ];
 }
@@ -37,18 +43,21 @@ function missingStack(environment: string, stack: string, services: readonly Ser
   };
 }
 
-function problemOf(environment: Environment, service: ServiceHealth): Finding {
+function problemOf(environment: Environment, service: ServiceHealth, nodes: readonly NodeHealth[]): Finding {
   const { name, state, problems, changed } = service;
   const [cause = '', ...details] =
     state === 'stopped' && environment.isOff ? ['was stopped by the command `off`'] : problems;
+  // What a task's end suggests is no cause where the node is broken.
+  const broken = nodes.find(({ id, isBroken }) => isBroken && id !== undefined && id === service.failedOn);
+  const judged = broken ? { ...service, diagnosis: { fix: nodeFirst(broken.name), log: [] } } : service;
   return {
     severity: 'problem',
     code: codeOf(service),
     ...(state !== 'drained' && { services: [name] }),
     subject: name,
     cause,
-    details: [...details, ...(changed ? [changeText(changed)] : []), ...causeLines(service)],
-    fix: fixOf(environment, service),
+    details: [...details, ...(changed ? [changeText(changed)] : []), ...causeLines(judged)],
+    fix: fixOf(environment, judged, nodes),
   };
 }
 
@@ -71,13 +80,20 @@ function causeLines(service: ServiceHealth): string[] {
   return ['all its tasks run now; when a task last failed:', ...lines.map((line) => `  ${line}`)];
 }
 
-function fixOf({ name: environment, isOff }: Environment, service: ServiceHealth): string | undefined {
+function fixOf(
+  { name: environment, isOff }: Environment,
+  service: ServiceHealth,
+  nodes: readonly NodeHealth[],
+): string | undefined {
   const { name, state, isUpdatePaused, missingVolume, drainedNodes: [drained] = [], diagnosis } = service;
   if (state === 'stopped' && isOff) return commandLine('on', environment);
   const isChanged = service.changed !== undefined || ['missing', 'stopped', 'unpublished'].includes(state ?? '');
   if (isChanged) return commandLine('up', environment, '--refresh');
   if (drained !== undefined) return `after the maintenance: ${activateCommand(environment, drained)}`;
   if (missingVolume) {
+    // While a machine answers, nothing offers to give its data up.
+    const holder = nodes.find(({ id = '', isMachineThere }) => isMachineThere && service.volumeNodeIds?.includes(id));
+    if (holder) return `${nodeFirst(holder.name)}; its machine answers`;
     const fix = lostVolumeFix(environment, missingVolume);
     return service.volumeNode === 'down' ? `bring that node back, or ${fix}` : fix;
   }

@@ -65,12 +65,16 @@ export interface ServiceHealth {
   restarts?: Restarts;
   /** Id of a failed task, whose log may contain the cause. */
   failedTask?: string;
+  /** Id of the node of its last failed task. */
+  failedOn?: string;
   /** What was found out about its problems, or else about its last restart. */
   diagnosis?: Diagnosis;
   /** A volume that it waits for, whose node is down or has left the swarm. */
   missingVolume?: string;
   /** What has become of the node of that volume. */
   volumeNode?: 'down' | 'left';
+  /** Ids of the nodes of that volume, while they are down. */
+  volumeNodeIds?: string[];
 }
 
 const PAUSED = 'its update is paused';
@@ -148,6 +152,7 @@ function judgeTasks(
     ...withProblems(problems),
     ...(!judged.ended && { waitsFor: 'tasks' }),
     ...(hasContainer(suspect) && { failedTask: suspect?.ID }),
+    ...(suspect?.NodeID && { failedOn: suspect.NodeID }),
   });
   if (Spec.Mode.Global && desired === 0 && runningTasks(tasks.filter(isWanted), snapshot.nodes).length === 0) {
     const health = withProblems([noNodeText(service)]);
@@ -270,5 +275,5 @@ function volumeProblem({ running, desired }: ServiceConvergence, stateful?: Stat
   const [missingVolume] = stateful.volumes;
   if (stateful.nodes.some(isReady)) return health;
   if (hasNodeLeft(stateful)) return { ...health, missingVolume, volumeNode: 'left', waitsFor: undefined };
-  return { ...health, missingVolume, volumeNode: 'down' };
+  return { ...health, missingVolume, volumeNode: 'down', volumeNodeIds: stateful.nodes.map(({ ID }) => ID) };
 }

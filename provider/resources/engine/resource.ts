@@ -29,6 +29,7 @@ import {
   withLogins,
   limitFailures,
 } from '../../run/inputs';
+import { unlessBroken } from '../../run/outages/broken';
 import { type RunParts } from '../../run/run';
 import { isUnreachable } from '../../run/outages/unreachable';
 import { convergeEngine } from './converge';
@@ -141,7 +142,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
 
   /**
    * If the only change is that an unreachable engine may answer again, the update succeeds even if the machine is still
-   * off.
+   * off, or its Docker is broken.
    */
   async update(
     old: Existing<EngineInputs, EngineOutputs>,
@@ -149,11 +150,13 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     context: OperationContext,
   ): Promise<EngineOutputs> {
     const isAsWanted = Object.keys(engineChanges(old, inputs)).every((path) => path === 'answers');
-    if (isAsWanted && (await isUnreachable(this.run, inputs, NOT_CHANGED, context))) {
+    const converge = (own: OperationContext): Promise<EngineOutputs> => this.converge(inputs, own, old.outputs);
+    if (!isAsWanted) return converge(context);
+    if (await isUnreachable(this.run, inputs, NOT_CHANGED, context)) {
       this.rollingUpdate.withdraw(inputs.name);
       return old.outputs;
     }
-    return this.converge(inputs, context, old.outputs);
+    return (await unlessBroken(this.run, withLogins(inputs), NOT_CHANGED, context, converge)) ?? old.outputs;
   }
 
   async read(
@@ -170,7 +173,7 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
       // A request to a stopped engine could start it through its systemd socket.
       const answer = facts.isRunning ? await this.ask(known, context) : undefined;
       if (answer) return { id, inputs, outputs: outputsOf(known, facts, answer) };
-      context.warn(`${known.name}: Docker is installed but does not answer; showing the last known state`);
+      context.info(`${known.name}: Docker is installed but does not answer; showing the last known state`);
       return { id, inputs, outputs: lastKnownOutputsOf(known, before, facts) };
     } catch (error) {
       if (context.signal.aborted || !isConnectionFailure(error)) throw error;
@@ -226,7 +229,8 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   private async ask(inputs: EngineInputs, context: OperationContext): Promise<EngineAnswer | undefined> {
     try {
       const { api } = await this.run.access.connect(inputs, context);
-      const info = await api.info({ signal: context.signal });
+      const step = { subject: inputs.name, step: 'asking its engine' };
+      const info = await this.run.downNodes.unlessDown(step, context, (signal) => api.info({ signal }));
       return { ...info, ApiVersion: api.apiVersion };
     } catch (error) {
       context.signal.throwIfAborted();

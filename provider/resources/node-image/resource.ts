@@ -31,6 +31,7 @@ import {
   valueDiff,
   limitFailures,
 } from '../../run/inputs';
+import { brokenEngine } from '../../run/outages/broken';
 import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
 import { connectionFailure, isUnreachable, UNREACHABLE_CODES, warnOfUnreachable } from '../../run/outages/unreachable';
@@ -115,11 +116,15 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     const ssh = await connectForRefresh(this.run, { name, connection }, context);
     if (!ssh) return { ...old, outputs: { ...(old.outputs as NodeImageOutputs), isUnchecked: true } };
     // The refresh has to succeed while Docker is stopped: the update that follows starts Docker, and checks again.
-    const stock = await stockOf(ssh, image, context.signal).catch((error: unknown) => {
-      context.signal.throwIfAborted();
-      context.warn(messageOf(error));
-      return undefined;
-    });
+    const step = { subject: name, step: 'looking for the image' };
+    const stock = await this.run.downNodes
+      .unlessDown(step, context, (signal) => stockOf(ssh, image, signal))
+      .catch(async (error: unknown) => {
+        context.signal.throwIfAborted();
+        // The engine of a node that is Down says what is wrong.
+        if (!(await this.run.downNodes.isDown(name, context))) context.warn(messageOf(error));
+        return undefined;
+      });
     const isMissing = !stock || lacks(stock, old.inputs);
     // The node may have the image, and still the label which says that it lacks it.
     const { isPending } = old.outputs;
@@ -153,13 +158,13 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     return { name, image };
   }
 
-  /** Labels the node as lacking the image. @returns false if the failure isn't that of an unreachable node */
+  /** Labels the node as lacking the image. @returns false if the failure isn't that of an unreachable or broken node */
   private async postpone(inputs: NodeImageInputs, error: unknown, context: OperationContext): Promise<boolean> {
     const { name, image } = inputs;
     const mayBeOff = error instanceof StepError && (UNREACHABLE_CODES.includes(error.code) || hasStepFailed(error));
     if (!mayBeOff || error.parts.subject !== name) return false;
     // The machine may also have died in the middle of a copy.
-    const failure = error.code === 'unreachable' ? error.message : await connectionFailure(this.run, inputs, context);
+    const failure = await this.whyUnusable(inputs, error, context);
     if (failure === undefined) return false;
     const node = await this.run.downNodes.nodeOf(name, context);
     if (!node) return false;
@@ -169,6 +174,16 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       `until you run \`up\` with ${name} back`;
     warnOfUnreachable(this.run, name, failure, consequence, context);
     return true;
+  }
+
+  /** Returns undefined if the machine and its engine work, so that the failure is that of the image. */
+  private async whyUnusable(
+    inputs: NodeImageInputs,
+    error: StepError,
+    context: OperationContext,
+  ): Promise<string | undefined> {
+    if (error.code === 'unreachable') return error.message;
+    return (await connectionFailure(this.run, inputs, context)) ?? brokenEngine(this.run, inputs, context);
   }
 
   /** Changes the labels of a node for one image at a time, as swarm refuses concurrent changes. */

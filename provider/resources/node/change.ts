@@ -15,6 +15,7 @@ import { restartStuckEngine, STUCK_AFTER, mayRestart } from '../../../operations
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { type Existing, type OperationContext } from '../../protocol/resource';
 import { identityDiff } from '../../run/inputs';
+import { unlessBroken } from '../../run/outages/broken';
 import { isUnreachable } from '../../run/outages/unreachable';
 import { type RunParts } from '../../run/run';
 import { allowedSteps, isLost, wantedNode } from './decide';
@@ -84,9 +85,8 @@ export async function changeMember(
 
 /**
  * Returns true if the machine is still the same node. It is only asked if there is a reason for doubt: it was not Ready
- * in the last run, has a new host key or id, or is missing in the node list. A machine that can't be reached counts as the
- * same node; as it is still Down, the next run asks it again. If the node is the same, waits until it is Ready. If it
- * stays Down although its engine answers, restarts the engine once.
+ * in the last run, has a new host key or id, or is missing in the node list. A machine that can't be reached, or
+ * is broken, counts as the same node; as it is still Down, the next run asks it again.
  */
 async function isStillMember(
   run: RunParts<'access' | 'downNodes' | 'environment' | 'failures' | 'notices'>,
@@ -97,21 +97,26 @@ async function isStillMember(
 ): Promise<boolean> {
   const { nodeId } = old.outputs;
   const isSameMachine = Object.keys(identityDiff(old.inputs.connection, inputs.connection)).length === 0;
-  if (entry && isSameMachine) {
-    if (!isLost(old.outputs) || isReady(entry)) return true;
-    if (
-      await isUnreachable(
-        run,
-        inputs,
-        `the swarm reports it as ${entry.Status.State}; the next run tries again`,
-        context,
-      )
-    )
-      return true;
-  }
+  const ask = (own: OperationContext): Promise<boolean> => askMachine(run, nodeId, inputs, entry, own);
+  if (!entry || !isSameMachine) return ask(context);
+  if (!isLost(old.outputs) || isReady(entry)) return true;
+  const consequence = `the swarm reports it as ${entry.Status.State}; the next run tries again`;
+  if (await isUnreachable(run, inputs, consequence, context)) return true;
+  return (await unlessBroken(run, inputs, consequence, context, ask)) ?? true;
+}
+
+/** Returns true if the engine is that node, once it is Ready. If it stays Down, restarts the engine once. */
+async function askMachine(
+  run: RunParts<'access' | 'environment' | 'notices'>,
+  nodeId: string,
+  inputs: NodeInputs,
+  entry: ApiNode | undefined,
+  context: OperationContext,
+): Promise<boolean> {
   const machine = await run.access.connect(inputs, context);
   const local = (await machine.api.info({ signal: context.signal })).Swarm;
-  if (!entry || local.NodeID !== nodeId) return false;
+  // An engine that can't load its swarm state knows no node id.
+  if (!entry || (local.NodeID !== nodeId && local.LocalNodeState !== 'error')) return false;
   context.status('waiting until it is Ready again');
   const { readySeconds } = withDefaultLimits(inputs.limits);
   const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work);

@@ -162,18 +162,18 @@ describe('expired certificates', () => {
   const restartAt = (number: number, time: string): Promise<string[]> =>
     machines.run(number, `systemctl stop docker.socket docker; date -s '${time}'; systemctl start docker`);
 
-  it('of a worker are named, and it joins again', async () => {
+  it('of a worker are named with its clock, and it returns once that is right', async () => {
     await restartAt(2, '+100 days');
-    const named = /node2: down.*its certificate for the swarm has expired[^]*docker swarm leave --force/;
+    const named = /node2: down.*its clock is \d+ s ahead.*\n.*its certificate for the swarm has expired/;
     expect(await lasting(async () => (named.test(await command('status')) ? [] : ['not named']))).toEqual([]);
-    await machines.run(2, "docker swarm leave --force; date -s '-100 days'");
-    await expectSuccess('up', '--refresh');
+    await machines.run(2, "date -s '-100 days'");
+    await expectSuccess('repair');
     await expectSuccess('status');
   });
 
   it('of the manager are named by status and up, and a wrong clock can be corrected', async () => {
     await restartAt(1, '+100 days');
-    const named = /node1: its certificate for the swarm has expired[^]*recovery.md#expired-certificates/;
+    const named = /node1: [^]*its certificate for the swarm has expired/;
     expect(await command('status')).toMatch(named);
     expect(await command('up', '--refresh')).toMatch(named);
     await restartAt(1, '-100 days');

@@ -3,14 +3,17 @@ import mayUseDocker from '../../../components/images/scripts/may-use-docker.sh';
 import pushIndex from '../../../components/images/scripts/push-index.sh';
 import { type HostScript, joinScripts } from '../../../core/hosts/script';
 import { type SshConnection } from '../../../core/ssh/session';
+import { CHECKS } from '../../../core/swarm/examination/checks';
+import { surroundingsOf } from '../../../core/swarm/examination/judge';
 import { type Access } from '../../../operations/access/access';
 import { PROGRAM_TEXT as backupProgram, START_SCRIPT, STATE_SCRIPT } from '../../../operations/backup/program';
+import { inParallel, QUESTIONS_SCRIPT } from '../../../operations/examination/ask';
+import { REPAIR_SCRIPT } from '../../../operations/examination/repair';
 import portCounters from '../../../operations/health/network/port-counters.sh';
 import reachability from '../../../operations/health/network/reachability.sh';
 import routes from '../../../operations/health/network/routes.sh';
 import servers from '../../../operations/services/servers.sh';
 import speaksTls from '../../../operations/services/speaks-tls.sh';
-import usage from '../../../operations/services/usage.sh';
 import { provideBuildKit } from '../../../operations/images/build';
 import buildImage from '../../../operations/images/build.sh';
 import listContext from '../../../operations/images/list-context.sh';
@@ -34,6 +37,7 @@ import { readState } from '../../../provider/resources/preflight/machine-state';
 import { noTimer, timerPart } from '../../../provider/resources/scheduler/timer';
 import { StaticAddressResource } from '../../../provider/resources/static-address/resource';
 import { settings as preflightSettings } from '../../unit/core/swarm/preflight/builders';
+import { recordedMachines } from '../examination/recorded';
 import { settingsScript, withVariables } from './scripts';
 import { contextOf } from '../provider/swarm';
 
@@ -113,8 +117,19 @@ export async function machineScripts(): Promise<Record<string, string>> {
     routes: withVariables(empty('PROXY_PID', 'RESOLV_CONF', 'ANSWER_SECONDS'), speaksTls + routes),
     servers: withVariables(empty('ANSWER_SECONDS'), speaksTls + servers),
     'missing paths': missingPaths,
-    usage,
+    examination: QUESTIONS_SCRIPT,
+    'second round of an examination': inParallel(followUps()),
+    repair: withVariables(empty('STEP'), REPAIR_SCRIPT),
   };
+}
+
+/** Returns a script of each check that has a second round. */
+function followUps(): string[] {
+  const swarms = ['read-only', 'full-disk', 'manager-cut-off', 'docker-hangs', 'frozen-task'].map(recordedMachines);
+  return CHECKS.flatMap(({ followUp }) => {
+    const scripts = swarms.flatMap((all) => all.flatMap((one) => followUp?.(one, surroundingsOf(all, 'home')) ?? []));
+    return scripts.slice(0, 1);
+  });
 }
 
 function scriptsOfPart(part: Part): [string, string][] {

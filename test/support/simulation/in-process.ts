@@ -2,7 +2,7 @@
 import { duplexPair, type Duplex } from 'node:stream';
 import { Agreements } from '../../../core/agreements';
 import { StepError } from '../../../core/errors';
-import { type SshConnection } from '../../../core/ssh/session';
+import { type ExecOptions, type SshConnection } from '../../../core/ssh/session';
 import { environmentOf } from '../../../core/state/urn';
 import { type PropertyMap } from '../../../core/state/values';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
@@ -42,12 +42,13 @@ export class MemoryAccess extends Access {
 
   private connected(machine: SimulatedMachine): ConnectedMachine {
     const openUnixSocket = (): Promise<Duplex> => this.open(machine);
-    const run = async (_step: string, command: string, { stdin = '' } = {}): Promise<string> => {
-      const script = scriptOf(command, stdin);
+    const run = async (_step: string, command: string, { stdin = '', onStdout }: ExecOptions = {}): Promise<string> => {
+      const script = scriptOf(command, String(stdin));
       if (!script) return '';
       const { faults } = this.simulation;
       await faults.before(machine, `exec ${script.name}`);
-      const output = script.run(machine, stdin, command);
+      const output = script.run(machine, String(stdin), command);
+      for (const line of output.split('\n')) onStdout?.(line);
       await faults.after(machine, `exec ${script.name}`);
       return output;
     };

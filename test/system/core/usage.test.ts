@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { headline } from '../../../core/errors';
 import { parseUsage, usageCells } from '../../../core/hosts/usage';
+import usageScript from '../../../core/hosts/usage.sh';
 import { nodeFindings, type NodeHealth } from '../../../operations/health/nodes';
-import usageScript from '../../../operations/services/usage.sh';
 
 it('the usage of a machine is read from this computer', () => {
   const begin = Date.now();

@@ -27,6 +27,9 @@ it('status --watch shows a failed read of the state, and goes on', async () => {
   const program = new Command();
   addStatus(program);
   await program.parseAsync(['status', 'home', '--watch'], { from: 'user' });
-  expect(log.mock.calls).toEqual([[expect.stringContaining('the bucket is away')]]);
+  expect(log.mock.calls).toEqual([
+    [expect.stringContaining('the bucket is away')],
+    [expect.stringMatching(/as of \d\d:\d\d:\d\d$/)],
+  ]);
   expect(withEnvironment).toHaveBeenCalledTimes(2);
 });

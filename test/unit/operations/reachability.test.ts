@@ -144,6 +144,16 @@ it.each<[string, Situation, RegExp]>([
     /rules .* are gone/,
   ],
   [
+    'a port that no task serves',
+    { results: { 'node2 own': 'silent', 'node2 task': 'silent' }, sockets: LISTENS.on80Busy },
+    /no task takes the connection/,
+  ],
+  [
+    'a port that no node reaches',
+    { results: { 'node2 own': 'silent', ...KEPT_OUT } },
+    /neither the node itself nor another one/,
+  ],
+  [
     'a balancer without tasks',
     { results: { 'node2 own': 'refused' }, rise: { mesh: 3 } },
     /mesh doesn’t pass connections on/,
@@ -184,10 +194,7 @@ it.each<[string, Situation]>([
 
 it.each<[string, Situation]>([
   ['a task that has ended since the snapshot', { results: { 'node2 task': 'silent' }, sockets: null }],
-  [
-    'a task with a full queue',
-    { results: { 'node2 own': 'silent', 'node2 task': 'silent' }, sockets: LISTENS.on80Busy },
-  ],
+  ['one task with a full queue', { results: { 'node2 task': 'silent' }, sockets: LISTENS.on80Busy }],
   ['a node that filters its own connections', { results: { 'node2 own': 'silent' } }],
   [
     'a port for members that one can’t reach',

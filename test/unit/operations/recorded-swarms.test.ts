@@ -2,9 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApiError } from '../../../core/docker/engine-api';
+import { judgeMachines } from '../../../core/swarm/examination/judge';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { askInTime } from '../../../operations/examination/with-managers';
 import { isProblem } from '../../../operations/health/findings';
-import { isSwarmUnreachable, NoManager } from '../../../operations/no-manager';
+import { leaderlessHealth } from '../../../operations/health/leaderless';
+import { NoManager } from '../../../operations/no-manager';
+import { recordedMachines } from '../../support/examination/recorded';
 import { healthOf } from '../../support/provider/health';
 
 interface Verdict {
@@ -23,11 +27,14 @@ function readTestdata(name: string): unknown {
   return JSON.parse(readFileSync(join(folder, `${name}.json`), 'utf8'));
 }
 
-function judge(recording: Recording): { isHealthy: boolean; problems: (string | undefined)[] } {
+async function judge(recording: Recording) {
   if ('error' in recording) {
     const manager = { name: 'node1', address: '10.78.0.11', connection: { host: 'node1' } };
     const error = new ApiError('node1', 'listing the nodes', recording.error.status, recording.error.message);
-    return { isHealthy: !isSwarmUnreachable(new NoManager([manager], [error])), problems: [] };
+    const search = () => Promise.reject(new NoManager([manager], [error]));
+    expect(await askInTime(search, new AbortController().signal, 1)).toHaveProperty('error');
+    const { isHealthy } = leaderlessHealth('home', judgeMachines(recordedMachines('no-quorum'), 'home'));
+    return { isHealthy, problems: [] };
   }
   const { isHealthy, findings } = healthOf(recording, {}, Date.parse(recording.now));
   const subjects = findings.filter(isProblem).map(({ subject }) => subject);
@@ -35,8 +42,8 @@ function judge(recording: Recording): { isHealthy: boolean; problems: (string | 
 }
 
 describe('status agrees with the visualizer', () => {
-  it.each(readTestdata('verdicts') as Verdict[])('$name', ({ recording, problems, alarms }) => {
-    const verdict = judge(readTestdata(`recordings/${recording}`) as Recording);
+  it.each(readTestdata('verdicts') as Verdict[])('$name', async ({ recording, problems, alarms }) => {
+    const verdict = await judge(readTestdata(`recordings/${recording}`) as Recording);
     expect(verdict).toEqual({ isHealthy: alarms.length === 0, problems });
   });
 });

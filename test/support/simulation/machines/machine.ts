@@ -43,6 +43,8 @@ export class SimulatedMachine {
   membership: Membership | undefined;
   power: Power = 'on';
   engine: EngineState = 'up';
+  /** The lines with which dockerd fails at each start. Default: it starts. */
+  startError?: string[];
   /** Settings of the operating system, by their place; see host.ts. */
   settings: Record<string, string> = {};
   /** The filters for published ports that are in force, as text for nftables by their ids; the one loaded last at the end. */
@@ -156,6 +158,12 @@ export class SimulatedMachine {
   setEngine(engine: EngineState): void {
     this.engine = engine;
     if (engine === 'down') for (const connection of this.engineConnections) connection.destroy();
+  }
+
+  /** Forgets the swarm, and with it a failure of its code. The swarm keeps the node's entry. */
+  discardSwarmState(): void {
+    this.membership = undefined;
+    if (this.startError?.some((line) => line.includes('swarmkit'))) this.startError = undefined;
   }
 
   dropConnections(): void {

@@ -1,5 +1,6 @@
 /** Simulates the project's scripts on a machine. No shell is started. */
 import { MARKER } from '../../../../core/ssh/greeting';
+import { Refusal } from '../docker/refusal';
 import { RESTORE_SCRIPTS } from './backups';
 import { FILE_SCRIPTS } from '../data/scripts';
 import { certificateOf } from '../docker/certificate';
@@ -72,9 +73,24 @@ const SCRIPTS: Script[] = [
   {
     name: 'usage',
     matches: (_, stdin) => stdin.includes('/proc/loadavg'),
-    run: ({ clockAheadSeconds, daemonFile }) =>
+    run: ({ clockAheadSeconds, daemonFile, isOnline }) =>
+      `docker=${isOnline ? 'running' : 'stopped'}\n` +
       `clock=${Math.floor(Date.now() / 1000) + clockAheadSeconds}\ndisk=4000000 20480000 5% /\n` +
       `logs=${daemonFile?.match(/log-driver[" :]+[^"]+|"max-size/g)?.join(' ') ?? ''}\n`,
+  },
+  {
+    name: 'closer look',
+    matches: (command, stdin) => command === 'sh -s' && stdin.endsWith(') &\nwait\n\n} </dev/null\n'),
+    run: closerLook,
+  },
+  {
+    name: 'repair',
+    matches: isGiven('STEP'),
+    run: (machine, stdin, command) => {
+      if (variablesOf(command, stdin).STEP === 'discard') machine.discardSwarmState();
+      startEngine(machine);
+      return '';
+    },
   },
   {
     name: 'running engine',
@@ -183,12 +199,26 @@ const SCRIPTS: Script[] = [
     run: (machine, stdin, command) => {
       const { ACTION, DAEMON_JSON } = variablesOf(command, stdin);
       if (DAEMON_JSON !== '' && ACTION !== 'validate') machine.daemonFile = DAEMON_JSON;
-      if (ACTION === 'restart') machine.setEngine('up');
+      if (ACTION === 'restart') startEngine(machine);
       return '';
     },
   },
   ...RESTORE_SCRIPTS,
 ];
+
+function startEngine(machine: SimulatedMachine): void {
+  if (machine.startError) throw new Refusal(1, 'Job for docker.service failed because the control process exited');
+  machine.setEngine('up');
+}
+
+/** Returns the output of the second round of an examination: core/swarm/examination/checks. */
+function closerLook({ installed, startError = [], isOnline }: SimulatedMachine): string {
+  if (isOnline) return '';
+  if (installed === undefined) return 'LoadState=not-found\n';
+  if (startError.length === 0) return 'ActiveState=inactive\n';
+  const journal = [...startError.map((line) => `dockerd[7]: ${line}`), "systemd[1]: Failed with result 'exit-code'."];
+  return `ActiveState=failed\n${journal.map((line) => `journal=1.0 host ${line}\n`).join('')}`;
+}
 
 /** Returns the output of provider/resources/preflight/machine-state.sh. */
 function look({ installed, clockAheadSeconds, addresses, membership }: SimulatedMachine, stdin: string): string {

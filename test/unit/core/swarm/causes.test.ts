@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import type { ApiContainer, ApiNetwork, ApiTask } from '../../../../core/docker/types';
 import { fullNetwork } from '../../../../core/swarm/causes/addresses';
 import { causeInContainer } from '../../../../core/swarm/causes/container';
-import { invalidCertificate } from '../../../../core/swarm/causes/node';
+import { unusableState } from '../../../../core/swarm/causes/node';
 import { brokenRoute } from '../../../../core/swarm/causes/route';
 import { fixForErrors } from '../../../../core/swarm/causes/task';
 import { judgeConvergence } from '../../../../core/swarm/services/rollout/convergence';
@@ -142,21 +142,20 @@ describe('the error of an engine', () => {
     `error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: certificate (1 - x) not valid ${side} ` +
     'Sun, 28 Mar 2027 03:00:00 UTC, and it is currently Wed, 07 Apr 2027 03:00:00 UTC: x509: certificate has expired or is not yet valid';
 
-  it('names the end of a certificate, and the fix for the node’s role', () => {
-    expect(invalidCertificate(error('after'), 'worker')?.cause).toMatch(
-      /expired on Sun, 28 Mar.*clock says Wed, 07 Apr/,
-    );
-    expect(invalidCertificate(error('after'), 'worker')?.fix).toContain('docker swarm leave --force');
-    expect(invalidCertificate(error('after'), 'manager')?.fix).not.toContain('docker swarm leave --force');
+  it('names the end of a certificate, which is only lost if this computer’s clock agrees', () => {
+    const cause = expect.stringMatching(/expired on Sun, 28 Mar.*clock says Wed, 07 Apr/) as string;
+    expect(['2027-04-07', '2027-01-05'].map((now) => unusableState(error('after'), Date.parse(now)))).toEqual([
+      { cause, isLost: true },
+      { cause, isLost: false },
+    ]);
   });
 
-  it('blames the clock for a certificate of the future', () => {
-    expect(invalidCertificate(error('before'), 'worker')?.fix).toMatch(/^correct the clock[^;]*$/);
-  });
-
-  it('is left as it is otherwise', () => {
-    expect(invalidCertificate('context deadline exceeded', 'worker')).toBeUndefined();
-  });
+  it.each([error('before'), 'context deadline exceeded', 'listen tcp 0.0.0.0:2377: bind: address already in use'])(
+    'is no reason to discard the swarm state if it is %s',
+    (text) => {
+      expect(unusableState(text)?.isLost).not.toBe(true);
+    },
+  );
 });
 
 it('a task that a node without overlay networks rejects asks for a restart of Docker', () => {

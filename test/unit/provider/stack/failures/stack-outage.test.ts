@@ -148,9 +148,9 @@ describe('a release that needs the node', () => {
     );
   });
 
-  it('is refused for a service whose data is there, with the command that restores it elsewhere', async () => {
+  it('is refused for a service whose data is there, and leaves it to status to offer that data up', async () => {
     const web = (version: number): object => ({ image: built(version), volumes: ['data:/data'] });
-    expect(await refusalFor(web(1), web(2))).toMatch(/which is down .*\n.* restore .*--volume app_data/);
+    expect(await refusalFor(web(1), web(2))).toMatch(/which is down .*\n.* status .* if it is lost with app_data$/);
   });
 
   it.each([

@@ -1,0 +1,150 @@
+/** Takes the steps that `status` names for broken nodes, the mildest first, and examines the machines after each. */
+import type { Command } from 'commander';
+import { commandLine } from '../../core/command-line';
+import { Failure, firstLineOf } from '../../core/errors';
+import type { ExaminedMachine } from '../../core/swarm/examination/judge';
+import { type Repair, needsRun, nextRepair } from '../../core/swarm/examination/repair-plan';
+import { pause } from '../../core/time-limit';
+import { withDefaultLimits } from '../../operations/access/limits';
+import { PATIENT } from '../../operations/examination';
+import { MACHINE_STEPS, takeStep } from '../../operations/examination/repair';
+import { examineWithManagers, patienceFor } from '../../operations/examination/with-managers';
+import { showSummary } from '../deploy/summary/show-summary';
+import { up } from '../deploy/up';
+import { type RunningEnvironment, withEnvironment } from '../open';
+import { openScreen, type ScreenChoice, verboseOption } from '../screen';
+import { showStatus } from '../services/status';
+import { environmentCommand, type Target, targetOf } from '../target';
+import { print, printError } from '../terminal/print';
+import { endInterruption, interruption } from '../terminal/process';
+import { confirm, yesOption } from '../terminal/question';
+import { tellingOfWait } from '../terminal/waiting';
+import { reportVerdict, settle } from '../verdict';
+import { announceChanges } from './announce-changes';
+
+/** Time for a node to register after a step, or for the managers to notice that it has left: six heartbeats of 5 s. */
+const SETTLE_SECONDS = 40;
+
+interface RepairOptions extends ScreenChoice {
+  yes?: true;
+}
+
+interface Sighting {
+  machines: ExaminedMachine[];
+  hasLeader: boolean;
+}
+
+export function addRepair(program: Command): void {
+  const description =
+    'take the step that status names: start or restart Docker, join the swarm again, or form it again';
+  environmentCommand(program, 'repair', description)
+    .addOption(yesOption())
+    .addOption(verboseOption())
+    .action((name: string | undefined, options: RepairOptions) => repair(targetOf(name), options));
+}
+
+async function repair(target: Target, options: RepairOptions): Promise<void> {
+  const signal = interruption();
+  const last = await withEnvironment(target, { signal }, (running) =>
+    running.access.lock.during('a repair', { signal, status: printError }, () => climb(running, options)),
+  );
+  if (needsRun(last.machines, last.hasLeader)) {
+    endInterruption();
+    await joinByRun(target, options);
+  } else if (last.hasLeader && last.machines.every(({ faults }) => faults.length === 0)) {
+    await withEnvironment(target, { signal }, async (running) => {
+      reportVerdict(target.environment, await settle(running, { hasService: () => true, nodes: 'ready' }));
+    });
+  } else {
+    print('no further step helps by itself\n');
+    await showStatus(target, signal);
+  }
+}
+
+/** Takes steps until none is left. @returns what the machines show then */
+async function climb(running: RunningEnvironment, { yes }: RepairOptions): Promise<Sighting> {
+  const taken: Repair[] = [];
+  let sighting = await examine(running);
+  for (;;) {
+    const next = nextRepair(sighting.machines, sighting.hasLeader, taken);
+    if (!next) return sighting;
+    for (const { name, faults } of sighting.machines)
+      if (faults[0] && next.machines.includes(name)) print(`${name}: ${faults[0].cause}`);
+    const consequences = consequencesOf(next, running.environment);
+    if (consequences !== undefined && !yes) await confirm(running.environment, consequences);
+    await take(next, running);
+    taken.push(next);
+    sighting = await examineAfter(next, running);
+  }
+}
+
+async function examine(running: RunningEnvironment): Promise<Sighting> {
+  const { nodes, signal } = running;
+  const ask = async () => ({ nodes: await running.onManager(({ api }) => api.nodes({}, { signal })) });
+  const patience = PATIENT * (await patienceFor(nodes, running));
+  const { examination, managers } = examineWithManagers(nodes, ask, running, patience);
+  const both = Promise.all([managers, examination.machines]);
+  const [answer, machines] = await tellingOfWait(both, () => [...examination.awaited]);
+  return { machines, hasLeader: 'answer' in answer };
+}
+
+/** Waits until the managers' list shows the effect of a step, or the machines have a fault that won't pass. */
+async function examineAfter({ step, machines: names }: Repair, running: RunningEnvironment): Promise<Sighting> {
+  const end = Date.now() + SETTLE_SECONDS * 1000;
+  const hasSettled = ({ inSwarm, faults, answers }: ExaminedMachine): boolean => {
+    if (step === 'reform' || faults.some(({ isFinal }) => isFinal)) return true;
+    if (faults.some(({ isOutside }) => isOutside)) return inSwarm !== 'ready' && inSwarm !== 'unreachable';
+    return inSwarm === 'ready' || answers.engine?.swarm?.LocalNodeState === 'locked';
+  };
+  for (;;) {
+    const sighting = await examine(running);
+    if (Date.now() > end || sighting.machines.filter(({ name }) => names.includes(name)).every(hasSettled))
+      return sighting;
+    await pause(2, running.signal);
+  }
+}
+
+/** Returns undefined for a step that needs no agreement. */
+function consequencesOf({ step, machines }: Repair, environment: string): string | undefined {
+  const run = `\`up --refresh\` then deploys what the files of ${environment} say. All volumes stay.`;
+  if (step === 'rejoin')
+    return `This discards the swarm state of ${machines.join(', ')}, to join the swarm as new. ${run}`;
+  if (step !== 'reform') return undefined;
+  return (
+    `This ends the swarm on ${machines.join(', ')}, and stops all its services until a new swarm runs them. ` +
+    `You lose the releases for \`rollback\`, and any services, configs and secrets that you made by hand. ${run}`
+  );
+}
+
+async function take({ step, machines }: Repair, running: RunningEnvironment): Promise<void> {
+  const takeOn = async (name: string): Promise<void> => {
+    const node = running.nodes.find((one) => one.name === name);
+    if (!node) return;
+    const { drainSeconds, engineSeconds } = withDefaultLimits(node.limits);
+    print(`${name}: ${MACHINE_STEPS[step].doing}`);
+    await takeStep(await running.logIn(node), step, drainSeconds + engineSeconds, running.signal);
+  };
+  const fix = `continue with: ${commandLine('repair', running.environment)}`;
+  if (step === 'start' || step === 'restart') {
+    // Managers may only have quorum together. The next examination says why a start has failed.
+    await Promise.allSettled(machines.map(takeOn));
+    running.signal.throwIfAborted();
+    return;
+  }
+  for (const name of machines) {
+    await takeOn(name).catch((error: unknown) => {
+      throw new Failure({ cause: firstLineOf(error), fix }, { cause: error });
+    });
+  }
+}
+
+/** Lets Pulumi join the nodes, form the swarm, or unlock it. */
+async function joinByRun(target: Target, { yes, verbose }: RepairOptions): Promise<void> {
+  const screen = await openScreen(target, { verbose }, 'completing the swarm');
+  await announceChanges('repair', target, screen, yes);
+  const run = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] }, screen);
+  process.exitCode = run.status;
+  if (run.status !== 0) return;
+  target.project.noteFinished(target.environment);
+  await showSummary(target, screen, run, {});
+}

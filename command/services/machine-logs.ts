@@ -1,0 +1,74 @@
+/** Prints the logs of a service or a stack from the machines themselves, for a swarm without a leader. */
+import { commandLine } from '../../core/command-line';
+import { STACK_LABEL } from '../../core/compose/objects';
+import { EngineApi } from '../../core/docker/engine-api';
+import type { ServiceLogOptions } from '../../core/docker/requests';
+import { Failure, firstLineOf } from '../../core/errors';
+import type { MachineEndpoint } from '../../core/swarm/endpoints';
+import { SERVICE_LABEL, type TaskContainer, taskContainerOf } from '../../core/swarm/examination/task-containers';
+import { within } from '../../core/time-limit';
+import type { ExaminationAccess } from '../../operations/examination';
+import { printError } from '../terminal/print';
+import { printInOrder } from './log-order';
+import type { TimedLine } from './log-sorter';
+
+/** The logins to the managers have had their time already. */
+const MACHINE_SECONDS = 6;
+
+interface Source extends TaskContainer {
+  api: EngineApi;
+}
+
+/** @param name of a service or of a stack */
+export async function printMachineLogs(
+  machines: readonly MachineEndpoint[],
+  name: string,
+  options: ServiceLogOptions,
+  access: ExaminationAccess,
+): Promise<void> {
+  const { signal } = access;
+  const found = await Promise.all(machines.map((machine) => sourcesOn(machine, name, access).catch(() => undefined)));
+  signal.throwIfAborted();
+  const silent = machines.filter((_, index) => !found[index]).map((machine) => machine.name);
+  const sources = found.flatMap((own) => own ?? []);
+  const lacking = silent.length > 0 ? `; Docker doesn’t answer on ${silent.join(', ')}` : '';
+  if (sources.length === 0) {
+    const cause = `no manager answers for the swarm, and no machine shows a container of ${name}${lacking}`;
+    throw new Failure({ cause, fix: `see what is wrong, and what runs: ${commandLine('status', access.environment)}` });
+  }
+  const severity = silent.length > 0 ? 'error' : 'warning';
+  printError(`${severity}: no manager answers for the swarm, so these lines come from the machines${lacking}`);
+  if (silent.length > 0) process.exitCode = 1;
+
+  const placeOf = ({ api, service, replica }: Source): string =>
+    [service === name ? '' : `${service} `, api.machine, replica ?? ''].filter(Boolean).join(' ');
+  const width = Math.max(...sources.map((source) => placeOf(source).length));
+  const read = async (source: Source, add: (line: TimedLine) => void): Promise<void> => {
+    try {
+      let time = '';
+      for await (const line of source.api.containerLog(source.id, options, signal)) {
+        time = line.time ?? time;
+        add({ time, text: `${placeOf(source).padEnd(width)}  ${line.text}` });
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      printError(`error: ${firstLineOf(error)}`);
+      process.exitCode = 1;
+    }
+  };
+  const readAll = async (add: (line: TimedLine) => void): Promise<void> => {
+    await Promise.all(sources.map((source) => read(source, add)));
+  };
+  await printInOrder(readAll, { follow: options.follow, signal });
+}
+
+/** Lists a machine's containers of the service or stack, with those that have ended. */
+function sourcesOn(machine: MachineEndpoint, name: string, access: ExaminationAccess): Promise<Source[]> {
+  return within({ seconds: MACHINE_SECONDS, signal: access.signal }, async (signal) => {
+    const api = new EngineApi(await access.logIn(machine));
+    const containers = await api.allContainers({ label: [SERVICE_LABEL] }, { signal });
+    return containers
+      .filter(({ Labels }) => Labels?.[SERVICE_LABEL] === name || Labels?.[STACK_LABEL] === name)
+      .map((container) => ({ ...taskContainerOf(container), api }));
+  });
+}

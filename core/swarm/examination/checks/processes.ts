@@ -1,0 +1,36 @@
+/** Do the processes of the tasks live? Docker goes on listing a container whose end it has missed, or that is frozen. */
+import { commandLine } from '../../../command-line';
+import { type Check, type MachineAnswers, valuesOf } from '../evidence';
+import { type TaskContainer, taskName } from '../task-containers';
+
+/** Prints the ids in the cgroups of all processes that are neither stopped nor zombies. A container's cgroup has its id. */
+const SCRIPT = `
+files='' last=''
+# shellcheck disable=SC2013 # the paths have no spaces
+for file in $(grep -ls '^State:.[RSD]' /proc/[0-9]*/status); do files="$files \${file%status}cgroup"; done
+# shellcheck disable=SC2013,SC2086 # nor have the ids
+for id in $(grep -hsoE '[0-9a-f]{64}' $files); do
+  [ "$id" = "$last" ] || echo "alive=$id"
+  last=$id
+done
+echo listed=processes`;
+
+export const processes: Check = {
+  question: { about: 'whether its tasks run', script: SCRIPT },
+  // A task may have started or ended between the two questions.
+  followUp: ({ answers }) => (deadTasks(answers).length > 0 ? `sleep 1\n${SCRIPT}` : undefined),
+  judge({ answers }, { environment }) {
+    const dead = valuesOf(answers, 'listed').length > 1 ? deadTasks(answers) : [];
+    if (!dead[0]) return undefined;
+    return {
+      cause: `Docker lists ${dead.map(taskName).join(', ')} as running, but the processes are frozen or gone`,
+      fix: `replace the tasks: ${commandLine('restart', environment, dead[0].service)}`,
+    };
+  },
+};
+
+function deadTasks(answers: MachineAnswers): TaskContainer[] {
+  if (valuesOf(answers, 'listed').length === 0) return [];
+  const alive = new Set(valuesOf(answers, 'alive'));
+  return answers.engine?.tasks.filter(({ id }) => !alive.has(id)) ?? [];
+}

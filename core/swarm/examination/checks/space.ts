@@ -1,0 +1,53 @@
+/** Has the machine room on its disks? The same script reads the other figures of the table of nodes. */
+import { page } from '../../../command-line';
+import { type Disk, isNearlyFull, lacksInodes } from '../../../hosts/usage';
+import usageScript from '../../../hosts/usage.sh';
+import { quote } from '../../../ssh/shell';
+import { sizeText } from '../../../text/sizes';
+import { fullDisk } from '../../causes/node';
+import { type Check, valuesOf } from '../evidence';
+
+/** Leaves time for the other scripts. On a large disk, du doesn't get through, and the fix has its command. */
+const DU_SECONDS = 2;
+
+const NAMED_FOLDERS = 3;
+
+export const space: Check = {
+  question: { about: 'how full its disks are', script: usageScript },
+  followUp({ answers: { usage } }) {
+    if (!usage?.disk || !isNearlyFull(usage.disk)) return undefined;
+    const unit = lacksInodes(usage.disk) ? '--inodes' : '--block-size=1';
+    const du = `du -x --max-depth=3 ${unit} ${quote(usage.disk.path)}`;
+    return `timeout ${DU_SECONDS} ${du} 2>/dev/null | sort -rn | head -n 40 | sed -u 's/^/folder=/'`;
+  },
+  judge({ name, answers }) {
+    const disk = answers.usage?.disk;
+    if (!disk || !isNearlyFull(disk)) return undefined;
+    const { cause, fix } = fullDisk(name, disk);
+    const largest = largestFolders(valuesOf(answers, 'folder'), disk);
+    if (largest.length === 0) return { cause, fix, isMild: true };
+    return {
+      cause: `${cause}; the largest folders are ${largest.join(', ')}`,
+      fix: `free some space there; for Docker’s own folder, see ${page('recovery.md#full-disk')}`,
+      isMild: true,
+    };
+  },
+};
+
+/**
+ * Names the largest folders, each as deep as one subfolder has more than half of it.
+ * @param lines of du, the largest first
+ * @returns nothing if du hasn't got through, as it prints the top folder last
+ */
+function largestFolders(lines: readonly string[], disk: Disk): string[] {
+  const folders = lines.map((line) => ({ size: parseInt(line, 10), path: line.replace(/^\d+\s/, '') }));
+  if (folders[0]?.path !== disk.path) return [];
+  const named: typeof folders = [];
+  for (const folder of folders.slice(1)) {
+    const isSplit = folders.some(({ path, size }) => path.startsWith(`${folder.path}/`) && size > folder.size / 2);
+    const isNamed = named.some(({ path }) => folder.path.startsWith(`${path}/`));
+    if (!isSplit && !isNamed) named.push(folder);
+  }
+  const amount = (size: number): string => (lacksInodes(disk) ? `${size} files` : sizeText(size));
+  return named.slice(0, NAMED_FOLDERS).map(({ path, size }) => `${path} (${amount(size)})`);
+}

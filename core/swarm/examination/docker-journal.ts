@@ -1,0 +1,44 @@
+/** Finds out from the journal of docker.service why dockerd has ended. */
+
+export interface DockerCrash {
+  /** One line. */
+  error: string;
+  /** True if it has panicked within swarm's code, as it does over damaged files in its folder `swarm`. */
+  isInSwarm: boolean;
+}
+
+interface Entry {
+  isOfSystemd: boolean;
+  text: string;
+}
+
+/**
+ * Reads the last run that has failed.
+ * @param lines of `journalctl --output=short-unix`, such as `1799168000.1 node1 dockerd[612]: panic: bad page`
+ * @returns undefined if they show no failure
+ */
+export function lastCrash(lines: readonly string[]): DockerCrash | undefined {
+  const entries = lines.map(entryOf);
+  const end = entries.findLastIndex(({ isOfSystemd, text }) => isOfSystemd && text.includes('Failed with result'));
+  if (end < 0) return undefined;
+  const begin = entries.slice(0, end).findLastIndex(({ isOfSystemd, text }) => isOfSystemd && /^Starting /.test(text));
+  const run = entries.slice(begin + 1, end + 1);
+  const printed = run.filter(({ isOfSystemd, text }) => !isOfSystemd && text !== '').map(({ text }) => text);
+  // dockerd logs its work as records. The error that ends it is a fatal record, or plain text.
+  const fatal = printed.find((text) => /^(panic|fatal error): |^time="[^"]*" level=fatal /.test(text));
+  const plain = printed.find((text) => !/^(time="|\{")/.test(text));
+  const exit = run.find(({ isOfSystemd, text }) => isOfSystemd && /exited|Failed/.test(text))?.text ?? '';
+  const stack = fatal === undefined ? [] : printed.slice(printed.indexOf(fatal));
+  // The first of Docker's own packages tells which of its databases is damaged.
+  const place = stack.map((text) => /^github\.com\/(?:docker|moby)\/([\w/-]+)/.exec(text)?.[1]).find(Boolean);
+  const error = (fatal ?? plain ?? exit).replace(/^time="[^"]*" level=fatal msg=/, '');
+  return {
+    error: place === undefined ? error : `${error} (in ${place})`,
+    isInSwarm: stack.some((text) => text.includes('/swarmkit')),
+  };
+}
+
+function entryOf(line: string): Entry {
+  const [, program, text = line] = /^[\d.]+ \S+ (\S+?)(?:\[\d+\])?: ?(.*)$/.exec(line) ?? [];
+  return { isOfSystemd: program === 'systemd', text: text.trim() };
+}

@@ -1,0 +1,57 @@
+/** Explains a swarm whose managers don't answer, from what its machines show. */
+import { commandLine, page } from '../../command-line';
+import type { Cause } from '../cause';
+import { quorumOf } from '../membership/quorum';
+import { hasWorkingEngine, isThere } from './evidence';
+import type { ExaminedMachine } from './judge';
+import { stepFix } from './ladder';
+
+export interface MissingQuorum extends Cause {
+  total: number;
+  /** Managers whose engines answer, and take part in the swarm. */
+  working: number;
+  step?: 'reform';
+}
+
+export function missingQuorum(machines: readonly ExaminedMachine[], environment: string): MissingQuorum {
+  const managers = machines.filter(({ isManager }) => isManager);
+  const [total, needed] = [managers.length, quorumOf(managers.length)];
+  const working = managers.filter(isWorkingManager).length;
+  const count = `${working} of ${total} ${total === 1 ? 'manager' : 'managers'} ${working === 1 ? 'works' : 'work'}, ${needed} ${needed === 1 ? 'is' : 'are'} needed`;
+  const effect = 'Running tasks go on, but nothing can be changed, and no failed task is replaced';
+  const quorum = { total, working, cause: `the swarm has no leader: ${count}. ${effect}` };
+  if (mustFormAgain(machines)) return { ...quorum, step: 'reform', fix: stepFix('reform', environment) };
+  if (managers.some(({ answers }) => answers.engine?.swarm?.LocalNodeState === 'locked'))
+    return { ...quorum, fix: `unlock the managers: ${commandLine('up', environment, '--refresh')}` };
+  if (working >= needed) {
+    const cause = `no manager has answered for the swarm in time, although ${count}`;
+    return { ...quorum, cause, fix: 'try again in half a minute, as they may be electing a leader' };
+  }
+  const lost = managers.every(isThere) ? '' : `; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`;
+  return { ...quorum, fix: `bring the managers back, as told below${lost}` };
+}
+
+function isWorkingManager(manager: ExaminedMachine): boolean {
+  const state = manager.answers.engine?.swarm?.LocalNodeState ?? 'active';
+  const isMember = state === 'active' || state === 'pending';
+  return hasWorkingEngine(manager) && isMember && !manager.faults.some(({ isFinal }) => isFinal);
+}
+
+/**
+ * True if so many managers have lost their swarm state that the others can never have quorum. Every manager has to
+ * answer, as a silent one could go on with the old swarm.
+ */
+export function mustFormAgain(machines: readonly ExaminedMachine[]): boolean {
+  const managers = machines.filter(({ isManager }) => isManager);
+  const intact = managers.filter(({ faults: [first] }) => first?.step !== 'rejoin' && !first?.isOutside);
+  return managers.every(({ answers }) => !answers.loginFailure) && intact.length < quorumOf(managers.length);
+}
+
+/** True if no manager is left to bring back, as each has another host key, or is in no swarm. */
+export function areManagersGone(machines: readonly ExaminedMachine[]): boolean {
+  return machines
+    .filter(({ isManager }) => isManager)
+    .every(
+      ({ answers, faults }) => answers.loginFailure?.code === 'host-key' || faults.some(({ isOutside }) => isOutside),
+    );
+}

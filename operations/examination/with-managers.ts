@@ -1,0 +1,56 @@
+/** Asks the managers and examines the machines at the same time, so that a swarm without a leader costs no more time. */
+import type { ApiNode } from '../../core/docker/types';
+import { usesOpenSsh } from '../../core/ssh/connection';
+import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { TimeLimitError, within } from '../../core/time-limit';
+import { mayComeBack, NoManager } from '../no-manager';
+import { Examination, type ExaminationAccess, type ExaminedNode } from '.';
+
+/** Leaves time for the second round of the examination, which has to know what the managers say. */
+const MANAGER_SECONDS = 7;
+
+/** The managers' answer, or the error of the search for one. */
+export type ManagersAnswer<T> = { answer: T } | { error: unknown };
+
+/**
+ * @param ask reads from a manager
+ * @param patience a factor for all time limits
+ * @returns in `managers`, a promise that only fails if a manager has answered, as with the error of a foreign swarm
+ */
+export function examineWithManagers<T extends { nodes: readonly ApiNode[] }>(
+  nodes: readonly ExaminedNode[],
+  ask: () => Promise<T>,
+  access: ExaminationAccess,
+  patience: number,
+): { examination: Examination; managers: Promise<ManagersAnswer<T>> } {
+  const managers = askInTime(ask, access.signal, patience);
+  const entries = managers.then(
+    (result) => ('answer' in result ? result.answer.nodes : undefined),
+    () => undefined,
+  );
+  return { examination: new Examination(nodes, entries, access, patience), managers };
+}
+
+export async function askInTime<T>(
+  ask: () => Promise<T>,
+  signal: AbortSignal,
+  patience: number,
+): Promise<ManagersAnswer<T>> {
+  try {
+    return { answer: await within({ seconds: patience * MANAGER_SECONDS, signal }, ask) };
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof NoManager || error instanceof TimeLimitError || mayComeBack(error)) return { error };
+    throw error;
+  }
+}
+
+/**
+ * Returns a factor for time limits, after the logins that may wait for the user. One process makes all logins, so each
+ * 20 machines get the time limits once more.
+ */
+export async function patienceFor(nodes: readonly MachineEndpoint[], access: ExaminationAccess): Promise<number> {
+  await Promise.allSettled(nodes.filter(({ connection }) => usesOpenSsh(connection)).map((node) => access.logIn(node)));
+  access.signal.throwIfAborted();
+  return Math.ceil(nodes.length / 20);
+}

@@ -1,0 +1,86 @@
+/** The verdict on a swarm whose managers don't answer. It has only what the machines themselves say. */
+import { type Usage, usageCells } from '../../core/hosts/usage';
+import { hasWorkingEngine } from '../../core/swarm/examination/evidence';
+import type { ExaminedMachine } from '../../core/swarm/examination/judge';
+import { missingQuorum } from '../../core/swarm/examination/quorum';
+import { taskName } from '../../core/swarm/examination/task-containers';
+import { compareNames } from '../../core/swarm/nodes';
+import { align } from '../../core/text/columns';
+import { type Finding, findingText } from './findings';
+import type { Quorum } from './nodes';
+
+/** As `status --json` prints it. It has no list of services, as an empty one would be untrue. */
+export interface LeaderlessHealth {
+  isHealthy: false;
+  /** The cause of the first finding. */
+  error: string;
+  managers: Quorum;
+  machines: MachineRow[];
+  findings: Finding[];
+}
+
+interface MachineRow {
+  name: string;
+  role: 'manager' | 'worker';
+  address: string;
+  usage?: Usage;
+  /** Names of the tasks that run there, such as `shop_web.2`. Absent if its engine doesn't answer. */
+  tasks?: string[];
+}
+
+export function leaderlessHealth(environment: string, machines: readonly ExaminedMachine[]): LeaderlessHealth {
+  const { total, working, ...cause } = missingQuorum(machines, environment);
+  return {
+    isHealthy: false,
+    error: cause.cause,
+    managers: { total, reachable: working, spare: 0 },
+    machines: machines.map(rowOf),
+    findings: [
+      { severity: 'problem', code: 'no-quorum', ...cause },
+      ...machines.flatMap((machine) => findingOf(machine, cause.step === 'reform')),
+    ],
+  };
+}
+
+function rowOf(machine: ExaminedMachine): MachineRow {
+  const { name, isManager, address, answers } = machine;
+  const tasks = hasWorkingEngine(machine) ? answers.engine?.tasks.map(taskName) : undefined;
+  return {
+    name,
+    role: isManager ? 'manager' : 'worker',
+    address,
+    usage: answers.usage,
+    tasks: tasks?.sort(compareNames),
+  };
+}
+
+/** @param isFormedAgain true if there is no swarm left that a node could join */
+function findingOf({ name, answers, faults: [fault, ...others] }: ExaminedMachine, isFormedAgain: boolean): Finding[] {
+  if (!fault) return [];
+  const isCovered = isFormedAgain && (fault.step === 'rejoin' || fault.isOutside);
+  return [
+    {
+      severity: 'problem',
+      code: answers.loginFailure ? 'machine-unknown' : 'machine-problem',
+      subject: name,
+      cause: fault.cause,
+      details: others.map(({ cause }) => `also: ${cause}`),
+      ...(!isCovered && { fix: fault.fix, step: fault.step }),
+    },
+  ];
+}
+
+export function leaderlessText(environment: string, { machines, findings }: LeaderlessHealth): string {
+  const rows = machines.map(({ name, role, address, usage, tasks }) => [
+    name,
+    role,
+    address,
+    ...usageCells(usage),
+    tasks ? tasks.join(' ') || 'nothing' : 'unknown',
+  ]);
+  return [
+    `${environment}: unhealthy, see below; no manager answers for the swarm`,
+    align([['NODE', 'ROLE', 'ADDRESS', 'MEMORY', 'DISK', 'LOAD', 'RUNS'], ...rows]),
+    ...findings.map(findingText),
+  ].join('\n\n');
+}
