@@ -15,20 +15,25 @@ export interface MissingQuorum extends Cause {
 
 export function missingQuorum(machines: readonly ExaminedMachine[], environment: string): MissingQuorum {
   const managers = machines.filter(({ isManager }) => isManager);
-  const [total, needed] = [managers.length, quorumOf(managers.length)];
+  const total = managers.length;
   const working = managers.filter(isWorkingManager).length;
-  const count = `${working} of ${total} ${total === 1 ? 'manager' : 'managers'} ${working === 1 ? 'works' : 'work'}, ${needed} ${needed === 1 ? 'is' : 'are'} needed`;
+  const count = countText(working, total);
   const effect = 'Running tasks go on, but nothing can be changed, and no failed task is replaced';
   const quorum = { total, working, cause: `the swarm has no leader: ${count}. ${effect}` };
   if (mustFormAgain(machines)) return { ...quorum, step: 'reform', fix: stepFix('reform', environment) };
   if (managers.some(({ answers }) => answers.engine?.swarm?.LocalNodeState === 'locked'))
     return { ...quorum, fix: `unlock the managers: ${commandLine('up', environment, '--refresh')}` };
-  if (working >= needed) {
+  if (working >= quorumOf(total)) {
     const cause = `no manager has answered for the swarm in time, although ${count}`;
     return { ...quorum, cause, fix: 'try again in half a minute, as they may be electing a leader' };
   }
   const lost = managers.every(isThere) ? '' : `; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`;
   return { ...quorum, fix: `bring the managers back, as told below${lost}` };
+}
+
+function countText(working: number, total: number): string {
+  if (total === 1) return `its only manager ${working === 1 ? 'works' : 'doesn’t work'}`;
+  return `${working} of ${total} managers ${working === 1 ? 'works' : 'work'}, ${quorumOf(total)} are needed`;
 }
 
 function isWorkingManager(manager: ExaminedMachine): boolean {

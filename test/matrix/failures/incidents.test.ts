@@ -197,9 +197,9 @@ it('a lost manager of three is removed by one run, without a spare machine', asy
 
 it('a damaged Raft log on the only manager fails a run at once, and the swarm is formed again', async () => {
   await machines.run(1, DAMAGE_RAFT_LOG);
-  await statusWith(/0 of 1 manager works/);
+  await statusWith(/its only manager doesn’t work/);
   expect(await release()).toMatchObject({ status: 1, text: expect.stringContaining('pulumi-swarm repair') as string });
-  await followFix(/0 of 1 manager works/);
+  await followFix(/its only manager doesn’t work/);
   await expectHealthy();
 });
 

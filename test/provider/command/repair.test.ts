@@ -62,7 +62,7 @@ it('repair starts Docker once the cause is gone, and goes no further before', as
 
 it('repair asks before it discards a swarm state, and the node joins again', async () => {
   await breakDocker(idle(), PANIC);
-  expect(await status()).toMatch(/panic: bad page\n {2}fix: discard the node’s swarm state/);
+  expect(await status()).toMatch(/panic: bad page .*\n {2}fix: discard the node’s swarm state/);
   expect(await repair()).toContain('add --yes');
   expect(simulation.machine(idle()).membership).toBeDefined();
   expect(await repair('--yes')).toContain(`${NAME}: healthy`);
@@ -71,7 +71,7 @@ it('repair asks before it discards a swarm state, and the node joins again', asy
 it('status and logs use the machines while the only manager is broken', async () => {
   await breakDocker('n1', PANIC);
   const text = await status();
-  expect(text).toMatch(/0 of 1 manager works, 1 is needed.*\n {2}fix: form the swarm again/);
+  expect(text).toMatch(/its only manager doesn’t work.*\n {2}fix: form the swarm again/);
   expect(text).not.toMatch(/start the machine|join again/);
   expect(await environment.commandOrFail('logs', 'shop')).toContain('no manager answers for the swarm');
 });
