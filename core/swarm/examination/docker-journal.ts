@@ -21,7 +21,9 @@ export function lastCrash(lines: readonly string[]): DockerCrash | undefined {
   const entries = lines.map(entryOf);
   const end = entries.findLastIndex(({ isOfSystemd, text }) => isOfSystemd && text.includes('Failed with result'));
   if (end < 0) return undefined;
-  const begin = entries.slice(0, end).findLastIndex(({ isOfSystemd, text }) => isOfSystemd && /^Starting /.test(text));
+  const begin = entries
+    .slice(0, end)
+    .findLastIndex(({ isOfSystemd, text }) => isOfSystemd && text.startsWith('Starting '));
   const run = entries.slice(begin + 1, end + 1);
   const printed = run.filter(({ isOfSystemd, text }) => !isOfSystemd && text !== '').map(({ text }) => text);
   // dockerd logs its work as records. The error that ends it is a fatal record, or plain text.

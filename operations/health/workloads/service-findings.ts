@@ -90,6 +90,7 @@ function fixOf(
   const isChanged = service.changed !== undefined || ['missing', 'stopped', 'unpublished'].includes(state ?? '');
   if (isChanged) return commandLine('up', environment, '--refresh');
   if (drained !== undefined) return `after the maintenance: ${activateCommand(environment, drained)}`;
+  if (state === 'drained') return 'bring back or add such a node, or change the service’s constraints';
   if (missingVolume) {
     // While a machine answers, nothing offers to give its data up.
     const holder = nodes.find(({ id = '', isMachineThere }) => isMachineThere && service.volumeNodeIds?.includes(id));

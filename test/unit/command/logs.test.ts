@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { LogSorter } from '../../../command/services/log-sorter';
 import { printLog } from '../../../command/services/logs';
+import { endInterruption, ProgramFailure, quietlyInterruptible } from '../../../command/terminal/process';
 import type { EngineApi } from '../../../core/docker/engine-api';
-import type { LogLine } from '../../../core/docker/service-log';
+import { IncompleteLog, type LogLine } from '../../../core/docker/service-log';
 
 const service = (stack: string, name: string) => ({
   ID: name,
@@ -10,10 +11,15 @@ const service = (stack: string, name: string) => ({
 });
 
 /** Returns what is printed, and the exit status. @param logs by service; a leading year is the time of a line */
-async function printed(name: string, logs: Record<string, () => AsyncGenerator<string>>, follow?: true) {
+async function printed(
+  name: string,
+  logs: Record<string, () => AsyncGenerator<string>>,
+  follow?: true,
+  State = 'ready',
+) {
   const api = {
     services: () => [service('shop', 'web'), service('shop', 'db'), service('blog', 'page')],
-    nodes: () => [{ ID: 'n', Description: { Hostname: 'node1' }, Status: { State: 'ready' } }],
+    nodes: () => [{ ID: 'n', Description: { Hostname: 'node1' }, Status: { State } }],
     tasks: () => [{ ID: 't', NodeID: 'n', Slot: 1 }],
     async *serviceLog(id: string): AsyncGenerator<LogLine> {
       for await (const text of logs[id]?.() ?? [])
@@ -53,6 +59,25 @@ it('with --follow, a quiet service does not block the others', async () => {
 it('a service whose log cannot be read is named, and the others are printed', async () => {
   const logs = { db: saying(() => Promise.reject(new Error('no such driver'))), web: saying('GET /') };
   expect(await printed('shop', logs)).toEqual(['error: shop_db: no such driver', 'shop_web  node1 1  GET /', 1]);
+});
+
+it('a node that is down is named once, and not by its id', async () => {
+  const logs = { web: saying(() => Promise.reject(new IncompleteLog('node k2j4h is not available'))) };
+  expect(await printed('shop_web', logs, undefined, 'down')).toEqual([
+    'error: the log lacks the lines of nodes that are down: node1',
+    1,
+  ]);
+});
+
+it.each([
+  ['ends', () => Promise.resolve()],
+  ['fails', () => Promise.reject(new Error('This operation was aborted'))],
+])('work that %s after Ctrl-C has the status 130, and no message', async (_, end) => {
+  const interrupted = quietlyInterruptible(() => {
+    process.emit('SIGINT');
+    return end();
+  }).finally(endInterruption);
+  await expect(interrupted).rejects.toEqual(new ProgramFailure(130));
 });
 
 it('an unknown name is answered with the stacks and services', async () => {

@@ -82,7 +82,7 @@ describe('a machine that', () => {
 
 describe('the ladder of repairs', () => {
   const answersOf = (incident: string, name: string) =>
-    recordedMachines(incident).find((machine) => machine.name === name)?.answers as Evidence['answers'];
+    (recordedMachines(incident).filter((machine) => machine.name === name) as [Evidence])[0].answers;
   const healthy = answersOf('healthy', 'node1');
   const STATES = {
     works: healthy,
