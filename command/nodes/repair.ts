@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { Failure, firstLineOf } from '../../core/errors';
 import type { ExaminedMachine } from '../../core/swarm/examination/judge';
-import { type Repair, needsRun, nextRepair } from '../../core/swarm/examination/repair-plan';
+import { costsQuorum, type Repair, needsRun, nextRepair } from '../../core/swarm/examination/repair-plan';
 import { pause } from '../../core/time-limit';
 import { withDefaultLimits } from '../../operations/access/limits';
 import { PATIENT } from '../../operations/examination';
@@ -16,7 +16,7 @@ import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { showStatus } from '../services/status';
 import { environmentCommand, type Target, targetOf } from '../target';
 import { print, printError } from '../terminal/print';
-import { endInterruption, interruption } from '../terminal/process';
+import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
 import { tellingOfWait } from '../terminal/waiting';
 import { reportVerdict, settle } from '../verdict';
@@ -44,20 +44,21 @@ export function addRepair(program: Command): void {
 }
 
 async function repair(target: Target, options: RepairOptions): Promise<void> {
-  const signal = interruption();
-  const last = await withEnvironment(target, { signal }, (running) =>
-    running.access.lock.during('a repair', { signal, status: printError }, () => climb(running, options)),
+  // Ctrl-C ends the process at once, also at a question. A machine finishes its step by itself.
+  const last = await withEnvironment(target, {}, (running) =>
+    running.access.lock.during('a repair', { signal: running.signal, status: printError }, () =>
+      climb(running, options),
+    ),
   );
   if (needsRun(last.machines, last.hasLeader)) {
-    endInterruption();
     await joinByRun(target, options);
   } else if (last.hasLeader && last.machines.every(({ faults }) => faults.length === 0)) {
-    await withEnvironment(target, { signal }, async (running) => {
+    await withEnvironment(target, {}, async (running) => {
       reportVerdict(target.environment, await settle(running, { hasService: () => true, nodes: 'ready' }));
     });
   } else {
     print('no further step helps by itself\n');
-    await showStatus(target, signal);
+    await showStatus(target, interruption());
   }
 }
 
@@ -72,17 +73,17 @@ async function climb(running: RunningEnvironment, { yes }: RepairOptions): Promi
       if (faults[0] && next.machines.includes(name)) print(`${name}: ${faults[0].cause}`);
     const consequences = consequencesOf(next, running.environment);
     if (consequences !== undefined && !yes) await confirm(running.environment, consequences);
-    await take(next, running);
+    if (costsQuorum(next, sighting.machines)) print('the swarm has no leader until that manager is back');
+    const machines = await take(next, running);
     taken.push(next);
-    sighting = await examineAfter(next, running);
+    sighting = await examineAfter({ ...next, machines }, running);
   }
 }
 
 async function examine(running: RunningEnvironment): Promise<Sighting> {
-  const { nodes, signal } = running;
-  const ask = async () => ({ nodes: await running.onManager(({ api }) => api.nodes({}, { signal })) });
+  const { nodes } = running;
   const patience = PATIENT * (await patienceFor(nodes, running));
-  const { examination, managers } = examineWithManagers(nodes, ask, running, patience);
+  const { examination, managers } = examineWithManagers(nodes, running, patience);
   const both = Promise.all([managers, examination.machines]);
   const [answer, machines] = await tellingOfWait(both, () => [...examination.awaited]);
   return { machines, hasLeader: 'answer' in answer };
@@ -116,26 +117,31 @@ function consequencesOf({ step, machines }: Repair, environment: string): string
   );
 }
 
-async function take({ step, machines }: Repair, running: RunningEnvironment): Promise<void> {
-  const takeOn = async (name: string): Promise<void> => {
+/** @returns the names of the machines on which the step has succeeded */
+async function take({ step, machines }: Repair, running: RunningEnvironment): Promise<string[]> {
+  const takeOn = async (name: string): Promise<string[]> => {
     const node = running.nodes.find((one) => one.name === name);
-    if (!node) return;
+    if (!node) return [];
     const { drainSeconds, engineSeconds } = withDefaultLimits(node.limits);
     print(`${name}: ${MACHINE_STEPS[step].doing}`);
     await takeStep(await running.logIn(node), step, drainSeconds + engineSeconds, running.signal);
+    return [name];
   };
-  const fix = `continue with: ${commandLine('repair', running.environment)}`;
   if (step === 'start' || step === 'restart') {
-    // Managers may only have quorum together. The next examination says why a start has failed.
-    await Promise.allSettled(machines.map(takeOn));
-    running.signal.throwIfAborted();
-    return;
+    const goOn = (error: unknown): string[] => {
+      printError(`warning: ${firstLineOf(error)}`);
+      return [];
+    };
+    // At the same time, as managers may only have quorum together. After a failure, the next step may help.
+    return (await Promise.all(machines.map((name) => takeOn(name).catch(goOn)))).flat();
   }
+  const fix = `see what is wrong there, and continue: ${commandLine('status', running.environment)}`;
   for (const name of machines) {
     await takeOn(name).catch((error: unknown) => {
       throw new Failure({ cause: firstLineOf(error), fix }, { cause: error });
     });
   }
+  return machines;
 }
 
 /** Lets Pulumi join the nodes, form the swarm, or unlock it. */

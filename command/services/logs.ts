@@ -6,6 +6,7 @@ import type { ApiService } from '../../core/docker/types';
 import { messageOf, usageError } from '../../core/errors';
 import { hostnameOf, isReady } from '../../core/swarm/nodes';
 import { stackOf } from '../../core/swarm/specs';
+import { firstToEnd, pause } from '../../core/time-limit';
 import type { ConnectedMachine } from '../../operations/access/access';
 import { askInTime, patienceFor } from '../../operations/examination/with-managers';
 import { type RunningEnvironment, withEnvironment } from '../open';
@@ -16,6 +17,9 @@ import { printInOrder } from './log-order';
 import type { TimedLine } from './log-sorter';
 import { printMachineLogs } from './machine-logs';
 import { noSuchService, serviceCommand } from './services';
+
+/** One node whose runtime hangs keeps the swarm from sending any line. With --follow, silence is normal. */
+const SILENT_SECONDS = 8;
 
 interface LogsOptions {
   follow?: true;
@@ -48,8 +52,18 @@ async function showLog(running: RunningEnvironment, name: string, options: LogsO
   const patience = await patienceFor(running.managers, running);
   const search = askInTime(() => onManager(({ api }) => api.swarmInspect({ signal })), signal, patience);
   const found = await tellingOfWait(search, () => ['a manager with quorum']);
-  if ('answer' in found) await onManager((manager) => printLog(manager, name, options, signal));
-  else await printMachineLogs(nodes, name, options, running);
+  if ('error' in found) return printMachineLogs(nodes, name, options, running, 'no manager answers for the swarm');
+  let hasLines = false;
+  const read = async (own: AbortSignal): Promise<boolean> => {
+    await onManager((manager) => printLog(manager, name, options, own, () => (hasLines = true)));
+    return true;
+  };
+  const giveUp = async (own: AbortSignal): Promise<boolean> => {
+    await pause(SILENT_SECONDS, own);
+    return hasLines || options.follow ? new Promise(() => undefined) : false;
+  };
+  if (await firstToEnd(signal, [read, giveUp])) return;
+  await printMachineLogs(nodes, name, options, running, `the swarm has sent no line within ${SILENT_SECONDS} s`);
 }
 
 function parseLines(text: string): number {
@@ -63,6 +77,7 @@ export async function printLog(
   name: string,
   options: LogsOptions,
   signal: AbortSignal,
+  onLine?: () => void,
 ): Promise<void> {
   const services = servicesNamed(await api.services(), name);
   const [nodes, tasks] = await Promise.all([api.nodes(), api.tasks({ service: services.map(({ ID }) => ID) })]);
@@ -85,6 +100,7 @@ export async function printLog(
     try {
       let time = '';
       for await (const line of api.serviceLog(ID, options, signal)) {
+        onLine?.();
         // A line without a time stays behind the line before it.
         time = line.time ?? time;
         add({ time, text: `${service}${placeOf(line, names, slots).padEnd(width)}  ${line.text}` });

@@ -1,4 +1,4 @@
-/** Prints the logs of a service or a stack from the machines themselves, for a swarm without a leader. */
+/** Prints the logs of a service or a stack from the machines themselves, for a swarm that doesn't send them. */
 import { commandLine } from '../../core/command-line';
 import { STACK_LABEL } from '../../core/compose/objects';
 import { EngineApi } from '../../core/docker/engine-api';
@@ -12,19 +12,20 @@ import { printError } from '../terminal/print';
 import { printInOrder } from './log-order';
 import type { TimedLine } from './log-sorter';
 
-/** The logins to the managers have had their time already. */
+/** Time for a login, and the list of containers. */
 const MACHINE_SECONDS = 6;
 
 interface Source extends TaskContainer {
   api: EngineApi;
 }
 
-/** @param name of a service or of a stack */
+/** @param name of a service or of a stack @param reason why the swarm isn't asked */
 export async function printMachineLogs(
   machines: readonly MachineEndpoint[],
   name: string,
   options: ServiceLogOptions,
   access: ExaminationAccess,
+  reason: string,
 ): Promise<void> {
   const { signal } = access;
   const found = await Promise.all(machines.map((machine) => sourcesOn(machine, name, access).catch(() => undefined)));
@@ -33,11 +34,11 @@ export async function printMachineLogs(
   const sources = found.flatMap((own) => own ?? []);
   const lacking = silent.length > 0 ? `; Docker doesn’t answer on ${silent.join(', ')}` : '';
   if (sources.length === 0) {
-    const cause = `no manager answers for the swarm, and no machine shows a container of ${name}${lacking}`;
+    const cause = `${reason}, and no machine shows a container of ${name}${lacking}`;
     throw new Failure({ cause, fix: `see what is wrong, and what runs: ${commandLine('status', access.environment)}` });
   }
   const severity = silent.length > 0 ? 'error' : 'warning';
-  printError(`${severity}: no manager answers for the swarm, so these lines come from the machines${lacking}`);
+  printError(`${severity}: ${reason}, so these lines come from the machines${lacking}`);
   if (silent.length > 0) process.exitCode = 1;
 
   const placeOf = ({ api, service, replica }: Source): string =>

@@ -18,7 +18,7 @@ import { resourcesOf } from '../project/pulumi/state';
 import { hasEndedSince } from '../project/state/history';
 import { hasJournal } from '../project/state/journal';
 import { environmentCommand, type Target, targetOf } from '../target';
-import { formatFor, print } from '../terminal/print';
+import { formatFor, isTerminal, print } from '../terminal/print';
 import { interruption, ProgramFailure, quietlyInterruptible } from '../terminal/process';
 import { printWait, tellingOfWait } from '../terminal/waiting';
 import { exportForVerdict } from '../verdict-state';
@@ -78,7 +78,7 @@ function printStatus({ environment }: Target, { health, tables }: Status, json?:
 async function watchStatus(target: Target, signal: AbortSignal, json?: true): Promise<void> {
   const showFrame = (draw: () => void): void => {
     if (signal.aborted) return;
-    if (!json) process.stdout.write(CLEAR_SCREEN);
+    if (!json && isTerminal(process.stdout)) process.stdout.write(CLEAR_SCREEN);
     draw();
     if (!json) print(`\nas of ${clockTime()}`);
   };

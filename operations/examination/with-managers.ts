@@ -3,34 +3,37 @@ import type { ApiNode } from '../../core/docker/types';
 import { usesOpenSsh } from '../../core/ssh/connection';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { TimeLimitError, within } from '../../core/time-limit';
+import { type SwarmAccess } from '../access/access';
 import { mayComeBack, NoManager } from '../no-manager';
 import { Examination, type ExaminationAccess, type ExaminedNode } from '.';
 
 /** Leaves time for the second round of the examination, which has to know what the managers say. */
 const MANAGER_SECONDS = 7;
 
+const MACHINES_PER_LIMIT = 20;
+
 /** The managers' answer, or the error of the search for one. */
 export type ManagersAnswer<T> = { answer: T } | { error: unknown };
 
 /**
- * @param ask reads from a manager
  * @param patience a factor for all time limits
- * @returns in `managers`, a promise that only fails if a manager has answered, as with the error of a foreign swarm
+ * @returns in `managers`, their list of nodes. It only fails if a manager has answered, as with the error of a foreign swarm
  */
-export function examineWithManagers<T extends { nodes: readonly ApiNode[] }>(
+export function examineWithManagers(
   nodes: readonly ExaminedNode[],
-  ask: () => Promise<T>,
-  access: ExaminationAccess,
+  access: ExaminationAccess & Pick<SwarmAccess, 'onManager'>,
   patience: number,
-): { examination: Examination; managers: Promise<ManagersAnswer<T>> } {
-  const managers = askInTime(ask, access.signal, patience);
+): { examination: Examination; managers: Promise<ManagersAnswer<ApiNode[]>> } {
+  const { onManager, signal } = access;
+  const managers = askInTime(() => onManager(({ api }) => api.nodes({}, { signal })), signal, patience);
   const entries = managers.then(
-    (result) => ('answer' in result ? result.answer.nodes : undefined),
+    (result) => ('answer' in result ? result.answer : undefined),
     () => undefined,
   );
   return { examination: new Examination(nodes, entries, access, patience), managers };
 }
 
+/** Gives up the search for a manager after a few seconds. */
 export async function askInTime<T>(
   ask: () => Promise<T>,
   signal: AbortSignal,
@@ -52,5 +55,5 @@ export async function askInTime<T>(
 export async function patienceFor(nodes: readonly MachineEndpoint[], access: ExaminationAccess): Promise<number> {
   await Promise.allSettled(nodes.filter(({ connection }) => usesOpenSsh(connection)).map((node) => access.logIn(node)));
   access.signal.throwIfAborted();
-  return Math.ceil(nodes.length / 20);
+  return Math.max(1, Math.ceil(nodes.length / MACHINES_PER_LIMIT));
 }

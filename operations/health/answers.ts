@@ -1,14 +1,16 @@
 /** Runs the scripts of a verdict on the machines. They take seconds, so `up` starts them while Pulumi still runs. */
 import { ANSWER_SECONDS } from '../../core/swarm/causes/route';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { isAt, isReady } from '../../core/swarm/nodes';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { canonical, isWanted } from '../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { SwarmAccess } from '../access/access';
 import type { Investigation } from '../access/on-node';
 import { Examination, PATIENT } from '../examination';
+import { patienceFor } from '../examination/with-managers';
 import { Deadline } from './deadline';
-import type { DeclaredEnvironment } from './declared';
+import type { DeclaredEnvironment, DeclaredNode } from './declared';
 import { sparingSilent, withMachines } from './machines';
 import { type FilterProblem, undeclaredNodeProblems } from './network/ports';
 import { readReachability } from './network/reachability';
@@ -42,16 +44,17 @@ export type Answers = Required<
 
 export type AskMachines = (questions: Questions, access: HealthAccess) => Promise<Answers>;
 
-/** Asks all machines at the same time. */
+/** Asks all machines at the same time. @param begun an examination of them that is under way. Default: none is */
 export async function askMachines(
   { declared, histories, snapshot }: Questions,
   given: HealthAccess,
-  examination = new Examination(declared.nodes, Promise.resolve(snapshot.nodes), given, PATIENT),
+  begun?: Examination,
   deadline = new Deadline(),
 ): Promise<Answers> {
-  const access = sparingSilent(given, declared.nodes, examination);
   const listed = judgeNodes(snapshot.nodes, declared.nodes);
   const isDown = (name: string): boolean => listed.some((node) => node.name === name && node.state !== 'ready');
+  const examination = begun ?? (await beginExamination(declared.nodes, snapshot, given));
+  const access = sparingSilent(given, declared.nodes, examination);
   const answerSeconds = deadline.fit(ANSWER_SECONDS);
   const unusedPorts = [...histories.values()].flatMap((history) => currentRelease(history)?.unusedPorts ?? []);
   const filtering = declared.filteringNodes.filter(({ name }) => !isDown(name));
@@ -74,6 +77,16 @@ export async function askMachines(
   const nodes = withMachines(listed, machines);
   const filterProblems = [...filters.flat(), ...undeclaredNodeProblems(listed, snapshot, declared.exposures)];
   return { nodes, paused, reachability, filterProblems, backups, certificates, routes, siteErrors };
+}
+
+async function beginExamination(
+  nodes: readonly DeclaredNode[],
+  snapshot: SwarmSnapshot,
+  access: HealthAccess,
+): Promise<Examination> {
+  const ready = nodes.filter((node) => snapshot.nodes.some((entry) => isReady(entry) && isAt(entry, node)));
+  const patience = PATIENT * (await patienceFor(ready, access));
+  return new Examination(nodes, Promise.resolve(snapshot.nodes), access, patience);
 }
 
 /** True if all machines have answered, and all that they were asked about works. */

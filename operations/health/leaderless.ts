@@ -28,7 +28,12 @@ interface MachineRow {
   tasks?: string[];
 }
 
-export function leaderlessHealth(environment: string, machines: readonly ExaminedMachine[]): LeaderlessHealth {
+/** @param services names of those that should always run */
+export function leaderlessHealth(
+  environment: string,
+  machines: readonly ExaminedMachine[],
+  services: readonly string[] = [],
+): LeaderlessHealth {
   const { total, working, ...cause } = missingQuorum(machines, environment);
   return {
     isHealthy: false,
@@ -38,8 +43,17 @@ export function leaderlessHealth(environment: string, machines: readonly Examine
     findings: [
       { severity: 'problem', code: 'no-quorum', ...cause },
       ...machines.flatMap((machine) => findingOf(machine, cause.step === 'reform')),
+      ...unseenFindings(services, machines),
     ],
   };
+}
+
+function unseenFindings(services: readonly string[], machines: readonly ExaminedMachine[]): Finding[] {
+  const running = new Set(machines.flatMap(({ answers }) => answers.engine?.tasks.map(({ service }) => service) ?? []));
+  const unseen = services.filter((name) => !running.has(name));
+  if (unseen.length === 0) return [];
+  const cause = `no machine that answers runs ${unseen.join(', ')}`;
+  return [{ severity: 'problem', code: 'service-failing', services: unseen, cause, fix: 'bring the quorum back' }];
 }
 
 function rowOf(machine: ExaminedMachine): MachineRow {

@@ -6,9 +6,9 @@ import { areManagersGone } from '../../core/swarm/examination/quorum';
 import { examineWithManagers, patienceFor } from '../examination/with-managers';
 import { NoManager } from '../no-manager';
 import { askManagers, examine } from '.';
-import { askMachines, type HealthAccess } from './answers';
+import { type AskMachines, askMachines, type HealthAccess } from './answers';
 import { Deadline } from './deadline';
-import type { DeclaredEnvironment } from './declared';
+import type { DeclaredEnvironment, DeclaredStack } from './declared';
 import { type LeaderlessHealth, leaderlessHealth } from './leaderless';
 import { sparingSilent } from './machines';
 import type { Health } from './verdict';
@@ -16,8 +16,8 @@ import type { Health } from './verdict';
 /** Leaves a second of 15 for printing, and for closing the connections. */
 const STATUS_SECONDS = 14;
 
-/** The questions get this time however long the command took to start. */
-const SHORTEST_SECONDS = 10;
+/** The questions to the machines get this time however long the managers took to list a large swarm. */
+const SHORTEST_SECONDS = 6;
 
 export interface StatusReading {
   /** @throws NoManager if no machine answers, or if the swarm may be gone */
@@ -33,55 +33,51 @@ export async function beginStatus(
   spentSeconds = 0,
 ): Promise<StatusReading> {
   const patience = await patienceFor(declared.nodes, given);
-  const deadline = new Deadline(Math.max(SHORTEST_SECONDS, patience * STATUS_SECONDS - spentSeconds));
-  const ask = async () => {
-    const reading = await askManagers(declared, given);
-    return { ...reading, nodes: reading.snapshot.nodes };
-  };
-  const { examination, managers } = examineWithManagers(declared.nodes, ask, given, patience);
-  let hasAskedManagers = false;
+  const end = Date.now() + (patience * STATUS_SECONDS - spentSeconds) * 1000;
+  const { examination, managers } = examineWithManagers(declared.nodes, given, patience);
+  const reading = askManagers(declared, given);
+  // Without a leader, nobody waits for it.
+  reading.catch(() => undefined);
+  let deadline: Deadline | undefined;
   const health = managers.then(async (result) => {
-    hasAskedManagers = true;
     if ('error' in result) return withoutLeader(declared, await examination.machines, result.error);
-    const { deployments, snapshot } = result.answer;
+    const { deployments, snapshot } = await reading;
+    deadline = new Deadline(Math.max(patience * SHORTEST_SECONDS, (end - Date.now()) / 1000));
     const access = sparingSilent(given, declared.nodes, examination);
-    return examine(
-      declared,
-      deployments,
-      snapshot,
-      access,
-      (questions) => askMachines(questions, given, examination, deadline),
-      deadline,
-    );
+    const ask: AskMachines = (questions) => askMachines(questions, given, examination, deadline);
+    return examine(declared, deployments, snapshot, access, ask, deadline);
   });
   const awaited = (): string[] => {
-    const machines = [...examination.awaited, ...(hasAskedManagers ? [] : ['a manager with quorum'])];
-    return machines.length > 0 ? machines : [...deadline.awaited];
+    const machines = [...examination.awaited, ...(deadline ? [] : ['a manager with quorum'])];
+    return machines.length > 0 ? machines : [...(deadline?.awaited ?? [])];
   };
   return { health, awaited };
 }
 
 function withoutLeader(
-  { name, nodes }: DeclaredEnvironment,
+  { name, nodes, stacks }: DeclaredEnvironment,
   machines: readonly ExaminedMachine[],
   error: unknown,
 ): LeaderlessHealth {
   const isAnyThere = machines.some(({ answers }) => !answers.loginFailure);
-  if (isAnyThere && !areManagersGone(machines)) return leaderlessHealth(name, machines);
+  if (isAnyThere && !areManagersGone(machines))
+    return leaderlessHealth(name, machines, stacks.flatMap(lastingServices));
   if (error instanceof NoManager) throw error;
   const managers = nodes.filter(({ role }) => role === 'manager');
   throw new NoManager(
     managers,
-    managers.map((manager) =>
-      failureOf(
-        machines.find((machine) => machine.name === manager.name),
-        manager.name,
-      ),
-    ),
+    managers.map((manager) => failureOf(manager.name, machines)),
   );
 }
 
-function failureOf(machine: ExaminedMachine | undefined, subject: string): StepError {
+function lastingServices({ name, model }: DeclaredStack): string[] {
+  return Object.entries(model?.services ?? {})
+    .filter(([, { deploy, schedule }]) => !deploy.mode.endsWith('-job') && deploy.replicas !== 0 && !schedule)
+    .map(([service]) => `${name}_${service}`);
+}
+
+function failureOf(subject: string, machines: readonly ExaminedMachine[]): StepError {
+  const machine = machines.find(({ name }) => name === subject);
   const { code, cause, fix } = machine?.answers.loginFailure ?? { cause: 'it manages no swarm' };
   return new StepError({ subject, step: CONNECTING, code: code === 'time-limit' ? 'unreachable' : code, cause, fix });
 }

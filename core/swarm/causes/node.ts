@@ -2,6 +2,7 @@
 import { page } from '../../command-line';
 import { type Disk, freeSpaceText } from '../../hosts/usage';
 import type { Cause } from '../cause';
+import { reportsFullDisk } from './task';
 
 export function fullDisk(node: string, disk: Disk): Cause {
   return {
@@ -30,6 +31,6 @@ export function unusableState(error: string, now = Date.now()): UnusableState | 
     const isLost = side === 'after' && Date.parse(date) < now;
     return { cause: `its certificate for the swarm ${limit} on ${date}; its clock says ${clock}`, isLost };
   }
-  const isDamaged = /\bWAL\b|snapshot|error while (loading|validating)/.test(error);
+  const isDamaged = /\bWAL\b|snapshot|error while (loading|validating)/.test(error) && !reportsFullDisk(error);
   return isDamaged ? { cause: `its swarm state is damaged: ${error}`, isLost: true } : undefined;
 }

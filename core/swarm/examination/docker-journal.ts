@@ -7,6 +7,8 @@ export interface DockerCrash {
   isInSwarm: boolean;
 }
 
+const FATAL = /^(panic: |fatal error: |failed to start daemon|unable to configure |time="[^"]*" level=fatal )/;
+
 interface Entry {
   isOfSystemd: boolean;
   text: string;
@@ -26,8 +28,8 @@ export function lastCrash(lines: readonly string[]): DockerCrash | undefined {
     .findLastIndex(({ isOfSystemd, text }) => isOfSystemd && text.startsWith('Starting '));
   const run = entries.slice(begin + 1, end + 1);
   const printed = run.filter(({ isOfSystemd, text }) => !isOfSystemd && text !== '').map(({ text }) => text);
-  // dockerd logs its work as records. The error that ends it is a fatal record, or plain text.
-  const fatal = printed.find((text) => /^(panic|fatal error): |^time="[^"]*" level=fatal /.test(text));
+  // dockerd logs its work as records. Other errors that end it, such as an unknown flag, are plain text.
+  const fatal = printed.find((text) => FATAL.test(text));
   const plain = printed.find((text) => !/^(time="|\{")/.test(text));
   const exit = run.find(({ isOfSystemd, text }) => isOfSystemd && /exited|Failed/.test(text))?.text ?? '';
   const stack = fatal === undefined ? [] : printed.slice(printed.indexOf(fatal));
@@ -42,5 +44,6 @@ export function lastCrash(lines: readonly string[]): DockerCrash | undefined {
 
 function entryOf(line: string): Entry {
   const [, program, text = line] = /^[\d.]+ \S+ (\S+?)(?:\[\d+\])?: ?(.*)$/.exec(line) ?? [];
-  return { isOfSystemd: program === 'systemd', text: text.trim() };
+  // Between fork and exec, systemd logs under the name `(dockerd)`.
+  return { isOfSystemd: program === 'systemd' || text.startsWith('docker.service: '), text: text.trim() };
 }

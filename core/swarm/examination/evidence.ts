@@ -66,7 +66,7 @@ export interface Fault extends Cause {
   step?: NodeStep;
   /** True if the node won't become Ready however long a run waits. */
   isFinal?: true;
-  /** True if the node may work all the same, so that the fault explains no failed connection. */
+  /** True if the node may work all the same, so that the fault comes last, and explains no other failure. */
   isMild?: true;
   /** True if the engine isn't a member of any swarm. */
   isOutside?: true;

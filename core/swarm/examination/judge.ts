@@ -25,8 +25,11 @@ export function judgeMachines(machines: readonly Evidence[], environment: string
 
 function faultsOf(machine: Evidence, surroundings: Surroundings): Fault[] {
   const faults = CHECKS.flatMap(({ judge }) => judge(machine, surroundings) ?? []);
-  if (faults.some(({ isMild }) => !isMild)) return faults;
-  return [...faults, ...unregistered(machine, surroundings)];
+  const grave = faults.filter(({ isMild }) => !isMild);
+  return [
+    ...(grave.length > 0 ? grave : unregistered(machine, surroundings)),
+    ...faults.filter(({ isMild }) => isMild),
+  ];
 }
 
 /** For a node that isn't Ready, although no check has found a cause. */

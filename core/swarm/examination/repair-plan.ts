@@ -1,4 +1,5 @@
 /** Chooses the next step of the ladder. */
+import { quorumOf } from '../membership/quorum';
 import type { ExaminedMachine } from './judge';
 import type { RepairStep } from './ladder';
 import { mustFormAgain } from './quorum';
@@ -40,4 +41,12 @@ export function needsRun(machines: readonly ExaminedMachine[], hasLeader: boolea
     faults[0]?.isOutside === true || (inSwarm === 'missing' && faults.length === 0);
   if (machines.some(({ answers }) => answers.engine?.swarm?.LocalNodeState === 'locked')) return true;
   return hasLeader ? machines.some(isOutside) : machines.filter(({ isManager }) => isManager).every(isOutside);
+}
+
+/** True if the step stops a manager whose vote the swarm needs just now. */
+export function costsQuorum({ machines: names }: Repair, machines: readonly ExaminedMachine[]): boolean {
+  const managers = machines.filter(({ isManager }) => isManager);
+  const voting = managers.filter(({ inSwarm }) => inSwarm === 'ready');
+  const left = voting.filter(({ name }) => !names.includes(name));
+  return left.length < voting.length && left.length < quorumOf(managers.length);
 }

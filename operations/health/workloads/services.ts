@@ -19,6 +19,7 @@ import { crashLoops, recentCrashLoops } from '../../../core/swarm/services/rollo
 import { updateOf } from '../../../core/swarm/services/rollout/updates';
 import { runningTasks } from '../../../core/swarm/services/running-tasks';
 import {
+  changedAt,
   groupTasks,
   hasContainer,
   isComplete,
@@ -76,6 +77,10 @@ export interface ServiceHealth {
   /** Ids of the nodes of that volume, while they are down. */
   volumeNodeIds?: string[];
 }
+
+const SERVED_MS = 30_000;
+
+const STOPPED_FIX = 'wait for its new task; the last one has ended without an error, as at a restart of Docker';
 
 const PAUSED = 'its update is paused';
 
@@ -253,7 +258,13 @@ export function failingService(health: ServiceHealth, snapshot: SwarmSnapshot): 
   if (isStoppedJob(service.Spec)) return startingAt(failedTask);
   const judged = judgeService(service, snapshot.tasks, snapshot.nodes);
   const stateful = statefulServices(snapshot).find((one) => one.service === service);
-  return judged.suspect && !volumeProblem(judged, stateful).problems ? judged : undefined;
+  if (!judged.suspect || volumeProblem(judged, stateful).problems) return undefined;
+  return wasStopped(judged.suspect) && !judged.ended ? { ...judged, fix: STOPPED_FIX } : judged;
+}
+
+/** A server ends with status 0 when Docker restarts. What is meant to run once ends again and again, and soon. */
+function wasStopped(task: ApiTask): boolean {
+  return isComplete(task) && changedAt(task) - Date.parse(task.CreatedAt) > SERVED_MS;
 }
 
 /** Explains a job that a failed deployment has stopped: swarm only says that no node meets its constraints. */

@@ -22,6 +22,5 @@ export function warnAboutDownNodes(
     .filter((name) => run.notices.shouldReportDown(name))
     .sort();
   if (dead.length === 0) return;
-  const refresh = commandLine('up', environmentOf(urn), '--refresh');
-  warn(`down in the swarm: ${dead.join(', ')}. Start the machines that are off, then run ${refresh}`);
+  warn(`down in the swarm: ${dead.join(', ')}; see why: ${commandLine('status', environmentOf(urn))}`);
 }

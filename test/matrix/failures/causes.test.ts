@@ -140,7 +140,7 @@ it('a stopped Docker is named, before and after its node is down', async () => {
   // Docker only sometimes leaves the network's interface behind.
   const leave = `ip link add $(printf vx-%06x-abcde ${id}) type vxlan id ${id} dstport 4789`;
   await machines.run(2, `ip -details link | grep 'vxlan id ${id} ' || ${leave}`);
-  const stopped = 'the machine runs, but Docker is stopped\n  fix: run `systemctl start docker` there';
+  const stopped = 'the machine runs, but Docker is stopped\n  fix: start Docker: ';
   expect(await command('status')).toContain(stopped);
   expect(await lasting(async () => ((await command('status')).includes('node2: down') ? [] : ['not down']))).toEqual(
     [],
@@ -164,7 +164,7 @@ describe('expired certificates', () => {
 
   it('of a worker are named with its clock, and it returns once that is right', async () => {
     await restartAt(2, '+100 days');
-    const named = /node2: down.*its clock is \d+ s ahead.*\n.*its certificate for the swarm has expired/;
+    const named = /node2: down.*its certificate for the swarm has expired.*\n.*its clock is \d+ s ahead/;
     expect(await lasting(async () => (named.test(await command('status')) ? [] : ['not named']))).toEqual([]);
     await machines.run(2, "date -s '-100 days'");
     await expectSuccess('repair');

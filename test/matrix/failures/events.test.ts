@@ -64,7 +64,7 @@ describe('a swarm with autolock is healthy again', () => {
   it('after a lost unlock key', async () => {
     await machines.run(2, 'systemctl restart docker');
     const isExplained = async () =>
-      (await problems()).some((text) => /node2: .*it is locked\n.*`up` with --refresh/.test(text));
+      (await problems()).some((text) => /node2: .*it is locked\n.* up .*--refresh/.test(text));
     expect(await lasting(async () => ((await isExplained()) ? [] : ['status doesn’t name the lock']))).toEqual([]);
     await expectHealthyAfter(async () => {
       const [key = ''] =

@@ -26,6 +26,9 @@ for log in /var/lib/docker/swarm/raft/wal-v3-encrypted/*.wal; do
   head -c 2000 /dev/zero | tr '\\0' x | dd of=$log bs=1 seek=4000 conv=notrunc status=none
 done
 systemctl start docker`;
+/** Overwrites the bbolt database in `$file`, except for its two meta pages. */
+const DAMAGE_PAGES = `head -c $(($(stat -c %s $file) - 8192)) /dev/zero | tr '\\0' x |
+  dd of=$file bs=4096 seek=2 conv=notrunc status=none`;
 const IN_DATABASE = 'docker exec $(docker ps -q -f name=shop_db)';
 
 function set(keys: Keys, value: unknown): void {
@@ -122,6 +125,32 @@ it('a Docker that hangs is restarted, and nothing offers to give up its volume',
   await expectHealthy();
 });
 
+it('a containerd that hangs keeps no log back', async () => {
+  await machines.run(4, `kill -STOP ${pidOf('containerd')}`);
+  expect((await installation.command(['logs', 'shop_db'])).stdout).toMatch(/^node4 1 +ready$/m);
+  await followFix(/node4: .*containerd doesn’t/);
+  await expectHealthy();
+});
+
+it.each([
+  ['a bad daemon.json', '/etc/docker/daemon.json', 'echo , >$file', /unable to configure the Docker daemon/],
+  [
+    'a damaged database of networks',
+    '/var/lib/docker/network/files/local-kv.db',
+    DAMAGE_PAGES,
+    /\(in docker\/libnetwork/,
+  ],
+])('%s is quoted, and no swarm state is discarded for it', async (_, file, damage, cause) => {
+  await machines.run(
+    3,
+    `${STOP_DOCKER}; file=${file}; touch $file; cp $file /root/saved; ${damage}; systemctl start docker || true`,
+  );
+  expect(await statusWith(cause)).not.toContain('discard');
+  await machines.run(3, `cp /root/saved ${file}; [ -s ${file} ] || rm ${file}`);
+  await followFix(cause);
+  await expectHealthy();
+});
+
 it('a read-only disk', async () => {
   await machines.run(4, 'echo u >/proc/sysrq-trigger');
   await statusWith(/node4: \/ is read-only.*\n.*systemctl reboot/);
@@ -131,12 +160,8 @@ it('a read-only disk', async () => {
 });
 
 it('a panic over the database of tasks', async () => {
-  await machines.run(
-    4,
-    `${STOP_DOCKER}; file=/var/lib/docker/swarm/worker/tasks.db
-    head -c $(($(stat -c %s $file) - 8192)) /dev/zero | tr '\\0' x | dd of=$file bs=4096 seek=2 conv=notrunc status=none
-    systemctl start docker || true`,
-  );
+  const file = '/var/lib/docker/swarm/worker/tasks.db';
+  await machines.run(4, `${STOP_DOCKER}; file=${file}; ${DAMAGE_PAGES}; systemctl start docker || true`);
   await followFix(/node4: .*Docker has failed: (panic|fatal error): /);
   await expectHealthy();
 });

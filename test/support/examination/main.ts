@@ -11,8 +11,7 @@ import { examineWithManagers } from '../../../operations/examination/with-manage
 const JOURNAL_LINES = 70;
 
 void withEnvironment(targetOf(process.argv[2]), {}, async (running) => {
-  const ask = async () => ({ nodes: await running.onManager(({ api }) => api.nodes()) });
-  const { examination } = examineWithManagers(running.nodes, ask, running, 1);
+  const { examination } = examineWithManagers(running.nodes, running, 1);
   for (const { name, address, isManager, inSwarm, answers } of await examination.machines) {
     const old = answers.lines.filter((line) => line.startsWith('journal=')).slice(0, -JOURNAL_LINES);
     const lines = answers.lines.filter((line) => !old.includes(line));

@@ -57,7 +57,7 @@ describe('an examination', () => {
       [
         expect.stringMatching(/^\/ is read-only/),
         expect.stringContaining('Docker doesn’t answer'),
-        expect.stringContaining('within 5 s whether its tasks run, or how many connections it has, or how full'),
+        expect.stringContaining('within 5 s how full its disks are, or whether it forwards packets, or how many'),
       ],
       8,
     ]);
@@ -155,7 +155,11 @@ describe('the verdict on an incident', () => {
 });
 
 it('without quorum, status lists what runs on each machine', () => {
-  const text = leaderlessText('home', leaderlessHealth('home', judgeMachines(recordedMachines('no-quorum'), 'home')));
+  const text = leaderlessText(
+    'home',
+    leaderlessHealth('home', judgeMachines(recordedMachines('no-quorum'), 'home'), ['shop_db', 'shop_mail']),
+  );
+  expect(text).toContain('no machine that answers runs shop_mail\n');
   expect(text).toMatch(/^node1 +manager .* unknown$/m);
   expect(text).toMatch(/^node4 +worker .* shop_db\.1( shop_web\.\d)*$/m);
 });

@@ -1,13 +1,20 @@
 /** Does the engine answer? If not, is it stopped, failing or hanging? */
-import { commandLine } from '../../../command-line';
+import { commandLine, page } from '../../../command-line';
 import { lastCrash } from '../docker-journal';
 import { type Check, type Fault, hasWorkingEngine, type MachineAnswers, valuesOf } from '../evidence';
 import { stepFix } from '../ladder';
 
-/** A start of dockerd logs about 40 lines, and a panic about as many. */
+/**
+ * Leaves out the journal's routine records, and of a crash all stacks but the first, which is that of the failed code.
+ * A crash may print thousands of lines.
+ */
 const UNIT_SCRIPT = `
 systemctl show docker -p LoadState -p ActiveState -p NRestarts
-journalctl -u docker -n 300 --no-pager --quiet --output=short-unix | cut -c 1-400 | sed -u 's/^/journal=/'`;
+journalctl -u docker -n 5000 --no-pager --quiet --output=short-unix | awk '
+  $3 ~ /^systemd/ { stacks = 0 }
+  $4 == "goroutine" { stacks++ }
+  stacks < 2 && $5 !~ /^level=(debug|info|warning|error)$/ { kept[++count] = substr($0, 1, 400) }
+  END { for (at = count > 200 ? count - 200 : 1; at <= count; at++) { print "journal=" kept[at]; fflush() } }'`;
 
 export const docker: Check = {
   followUp: (machine) => (hasWorkingEngine(machine) ? undefined : UNIT_SCRIPT),
@@ -16,6 +23,11 @@ export const docker: Check = {
     const { engine, usage } = answers;
     if (hasWorkingEngine(machine) || (!engine && !usage?.isDockerStopped)) return undefined;
     const unit = unitOf(answers);
+    if (unit === 'masked' && !engine) {
+      const unmask = commandLine('ssh', environment, machine.name, '--', 'systemctl unmask docker docker.socket');
+      const fix = `if nobody needs it so, unmask it: ${unmask}; then ${stepFix('start', environment)}`;
+      return { cause: 'the machine runs, but Docker is masked in systemd', fix, isFinal: true };
+    }
     if (unit === 'failing') return failing(answers, environment);
     if (unit === 'missing' && !engine) {
       const fix = `set the machine up again: ${commandLine('up', environment, '--refresh')}`;
@@ -31,13 +43,14 @@ export const docker: Check = {
   },
 };
 
-function unitOf(answers: MachineAnswers): 'missing' | 'failing' | 'starting' | 'other' {
+function unitOf(answers: MachineAnswers): 'missing' | 'masked' | 'failing' | 'starting' | 'other' {
   const [[load], [active], [restarts = '0']] = [
     valuesOf(answers, 'LoadState'),
     valuesOf(answers, 'ActiveState'),
     valuesOf(answers, 'NRestarts'),
   ];
   if (load === 'not-found') return 'missing';
+  if (load === 'masked') return 'masked';
   if (active === 'failed') return 'failing';
   if (active === 'activating') return restarts === '0' && answers.engine ? 'starting' : 'failing';
   return 'other';
@@ -47,6 +60,6 @@ function failing(answers: MachineAnswers, environment: string): Fault {
   const crash = lastCrash(valuesOf(answers, 'journal'));
   const cause = `the machine runs, but Docker has failed: ${crash?.error ?? 'its journal has no cause'}`;
   if (crash?.isInSwarm) return { cause, fix: stepFix('rejoin', environment), step: 'rejoin', isFinal: true };
-  const fix = `correct that (\`journalctl -u docker\` there has more), and ${stepFix('start', environment)}`;
+  const fix = `correct that (see \`journalctl -u docker\` there, and ${page('recovery.md#broken-node')}), and ${stepFix('start', environment)}`;
   return { cause, fix, step: 'start', isFinal: true };
 }

@@ -17,6 +17,7 @@ import { writes } from './writes';
 export const CHECKS: readonly Check[] = [
   login,
   writes,
+  space,
   docker,
   runtime,
   clock,
@@ -25,6 +26,5 @@ export const CHECKS: readonly Check[] = [
   processes,
   forwarding,
   conntrack,
-  space,
   unanswered,
 ];

@@ -10,7 +10,7 @@ export const login: Check = {
     if (code === 'host-key' || code === 'login' || code === 'credentials')
       return { cause: `the login over SSH fails: ${cause}`, fix };
     if (machine.inSwarm !== 'ready')
-      return { cause: `the machine doesn’t answer (${cause})`, fix: startOrRemove(machine, surroundings) };
+      return { cause: 'the machine doesn’t answer over SSH', fix: startOrRemove(machine, surroundings) };
     return {
       cause: `is Ready in the swarm, but doesn’t answer over SSH (${cause})`,
       fix:

@@ -10,6 +10,9 @@ import { type Check, valuesOf } from '../evidence';
 /** Leaves time for the other scripts. On a large disk, du doesn't get through, and the fix has its command. */
 const DU_SECONDS = 2;
 
+/** A manager reserves 64 MB for each file of its Raft log, and fails to start without them. */
+const FULL_BYTES = 64e6;
+
 const NAMED_FOLDERS = 3;
 
 export const space: Check = {
@@ -25,14 +28,19 @@ export const space: Check = {
     if (!disk || !isNearlyFull(disk)) return undefined;
     const { cause, fix } = fullDisk(name, disk);
     const largest = largestFolders(valuesOf(answers, 'folder'), disk);
-    if (largest.length === 0) return { cause, fix, isMild: true };
+    const severity = isFull(disk) ? {} : { isMild: true as const };
+    if (largest.length === 0) return { cause, fix, ...severity };
     return {
       cause: `${cause}; the largest folders are ${largest.join(', ')}`,
       fix: `free some space there; for Docker’s own folder, see ${page('recovery.md#full-disk')}`,
-      isMild: true,
+      ...severity,
     };
   },
 };
+
+function isFull({ free, inodesUsed }: Disk): boolean {
+  return free < FULL_BYTES || inodesUsed === 1;
+}
 
 /**
  * Names the largest folders, each as deep as one subfolder has more than half of it.

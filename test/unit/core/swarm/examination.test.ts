@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { lastCrash } from '../../../../core/swarm/examination/docker-journal';
 import type { Evidence } from '../../../../core/swarm/examination/evidence';
-import { judgeMachines } from '../../../../core/swarm/examination/judge';
+import { type ExaminedMachine, judgeMachines } from '../../../../core/swarm/examination/judge';
 import { missingQuorum } from '../../../../core/swarm/examination/quorum';
-import { needsRun, nextRepair, type Repair } from '../../../../core/swarm/examination/repair-plan';
+import { costsQuorum, needsRun, nextRepair, type Repair } from '../../../../core/swarm/examination/repair-plan';
 import { recordedMachines } from '../../../support/examination/recorded';
 
 const judged = (machines: readonly Evidence[]) => judgeMachines(machines, 'home');
@@ -54,6 +54,22 @@ describe('a machine that', () => {
   const [first, ...others] = recordedMachines('healthy') as [Evidence, ...Evidence[]];
   const faultOf = (answers: Partial<Evidence['answers']>, inSwarm = first.inSwarm) =>
     faultsIn([{ ...first, inSwarm, answers: { ...first.answers, ...answers } }, ...others])[0];
+
+  it('has masked its Docker gets no step that would fail again', () => {
+    const usage = { isDockerStopped: true };
+    expect(faultOf({ engine: undefined, usage, lines: ['LoadState=masked'] })).toEqual(
+      expect.objectContaining({ fix: expect.stringContaining('systemctl unmask') as string, isFinal: true }),
+    );
+  });
+
+  it.each([
+    [0, /^free some space/],
+    [2e8, /^correct that, and kill and restart/],
+  ])('has lacked the room for its Raft log keeps its swarm state, with %i bytes free', (free, fix) => {
+    const swarm = { LocalNodeState: 'error', Error: 'irreparable WAL error: no space left on device' } as const;
+    const usage = { disk: { path: '/', used: 4e9, free, inodesUsed: 0 } };
+    expect(faultOf({ usage, engine: { tasks: [], swarm } })?.fix).toMatch(fix);
+  });
 
   it('may not write for lack of root’s rights has no fault', () => {
     expect(faultOf({ lines: ['unwritable=/: Permission denied'] })).toBeUndefined();
@@ -118,6 +134,18 @@ describe('the ladder of repairs', () => {
     expect(nextRepair(swarmOf(states, hasLeader), hasLeader, [])).toEqual(repair);
   });
 
+  it('knows when a restart takes the last vote that the quorum needs', () => {
+    const [first, second, third] = swarmOf(['works', 'works', 'works'], true) as [
+      ExaminedMachine,
+      ExaminedMachine,
+      ExaminedMachine,
+    ];
+    const restart: Repair = { step: 'restart', machines: ['n1'] };
+    expect(
+      [third, { ...third, inSwarm: 'down' as const }].map((last) => costsQuorum(restart, [first, second, last])),
+    ).toEqual([false, true]);
+  });
+
   it('leaves a new swarm to Pulumi only once every manager has left the old one', () => {
     const states: State[][] = [
       ['left', 'left', 'left', 'left'],
@@ -161,6 +189,12 @@ describe('the journal of Docker', () => {
       END,
     );
     expect(lastCrash(lines)).toEqual({ error: 'no disk', isInSwarm: false });
+  });
+
+  it('passes over the remarks of systemd’s child process', () => {
+    const remark =
+      '(dockerd)[2]: docker.service: Referenced but unset environment variable evaluates to an empty string';
+    expect(lastCrash(journal(START, remark, 'dockerd[2]: unknown flag', END))?.error).toBe('unknown flag');
   });
 
   it('blames swarm only for a panic in its code', () => {

@@ -91,6 +91,27 @@ describe('a swarm', () => {
     );
   });
 
+  it('advises no job for a server that a restart of Docker has ended', () => {
+    const served = aTask(web, {
+      slot: 3,
+      node: 'node4',
+      state: 'complete',
+      wanted: 'shutdown',
+      created: '2026-01-01T00:00:00Z',
+    });
+    served.Status.Timestamp = '2026-01-01T01:00:00Z';
+    served.UpdatedAt = served.Status.Timestamp;
+    const next = aTask(web, { slot: 3, node: 'node4', state: 'starting', created: '2026-01-01T01:00:01Z' });
+    const look = {
+      nodes: [...managers, worker],
+      services: [web],
+      tasks: [...running(web, 'node1', 'node2'), served, next],
+    };
+    expect(healthOf(look).services.map((service) => failingService(service, look)?.fix)).toEqual([
+      expect.stringMatching(/^wait for its new task/),
+    ]);
+  });
+
   it('isn’t while a service has ended without an error, and advises a job', () => {
     const completed = aTask(web, { slot: 3, node: 'node4', state: 'complete', wanted: 'shutdown' });
     const tasks = [...running(web, 'node1', 'node2'), completed];

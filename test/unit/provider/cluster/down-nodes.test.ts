@@ -34,7 +34,7 @@ describe('machines that the swarm sees Down', () => {
   it('are reported in one line, once', () => {
     const one = run();
     expect(warningsOf(one)).toEqual([
-      expect.stringMatching(/^down in the swarm: node2, node3\. .*setup\/command up test --refresh$/),
+      expect.stringMatching(/^down in the swarm: node2, node3; see why: setup\/command status test$/),
     ]);
     expect(warningsOf(one)).toEqual([]);
   });
