@@ -135,7 +135,8 @@ export class EngineClient {
     return this.withReadableErrors(call.step, options.signal, () =>
       within({ signal: options.signal, seconds }, (signal) => {
         const answer = async (): Promise<Buffer> => readAll(await this.send(call, signal));
-        return this.ssh.relaysSockets ? this.agents.turns.run(signal, answer) : answer();
+        // The time limit of a call that nobody waits for any more mustn't keep a command from ending.
+        return untilAborted(this.ssh.closed, this.ssh.relaysSockets ? this.agents.turns.run(signal, answer) : answer());
       }),
     );
   }

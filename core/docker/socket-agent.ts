@@ -6,7 +6,8 @@ import { CallLimiter } from './call-limiter';
 import { SharedReads } from './shared-reads';
 
 /** Opens connections to Unix sockets of a machine. */
-export type SocketOpener = Pick<SshConnection, 'openUnixSocket'> & Partial<Pick<SshConnection, 'relaysSockets'>>;
+export type SocketOpener = Pick<SshConnection, 'openUnixSocket'> &
+  Partial<Pick<SshConnection, 'relaysSockets' | 'closed'>>;
 
 /**
  * Connections to keep. A forwarded one takes a round trip to open, and a stack is read with five requests at once.

@@ -39,6 +39,9 @@ export interface ExecOptions extends OutputOptions, Pick<CommandOptions, 'env' |
 export class SshConnection {
   /** True if each connection to a socket starts a process on the machine; see {@link openUnixSocket}. */
   relaysSockets: boolean;
+  private readonly closing = new AbortController();
+  /** Aborted by {@link close}. A socket whose program hangs doesn't report the end of its connection by itself. */
+  readonly closed: AbortSignal = this.closing.signal;
   private readonly connection: Connection;
   private readonly sessions: Sessions;
   private readonly whenLost: (() => void)[] = [];
@@ -165,6 +168,7 @@ export class SshConnection {
 
   /** Closes the connection and everything that uses it. */
   async close(): Promise<void> {
+    this.closing.abort(new Error('it was closed'));
     await Promise.all([this.sessions.close(), this.link.close()]);
   }
 

@@ -1,10 +1,12 @@
 /** Changes nodes through a manager, and waits for the effect. */
-import { isNotFound, type EngineApi } from '../../core/docker/engine-api';
+import { isNotFound, type EngineApi, ApiError } from '../../core/docker/engine-api';
 import { type ApiNode, type NodeSpec } from '../../core/docker/types';
 import { clusterSpecFromApi } from '../../core/swarm/cluster-settings';
+import { managersOf } from '../../core/swarm/membership/plan';
+import { hasQuorum } from '../../core/swarm/membership/quorum';
 import { nameOf } from '../../core/swarm/nodes';
 import { type StepContext } from '../context';
-import { type RunOnManager, type Access } from './access';
+import { type RunOnManager, type Access, type ConnectedMachine } from './access';
 import { withDefaultLimits, type Limits } from './limits';
 import { changeVersioned } from './services';
 import { waitUntil, type Observation } from './wait';
@@ -30,6 +32,21 @@ export async function changeNode(
       await api.nodeUpdate(nodeId, node.Version.Index, change(node.Spec), { signal });
     }),
   );
+}
+
+/**
+ * Lists the nodes that a manager returns, which must include all managers. A leader that has lost quorum still answers
+ * for some 10 s (swarmkit's election timeout) but can't change anything, so it counts as an error.
+ */
+export async function listWithQuorum(
+  { name, api }: ConnectedMachine,
+  filters: Record<string, string[]>,
+  signal: AbortSignal,
+): Promise<ApiNode[]> {
+  const nodes = await api.nodes(filters, { signal });
+  const { allowed, reason } = hasQuorum(managersOf(nodes));
+  if (!allowed) throw new ApiError(name, 'listing the nodes', 503, `it has lost quorum: ${reason}`);
+  return nodes;
 }
 
 /** Removes a node from the node list. Succeeds if it is already gone, as the call may be a repetition. */

@@ -4,6 +4,7 @@ import { usesOpenSsh } from '../../core/ssh/connection';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { TimeLimitError, within } from '../../core/time-limit';
 import { type SwarmAccess } from '../access/access';
+import { listWithQuorum } from '../access/nodes';
 import { mayComeBack, NoManager } from '../no-manager';
 import { Examination, type ExaminationAccess, type ExaminedNode } from '.';
 
@@ -25,7 +26,7 @@ export function examineWithManagers(
   patience: number,
 ): { examination: Examination; managers: Promise<ManagersAnswer<ApiNode[]>> } {
   const { onManager, signal } = access;
-  const managers = askInTime(() => onManager(({ api }) => api.nodes({}, { signal })), signal, patience);
+  const managers = askInTime(() => onManager((manager) => listWithQuorum(manager, {}, signal)), signal, patience);
   const entries = managers.then(
     (result) => ('answer' in result ? result.answer : undefined),
     () => undefined,
@@ -34,13 +35,14 @@ export function examineWithManagers(
 }
 
 /** Gives up the search for a manager after a few seconds. */
-export async function askInTime<T>(
-  ask: () => Promise<T>,
-  signal: AbortSignal,
-  patience: number,
-): Promise<ManagersAnswer<T>> {
+export function askInTime<T>(ask: () => Promise<T>, signal: AbortSignal, patience: number): Promise<ManagersAnswer<T>> {
+  return unlessLeaderless(within({ seconds: patience * MANAGER_SECONDS, signal }, ask), signal);
+}
+
+/** Returns the error of work that has failed for lack of a leader, and throws any other. */
+export async function unlessLeaderless<T>(work: Promise<T>, signal: AbortSignal): Promise<ManagersAnswer<T>> {
   try {
-    return { answer: await within({ seconds: patience * MANAGER_SECONDS, signal }, ask) };
+    return { answer: await work };
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof NoManager || error instanceof TimeLimitError || mayComeBack(error)) return { error };

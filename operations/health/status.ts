@@ -3,7 +3,8 @@ import { StepError } from '../../core/errors';
 import { CONNECTING } from '../../core/ssh/errors/dial-errors';
 import type { ExaminedMachine } from '../../core/swarm/examination/judge';
 import { areManagersGone } from '../../core/swarm/examination/quorum';
-import { examineWithManagers, patienceFor } from '../examination/with-managers';
+import { within } from '../../core/time-limit';
+import { examineWithManagers, patienceFor, unlessLeaderless } from '../examination/with-managers';
 import { NoManager } from '../no-manager';
 import { askManagers, examine } from '.';
 import { type AskMachines, askMachines, type HealthAccess } from './answers';
@@ -35,17 +36,23 @@ export async function beginStatus(
   const patience = await patienceFor(declared.nodes, given);
   const end = Date.now() + (patience * STATUS_SECONDS - spentSeconds) * 1000;
   const { examination, managers } = examineWithManagers(declared.nodes, given, patience);
-  const reading = askManagers(declared, given);
+  const access = sparingSilent(given, declared.nodes, examination);
+  // A leader that is just losing its quorum still lists the nodes, and then stops answering.
+  const reading = within({ seconds: (end - Date.now()) / 1000, signal: given.signal }, () =>
+    askManagers(declared, access),
+  );
   // Without a leader, nobody waits for it.
   reading.catch(() => undefined);
   let deadline: Deadline | undefined;
-  const health = managers.then(async (result) => {
-    if ('error' in result) return withoutLeader(declared, await examination.machines, result.error);
+  const readAll = async (): Promise<Health> => {
     const { deployments, snapshot } = await reading;
     deadline = new Deadline(Math.max(patience * SHORTEST_SECONDS, (end - Date.now()) / 1000));
-    const access = sparingSilent(given, declared.nodes, examination);
     const ask: AskMachines = (questions) => askMachines(questions, given, examination, deadline);
     return examine(declared, deployments, snapshot, access, ask, deadline);
+  };
+  const health = managers.then(async (listed) => {
+    const result = 'error' in listed ? listed : await unlessLeaderless(readAll(), given.signal);
+    return 'error' in result ? withoutLeader(declared, await examination.machines, result.error) : result.answer;
   });
   const awaited = (): string[] => {
     const machines = [...examination.awaited, ...(deadline ? [] : ['a manager with quorum'])];

@@ -1,13 +1,10 @@
 /** Reads nodes of the swarm. */
-import { ApiError } from '../../../core/docker/engine-api';
 import { type ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
-import { managersOf } from '../../../core/swarm/membership/plan';
-import { hasQuorum } from '../../../core/swarm/membership/quorum';
 import { isAt, isNamed, isNameless } from '../../../core/swarm/nodes';
-import { type Access, type ConnectedMachine, type SwarmTarget } from '../../../operations/access/access';
+import { type Access, type SwarmTarget } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
-import { findNode } from '../../../operations/access/nodes';
+import { findNode, listWithQuorum } from '../../../operations/access/nodes';
 import { type OperationContext } from '../../protocol/resource';
 import { warnAboutDownNodes } from '../../run/outages/down-nodes';
 import { type RunParts } from '../../run/run';
@@ -20,7 +17,7 @@ export async function listNodes(
   swarm: SwarmTarget,
   context: OperationContext,
 ): Promise<ApiNode[]> {
-  const nodes = await run.access.onManager(swarm, context, (manager) => listFrom(manager, {}, context));
+  const nodes = await run.access.onManager(swarm, context, (manager) => listWithQuorum(manager, {}, context.signal));
   warnAboutDownNodes(run, nodes, context);
   return nodes;
 }
@@ -36,7 +33,7 @@ export async function listManagersAndNode(
 ): Promise<ApiNode[]> {
   return run.access.onManager(swarm, context, async (manager) => {
     const [managers, own] = await Promise.all([
-      listFrom(manager, MANAGERS, context),
+      listWithQuorum(manager, MANAGERS, context.signal),
       findNode(manager.api, nodeId, context),
     ]);
     warnAboutDownNodes(run, managers, context);
@@ -57,25 +54,10 @@ export async function listBeforeJoin(
   const all = await run.membership.firstList(inputs.clusterId, () => listNodes(run, inputs, context));
   const isInItsWay = (node: ApiNode): boolean => isNamed(node, inputs) || isAt(node, inputs) || isNameless(node);
   if (all.some(isInItsWay)) return listNodes(run, inputs, context);
-  return run.access.onManager(inputs, context, (manager) => listFrom(manager, MANAGERS, context));
+  return run.access.onManager(inputs, context, (manager) => listWithQuorum(manager, MANAGERS, context.signal));
 }
 
 const MANAGERS = { role: ['manager'] };
-
-/**
- * Lists the nodes that a manager returns, which must include all managers. A leader that has lost quorum still answers
- * for some 10 s (swarmkit's election timeout) but can't change anything, so it counts as an error.
- */
-async function listFrom(
-  { name, api }: ConnectedMachine,
-  filters: Record<string, string[]>,
-  { signal }: Pick<OperationContext, 'signal'>,
-): Promise<ApiNode[]> {
-  const nodes = await api.nodes(filters, { signal });
-  const { allowed, reason } = hasQuorum(managersOf(nodes));
-  if (!allowed) throw new ApiError(name, 'listing the nodes', 503, `it has lost quorum: ${reason}`);
-  return nodes;
-}
 
 /** Returns a node, or undefined if it does not exist. */
 export async function readNode(

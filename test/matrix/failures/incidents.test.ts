@@ -15,7 +15,7 @@ const MINUTES = 60_000;
 
 const machines = LabMachines.withDocker('incidents', '10.241.0', '22 8000', 640);
 const installation = new Installation();
-const statusSeconds: number[] = [];
+const calls: { seconds: number; text: string }[] = [];
 const repairs: string[] = [];
 let version = 0;
 
@@ -47,7 +47,7 @@ async function statusWith(pattern: RegExp): Promise<string> {
   const otherText = async (): Promise<string[]> => {
     const begin = performance.now();
     shown = (await installation.command(['status'])).text;
-    statusSeconds.push((performance.now() - begin) / 1000);
+    calls.push({ seconds: (performance.now() - begin) / 1000, text: shown });
     return pattern.test(shown) ? [] : [shown];
   };
   expect(await lasting(otherText, 180)).toEqual([]);
@@ -93,7 +93,7 @@ beforeAll(async () => {
 }, 20 * MINUTES);
 
 afterAll(async () => {
-  const longest = `${statusSeconds.length} calls of status, the longest ${Math.max(...statusSeconds).toFixed(1)} s`;
+  const longest = `${calls.length} calls of status, the longest ${Math.max(...calls.map(({ seconds }) => seconds)).toFixed(1)} s`;
   process.stderr.write(`${[longest, ...repairs].join('\n')}\n`);
   await machines.end();
   installation.remove();
@@ -147,7 +147,8 @@ it.each([
   );
   expect(await statusWith(cause)).not.toContain('discard');
   await machines.run(3, `cp /root/saved ${file}; [ -s ${file} ] || rm ${file}`);
-  await followFix(cause);
+  // systemd may still be trying, so that status has nothing left to name.
+  expect(await installation.command(['repair'])).toMatchObject({ status: 0 });
   await expectHealthy();
 });
 
@@ -229,5 +230,5 @@ it('a damaged Raft log on the only manager fails a run at once, and the swarm is
 });
 
 it('status has always answered within 15 s', () => {
-  expect(Math.max(...statusSeconds)).toBeLessThan(15);
+  expect(calls.filter(({ seconds }) => seconds >= 15)).toEqual([]);
 });
