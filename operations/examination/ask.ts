@@ -6,9 +6,10 @@ import { parseUsage } from '../../core/hosts/usage';
 import { canonicalAddress } from '../../core/ip-addresses';
 import { scriptCall } from '../../core/ssh/script';
 import type { SshConnection } from '../../core/ssh/session';
+import { SERVICE_LABEL } from '../../core/swarm/data/unnamed';
 import { CHECKS } from '../../core/swarm/examination/checks';
 import type { EngineAnswers, MachineAnswers } from '../../core/swarm/examination/evidence';
-import { SERVICE_LABEL, type TaskContainer, taskContainerOf } from '../../core/swarm/examination/task-containers';
+import { type TaskContainer, taskContainerOf } from '../../core/swarm/examination/task-containers';
 import { TimeLimitError, within } from '../../core/time-limit';
 
 export interface Limit {

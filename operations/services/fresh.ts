@@ -5,6 +5,7 @@ import { type ApiNode, type ApiService, type ApiTask, type ServiceSpec } from '.
 import { Failure, hasCode, messageOf, StepError, withFix } from '../../core/errors';
 import { explainPullFailure, isPullFailure } from '../../core/registries';
 import { quote } from '../../core/ssh/shell';
+import { SERVICE_LABEL } from '../../core/swarm/data/unnamed';
 import {
   FRESH_LABEL,
   freshName,
@@ -178,7 +179,7 @@ async function remove(onManager: RunOnManager, machine: ConnectedMachine, spec: 
     fix: 'see `docker ps --all` there',
   };
   await waitUntil(wait, { signal: new AbortController().signal, status: () => undefined }, async () => {
-    const left = await machine.api.allContainers({ label: [`com.docker.swarm.service.name=${spec.Name}`] });
+    const left = await machine.api.allContainers({ label: [`${SERVICE_LABEL}=${spec.Name}`] });
     return left[0] ? { pending: left[0].State } : { done: true };
   });
 }

@@ -1,7 +1,6 @@
 /** Tells from a machine's own list of containers which tasks it has. */
 import type { ApiListedContainer } from '../../docker/types';
-
-export const SERVICE_LABEL = 'com.docker.swarm.service.name';
+import { SERVICE_LABEL } from '../data/unnamed';
 
 export interface TaskContainer {
   id: string;
