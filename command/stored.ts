@@ -2,8 +2,8 @@
 import type { StackModel } from '../core/compose/model';
 import { wavesOf } from '../core/compose/order';
 import { type Exposure, type PortRules, servicePorts } from '../core/hosts/published-ports';
-import { servedNames } from '../core/https/route-labels';
-import { HTTPS_STACK, PROXY_LABEL, PROXY_SERVICE } from '../core/https/sites';
+import { declaredLabels, servedNames } from '../core/https/route-labels';
+import { HTTPS_STACK, PROXY_LABEL } from '../core/https/sites';
 import { grouped } from '../core/records';
 import { type Connection } from '../core/ssh/connection';
 import { withLoginOf } from '../core/ssh/login';
@@ -138,7 +138,7 @@ function nameIn(inputs: object | undefined): string {
 /** Returns undefined if the environment has no sites. Doesn't use its outputs, which a failed run removes. */
 export function httpsAmong(resources: readonly StoredResource[]): DeployedHttps | undefined {
   const stack = stacksAmong(resources).find(({ name }) => name === HTTPS_STACK);
-  const sites = servedNames(stack?.model?.services[PROXY_SERVICE]?.labels ?? {});
+  const sites = servedNames(declaredLabels(stack?.model));
   const proxies = nodesAmong(resources).filter(({ labels }) => labels?.[PROXY_LABEL.key] === PROXY_LABEL.value);
   return sites.length > 0
     ? { sites: sites.sort((one, other) => compareNames(one.name, other.name)), proxies }

@@ -5,7 +5,7 @@ import {
   HTTPS_PORT,
   HTTPS_STACK,
   PROXY_LABEL,
-  PROXY_VOLUME,
+  PROXY_VOLUMES,
   type Proxies,
   publishedPorts,
 } from '../../core/https/sites';
@@ -65,8 +65,6 @@ const GENERATED = '(generated from https)';
 const AUTHORITY = { [FILES.rootCertificate]: 'to come', [FILES.rootKey]: 'to come' };
 
 const DEFAULT_PROXIES = 3;
-
-const VOLUME = `${HTTPS_STACK}_${PROXY_VOLUME}`;
 
 export function declareHttps<File extends EnvironmentFile>(file: File, load: LoadCompose): DeclaredHttps<File> {
   const { https } = file;
@@ -177,18 +175,20 @@ function withProxies<File extends EnvironmentFile>(
   secrets: EnvironmentFile['stacks'][string]['secrets'],
 ): File {
   const { stacks, nodes, volumes, backup } = file;
+  const disposable = Object.values(PROXY_VOLUMES).map((key) => [`${HTTPS_STACK}_${key}`, 'disposable'] as const);
+  const certificates = `${HTTPS_STACK}_${PROXY_VOLUMES.certificates}`;
   return {
     ...file,
-    // It joins the networks of other stacks, and so is deployed after these and removed before them.
+    // Its gateways join the networks of other stacks, and so is deployed after these and removed before them.
     stacks: { ...stacks, [HTTPS_STACK]: { ...stack.parse({ compose: GENERATED }), secrets } },
     nodes: nodes.map((node) =>
       proxies.includes(node.name)
         ? { ...node, labels: { ...node.labels, [PROXY_LABEL.key]: PROXY_LABEL.value } }
         : node,
     ),
-    // A proxy on another node orders its own certificates, so the volume must not keep a node in the swarm.
-    volumes: { [VOLUME]: 'disposable', ...volumes },
+    // A proxy on another node orders its own certificates, so no volume must keep a node in the swarm.
+    volumes: { ...Object.fromEntries(disposable), ...volumes },
     // A pause would stop all sites, and Caddy only writes when it gets a certificate.
-    backup: backup && { ...backup, volumes: { [VOLUME]: { pause: false }, ...backup.volumes } },
+    backup: backup && { ...backup, volumes: { [certificates]: { pause: false }, ...backup.volumes } },
   };
 }

@@ -1,7 +1,7 @@
 /** Finds the services that sites name, and the networks on which the proxies reach them. */
 import type { StackModel } from '../../core/compose/model';
 import { isUserDefined, networkName } from '../../core/compose/swarm-spec';
-import { originOf, PROXY_SERVICE, type Route, type Site } from '../../core/https/sites';
+import { originOf, type Route, type Site } from '../../core/https/sites';
 import { grouped } from '../../core/records';
 import { hintAt } from '../../core/text/suggest';
 
@@ -76,13 +76,12 @@ function serviceProblem({ services }: StackModel, key: string, port: number): st
   if (outer && !ports.some(({ target }) => target === port)) {
     return `publishes port ${port}, but the proxies connect to its containers; write port ${outer.target}`;
   }
-  if (!Object.hasOwn(services, PROXY_SERVICE)) return undefined;
-  return `shares its stack with a service named ${PROXY_SERVICE}, which is also the name of the proxies; rename that service`;
+  return undefined;
 }
 
 /**
- * The proxies join a network that the service has already: its tasks go on running, and it shares no network with another
- * stack. Of several, they take the one on which they see the fewest other services.
+ * A gateway joins a network that the service has already: its tasks go on running, and it shares no network with another
+ * stack. Of several, it takes the one on which it sees the fewest other services.
  */
 function networkFor(stack: string, { services, networks }: StackModel, key: string): string | undefined {
   const candidates = Object.keys(services[key]?.networks ?? {}).flatMap((network) => {

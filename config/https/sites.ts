@@ -53,6 +53,7 @@ export function readSites(https: HttpsEntry, models: Models): Sites {
       chain: own.chain,
       users: Object.keys(entry.users ?? {}).sort(),
       allow: entry.allow?.toSorted() ?? [],
+      maintenance: entry.maintenance,
     };
     passwords.set(site, entry.users);
     return site;

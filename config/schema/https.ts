@@ -1,4 +1,4 @@
-/** Domains that are served by HTTPS. Only headers may have braces, which the proxy would read as placeholders. */
+/** Domains that are served by HTTPS. Only headers and the text for maintenance may have braces, which the proxy would read as placeholders. */
 import { isIPv4 } from 'node:net';
 import * as z from 'zod';
 import { network } from './hosts/places';
@@ -36,6 +36,8 @@ const headerName = z
 const headerValue = z
   .string({ error: 'must be text; put a number in quotes' })
   .regex(/^[ -[\]-~]{0,4000}$/, { error: 'must be one line of at most 4000 ASCII characters, without a backslash' });
+
+const LONGEST_TEXT = 4000;
 
 const issuer = z.enum(['acme', 'internal']);
 
@@ -88,6 +90,16 @@ const site = z.strictObject({
     .meta({
       description: 'Addresses and networks of the clients that are let in; others get status 403. Default: all.',
       examples: [['192.168.1.0/24']],
+    }),
+  maintenance: z
+    .string({ error: 'must be the text for the visitors; remove the key to end the maintenance' })
+    .min(1)
+    .max(LONGEST_TEXT)
+    .optional()
+    .meta({
+      description:
+        'Text of a page with status 503, which visitors get instead of the services. Default: no maintenance.',
+      examples: ['Back at 14:00 UTC.'],
     }),
   issuer: issuer.optional().meta({ description: 'Who issues the site’s certificates. Default: `https.issuer`.' }),
   certificateFile: file.optional().meta({
@@ -165,7 +177,7 @@ export const https = z.strictObject({
   }),
   image: text.default('caddy:2.11').meta({
     description:
-      'Image of the proxies: Caddy 2.11.2 or later, with a shell, grep and ip. Versions from 2.6 on work with limitations.',
+      'Image of the proxies: Caddy 2.11.2 or later, with BusyBox as in the official image. Versions from 2.6 on work with limitations.',
     examples: ['registry.example.org/caddy:2.11'],
   }),
 });

@@ -1,5 +1,6 @@
 /** Finds resources that only one stack can use at a time. */
 import type { StackModel } from '../../core/compose/model';
+import { isInMemory } from '../../core/swarm/specs';
 
 /**
  * Returns the exclusive resources by stack: published ports, names and subnets of networks that the compose file fixes,
@@ -34,8 +35,9 @@ function storageOf({ services, volumes }: StackModel): string[] {
   return mounts.flatMap(({ type, source, read_only: isReadOnly }) => {
     if (source === undefined || isReadOnly || source.endsWith('.sock')) return [];
     if (type === 'bind') return [`folder ${source}`];
-    const { name, external = false, driver_opts: { device } = {} } = volumes[source] ?? {};
-    if (device !== undefined) return [`folder ${device}`];
+    const { name, external = false, driver_opts: options } = volumes[source] ?? {};
+    if (isInMemory(options)) return [];
+    if (options?.device !== undefined) return [`folder ${options.device}`];
     if (name !== undefined) return [`volume ${name}`];
     return external ? [`volume ${source}`] : [];
   });

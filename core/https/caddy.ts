@@ -1,8 +1,11 @@
 /**
- * Generates Caddy's configuration. It is JSON, so no text of a user is syntax; braces, which Caddy would read as
- * placeholders, are refused by the schema or escaped. Works with Caddy 2.6 and later. Source: https://caddyserver.com/docs/json/
+ * Generates the proxies' configuration. It is JSON, so no text of a user is syntax; braces, which Caddy would read as
+ * placeholders, are refused by the schema or escaped. routes.sh fills in `{folder}`, `{authority}` and `{password-1}`.
+ * Works with Caddy 2.6 and later. Source: https://caddyserver.com/docs/json/
  */
 import { isIPv4 } from 'node:net';
+import { GRACE_SECONDS, toGateway } from './gateway';
+import { maintenanceHandler } from './maintenance';
 import {
   FILES,
   HTTP_PORT,
@@ -23,37 +26,50 @@ const PEER_PORT = 8079;
 /** A token has at least 128 bits in base64url (RFC 8555, section 8.3). */
 const CHALLENGE_PATH = '^/\\.well-known/acme-challenge/[\\w-]{22,}$';
 
-/** Seconds that requests get to finish when a proxy stops. It takes no new ones meanwhile. */
-export const GRACE_SECONDS = 5;
+/**
+ * Seconds from when Caddy is told to stop, or has started a new configuration, until it closes the old listeners. The proxy
+ * takes no new connections meanwhile, so that its last clients can send their requests. It doesn't answer ARP either, and
+ * its host gives up on it after three seconds of that.
+ */
+export const HANDSHAKE_SECONDS = 2;
 
 const NOT_FOUND = { handle: [{ handler: 'static_response', status_code: 404 }] };
 
 /** Caddy would hold back the headers of an event stream until its first event, and give a compressed part the plain file's range. */
-export const COMPRESSIBLE = [{ not: [{ header: { Accept: ['*text/event-stream*'] } }, { header: { Range: ['*'] } }] }];
+const COMPRESSIBLE = [{ not: [{ header: { Accept: ['*text/event-stream*'] } }, { header: { Range: ['*'] } }] }];
 
-const BASICS = {
-  // The API has no login, and every stack behind the proxy could reach it.
-  admin: { disabled: true, config: { persist: false } },
-  storage: { module: 'file_system', root: '/data/caddy' },
-};
+const STORAGE = { module: 'file_system', root: '/data/caddy' };
+
+const ENDING = { shutdown_delay: `${HANDSHAKE_SECONDS}s`, grace_period: `${GRACE_SECONDS}s` };
+
+/**
+ * Tells serve.sh that a configuration has started. As each has another folder, a reload also closes an address, and only
+ * then does Caddy apply `shutdown_delay`.
+ */
+const STARTED = { listen: ['unix/{folder}/started'] };
 
 /** Returns the configuration with which a new proxy waits for the others, see serve.sh. */
-export function relayConfiguration({ sites }: Proxies): object {
-  return { ...BASICS, apps: { http: { servers: { http: httpServer(sites, namesIssuedBy('acme', sites)) } } } };
+export function relayConfiguration(proxies: Proxies): object {
+  return {
+    admin: { disabled: true, config: { persist: false } },
+    storage: STORAGE,
+    apps: { http: { ...ENDING, servers: { http: httpServer(proxies) } } },
+  };
 }
 
 export function caddyConfiguration(proxies: Proxies): object {
   const { sites, http } = proxies;
-  const ordered = namesIssuedBy('acme', sites);
   return {
-    ...BASICS,
+    // The API has no login, so only the proxy's own container may reach it.
+    admin: { listen: 'unix//dev/shm/admin', config: { persist: false } },
+    storage: STORAGE,
     apps: {
       http: {
-        grace_period: `${GRACE_SECONDS}s`,
+        ...ENDING,
         servers: {
           https: httpsServer(proxies),
-          ...(http && { http: httpServer(sites, ordered) }),
-          ...(ordered.length > 0 && { peers: peerServer() }),
+          ...(http && { http: httpServer(proxies), peers: peerServer() }),
+          started: STARTED,
         },
       },
       tls: tls(proxies),
@@ -71,7 +87,7 @@ function httpsServer({ sites, trustedProxies }: Proxies): object {
       const host = site.names.filter(isWanted);
       const accounts = logins
         .filter((login) => login.site === site)
-        .map(({ user, number }) => ({ username: user, password: `{env.PASSWORD_${number}}` }));
+        .map(({ user, number }) => ({ username: user, password: `{${FILES.password(number)}}` }));
       const handle = [{ handler: 'subroute', routes: siteRoutes(site, accounts, isBehindProxy) }];
       return host.length === 0 ? [] : [{ match: [{ host }], handle, terminal: true }];
     });
@@ -100,7 +116,7 @@ function httpsServer({ sites, trustedProxies }: Proxies): object {
 }
 
 function siteRoutes(site: Site, accounts: readonly object[], isBehindProxy: boolean): object[] {
-  const { allow, routes, names, redirects } = site;
+  const { allow, routes, names, redirects, maintenance } = site;
   const refusal = {
     match: [{ not: [{ [isBehindProxy ? 'client_ip' : 'remote_ip']: { ranges: allow } }] }],
     handle: [{ handler: 'static_response', status_code: 403 }],
@@ -114,7 +130,9 @@ function siteRoutes(site: Site, accounts: readonly object[], isBehindProxy: bool
     ...(allow.length > 0 ? [refusal] : []),
     ...(redirects.length > 0 ? [redirect(redirects, names[0])] : []),
     ...(accounts.length > 0 ? [login] : []),
-    ...longestFirst.map((route) => proxy(route, client)),
+    ...(maintenance === undefined
+      ? longestFirst.map((route) => proxy(route, client))
+      : [{ handle: [maintenanceHandler(maintenance)] }]),
   ];
 }
 
@@ -137,32 +155,26 @@ function redirect(host: readonly string[], to: string): object {
 }
 
 /** @param client the placeholder for the client's address */
-function proxy({ path, service, port, network }: Route, client: string): object {
-  const handler = {
-    handler: 'reverse_proxy',
-    // With the network's name, an alias in another stack can't be mistaken for the service.
-    upstreams: [{ dial: `${service}.${network}:${port}` }],
-    // Caddy replaces X-Forwarded-For by itself, but would pass on what a client claims here.
-    headers: { request: { set: { 'X-Real-Ip': [client] }, delete: ['Forwarded', 'X-Forwarded-Port'] } },
-    // Swarm balances connections, and stops a task two seconds after its last new one. A connection that is kept would
-    // send requests to that task until it dies.
-    transport: { protocol: 'http', dial_timeout: '2s', keep_alive: { enabled: false } },
-    // Bridges the restart of a single replica, and the time until swarm notices a dead node. No method matches, so
-    // only a request that got no connection is repeated: one that kills its server would go on to every replica.
-    load_balancing: { try_duration: '15s', try_interval: '500ms', retry_match: [{ method: [] }] },
-  };
-  return { ...(path !== '/' && { match: [{ path: [path, `${path}/*`] }] }), handle: [handler] };
+function proxy(route: Route, client: string): object {
+  const { path } = route;
+  return { ...(path !== '/' && { match: [{ path: [path, `${path}/*`] }] }), handle: [toGateway(route, client)] };
 }
 
-function httpServer(sites: readonly Site[], ordered: readonly string[]): object {
+function httpServer({ sites, areSeveral }: Proxies): object {
+  const ordered = namesIssuedBy('acme', sites);
   const toHttps = redirect(
     sites.flatMap(({ names }) => names),
     '{http.request.host}',
   );
-  // Proxies are replaced one at a time, so the first orders a new name while the others don't know it yet. Challenges for
-  // sites with other issuers are redirected: their services may answer them.
-  const routes = ordered.length > 0 ? [challengeRelay(ordered), toHttps, challengeRelay()] : [toHttps];
-  return { listen: [`:${HTTP_PORT}`], routes: [...routes, NOT_FOUND] };
+  const routes = [
+    ...(ordered.length > 0 ? [challengeRelay(ordered)] : []),
+    // Challenges for sites with other issuers are redirected: their services may answer them.
+    toHttps,
+    // The proxy that reloads first orders a new name while the others don't know it yet.
+    ...(areSeveral ? [challengeRelay()] : []),
+    NOT_FOUND,
+  ];
+  return { listen: [`:${HTTP_PORT}`], routes };
 }
 
 /**
@@ -200,16 +212,17 @@ function tls({ sites, acme }: Proxies): object {
       email: acme.email,
       // Only challenges over HTTP can be passed on.
       challenges: { 'tls-alpn': { disabled: true } },
-      trusted_roots_pem_files: acme.certificateAuthority === undefined ? undefined : [`/${FILES.acmeAuthority}`],
+      trusted_roots_pem_files:
+        acme.certificateAuthority === undefined ? undefined : [`{folder}/${FILES.acmeAuthority}`],
     },
-    internal: { module: 'internal' },
+    internal: { module: 'internal', ca: '{authority}' },
   };
   const policies = (['acme', 'internal'] as const)
     .map((issuer) => ({ subjects: namesIssuedBy(issuer, sites), issuers: [issuers[issuer]] }))
     .filter(({ subjects }) => subjects.length > 0);
   const own = sites
     .filter(({ issuer }) => issuer === 'own')
-    .map((site) => ({ certificate: `/${FILES.chain(site)}`, key: `/run/secrets/${FILES.key(site)}` }));
+    .map((site) => ({ certificate: `{folder}/${FILES.chain(site)}`, key: `{folder}/${FILES.key(site)}` }));
   // Since 2.10, Caddy would serve a name with the certificate of a wildcard that has another issuer.
   const wildcards = namesIssuedBy('internal', sites).filter(isWildcard);
   const automate = namesIssuedBy('acme', sites).filter((name) => wildcards.includes(name.replace(/^[^.]+/, '*')));
@@ -219,6 +232,6 @@ function tls({ sites, acme }: Proxies): object {
 
 /** All proxies get the same root, so that clients have to trust only one. */
 function internalAuthority(): object {
-  const root = { certificate: `/run/secrets/${FILES.rootCertificate}`, private_key: `/run/secrets/${FILES.rootKey}` };
-  return { certificate_authorities: { local: { root, install_trust: false } } };
+  const root = { certificate: `{folder}/${FILES.rootCertificate}`, private_key: `{folder}/${FILES.rootKey}` };
+  return { certificate_authorities: { '{authority}': { root, install_trust: false } } };
 }

@@ -1,9 +1,13 @@
-/** The routes as labels of the proxies' service, from which a preview names each one that changes, and `status` the sites. */
+/** The routes as labels of the service that delivers them, from which a preview names each one that changes, and `status` the sites. */
 import type { ApiService } from '../docker/types';
 import { grouped, isRecord } from '../records';
-import { HTTPS_STACK, type Issuer, PROXY_SERVICE, type Route, type Site } from './sites';
+import { HTTPS_STACK, type Issuer, PROXY_SERVICE, type Route, ROUTES_SERVICE, type Site } from './sites';
+
+type Labels = Readonly<Record<string, string>>;
 
 const PREFIX = 'pulumi-swarm.route.';
+
+const IN_MAINTENANCE = 'in maintenance';
 
 const CERTIFICATES = { internal: 'internal authority', own: 'own certificate' };
 
@@ -20,19 +24,21 @@ export function routeLabels(sites: readonly Site[]): Record<string, string> {
 }
 
 function describe(site: Site, name: string, { path, service, port }: Route): string {
-  const { issuer, users, allow, names, redirects, compress, headers } = site;
+  const { issuer, users, allow, names, redirects, compress, headers, maintenance } = site;
   const settings = [
     ...(issuer === 'acme' ? [] : [CERTIFICATES[issuer]]),
+    ...(maintenance === undefined ? [] : [IN_MAINTENANCE]),
     ...(redirects.includes(name) ? [`redirects to ${names[0]}`] : []),
     ...(users.length > 0 ? [`for ${users.join(', ')}`] : []),
     ...(allow.length > 0 ? [`from ${allow.join(', ')}`] : []),
     ...(compress ? ['compressed'] : []),
     ...(Object.keys(headers).length > 0 ? [`headers ${JSON.stringify(headers)}`] : []),
+    ...(maintenance === undefined ? [] : [`page ${JSON.stringify({ text: maintenance })}`]),
   ];
   return `${service}:${port}${path === '/' && settings.length > 0 ? ` (${settings.join('; ')})` : ''}`;
 }
 
-/** Reads the settings back, up to the headers, which may contain any text. */
+/** Reads the settings back, up to the first brace, after which any text may follow. */
 function settingsIn(description: string): string[] {
   return /\(([^{]*)[{)]/.exec(description)?.[1]?.split('; ') ?? [];
 }
@@ -45,10 +51,11 @@ export interface ServedName {
   /** The services behind all of its paths, with their ports. */
   targets: string[];
   issuer: Issuer;
+  inMaintenance?: true;
 }
 
 /** Reads the names back from the labels. */
-export function servedNames(labels: Readonly<Record<string, string>>): ServedName[] {
+export function servedNames(labels: Labels): ServedName[] {
   const routes = routesIn(labels);
   const byName = grouped(routes, ({ name }) => name);
   return routes.flatMap((root): ServedName[] => {
@@ -57,8 +64,9 @@ export function servedNames(labels: Readonly<Record<string, string>>): ServedNam
     const settings = settingsIn(description);
     const issuer = (['internal', 'own'] as const).find((one) => settings[0] === CERTIFICATES[one]) ?? 'acme';
     const redirect = settings.find((setting) => setting.startsWith('redirects to '));
-    const targets = redirect ? [] : (byName.get(name) ?? []).map(targetOf);
-    return [{ name, service: redirect ?? targetOf(root), targets, issuer }];
+    if (redirect) return [{ name, service: redirect, targets: [], issuer }];
+    const targets = (byName.get(name) ?? []).map(targetOf);
+    return [{ name, service: targetOf(root), targets, issuer, ...(root.inMaintenance && { inMaintenance: true }) }];
   });
 }
 
@@ -75,25 +83,55 @@ export interface LabelledRoute {
   service: string;
   port: number;
   hasLogin: boolean;
+  /** True if the proxies answer by themselves. */
+  inMaintenance: boolean;
   /** With the port, and the settings of the site. */
   description: string;
 }
 
-/** Reads the routes back from the labels. All routes of a name have its login. */
-export function routesIn(labels: Readonly<Record<string, string>>): LabelledRoute[] {
+/** Reads the routes back from the labels. All routes of a name have its login and its maintenance. */
+export function routesIn(labels: Labels): LabelledRoute[] {
   return Object.entries(labels).flatMap(([label, description]): LabelledRoute[] => {
     if (!label.startsWith(PREFIX)) return [];
     const [name = '', ...path] = label.slice(PREFIX.length).split('/');
-    const hasLogin = settingsIn(labels[`${PREFIX}${name}/`] ?? '').some((setting) => setting.startsWith('for '));
+    const settings = settingsIn(labels[`${PREFIX}${name}/`] ?? '');
+    const hasLogin = settings.some((setting) => setting.startsWith('for '));
+    const inMaintenance = settings.includes(IN_MAINTENANCE);
     const [service = '', port] = description.split(/[: ]/);
-    return [{ name, path: `/${path.join('/')}`, service, port: Number(port), hasLogin, description }];
+    return [{ name, path: `/${path.join('/')}`, service, port: Number(port), hasLogin, inMaintenance, description }];
   });
 }
 
-/** Returns the routes of the proxies among a swarm's services. */
+/**
+ * Returns the labels with the routes. Up to 0.5.0, the proxies had them, and these serve their own until they are replaced.
+ * @param labelsOf returns the labels of a service of the stack `https`, by its name in the compose file
+ */
+function routeLabelsIn(labelsOf: (service: string) => Labels | undefined): Labels {
+  const hasRoutes = (labels: Labels = {}): boolean => Object.keys(labels).some((label) => label.startsWith(PREFIX));
+  return [PROXY_SERVICE, ROUTES_SERVICE].map(labelsOf).find(hasRoutes) ?? {};
+}
+
+/** Returns the labels with the routes in the model or the compose file of the stack `https`. */
+export function declaredLabels(stack?: { services: Record<string, { labels?: Labels } | undefined> }): Labels {
+  return routeLabelsIn((service) => stack?.services[service]?.labels);
+}
+
+/** Returns the labels with the routes of the proxies among a swarm's services. */
+export function labelsAmong(services: readonly Pick<ApiService, 'Spec'>[]): Labels {
+  return routeLabelsIn((service) => {
+    const found = services.find(({ Spec }) => Spec.Name === `${HTTPS_STACK}_${service}`);
+    return found?.Spec.TaskTemplate.ContainerSpec?.Labels;
+  });
+}
+
+/** Returns the routes on which the proxies among a swarm's services pass requests on. */
 export function routesAmong(services: readonly Pick<ApiService, 'Spec'>[]): LabelledRoute[] {
-  const proxy = services.find(({ Spec }) => Spec.Name === `${HTTPS_STACK}_${PROXY_SERVICE}`);
-  return routesIn(proxy?.Spec.TaskTemplate.ContainerSpec?.Labels ?? {});
+  return activeRoutes(labelsAmong(services));
+}
+
+/** Leaves out the sites in maintenance, whose services need not answer. */
+export function activeRoutes(labels: Labels): LabelledRoute[] {
+  return routesIn(labels).filter(({ inMaintenance }) => !inMaintenance);
 }
 
 /** Returns the line for a change of a stack's model if it is the change of a route. */

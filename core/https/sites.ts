@@ -3,11 +3,21 @@
 /** Name of the generated stack. */
 export const HTTPS_STACK = 'https';
 
-/** The proxies' service. Its name is an alias on each network that it joins, so it must not be a usual one like `proxy`. */
+/** The proxies' service. It has the ports and the certificates, and no change of a site changes it. */
 export const PROXY_SERVICE = 'tls-proxy';
 
-/** The volume with a proxy's certificates and ACME account, by its name in the compose file. */
-export const PROXY_VOLUME = 'data';
+/** The service that hands the configuration to the proxy on its node. */
+export const ROUTES_SERVICE = 'routes';
+
+/** The volumes of the stack, by their names in its compose file. */
+export const PROXY_VOLUMES = {
+  /** A proxy's certificates and ACME account. */
+  certificates: 'data',
+  /** See routes.sh. */
+  routes: 'routes',
+  /** The sockets of the gateways. */
+  gateways: 'gateways',
+} as const;
 
 /** Label of the nodes that run a proxy. */
 export const PROXY_LABEL = { key: 'pulumi-swarm.https', value: 'proxy' } as const;
@@ -25,7 +35,7 @@ export interface Route {
   /** Name in the swarm, `shop_web`. */
   service: string;
   port: number;
-  /** Name in the swarm of the network on which the proxies reach the service. */
+  /** Name in the swarm of the network on which a gateway reaches the service. */
   network: string;
 }
 
@@ -47,6 +57,8 @@ export interface Site {
   users: readonly string[];
   /** Addresses and networks of the clients that are let in; empty for all. */
   allow: readonly string[];
+  /** The text of the page that the proxies answer with, instead of asking the services. Default: they ask. */
+  maintenance?: string;
 }
 
 /** Everything that the proxies' stack is generated from. It has no secrets. */
@@ -96,10 +108,12 @@ export function hostFor(name: string): string {
   return name.replace('*', 'any-name');
 }
 
-/** Names of the proxies' configs, which are mounted in `/`, and secrets, which are mounted in `/run/secrets`. */
+/** Names of the configs and secrets of the proxies' stack. */
 export const FILES = {
-  start: 'start.sh',
   serve: 'serve.sh',
+  routes: 'routes.sh',
+  gateway: 'gateway.sh',
+  gatewayConfiguration: 'gateway.json',
   ready: 'ready.sh',
   configuration: 'caddy.json',
   relay: 'relay.json',

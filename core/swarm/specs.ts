@@ -16,11 +16,17 @@ export function forceUpdateOf(service: ApiService | undefined): number {
   return service?.Spec.TaskTemplate.ForceUpdate ?? 0;
 }
 
-/** Returns the volumes and folders that a task writes to. Leaves out sockets, because they store nothing. */
+/** Returns the volumes and folders that a task writes to. Leaves out sockets and memory, because they store nothing. */
 export function storageOf({ ContainerSpec }: Pick<TaskSpec, 'ContainerSpec'>): string[] {
   return (ContainerSpec?.Mounts ?? [])
     .filter(({ Source, ReadOnly }) => Source && !ReadOnly && !Source.endsWith('.sock'))
+    .filter(({ VolumeOptions }) => !isInMemory(VolumeOptions?.DriverConfig?.Options))
     .map(({ Type, Source }) => `${Type} ${Source}`);
+}
+
+/** True for the options of a volume that is empty again when its last container has ended. */
+export function isInMemory(options: Readonly<Record<string, string>> | null | undefined): boolean {
+  return options?.type === 'tmpfs';
 }
 
 /** True for what the manual calls a service with data. */

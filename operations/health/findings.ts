@@ -38,6 +38,7 @@ export const FINDING_KINDS = {
   'site-unreachable': 'site',
   'site-unknown': 'site',
   'site-failing': 'site',
+  'site-in-maintenance': 'site',
   'certificate-problem': 'certificate',
   'job-problem': 'job',
   'backup-problem': 'backup',

@@ -12,6 +12,7 @@ import { restoreFinding } from './backups';
 import { Deadline } from './deadline';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices, type RunningChange } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
+import { maintenanceFindings } from './network/maintenance';
 import { portStatuses } from './network/ports';
 import { readSplitFindings } from './network/split-encryption';
 import { judgeNodes, quorumAmong } from './nodes';
@@ -139,6 +140,7 @@ export async function examine(
     ...(declared.isRestoring ? [restoreFinding(declared.name)] : []),
     ...data,
     ...pauses,
+    ...maintenanceFindings(snapshot),
     ...advice,
     ...deadline.findings(),
   ]);

@@ -3,7 +3,6 @@
  * records their data (../resources/stack/data/survey.ts), as equal inputs now mean something else.
  */
 import { changeRefusal } from '../../core/errors';
-import { UNKNOWN } from '../../core/state/values';
 import { joinCauses } from '../../core/swarm/cause';
 import type { DataRecord } from '../../core/swarm/data/record';
 import { describeChangingHostname } from '../../core/swarm/data/risks';
@@ -13,14 +12,13 @@ import { viewStack } from '../../operations/access/services';
 import type { StepContext } from '../../operations/context';
 import { takeInventory } from '../../operations/data/inventory';
 import { type DataAccess, NodeReader } from '../../operations/data/reader';
-import type { AnyResource, Existing, PreviewInputs, Resource } from '../protocol/resource';
+import type { AnyResource, Existing, Resource } from '../protocol/resource';
 import { storedRecord } from '../resources/stack/data/stored-record';
 import type { StackInputs, StackOutputs } from '../resources/stack/state/properties';
 import { dataAccess } from '../run/node-access';
 import type { Run } from '../run/run';
 import { assertSameReading } from './compose-reading';
 import { FormerSecrets } from './former-secrets';
-import { isProxyCorrection } from './proxy-configuration';
 
 type StackResource = Resource<StackInputs, StackOutputs>;
 type StoredStack = Existing<StackInputs, StackOutputs>;
@@ -37,9 +35,9 @@ export function withFirstStackUpdate(resource: AnyResource, run: Run): AnyResour
       });
       return { ...result, derivedSecretPaths: [...stillSecret, ...(result.derivedSecretPaths ?? [])] };
     },
-    diff: (old, news, context) => stack.diff(beforeUpdate(old, news), news, context),
+    diff: (old, news, context) => stack.diff(beforeUpdate(old), news, context),
     describe: (news, old, secretPaths) => [
-      ...(stack.describe?.(news, old && beforeUpdate(old, news), secretPaths) ?? []),
+      ...(stack.describe?.(news, old && beforeUpdate(old), secretPaths) ?? []),
       ...(old?.isOldFormat ? upgradeNotes(old) : []),
     ],
     warnInPreview: async (news, old, context) => {
@@ -55,21 +53,13 @@ export function withFirstStackUpdate(resource: AnyResource, run: Run): AnyResour
         // Other stacks may be waiting for this one's ports or volumes.
         return run.handOver.track(inputs.name, () => Promise.reject(error as Error));
       }
-      return stack.update(beforeUpdate(old, inputs), inputs, context);
+      return stack.update(beforeUpdate(old), inputs, context);
     },
   } satisfies Partial<StackResource>);
 }
 
-function beforeUpdate(old: StoredStack, { model }: PreviewInputs<StackInputs>): StoredStack {
-  if (!old.isOldFormat) return old;
-  const { inputs, outputs } = old;
-  const isCorrected =
-    model !== undefined && model !== UNKNOWN && isProxyCorrection(inputs.name, inputs.model ?? {}, model);
-  return {
-    ...old,
-    inputs: isCorrected ? { ...inputs, model: model as StackInputs['model'] } : inputs,
-    outputs: { ...outputs, needsSurvey: true },
-  };
+function beforeUpdate(old: StoredStack): StoredStack {
+  return old.isOldFormat ? { ...old, outputs: { ...old.outputs, needsSurvey: true } } : old;
 }
 
 /** A stack whose last deployment has failed is deployed in full anyway. */

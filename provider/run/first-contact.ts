@@ -4,8 +4,8 @@
  */
 import { type ApiSwarm } from '../../core/docker/types';
 import { CONTINUED } from '../../core/failure-notes';
-import { type LabelledRoute, routesIn } from '../../core/https/route-labels';
-import { HTTPS_STACK, PROXY_SERVICE } from '../../core/https/sites';
+import { activeRoutes, declaredLabels, type LabelledRoute } from '../../core/https/route-labels';
+import { HTTPS_STACK } from '../../core/https/sites';
 import { environmentOf, ownerOf } from '../../core/state/urn';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { markOf, ownerName } from '../../core/swarm/owner';
@@ -32,7 +32,7 @@ export class FirstContact {
 
   /** The routes of all sites that the program declares. The running proxies get them only after the stacks behind them. */
   get declaredRoutes(): LabelledRoute[] {
-    return routesIn(this.intent?.stacks[HTTPS_STACK]?.services[PROXY_SERVICE]?.labels ?? {});
+    return activeRoutes(declaredLabels(this.intent?.stacks[HTTPS_STACK]));
   }
 
   /** Records the swarm as it was before this run marked it. */

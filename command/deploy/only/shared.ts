@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { StackModel } from '../../../core/compose/model';
 import { networkName } from '../../../core/compose/swarm-spec';
 import { portName, type RuledPort, servicePorts } from '../../../core/hosts/published-ports';
-import { type LabelledRoute, routesIn } from '../../../core/https/route-labels';
+import { declaredLabels, type LabelledRoute, routesIn } from '../../../core/https/route-labels';
 import { FILES, HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { stackEncoding } from '../../../core/state/stack-encoding';
 import type { PropertyMap } from '../../../core/state/values';
@@ -16,7 +16,7 @@ export const SETTINGS = '';
 
 /** The parts of core/https/compose.ts that are compared. */
 interface ProxyCompose {
-  services: Record<string, { image: string; ports: unknown; labels: Record<string, string> } | undefined>;
+  services: Record<string, { image: string; ports: unknown; labels?: Record<string, string> } | undefined>;
   networks: Record<string, { name: string }>;
   configs: Record<string, { content: string } | undefined>;
 }
@@ -33,7 +33,7 @@ export function isProxies({ kind, before, after }: Planned): boolean {
 }
 
 function routesOf(compose?: ProxyCompose): LabelledRoute[] {
-  return routesIn(compose?.services[PROXY_SERVICE]?.labels ?? {});
+  return routesIn(declaredLabels(compose));
 }
 
 /** True if the proxies go on serving each of their URLs, from whichever service. */
@@ -74,7 +74,7 @@ export function ownersOfSiteChanges(proxies: Planned, stacks: readonly Planned[]
 function haveSameSettings(...composes: [ProxyCompose, ProxyCompose]): boolean {
   const [before, after] = composes.map(({ services, configs }) => {
     const { image, ports } = services[PROXY_SERVICE] ?? {};
-    const files = [FILES.start, FILES.serve, FILES.ready, FILES.acmeAuthority].map((name) => configs[name]);
+    const files = [FILES.routes, FILES.serve, FILES.ready, FILES.acmeAuthority].map((name) => configs[name]);
     const acme = new Set(configs[FILES.configuration]?.content.match(/"(ca":"http|email":")[^"]*/g));
     const trusted = configs[FILES.configuration]?.content.match(/"trusted_proxies":[^}]*/)?.[0];
     return { fixed: { image, ports, files, trusted }, acme };

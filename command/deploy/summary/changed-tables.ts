@@ -52,8 +52,8 @@ export function changedStacks({ resources }: RunningEnvironment, { changed }: Sc
 /** Lists the URLs of the sites that lead to a stack. */
 export function siteUrls({ name, model }: StoredStack, sites: CheckedSites | undefined): string[] {
   const services = Object.keys(model?.services ?? {}).map((service) => `${name}_${service}`);
-  const own =
-    sites?.sites.filter(({ targets }) => targets.some((target) => services.includes(serviceOf(target)))) ?? [];
+  const live = sites?.sites.filter(({ inMaintenance }) => !inMaintenance) ?? [];
+  const own = live.filter(({ targets }) => targets.some((target) => services.includes(serviceOf(target))));
   return own.map((site) => urlOf(site.name, sites?.port));
 }
 

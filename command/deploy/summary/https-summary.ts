@@ -90,10 +90,13 @@ export function renderHttps(
   dns: readonly DnsFinding[],
   rootFile?: string,
 ): HttpsSummary {
-  const rows = sites.map(({ name, service, targets }) => {
+  const rows = sites.map(({ name, service, targets, inMaintenance }) => {
     const own = certificates.filter((certificate) => certificate.name === name);
     const ways = targets.flatMap((target) => routeState(routes.filter((route) => route.target === target)) ?? []);
-    const problems = [...(stateOf(own) === 'ok' ? [] : [stateOf(own)]), ...new Set(ways)];
+    const problems = [
+      ...(stateOf(own) === 'ok' ? [] : [stateOf(own)]),
+      ...(inMaintenance ? ['in maintenance'] : new Set(ways)),
+    ];
     return [`${originOf(name, port)}/`, service, problems.join('; ') || 'ok'];
   });
   const sections = [

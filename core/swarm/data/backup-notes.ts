@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import type { ApiMount, ApiNode, ApiService } from '../../docker/types';
 import { grouped } from '../../records';
 import type { SwarmSnapshot } from '../snapshot';
-import { stackOf } from '../specs';
+import { stackOf, isInMemory } from '../specs';
 import { isDisposable } from './inventory';
 import { isOfSystem } from './paths';
 import { isTemplate, type Place, placeIn } from './places';
@@ -72,7 +72,7 @@ function nameOnNodes({ service, place }: Use): string {
 
 function holdsData({ mount, place }: Use, { policies }: DataRecord): boolean {
   if (isDisposable(place, policies)) return false;
-  if (mount.VolumeOptions?.DriverConfig?.Options?.type === 'tmpfs') return false;
+  if (isInMemory(mount.VolumeOptions?.DriverConfig?.Options)) return false;
   if (place.device !== undefined && isOfSystem(place.device)) return false;
   // A share or a folder that the stack only reads is somebody else's, and a restore must not replace it.
   const isOtherStorage = place.isRemote === true || place.device !== undefined;

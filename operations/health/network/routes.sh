@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# routes.sh <name or address>:<port>/<site>/<path>...: asks each as a proxy does, from its network and through its DNS server,
+# routes.sh <name or address>:<port>/<site>/<path>...: asks each as a gateway does, from its network and through its DNS server,
 # with programs of the node. Prints each <name or address>:<port> with its result: ok, unknown-name, refused, silent, hangs or tls.
 # Runs after speaks-tls.sh.
 set -eu
@@ -17,7 +17,7 @@ ask() {
 
 try() {
   local target=${1%%/*} name=${1%%:*} method=OPTIONS seconds=2 tries=3 address output result
-  # The proxy tries again too.
+  # The gateway tries again too.
   while ((tries-- > 0)); do
     result=unknown-name
     address=$name

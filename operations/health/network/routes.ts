@@ -1,15 +1,17 @@
-/** Finds out whether each proxy gets an answer from each service behind a site. */
+/** Finds out whether each proxy gets an answer from each service behind a site, by way of its gateway. */
 import { commandLine } from '../../../core/command-line';
-import type { ApiTask } from '../../../core/docker/types';
+import type { ApiTask, ServiceSpec } from '../../../core/docker/types';
 import { firstLineOf } from '../../../core/errors';
 import { type LabelledRoute, routesAmong, targetOf } from '../../../core/https/route-labels';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { grouped } from '../../../core/records';
 import { scriptCall } from '../../../core/ssh/script';
+import type { Cause } from '../../../core/swarm/cause';
 import { ANSWER_SECONDS, brokenRoute, type ConnectionResult, type TaskSockets } from '../../../core/swarm/causes/route';
 import { compareNames, nameOf } from '../../../core/swarm/nodes';
 import { type RunningTask, runningTasks } from '../../../core/swarm/services/running-tasks';
-import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { serviceNamed, type SwarmSnapshot } from '../../../core/swarm/snapshot';
+import { stackOf } from '../../../core/swarm/specs';
 import { type ConnectedMachine } from '../../access/access';
 import { NODE_SECONDS, type NodeAccess, onNode } from '../../access/on-node';
 import speaksTls from '../../services/speaks-tls.sh';
@@ -41,34 +43,29 @@ export async function readRoutes(
   access: NodeAccess,
   answerSeconds = ANSWER_SECONDS,
 ): Promise<RouteHealth[]> {
-  const serviceNamed = (name: string): SwarmSnapshot['services'][number] | undefined =>
-    snapshot.services.find(({ Spec }) => Spec.Name === name);
   const tasksOf = (name: string): RunningTask[] => {
-    const id = serviceNamed(name)?.ID;
+    const id = serviceNamed(name, snapshot)?.ID;
     // A task that isn't healthy yet has no entry in swarm's DNS.
     const own = snapshot.tasks.filter(({ ServiceID, Status }) => ServiceID === id && Status.State === 'running');
     return runningTasks(own, snapshot.nodes);
   };
-  const proxy = `${HTTPS_STACK}_${PROXY_SERVICE}`;
-  const routes = routesAmong(snapshot.services);
-  const targets = [...new Map(routes.map((route) => [targetOf(route), route]))];
-  const proxies = tasksOf(proxy).sort((one, other) => compareNames(nameOf(one.node), nameOf(other.node)));
+  const routes = [...new Map(routesAmong(snapshot.services).map((route) => [targetOf(route), route])).values()];
+  const stopped = routes.filter(({ service }) => tasksOf(service).length === 0);
+  const running = routes.filter((route) => !stopped.includes(route));
+  const byGateway = grouped(running, ({ service }) => gatewayTo(service, snapshot) ?? '');
   const sockets = new Map<string, Promise<TaskSockets | undefined>>();
-  const byProxy = proxies.map(async (from) => {
+
+  const tryRoutes = async (from: RunningTask, own: readonly LabelledRoute[]): Promise<RouteHealth[]> => {
     const node = nameOf(from.node);
-    const probed = targets.map(([target, route]) => ({
-      target,
-      route,
-      probes: probesOf(route, tasksOf(route.service), from, snapshot),
-    }));
+    const probed = own.map((route) => ({ route, probes: probesOf(route, tasksOf(route.service), from, snapshot) }));
     const results = await connectFrom(
       from,
       probed.flatMap(({ route, probes }) => probes.map(({ to }) => `${to}/${route.name}${route.path}`)),
       access,
       answerSeconds,
     );
-    const states = probed.map(async ({ target, route, probes }): Promise<RouteHealth> => {
-      if (probes.length === 0) return { target, node, state: 'stopped' };
+    const states = probed.map(async ({ route, probes }): Promise<RouteHealth> => {
+      const target = targetOf(route);
       if (results instanceof ProbeFailure) return { target, node, state: 'unknown', cause: results.cause };
       for (const { to, task } of probes) {
         const result = results.get(to) ?? 'silent';
@@ -80,8 +77,33 @@ export async function readRoutes(
       return { target, node, state: 'ok' };
     });
     return Promise.all(states);
+  };
+
+  const proxies = tasksOf(`${HTTPS_STACK}_${PROXY_SERVICE}`).map(({ node }) => nameOf(node));
+  const byProxy = proxies.sort(compareNames).map(async (node): Promise<RouteHealth[]> => {
+    const tried = [...byGateway].map(async ([gateway, own]): Promise<RouteHealth[]> => {
+      const from = tasksOf(gateway).find((task) => nameOf(task.node) === node);
+      if (from) return tryRoutes(from, own);
+      return own.map((route) => ({ target: targetOf(route), node, state: 'broken', ...missingGateway(gateway) }));
+    });
+    const idle = stopped.map((route): RouteHealth => ({ target: targetOf(route), node, state: 'stopped' }));
+    return [...(await Promise.all(tried)).flat(), ...idle];
   });
   return (await Promise.all(byProxy)).flat();
+}
+
+/** Returns the name of the service of the stack `https` that shares a network with a site's service. */
+function gatewayTo(service: string, snapshot: SwarmSnapshot): string | undefined {
+  const networksOf = (spec?: ServiceSpec): string[] => spec?.TaskTemplate.Networks?.map(({ Target }) => Target) ?? [];
+  const networks = networksOf(serviceNamed(service, snapshot)?.Spec);
+  const candidates = snapshot.services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) === HTTPS_STACK);
+  return candidates.find((spec) => networksOf(spec).some((network) => networks.includes(network)))?.Name;
+}
+
+/** @param gateway its name; empty if there is none */
+function missingGateway(gateway: string): Cause {
+  if (gateway === '') return { cause: 'no gateway is on one of its networks', fix: 'run up --refresh' };
+  return { cause: `${gateway} has no running task there`, fix: `look for the cause in the log of ${gateway}` };
 }
 
 /** A connection to try, and the task to look at if it fails. */
@@ -97,12 +119,12 @@ interface Probe {
 function probesOf(
   route: LabelledRoute,
   tasks: readonly RunningTask[],
-  proxy: RunningTask,
+  gateway: RunningTask,
   snapshot: SwarmSnapshot,
 ): Probe[] {
   const attachmentsOf = ({ container }: RunningTask): NonNullable<ApiTask['NetworksAttachments']> =>
     snapshot.tasks.find(({ Status }) => Status.ContainerStatus?.ContainerID === container)?.NetworksAttachments ?? [];
-  const networks = new Set(attachmentsOf(proxy).map(({ Network }) => Network.ID));
+  const networks = new Set(attachmentsOf(gateway).map(({ Network }) => Network.ID));
   const onePerNode = [...new Map(tasks.map((task) => [task.node.ID, task])).values()].slice(0, MOST_NODES);
   const direct = onePerNode.flatMap((task) => {
     const [address] = attachmentsOf(task).find(({ Network }) => networks.has(Network.ID))?.Addresses ?? [];

@@ -81,7 +81,7 @@ describe('the encryption of a running swarm', () => {
     return {
       stack: await isMarkerSeen(machines, agent(1), agent(2), 'watch_default'),
       shared: await isMarkerSeen(machines, agent(1), web),
-      proxy: await isMarkerSeen(machines, { node: 1, service: 'https_tls-proxy' }, web),
+      proxy: await isMarkerSeen(machines, { node: 1, service: 'https_gateway' }, web),
       mesh: await isSeenOnBridge(machines, (marker) =>
         machines.run(1, `${CURL} -I -H 'Marker: ${marker}' ${meshUrl()}`),
       ),
@@ -139,7 +139,7 @@ describe('the encryption of a running swarm', () => {
 
   it('hides all markers once it is on, and the mesh carries large answers on both nodes', async () => {
     const outcome = succeed(await environment.up());
-    expect(outcome.text).toContain('pausing https_check, https_tls-proxy, shop_migrate');
+    expect(outcome.text).toContain('pausing https_gateway-shared, https_routes, https_tls-proxy');
     expect(await lasting()).toEqual(running);
     expect(await readable()).toEqual(everywhere(false));
     for (const number of [1, 2]) {

@@ -74,8 +74,8 @@ describe('a site with certificates by ACME', () => {
       );
     expect(await Promise.all(['blog_web', 'shop_web', `${address}`].map(reach))).toEqual([['blog 1'], ['no'], ['no']]);
     const mounts =
-      "docker inspect -f '{{range .Mounts}}{{.Destination}} {{end}}' $(docker ps -qf name=https_tls-proxy)";
-    expect(await machines.run(1, mounts)).toEqual(['/data']);
+      "docker inspect -f '{{range .Mounts}}{{println .Destination}}{{end}}' $(docker ps -qf name=https_tls-proxy) | sort | xargs";
+    expect(await machines.run(1, mounts)).toEqual(['/data /gateways /routes']);
   });
 });
 
@@ -167,7 +167,7 @@ describe('sites with options', () => {
       async () => {
         for (const outcome of [await swarm.tryUp(), await swarm.tryUp()]) {
           expect(outcome.succeeded).toBe(false);
-          expect(outcome.text).toMatch(/https_check[^]*caddy: not found/);
+          expect(outcome.text).toMatch(/https_gateway-[^]*caddy: not found/);
         }
       },
       [NODE1],
@@ -180,7 +180,7 @@ describe('sites with options', () => {
 });
 
 describe('the certificates', () => {
-  it('are not ordered again by ten deployments, two of which replace all proxies', async () => {
+  it('are not ordered again by ten deployments, nor by a restart of the proxies', async () => {
     https.sites = { 'shop.test': 'shop_web:8080' };
     const serials = async (): Promise<unknown[]> =>
       (await swarm.askEach('https://shop.test/')).map(({ serial }) => serial);
@@ -190,6 +190,7 @@ describe('the certificates', () => {
         stacks.blog = stackOf('blog', { VERSION: `round ${round}` });
         https.sites['blog.test'] = round < 5 ? 'blog_web:8080' : 'blog_web:8081';
         await swarm.up();
+        if (round === 5) await swarm.environment.command('restart', 'https_tls-proxy');
         for (const task of await swarm.proxyTasks()) tasks.add(task);
       }
     });

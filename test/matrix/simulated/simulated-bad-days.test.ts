@@ -66,7 +66,7 @@ const image = (): string => service('shop_web')?.Spec.TaskTemplate.ContainerSpec
 const holders = (): string[] => simulation.machines.filter(({ images }) => images.has(image())).map(({ name }) => name);
 const running = () => simulation.swarm.workload.list().filter(({ Status }) => Status.State === 'running');
 const routeOf = (site: string): unknown =>
-  service('https_tls-proxy')?.Spec.TaskTemplate.ContainerSpec?.Labels?.[`pulumi-swarm.route.${site}/`];
+  service('https_routes')?.Spec.TaskTemplate.ContainerSpec?.Labels?.[`pulumi-swarm.route.${site}/`];
 /** Returns the ports of services that a node's filter lets everybody reach. */
 const openOn = (name: string): string[] =>
   [...new Set(simulation.machine(name).portFilter.match(/(?<=proto-dst )8\d{3}(?= return)/g))].sort();

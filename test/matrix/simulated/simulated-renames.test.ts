@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { PROXY_SERVICE } from '../../../core/https/sites';
 import { type Environment, succeed } from '../../support/environment';
 import { simulatedEnvironment, type SimulatedNode } from '../../support/simulation/environment';
 import { machinesForPulumi } from '../../support/simulation/for-pulumi';
@@ -127,10 +126,10 @@ describe('a stack with a database behind HTTPS', () => {
 
   it('passes on a network with a fixed name that the proxies are on', async () => {
     await expectRename({ stack: 'market', network: { name: 'front' } }, 'front');
-    const proxy = [...simulation.swarm.workload.services.values()].find(
-      ({ Spec }) => Spec.Name === `https_${PROXY_SERVICE}`,
+    const gateway = [...simulation.swarm.workload.services.values()].find(
+      ({ Spec }) => Spec.Name === 'https_gateway-front',
     );
-    expect(proxy?.Spec.TaskTemplate.Networks).toHaveLength(2);
+    expect(gateway?.Spec.TaskTemplate.Networks).toHaveLength(1);
   });
 
   it('starts empty if that is allowed for its environment, and stores no outlines', async () => {

@@ -122,7 +122,7 @@ describe('stacks that share an image, the proxies and the port filters', () => {
     configure();
     const before = services();
     await only('shop blog wiki old', '--yes');
-    expect(changedSince(before)).toEqual(['blog_web', 'https_check', 'https_tls-proxy', 'old_web', 'wiki_web']);
+    expect(changedSince(before)).toEqual(['blog_web', 'https_routes', 'old_web', 'wiki_web']);
     expect(existsSync(unfinished())).toBe(false);
   });
 });

@@ -329,15 +329,16 @@ function serviceInMesh({ membership }: SimulatedMachine, port: number): ApiServi
   return [...membership.swarm.workload.services.values()].find((service) => publishes(service, port));
 }
 
-/** Follows the configuration of the machine's proxy, over a network that both have. */
+/** Follows the configuration that the machine's proxy has got, over a network of a gateway beside it. */
 function serviceBehindSite({ tasks, membership }: SimulatedMachine): ApiService | undefined {
-  const proxy = tasks.find(({ service }) => publishes(service, SITE_PORT))?.spec;
-  if (!proxy || !membership) return undefined;
+  if (!membership || !tasks.some(({ service }) => publishes(service, SITE_PORT))) return undefined;
   const { objects, workload } = membership.swarm;
-  const configs = proxy.ContainerSpec?.Configs?.map(({ ConfigID }) => textOf(objects.configs.get(ConfigID))) ?? [];
-  const [, name] = /"dial":"([\w-]+)\./.exec(configs.join()) ?? [];
+  const own = tasks.filter(({ service }) => service.Spec.Name.startsWith('https_')).map(({ spec }) => spec);
+  const configs = own.flatMap(({ ContainerSpec }) => ContainerSpec?.Configs ?? []);
+  const texts = configs.map(({ ConfigID }) => textOf(objects.configs.get(ConfigID)));
+  const [, name] = /"Pulumi-Swarm-Target":\["([\w-]+)\./.exec(texts.join()) ?? [];
   const isShared = ({ Target }: { Target: string }): boolean =>
-    proxy.Networks?.some((one) => one.Target === Target) ?? false;
+    own.some(({ Networks }) => Networks?.some((one) => one.Target === Target));
   return [...workload.services.values()].find(
     ({ Spec }) => Spec.Name === name && Spec.TaskTemplate.Networks?.some(isShared),
   );

@@ -12,6 +12,10 @@ export interface Request {
   headers?: Record<string, string>;
   /** Time between connecting and the first byte. */
   delayMs?: number;
+  /** Time after which an address is given up. Default: 1000. */
+  connectMs?: number;
+  /** Keeps a download or a WebSocket going until it is told to end. */
+  isLasting?: true;
 }
 
 export interface Answer {
@@ -24,12 +28,19 @@ export interface Answer {
   error?: string;
   /** Addresses that took no connection. */
   detours: number;
+  /** Time until the connection was made. */
+  waitedMs?: number;
 }
 
-const INTERVAL_MS = 100;
+const INTERVAL_MS = 50;
 
 /** How long every other client takes for its handshake: so long that one is always under way at each of three addresses. */
 const DISTANT_MS = 700;
+
+/** A client without a second address to try, which waits as long as Let's Encrypt does. */
+export const PATIENT = { connectMs: 10_000 };
+
+export const WEBSOCKET = { connection: 'Upgrade', upgrade: 'websocket', 'sec-websocket-version': '13' };
 
 export class Browser {
   /** The only authorities that it trusts, PEM. */
@@ -51,7 +62,18 @@ export class Browser {
     });
   }
 
-  /** Sends ten requests a second during `work`, each on a new connection, beginning with another address each time. */
+  /**
+   * Keeps a WebSocket or a download that has no end open during `work`.
+   * @returns with an `error` if it has ended, or if nothing arrives after `work`
+   */
+  private async keepOpen(request: Request, work: () => Promise<unknown>): Promise<Answer> {
+    const id = this.waiting.size;
+    const answer = this.ask({ ...request, isLasting: true });
+    await work().finally(() => this.child.send({ id }));
+    return answer;
+  }
+
+  /** Sends 20 requests a second during `work`, each on a new connection, beginning with another address each time. */
   async during(request: Request, work: (answers: readonly Answer[]) => Promise<unknown>): Promise<Answer[]> {
     const [answers, pending]: [Answer[], Promise<unknown>[]] = [[], []];
     const end = new AbortController();
@@ -68,6 +90,30 @@ export class Browser {
     }
     await Promise.all([done, ...pending]);
     return answers;
+  }
+
+  /**
+   * Runs `work` while clients of a site send requests, and keep a WebSocket and a download open. Expects that none fails.
+   * @param paths of the WebSocket, and of a download without an end
+   */
+  async expectUnnoticed(
+    site: Request,
+    paths: { socket: string; download: string },
+    work: () => Promise<unknown>,
+  ): Promise<void> {
+    const to = (pathname: string): Request => ({ ...site, ...PATIENT, url: new URL(pathname, site.url).href });
+    let answers: Answer[] = [];
+    let socket: Answer | undefined;
+    const download = await this.keepOpen(to(paths.download), async () => {
+      socket = await this.keepOpen({ ...to(paths.socket), headers: WEBSOCKET }, async () => {
+        answers = await this.during(to('/'), () => sleep(1000).then(work));
+      });
+    });
+    const waits = answers.map(({ waitedMs = 0 }) => waitedMs);
+    const delayed = waits.filter((ms) => ms > 900).length;
+    process.stderr.write(`  ${answers.length} requests; ${delayed} waited, at most ${Math.max(...waits)} ms\n`);
+    expect(answers.filter(({ status }) => status !== 200)).toEqual([]);
+    expect([download, socket]).toMatchObject([{ status: 200 }, { status: 101 }]);
   }
 
   close(): void {

@@ -17,7 +17,7 @@ const SUBNET = '10.132.0';
 const DAYS_90 = 90 * 24 * 3600;
 export const CLIENT = `${SUBNET}.1`;
 export const [NODE1, NODE2, NODE3] = [`${SUBNET}.11`, `${SUBNET}.12`, `${SUBNET}.13`];
-const ALL = [NODE1, NODE2, NODE3];
+export const ALL = [NODE1, NODE2, NODE3];
 
 export class HttpsSwarm {
   readonly machines = LabMachines.withDocker(LAB, SUBNET, '22', 640);
@@ -28,6 +28,7 @@ export class HttpsSwarm {
     email: 'ops@example.org',
     image: labImage('caddy:2'),
     acme: {},
+    nodes: undefined as string[] | undefined,
     sites: { 'shop.test': 'shop_web:8080' } as Record<string, unknown>,
   };
   private readonly folder = mkdtempSync(path.join(tmpdir(), 'https-'));

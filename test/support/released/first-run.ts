@@ -122,7 +122,7 @@ export class FirstRun {
     const isOld = BEFORE_0_2.includes(this.release);
     const pinned = NEWLY_PINNED[name] ?? [];
     // The only restarts that the changelog names.
-    const replaced = isOld && 'https' in released.config ? ['https_check', 'https_tls-proxy'] : (REPLACED[name] ?? []);
+    const replaced = 'https' in released.config ? ['https_routes', 'https_tls-proxy'] : (REPLACED[name] ?? []);
     const updated = this.services().filter(({ ID, Version }) => {
       return released.swarm.services.find((service) => service.ID === ID)?.Version.Index !== Version.Index;
     });

@@ -48,8 +48,8 @@ export function testUpgradeFrom(version: string, commit: string, machines: LabMa
     project.remove();
   });
 
-  it('the first up restarts no task', async () => {
-    expect(await project.restartedBy('up')).toEqual([]);
+  it('the first up restarts only the proxies', async () => {
+    expect(await project.restartedBy('up')).toEqual(['https_tls-proxy']);
   });
 
   it('the rows are there, and the site answers with a certificate of the same authority', async () => {

@@ -4,16 +4,23 @@ import type { ApiService, ApiTask } from '../../../core/docker/types';
 import { mapValues } from '../../../core/records';
 import type { ConnectedMachine } from '../../../operations/access/access';
 import { findingText } from '../../../operations/health/findings';
+import { maintenanceFindings } from '../../../operations/health/network/maintenance';
 import { readRoutes, routeFindings, routeState } from '../../../operations/health/network/routes';
-import { modelOf, read } from '../../support/https/settings';
+import { modelOf, read, shopWith } from '../../support/https/settings';
 import { aNode, aService, aTask } from '../core/swarm/builders';
 
 const LISTENS_ON_3000 = '   0: 00000000:0BB8 00000000:0000 0A 00000000:00000000\n';
 
-const model = modelOf(read({}));
-const ids = { configs: mapValues(model.configs, () => ({ id: 'c', name: 'c' })), secrets: {} };
-const proxy = { ...aService({ name: 'proxy' }), Spec: serviceSpecs(model, 'https', ids)['tls-proxy'] } as ApiService;
+function deployed(https: object): Record<string, ApiService> {
+  const model = modelOf(read(https));
+  const ids = { configs: mapValues(model.configs, () => ({ id: 'c', name: 'c' })), secrets: {} };
+  return mapValues(serviceSpecs(model, 'https', ids), (Spec, name) => ({ ...aService({ name }), Spec }));
+}
+
+const https = deployed({});
+const [proxy, gateway] = [https['tls-proxy'], https['gateway-shop_front']] as [ApiService, ApiService];
 const web = aService({ name: 'shop_web' });
+web.Spec.TaskTemplate.Networks = [{ Target: 'shop_front' }];
 
 function taskOn(service: ApiService, node: string, state = 'running'): ApiTask {
   const task = aTask(service, { node, state });
@@ -27,9 +34,11 @@ async function routesWith(
   results: Record<string, string>,
   state = 'running',
   byName?: string,
+  gateways = ['node1', 'node2'],
 ): Promise<(string | undefined)[]> {
   const nodes = [aNode({ name: 'node1' }), aNode({ name: 'node2' })];
   const tasks = [taskOn(proxy, 'node1'), taskOn(proxy, 'node2'), taskOn(web, 'node2', state)];
+  tasks.push(...gateways.map((node) => taskOn(gateway, node)));
   const machine = (name: string): object => ({
     name,
     api: { container: () => Promise.resolve({ State: { Running: true, Pid: 7 }, NetworkSettings: { Networks: {} } }) },
@@ -43,7 +52,7 @@ async function routesWith(
     },
   });
   const routes = await readRoutes(
-    { nodes, services: [proxy, web], tasks },
+    { nodes, services: [...Object.values(https), web], tasks },
     {
       signal: new AbortController().signal,
       machineOf: ({ Description: { Hostname } }) =>
@@ -86,4 +95,22 @@ it('a proxy that can’t be asked is not taken for one that works', async () => 
 it('the network isn’t blamed for a service that is not healthy yet', async () => {
   const results = { node1: 'unknown-name', node2: 'unknown-name' };
   expect(await routesWith(results, 'starting')).toEqual(['the service has no running task']);
+});
+
+it('a proxy without its gateway reaches nothing', async () => {
+  expect(await routesWith({ node1: 'ok', node2: 'ok' }, 'running', undefined, ['node2'])).toEqual([
+    '1 of 2 proxies reach the service',
+    expect.stringContaining(
+      'the proxy on node1 can’t reach shop_web:8080: https_gateway-shop_front has no running task',
+    ),
+  ]);
+});
+
+it('a site in maintenance is on purpose', () => {
+  const findingsOf = (settings: object): string[] =>
+    maintenanceFindings({ services: Object.values(deployed(settings)) }).map(findingText);
+  expect(findingsOf({})).toEqual([]);
+  expect(findingsOf(shopWith({ maintenance: 'Back soon' }))).toEqual([
+    expect.stringMatching(/^on purpose: shop\.example\.org: in maintenance; visitors get status 503/),
+  ]);
 });

@@ -12,9 +12,9 @@ import {
   withoutInterimPorts,
 } from '../../../../core/https/interim';
 import { routesAmong } from '../../../../core/https/route-labels';
-import { HTTPS_STACK } from '../../../../core/https/sites';
+import { HTTPS_STACK, PROXY_SERVICE } from '../../../../core/https/sites';
 import { type Release } from '../../../../core/swarm/releases/history';
-import { stackIn, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
+import { serviceNamed, stackIn, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
 import { stackOf } from '../../../../core/swarm/specs';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { changeService, type StackView } from '../../../../operations/access/services';
@@ -37,9 +37,9 @@ export function interimPlanOf(
   if (!intent || declared.length === 0) return { specs, services: [] };
   const { services, tasks } = stackIn(swarm, HTTPS_STACK);
   // Proxies whose first release has failed stay for their logs.
-  const isRunning = ({ ID }: ApiService): boolean =>
-    tasks.some(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
-  const served = routesAmong(services.filter(isRunning));
+  const proxy = serviceNamed(`${HTTPS_STACK}_${PROXY_SERVICE}`, swarm);
+  const isServing = tasks.some(({ ServiceID, Status }) => ServiceID === proxy?.ID && Status.State === 'running');
+  const served = isServing ? routesAmong(services) : [];
   return planInterim(
     specs,
     found.services.map(({ Spec }) => Spec),

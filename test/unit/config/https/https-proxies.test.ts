@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import type { Environment } from '../../../../config';
-import { routesIn, servedNames } from '../../../../core/https/route-labels';
+import { gatewayName } from '../../../../core/https/gateway';
+import { activeRoutes, declaredLabels, routesIn, servedNames } from '../../../../core/https/route-labels';
 import type { Intent } from '../../../../core/swarm/takeover/intent';
 import { FirstContact } from '../../../../provider/run/first-contact';
 import {
@@ -19,7 +20,7 @@ import {
 } from '../../../support/https/settings';
 
 describe('the proxies', () => {
-  it('join the smallest network of each service, after its stack, and change no other stack', () => {
+  it('have a gateway on the smallest network of each service, after its stack, and change no other stack', () => {
     const environment = read({ sites: { ...SHOP, 'blog.example.org': 'blog_web:80' } });
     const [blog, https, shop] = environment.stacks;
     expect(Object.values(modelOf(environment).networks).flatMap(({ name }) => name ?? [])).toEqual([
@@ -30,6 +31,47 @@ describe('the proxies', () => {
     expect([blog, shop].map((stack) => ({ ...stack, sites: undefined }))).toEqual(read({ sites: {} }).stacks);
     expect(shop?.sites).toEqual({ web: ['https://shop.example.org/'] });
     expect(environment.warnings).toEqual([]);
+  });
+
+  it('and their other gateways are the same whatever a site says', () => {
+    const { certificateFile, privateKey } = other;
+    const option = fc.record(
+      {
+        service: fc.constantFrom('blog_web:80', 'shop_api:80', 'shop_web:81'),
+        issuer: fc.constantFrom('acme', 'internal'),
+        users: fc.constant({ ann: 'secret' }),
+        maintenance: fc.string({ minLength: 1 }),
+      },
+      { requiredKeys: ['service'] },
+    );
+    const lasting = (sites: object): unknown[] => {
+      const { services, configs } = modelOf(read({ sites: { ...SHOP, ...sites } }));
+      return [services['tls-proxy'], services['gateway-shop_front']].map((service) => [
+        service?.configs.map(({ source }) => configs[source]),
+        service ?? 'missing',
+      ]);
+    };
+    expect(lasting({}).flat()).not.toContain('missing');
+    const property = fc.property(option, fc.boolean(), (site, isOwn) => {
+      const entry = { ...site, ...(isOwn && { issuer: undefined, certificateFile, privateKey }) };
+      expect(lasting({ 'other.example.org': entry })).toEqual(lasting({}));
+    });
+    fc.assert(property, { seed: 46, numRuns: 15 });
+  });
+
+  it('need neither the service nor the stack of a site in maintenance', () => {
+    const environment = read(shopWith({ maintenance: 'Back soon', paths: { '/api': 'shop_api:80' } }));
+    expect(Object.keys(modelOf(environment).services)).toEqual(['routes', 'tls-proxy']);
+    expect(activeRoutes(declaredLabels(modelOf(environment)))).toEqual([]);
+    expect(environment.stacks.find(({ name }) => name === 'https')?.dependsOn).toEqual([]);
+    expect(problemsOf(shopWith({ maintenance: true }))).toContain('must be the text for the visitors');
+  });
+
+  it('have a name that swarm takes for the gateway of any network', () => {
+    const property = fc.property(fc.stringMatching(/^[a-zA-Z\d][\w.-]{0,80}$/, { size: 'max' }), (network) => {
+      expect(`https_${gatewayName(network)}`).toMatch(/^(?=.{1,63}$)[a-z\d]+([_-]+[a-z\d]+)*$/);
+    });
+    fc.assert(property, { seed: 46 });
   });
 
   it('tell the provider their routes through the intent, before any stack is deployed', () => {
@@ -55,7 +97,7 @@ describe('the proxies', () => {
   it('have their volume in backups, without a pause, and it keeps no node in the swarm', () => {
     const { backup, volumes } = read({}, { backup: { repository: '/mnt/backups', password: 'secret' } });
     expect(backup?.volumes).toEqual({ https_data: { pause: false } });
-    expect(volumes).toEqual({ https_data: 'disposable' });
+    expect(volumes).toEqual({ https_data: 'disposable', https_routes: 'disposable', https_gateways: 'disposable' });
   });
 
   it('are the same whatever the order of sites, names and users', () => {
@@ -85,7 +127,7 @@ describe('the proxies', () => {
       '*.c.lan': { service: 'blog_web:80', issuer: 'internal' },
       'other.example.org': mine,
     };
-    expect(servedNames(modelOf(read({ sites })).services['tls-proxy']?.labels ?? {})).toEqual([
+    expect(servedNames(declaredLabels(modelOf(read({ sites }))))).toEqual([
       { name: '*.c.lan', service: 'blog_web:80', targets: ['blog_web:80'], issuer: 'internal' },
       { name: 'a.org', service: 'shop_web:8080', targets: ['shop_web:8080', 'shop_api:80'], issuer: 'acme' },
       { name: 'b.org', service: 'shop_web:8080', targets: ['shop_web:8080', 'shop_api:80'], issuer: 'acme' },
@@ -94,12 +136,28 @@ describe('the proxies', () => {
     ]);
   });
 
-  it('take no text of a header for a setting of their site', () => {
-    const parts = fc.constantFrom('; ', '(', ')', '{', '"', 'for a', 'redirects to a', 'own certificate', ':1 ');
+  it('take no text of a header or a page for a setting of their site', () => {
+    const parts = fc.constantFrom(
+      '; ',
+      '(',
+      ')',
+      '{',
+      '"',
+      'for a',
+      'redirects to a',
+      'own certificate',
+      'in maintenance',
+      ':1 ',
+    );
     const property = fc.property(fc.string({ unit: parts, minLength: 1 }), (text) => {
-      const labels = modelOf(read(shopWith({ headers: { 'X-Text': text } }))).services['tls-proxy']?.labels ?? {};
+      const labels = declaredLabels(modelOf(read(shopWith({ headers: { 'X-Text': text } }))));
       expect(servedNames(labels)).toMatchObject([{ service: 'shop_web:8080', issuer: 'acme' }]);
-      expect(routesIn(labels)).toMatchObject([{ service: 'shop_web', port: 8080, hasLogin: false }]);
+      expect(routesIn(labels)).toMatchObject([
+        { service: 'shop_web', port: 8080, hasLogin: false, inMaintenance: false },
+      ]);
+      const closed = declaredLabels(modelOf(read(shopWith({ maintenance: text }))));
+      expect(servedNames(closed)).toMatchObject([{ service: 'shop_web:8080', issuer: 'acme', inMaintenance: true }]);
+      expect(routesIn(closed)).toMatchObject([{ hasLogin: false }]);
     });
     fc.assert(property, { seed: 45, numRuns: 40 });
   });

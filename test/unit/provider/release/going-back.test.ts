@@ -97,7 +97,17 @@ it('a rollback takes a missing service for the former name of a site’s, unless
     await app.up();
   }
   const running = await app.onManager((manager) => readRunningStack(manager, 'app', app.scene.context.signal));
-  const routes = [{ name: 'shop.test', path: '', service: 'app_web', port: 80, hasLogin: false, description: '' }];
+  const routes = [
+    {
+      name: 'shop.test',
+      path: '',
+      service: 'app_web',
+      port: 80,
+      hasLogin: false,
+      inMaintenance: false,
+      description: '',
+    },
+  ];
   const now = { ...running, routes };
   const to = required((await app.scene.history()).releases[1]);
   // A release doesn't know of a site that was added later.
