@@ -4,6 +4,7 @@ import { Agreements } from '../core/agreements';
 import { commandLine } from '../core/command-line';
 import { usageError } from '../core/errors';
 import { Project } from './project/project';
+import { refuseConfigOption } from './project/pulumi/config-option';
 
 export interface NamedEnvironment {
   project: Project;
@@ -36,13 +37,14 @@ export function collect(value: string, earlier: string[] = []): string[] {
 
 /**
  * Parses the arguments of such a subcommand. @throws Failure (`usage`) if the name is missing and there isn't exactly one
- * environment
+ * environment, or if an option would wipe the environment file
  */
 export function targetOf(first: string | undefined, rest: readonly string[] = []): Target {
   const project = Project.find();
   const isName = first !== undefined && !first.startsWith('-');
   const environment = isName ? first : onlyEnvironment(project.environments);
   const options = first === undefined || isName ? rest : [first, ...rest];
+  refuseConfigOption(project.folder, options);
   return { project, environment, options: [...options] };
 }
 

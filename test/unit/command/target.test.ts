@@ -107,3 +107,24 @@ it('a command without the name and without -- is answered with both ways to writ
   await run('exec', 'shop_db', 'psql');
   expect(said[0]).toMatch(/exec home <service> -- <command>\n.*exec <service> -- <command>$/);
 });
+
+it.each([
+  'preview -- --config-path --config swarm:environment.stacks.shop.variables.A=hidden',
+  'up home -- --config=swarm:environment=hidden',
+  'up home -- --config-path -c swarm:environment["stacks"].shop=hidden',
+  'down -- --config-path -c["swarm:environment"].confirm=hidden',
+  'up -- --config other:key=1 -c=swarm:environment=hidden',
+])('%s is refused, as Pulumi would wipe the environment file', async (line) => {
+  expect([await run(...line.split(' ')), said]).toEqual([
+    2,
+    [expect.stringMatching(/would replace all[^]*fromEnvironment/)],
+  ]);
+  expect(said[0]).not.toContain('hidden');
+});
+
+it('passes --config on for other keys, and knows that a key without a namespace belongs to the project', () => {
+  const options = ['--config', 'aws:profile=a', '--config-file=swarm:environment', '-c', 'environment.name=b'];
+  expect(targetOf('home', options).options).toEqual(options);
+  write('Pulumi.yaml', 'name: swarm\n');
+  expect(() => targetOf('home', options)).toThrow('would replace all of swarm:environment');
+});
