@@ -7,6 +7,7 @@ import { withLogRotation } from '../core/engine/daemon-file';
 import { hasCode } from '../core/errors';
 import type { Problem } from '../core/problem';
 import { pickUnchanged } from '../core/settings/stack';
+import { maskOf } from '../core/text/mask';
 import { addressWarnings } from './addresses';
 import { backupProblems, backupSettings } from './backup';
 import { checkpointWarnings } from './checkpoints';
@@ -16,6 +17,7 @@ import { withDatesAsWritten } from './file/dates';
 import { asMissingSecret, encryptedPaths, encryptedProblems, missingSecret } from './file/encrypted';
 import { environmentIn, parseEnvironmentFile } from './file/environment-file';
 import { neededNames } from './file/names';
+import { withPassedValues } from './file/passed-values';
 import { withHomeFolder } from './file/paths';
 import { placeIn } from './file/places';
 import { MergedSettings } from './file/shared';
@@ -40,6 +42,7 @@ import { imageProblems } from './stacks/images';
 import { withNetworkDependencies } from './stacks/network-dependencies';
 import { withRegistryDependencies } from './stacks/registry-dependencies';
 import { imagesByService, repositoryOf } from './stacks/stack-images';
+import { withUnknownValues } from './stacks/unknown-values';
 import { unusedRegistries } from './stacks/unused';
 import { volumePolicies } from './stacks/volumes';
 
@@ -83,12 +86,22 @@ export function readEnvironment(
   };
   if (invalid.length > 0) throw new EnvironmentError(invalid.map(lineOf));
 
-  const written = withHomeFolder(environmentSchema.parse(given));
+  const passed = withPassedValues(given, process.env);
+  if (passed.problems.length > 0) throw new EnvironmentError(passed.problems.map(lineOf));
+  const secretPaths = [...(encrypted ?? []), ...passed.secrets.map(({ keys }) => keys)];
+  // Pulumi masks only the secrets that it has decrypted itself.
+  const mask = maskOf(passed.secrets.map((secret) => secret.value));
+
+  const loadFiles = composeLoader();
+  const written = withUnknownValues(
+    withHomeFolder(environmentSchema.parse(passed.settings)),
+    passed.unknown,
+    loadFiles,
+  );
   const objects = Object.entries(written.stacks).filter(([, { compose }]) => !isArguments && !namesFiles(compose));
   if (objects.length > 0)
     throw new EnvironmentError(objects.map(([stack]) => lineOf({ path: `stacks.${stack}.compose`, message: NO_PATH })));
-  const loadFiles = composeLoader();
-  const builds = declareBuilds(written, encrypted, loadFiles);
+  const builds = declareBuilds(written, secretPaths, loadFiles);
   const { load, https, ...proxies } = declareHttps(builds.environment, loadFiles);
   const found = inspectStacks(proxies.environment, load, https, fileText === undefined ? undefined : name);
   const { environment: entries, warnings: cycles } = withNetworkDependencies(
@@ -144,10 +157,16 @@ export function readEnvironment(
     ...builds.problems,
     ...contextProblems(builds.environment, loadFiles),
   ];
-  if (lines.length > 0) throw new EnvironmentError(lines);
+  if (lines.length > 0) throw new EnvironmentError(lines.map(mask));
 
   const stacks = Object.entries(entries.stacks).map(([stack, entry]) =>
-    stackSettings(stack, entry, { settings, load, images: entries.images, claims: found.claims[stack], encrypted }),
+    stackSettings(stack, entry, {
+      settings,
+      load,
+      images: entries.images,
+      claims: found.claims[stack],
+      secretPaths: encrypted && secretPaths,
+    }),
   );
   const { protect, rotateJoinTokens, rotateUnlockKey, encryptNetworks, ...others } = entries.cluster;
   const { defaultAddressPools, subnetSize, dataPathPort, mtu, ...spec } = others;
@@ -211,7 +230,7 @@ export function readEnvironment(
   };
   const { problems = [], warnings = [] } = check?.(environment) ?? {};
   if (problems.length > 0) throw new EnvironmentError(problems.map(lineOf));
-  return { ...environment, warnings: [...warnings.map(lineOf), ...environment.warnings] };
+  return { ...environment, warnings: [...warnings.map(lineOf), ...environment.warnings.map(mask)] };
 }
 
 function withSharedFiles(file: string, value: unknown): MergedSettings {
@@ -241,16 +260,17 @@ interface StackContext {
   load: LoadCompose;
   images: BuiltEnvironment['images'];
   claims: StackDeclaration['claims'];
-  encrypted?: readonly Path[];
+  /** Places of the values that are encrypted, or passed as secrets. */
+  secretPaths?: readonly Path[];
 }
 
 /** If the encrypted variables can't be determined (`--config-file` names another file), all variables are kept secret. */
 function stackSettings(
   name: string,
   entry: StackEntry,
-  { settings, load, images, claims, encrypted }: StackContext,
+  { settings, load, images, claims, secretPaths }: StackContext,
 ): StackDeclaration {
-  const secretVariables = encrypted
+  const secretVariables = secretPaths
     ?.filter(([room, stack, kind]) => room === 'stacks' && stack === name && kind === 'variables')
     .map(([, , , variable]) => variable);
   const known = secretVariables && new Set(secretVariables);

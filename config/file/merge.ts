@@ -2,6 +2,7 @@
 import { isRecord, isRecordOrList, ownValue } from '../../core/records';
 import type { Keys } from './edit';
 import { isEncrypted } from './environment-file';
+import { isReference } from './references';
 
 /**
  * Merges each value over those before it: mappings key by key, and anything else replaces. Keys are sorted, as Pulumi
@@ -69,9 +70,9 @@ function inEffect<Item>(items: readonly Item[], valueOf: (item: Item) => unknown
   return items.slice(Math.min(replacing + 1, items.length - 1));
 }
 
-/** True for a plain mapping. Encrypted values, outputs and promises are objects too, but aren't merged key by key. */
+/** True for a plain mapping. Encrypted values, references, outputs and promises are objects too, but aren't merged key by key. */
 function isMapping(value: unknown): value is Record<string, unknown> {
-  if (!isRecord(value) || isEncrypted(value)) return false;
+  if (!isRecord(value) || isEncrypted(value) || isReference(value)) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { nodeImage } from '../../core/settings/node-image';
 import { SECRET_ID, SECRET_ID_RULE } from '../../core/docker/build/image-source';
-import { about, file, input, text, texts } from './values';
+import { about, file, orReference, passedInput, reference, text } from './values';
 
 const { inputs } = nodeImage;
 
@@ -28,9 +28,12 @@ export const image = z.strictObject({
       'is a hash of the image’s content. Default: none; the image is copied from node to node.',
   }),
   platforms: platforms.default({}),
-  args: texts.default({}).meta(about(inputs.args)),
+  args: z
+    .record(z.string(), orReference([z.string()], reference(z.string())))
+    .default({})
+    .meta(about(inputs.args)),
   secrets: z
-    .record(z.string().regex(SECRET_ID, { error: SECRET_ID_RULE }), input(z.string()))
+    .record(z.string().regex(SECRET_ID, { error: SECRET_ID_RULE }), passedInput(z.string()))
     .optional()
     .meta(about(inputs.secrets)),
   rebuild,

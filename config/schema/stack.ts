@@ -3,14 +3,14 @@ import { isDeferred } from '../../components/deferred';
 import type { ComposeSpecificationArgs } from '../../components/stacks/specification';
 import { isRecord } from '../../core/records';
 import { serviceOverride, stack as definition } from '../../core/settings/stack';
-import { about, file, input, inputs, text } from './values';
+import { about, file, input, orReference, passedInput, reference, text } from './values';
 
 const { replicas, constraints, schedule, timeZone } = serviceOverride.properties;
 const { variables, profiles, envFileFormat, stableHostnames, mounts, pull } = definition.inputs;
 const { startTimeoutSeconds, answerTimeoutSeconds, convergeTimeoutSeconds } = definition.inputs;
 
 const service = z.strictObject({
-  image: input(text).optional().meta({
+  image: passedInput(text).optional().meta({
     description: 'Image of the service: a reference, or the name of one of `images`. Default: as in the compose file.',
   }),
   replicas: z.int().min(0).optional().meta(about(replicas)),
@@ -18,6 +18,16 @@ const service = z.strictObject({
   schedule: text.optional().meta(about(schedule)),
   timeZone: text.optional().meta(about(timeZone)),
 });
+
+const variable = orReference(
+  input(z.string()).options,
+  reference(z.string()).extend({
+    secret: z
+      .boolean()
+      .optional()
+      .meta({ description: 'Whether to treat the value as an encrypted one. Default: false.' }),
+  }),
+);
 
 export const NO_PATH = 'must be the path of a compose file, or a list of them';
 
@@ -37,7 +47,7 @@ export const stack = z.strictObject({
       'Path of the compose file, or of a folder with a compose.yaml, relative to the project’s folder. With a list, each ' +
       'file is merged over the files before it, as with `docker stack deploy -c one -c other`. A program can also pass a compose object.',
   }),
-  variables: inputs.default({}).meta(about(variables)),
+  variables: z.record(z.string(), variable).default({}).meta(about(variables)),
   variablesFrom: z
     .union([file, z.array(file)], { error: 'must be the path of a .env file, or a list of them' })
     .optional()
@@ -53,7 +63,10 @@ export const stack = z.strictObject({
     .record(z.string(), z.enum(['data', 'content', 'secret', 'source']))
     .optional()
     .meta(about(mounts)),
-  secrets: inputs.default({}).meta({ description: 'Contents of the secrets in the compose file, by name.' }),
+  secrets: z
+    .record(z.string(), passedInput(z.string()))
+    .default({})
+    .meta({ description: 'Contents of the secrets in the compose file, by name.' }),
   images: z
     .record(z.string(), z.string())
     .default({})

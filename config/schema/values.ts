@@ -39,6 +39,40 @@ export function input<Text extends z.ZodType<string>>(schema: Text): z.ZodUnion<
 /** Texts by name that a program may give as outputs or promises. */
 export const inputs = z.record(z.string(), input(z.string()));
 
+/** `{ fromEnvironment: NAME }` in place of a text. config/file/references.ts lists the settings that take it. */
+export function reference(
+  schema: z.ZodString,
+): z.ZodObject<{ fromEnvironment: z.ZodString; default: z.ZodOptional<z.ZodString> }, z.core.$strict> {
+  return z.strictObject({
+    fromEnvironment: z
+      .string()
+      .regex(/^[A-Za-z_]\w*$/, { error: 'must be the name of an environment variable without $, such as GITHUB_SHA' })
+      .meta({ description: 'Name of the environment variable that has the value where `up` runs.' }),
+    default: schema.optional().meta({ description: 'Value for an unset or empty variable. Default: `up` fails.' }),
+  });
+}
+
+/**
+ * A setting that can be written as a reference. It is parsed to one of its usual forms, as `withPassedValues` replaces
+ * references after the settings are checked, and before they are parsed.
+ */
+type OrReference<Usual, Written extends z.ZodObject> = z.ZodType<Usual, Usual | z.input<Written>>;
+
+/** @param usual the other forms of the setting, of which the first is a text */
+export function orReference<Usual extends readonly z.ZodType[], Written extends z.ZodObject>(
+  usual: Usual,
+  written: Written,
+): OrReference<z.output<Usual[number]>, Written> {
+  // What is no mapping is reported as a text.
+  const union: z.ZodType = z.union([...usual, written], { error: ({ errors }) => errors[0]?.[0]?.message });
+  return union as OrReference<z.output<Usual[number]>, Written>;
+}
+
+/** Lets a text be given as an output, a promise or a reference. */
+export function passedInput(schema: z.ZodString): OrReference<string | Deferred<string>, ReturnType<typeof reference>> {
+  return orReference(input(schema).options, reference(schema));
+}
+
 /** Returns description, default and example of a setting that a resource gets as it stands in the file. */
 export function about(setting: Property): { description: string; examples?: unknown[] } {
   return { description: describe(setting), ...(setting.example !== undefined && { examples: [setting.example] }) };

@@ -26,6 +26,7 @@ import { contentProblems, missingSecrets } from './contents';
 import { exclusiveResources } from './exclusive-resources';
 import { composeOf, type LoadCompose } from './files';
 import { withEnvFileFix } from './missing-files';
+import { withVariableFix } from './missing-variables';
 import { findNetworkDependencies, networkProblems, type NetworkDependency } from './network-dependencies';
 import { addressFindings, sharedNameWarnings } from './overlay-networks';
 import { declaredPorts } from './ports';
@@ -117,7 +118,10 @@ export function inspectStacks(
         ? { ...problem, path: `stacks.${name}.${VARIABLES_FROM}` }
         : problem;
     const inFile = environmentName === undefined ? undefined : { environment: environmentName, stack: name };
-    report(parsed.problems.map(inEntry), inFile && ((problem) => withEnvFileFix(problem, inFile)));
+    report(
+      parsed.problems.map(inEntry),
+      inFile && ((problem) => withVariableFix(withEnvFileFix(problem, inFile), name)),
+    );
     const unread = unreadVariables(compose, parsed, readSource);
     if (unread !== undefined) problems.push({ path: `stacks.${name}`, message: unread });
     if (!model || parsed.isUnknown) return [];

@@ -18,7 +18,9 @@ export function withEnvFileFix(problem: ComposeProblem, at: StackInFile): Compos
   const change = problem.path.endsWith(VARIABLES_FROM)
     ? `remove the file from ${VARIABLES_FROM}`
     : `pass them as \${NAME} (${page('stacks.md#files-with-secrets')})`;
-  return { ...problem, message: withFix(problem.message, `encrypt its values, and ${change}: ${command}`, orCopy(at)) };
+  const orPass = `or let CI pass them, under stacks.${at.stack}.variables: NAME: { fromEnvironment: NAME, secret: true }`;
+  const message = withFix(problem.message, `encrypt its values, and ${change}: ${command}`, orPass, orCopy(at));
+  return { ...problem, message };
 }
 
 /** @param key of the secret in the compose file */

@@ -271,7 +271,7 @@ describe('a service that can’t be built is reported with file and line', () =>
     ['unknown.yaml', '3: services.web.build.contxt: unknown key; did you mean context?'],
     ['missing.yaml', '3: services.web.build.args[0]: VERSION has no value; add one, or set a variable'],
   ])('%s', (file, message) => {
-    const lines = complaints(environment(stack(file)), home);
+    const lines = complaints(environment(stack(file)), home).filter((line) => !line.startsWith('  fix: '));
     expect(lines).toHaveLength(1);
     expect(lines[0]?.replaceAll("'", '’')).toContain(`HOME/${file}:${message}`);
   });

@@ -66,7 +66,7 @@ describe('a .env file beside a compose file', () => {
 it('a missing .env file is a problem of the environment file', () => {
   expect(() => read('compose: HOME/needed, variablesFrom: HOME/none.env')).toThrow(
     new RegExp(
-      `^[^\\n]*stacks.app.variablesFrom: ${home}/none.env: no such file\\n  fix: [^\\n]*\\n {7}or copy [^\\n]*$`,
+      `^[^\\n]*stacks.app.variablesFrom: ${home}/none.env: no such file\\n  fix: [^\\n]*\\n {7}or let CI pass [^\n]*fromEnvironment[^\n]*\n {7}or copy [^\\n]*$`,
     ),
   );
 });
