@@ -57,6 +57,11 @@ export class MergedSettings {
     return this.filesOf(keys).at(-1)?.file ?? this.source;
   }
 
+  /** True if a shared file has a setting, even if the environment replaces it. */
+  isShared(keys: Keys): boolean {
+    return this.shared.some(({ value }) => valueAt(value, keys) !== undefined);
+  }
+
   /**
    * Formats the place of a setting, beginning with the files that contain it. For a missing setting, names the files
    * that contain its parent mapping.

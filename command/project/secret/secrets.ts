@@ -6,6 +6,7 @@ import { changedAt, placesOf, valueAt, withoutKey, withValue, type Keys } from '
 import { canBeSecret, encryptedPaths } from '../../../config/file/encrypted';
 import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
 import { pathText } from '../../../config/file/places';
+import { isReference } from '../../../config/file/references';
 import { keysOfSecret, nameOfSecret } from '../../../config/file/secret-names';
 import type { MergedSettings } from '../../../config/file/shared';
 import { schemaProblems } from '../../../config/problems';
@@ -23,11 +24,14 @@ import { createStack } from '../state/stack';
 /** The only key in the file that Pulumi gets. An encrypted value doesn't depend on its key. */
 const VALUE_KEY = 'swarm:value';
 
+/** How many keys lead to a site: `https`, `sites` and its domain. */
+const SITE_DEPTH = 3;
+
 /** By section, how many keys lead to one of its stacks, nodes or sites. */
 const OWNER_DEPTHS = new Map([
   ['stacks', 2],
   ['nodes', 2],
-  ['https', 3],
+  ['https', SITE_DEPTH],
 ]);
 
 export interface ListedSecret {
@@ -68,8 +72,10 @@ export class Secrets {
   ): Promise<void> {
     const keys = this.settableKeys(name);
     if (!replaces && valueAt(this.settings, keys) !== undefined) {
-      const shared = this.sharedFileOf(keys);
-      const remove = shared ? `remove it from ${shared}` : commandLine('secret remove', this.target.environment, name);
+      const isRemovable = !this.sharedFileOf(keys) && !isReference(valueAt(this.settings, keys));
+      const remove = isRemovable
+        ? commandLine('secret remove', this.target.environment, name)
+        : `remove it from ${this.files.fileOf(keys)}`;
       throw new Failure({
         cause: `${name} has a value, which a database or backup may depend on`,
         fix: `to discard the value: ${remove}`,
@@ -78,7 +84,7 @@ export class Secrets {
     await createStack(this.target);
     const encrypted = this.encrypt(await getValue());
     this.file.edit((text) => {
-      const changed = withValue(text, inFile(keys), encrypted);
+      const changed = withValue(this.withSiteAsMapping(text, keys), inFile(keys), encrypted);
       assertFits(environmentIn(parseEnvironmentFile(changed)));
       return changed;
     });
@@ -106,6 +112,13 @@ export class Secrets {
       throw new Failure({ cause: `${name} is in ${shared}, which other environments may use`, fix });
     }
     this.file.edit((text) => withoutKey(text, inFile(keys)));
+  }
+
+  /** Writes out the site of a secret if it has the short form, which has no room for another key. */
+  private withSiteAsMapping(text: string, keys: Keys): string {
+    const site = keys.slice(0, SITE_DEPTH);
+    const service = valueAt(this.settings, site);
+    return isShortSite(site, service) ? withValue(text, inFile(site), { service }) : text;
   }
 
   private encrypt(value: string): unknown {
@@ -147,18 +160,22 @@ export class Secrets {
     return keys;
   }
 
-  /** @throws Failure (`usage`) unless the stack, node or site of a secret exists, as a mapping that can take another key */
+  /** @throws Failure (`usage`) unless the stack, node or site of a secret exists, and can take another key */
   private requireOwner(keys: Keys): void {
     const depth = OWNER_DEPTHS.get(String(keys[0]));
     if (depth === undefined) return;
-    const owner = valueAt(this.settings, keys.slice(0, depth));
+    const place = keys.slice(0, depth);
+    const owner = valueAt(this.settings, place);
     if (isRecord(owner)) return;
-    const file = this.files.fileOf(keys.slice(0, depth));
-    const [name, section] = [keys[depth - 1], keys.slice(0, depth - 1).join('.')];
+    // A mapping in the environment's file would replace a shared short form, or be merged with a shared mapping.
+    if (isShortSite(place, owner) && !this.files.isShared(place)) return;
+    const file = this.files.fileOf(place);
+    const [name, section] = [place.at(-1), place.slice(0, -1).join('.')];
+    if (owner === undefined)
+      throw usageError(withFix(`there is no '${name}' under ${section}`, `add it to ${file} first`));
+    const example = isShortSite(place, owner) ? `: ${name}: { service: ${owner} }` : '';
     throw usageError(
-      owner === undefined
-        ? withFix(`there is no '${name}' under ${section}`, `add it to ${file} first`)
-        : withFix(`'${name}' under ${section} has no keys of its own`, `write it as a mapping in ${file} first`),
+      withFix(`'${name}' under ${section} has no keys of its own`, `write it as a mapping in ${file} first${example}`),
     );
   }
 
@@ -186,6 +203,11 @@ export class Secrets {
 
 function inFile(keys: Keys): Keys {
   return ['config', CONFIG_KEY, ...keys];
+}
+
+/** True for a site that is written as its service alone. */
+function isShortSite([section, key]: Keys, value: unknown): value is string {
+  return section === 'https' && key === 'sites' && typeof value === 'string';
 }
 
 function isPassword(keys: Keys): boolean {

@@ -40,7 +40,6 @@ it.each([
   ['remove', 'stacks.shop.compose', 'has no secret stacks.shop.compose\n  fix: use one of: shop/db-password'],
   ['set', 'shpo/key', "there is no 'shpo' under stacks"],
   ['set', 'nodes.beta.password', "there is no 'beta' under nodes"],
-  ['set', 'https.sites["a.lan"].users.ada', "'a.lan' under https.sites has no keys of its own"],
   ['set', 'shh.password', 'shh: unknown key (did you mean "ssh"?)'],
   ['set', 'backup.password.x', 'backup.password: must be text'],
   ['set', 'backup.credentials', 'not the name of a secret'],
@@ -48,6 +47,23 @@ it.each([
 ])('%s refuses %s, and leaves the file as it is', async (verb, name, message) => {
   expect([await run('secret', verb, 'home', name), said.join('\n')]).toEqual([2, expect.stringContaining(message)]);
   expect(read('Pulumi.home.yaml')).toBe(FILE);
+});
+
+it('set shows how to write out the short form of a shared site, which a user in this file would replace', async () => {
+  write('shared.yaml', "https: { sites: { b.lan: 'shop_web:80' } }\n");
+  write('Pulumi.home.yaml', `${FILE}    extends: shared.yaml\n`);
+  expect(await run('secret', 'set', 'home', 'https.sites["b.lan"].users.ada')).toBe(2);
+  expect(said[0]).toContain('write it as a mapping in shared.yaml first: b.lan: { service: shop_web:80 }');
+});
+
+it('set --generate refuses to replace a value that CI passes, which list leaves out', async () => {
+  write('Pulumi.home.yaml', FILE.replace('secure: v1:a', 'fromEnvironment: DB_PASSWORD'));
+  expect(await run('secret', 'set', 'home', 'shop/db-password', '--generate')).toBe(1);
+  expect(await run('secret', 'list')).toBe(0);
+  expect(said).toEqual([
+    expect.stringContaining('remove it from Pulumi.home.yaml'),
+    'nodes.alpha.sudoPassword (not encrypted)',
+  ]);
 });
 
 it('set --generate refuses to replace a value', async () => {
