@@ -2,6 +2,8 @@
  * Writes the comment for a pull request: the effects on each environment, followed by all changes in a collapsed block.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { pathText } from '../../config/file/places';
+import type { Reference } from '../../config/file/references';
 import { diffLines, worthShowing } from './changes';
 import { effectsOf } from './effects';
 import { codeBlock, md } from './markdown';
@@ -16,6 +18,8 @@ export interface Reviewed extends Plan {
   settings?: readonly string[];
   /** Places in the environment file whose encrypted value changed. */
   secrets?: readonly string[];
+  /** Settings whose environment variable isn't set, so that the plan lacks their changes. */
+  unset?: readonly Reference[];
   /** True if the environment file was deleted. */
   isForgotten?: boolean;
 }
@@ -42,8 +46,8 @@ export function renderComment(reviewed: readonly Reviewed[]): string {
   const environments = reviewed
     .map((one) => ({ ...one, changes: one.errors.length > 0 ? [] : worthShowing(one.changes) }))
     .filter(
-      ({ errors, changes, settings = [], isForgotten }) =>
-        errors.length + changes.length + settings.length > 0 || isForgotten,
+      ({ errors, changes, settings = [], unset = [], isForgotten }) =>
+        errors.length + changes.length + settings.length + unset.length > 0 || isForgotten,
     )
     .sort((one, other) => rank(one) - rank(other));
   if (environments.length === 0) return `${TITLE}\n\nNothing: no environment changes.\n`;
@@ -75,6 +79,7 @@ function headOf({
   baseErrors = [],
   settings = [],
   secrets = [],
+  unset = [],
   isForgotten,
   before,
   after,
@@ -94,11 +99,18 @@ function headOf({
   const list = effects.slice(0, MOST_EFFECTS).map((line) => `- ${line}`);
   if (rest > 0) list.push(`- and ${String(rest)} more, see below`);
   if (settings.length > 0) list.push(md`- **Settings that change**: ${settings}`);
-  if (changes.length === 0)
+  if (unset.length > 0) list.push(unknownLine(unset));
+  if (changes.length === 0 && settings.length > 0)
     list.push('\nThe preview shows no effect on a resource; later runs and commands use the new settings.');
   const text = list.join('\n');
   const note = `The earlier revision can’t be previewed, so everything is shown as new.\n\n${errorBlock(baseErrors)}\n\n`;
   return `${title}\n\n${baseErrors.length > 0 ? note : ''}${text}`;
+}
+
+function unknownLine(unset: readonly Reference[]): string {
+  const places = unset.map(({ keys }) => pathText(keys));
+  const variables = [...new Set(unset.map(({ variable }) => variable))];
+  return md`- ❓ **Unknown**: whether ${places} will change; not set here: ${variables}`;
 }
 
 function errorBlock(errors: readonly string[]): string {

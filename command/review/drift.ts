@@ -3,8 +3,10 @@
  * an issue: opens it, updates it, and closes it when there is no drift any more. Exit status: 0 without drift, 1 with
  * drift, 2 if not everything could be checked.
  */
+import { pathText } from '../../config/file/places';
 import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
+import { substitutesVariable } from '../project/substitutes';
 import type { Target } from '../target';
 import { diffLines, worthShowing } from './changes';
 import { forgeOf } from './forge';
@@ -12,14 +14,20 @@ import { codeBlock } from './markdown';
 import { type Plan } from './plan';
 import { preview } from './preview';
 import { publishDrift } from './publish';
+import { unsetIn } from './settings';
 
 /** Maximum length of an issue. GitHub allows 65,536 characters. */
 const LONGEST = 60_000;
 
 export async function reportDrift({ project, environment }: Target): Promise<void> {
   await project.setUp();
-  const stored = await preview(project.folder, environment);
-  const { lines, unknown } = findDrift(stored, await preview(project.folder, environment, ['--refresh']));
+  const unset = unsetIn(project.folder, environment);
+  const env = { ...process.env, ...substitutesVariable(unset, { project, environment }) };
+  const stored = await preview(project.folder, environment, [], env);
+  const { lines, unknown } = findDrift(stored, await preview(project.folder, environment, ['--refresh'], env));
+  // No reason for status 2: a change by hand is a difference from the deployed value.
+  for (const { keys, variable } of unset)
+    console.log(`${pathText(keys)}: unknown, as ${variable} is not set; the swarm is compared with what was deployed`);
   const note = stored.changes.length > 0 ? ['This includes changes that have not been deployed yet.'] : [];
   const drift = lines.length > 0 ? [...lines, ...note].join('\n') : undefined;
   if (drift !== undefined) console.log(drift);

@@ -3,9 +3,11 @@ import { execFile } from 'node:child_process';
 import { readFileSync, realpathSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
+import type { Reference } from '../../config/file/references';
 import { home, isPackaged } from '../../core/command-line';
 import { PREVIEW_OPTIONS } from '../project/pulumi/preview';
 import { ownBackend } from '../project/pulumi/settings';
+import { substitutesVariable } from '../project/substitutes';
 import { NO_PLAN, readPlan, readSavedPlan, type Plan } from './plan';
 
 /** Variables to remove, so that the folder has its own empty state and its own passphrase. */
@@ -45,11 +47,16 @@ export async function preview(
  * Returns the resources that an environment declares, with their secrets: Pulumi's JSON shows every secret as the same
  * text, which would hide a changed env file.
  * @param copy a copy of the project without a state, in a folder that only this user can read
+ * @param unset its references whose variables aren't set
  */
-export async function declaredIn(copy: string, environment: string): Promise<Plan> {
+export async function declaredIn(copy: string, environment: string, unset: readonly Reference[]): Promise<Plan> {
   const kept = Object.entries(process.env).filter(([name]) => !STATE_VARIABLES.test(name));
-  // Takes precedence over a backend in Pulumi.yaml.
-  const env = { ...Object.fromEntries(kept), PULUMI_BACKEND_URL: ownBackend(realpathSync(copy)) };
+  const env = {
+    ...Object.fromEntries(kept),
+    ...substitutesVariable(unset),
+    // Takes precedence over a backend in Pulumi.yaml.
+    PULUMI_BACKEND_URL: ownBackend(realpathSync(copy)),
+  };
   const file = path.join(copy, SAVED_PLAN);
   try {
     const { errors } = await preview(copy, environment, ['--show-secrets', `--save-plan=${SAVED_PLAN}`], env);

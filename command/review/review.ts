@@ -11,16 +11,22 @@ import { filesIn } from '../../config/file/shared';
 import { messageOf, withFix } from '../../core/errors';
 import type { Project } from '../project/project';
 import { hasOwnBackend } from '../project/pulumi/settings';
+import { substitutesVariable } from '../project/substitutes';
 import { failedBefore, renderComment, renderFailure, type Reviewed } from './comment';
 import { planBetween } from './compare';
-import { NO_PLAN } from './plan';
+import { withIgnoredFiles } from './ignored-files';
+import { NO_PLAN, type Plan } from './plan';
 import { declaredIn, preview } from './preview';
 import { affectedBy, environmentsIn, prepareCopy, GitRepository } from './revisions';
-import { changedSecrets, changedSettings, settingsOf } from './settings';
+import { changedSecrets, changedSettings, settingsOf, unsetIn } from './settings';
 
-async function withState(folder: string, environments: readonly string[]): Promise<Reviewed[]> {
+async function withState(project: Project, environments: readonly string[]): Promise<Reviewed[]> {
   const reviewed: Reviewed[] = [];
-  for (const environment of environments) reviewed.push({ environment, ...(await preview(folder, environment)) });
+  for (const environment of environments) {
+    const substitutes = substitutesVariable(unsetIn(project.folder, environment), { project, environment });
+    const plan = await preview(project.folder, environment, [], { ...process.env, ...substitutes });
+    reviewed.push({ environment, ...plan });
+  }
   return reviewed;
 }
 
@@ -36,12 +42,17 @@ async function withoutState(
     repository.copyCommit(fork, base);
     repository.copyWork(work);
     for (const copy of [base, work]) prepareCopy(copy, repository.folder);
+    const declaredBy = async (copy: string, environment: string): Promise<Plan> => {
+      const plan = await declaredIn(copy, environment, unsetIn(copy, environment));
+      const isIgnored = (file: string): boolean => repository.hasIgnored(file);
+      return { ...plan, errors: plan.errors.map((error) => withIgnoredFiles(error, isIgnored)) };
+    };
     const reviewed: Reviewed[] = [];
     // Environments that git ignores are no part of the change.
     for (const environment of environmentsIn(work).filter((name) => environments.includes(name))) {
       const [old, next] = await Promise.all([
-        environmentsIn(base).includes(environment) ? declaredIn(base, environment) : NO_PLAN,
-        declaredIn(work, environment),
+        environmentsIn(base).includes(environment) ? declaredBy(base, environment) : NO_PLAN,
+        declaredBy(work, environment),
       ]);
       const plan = next.errors.length > 0 ? next : planBetween(old.after, next.after);
       reviewed.push({ environment, ...plan, baseErrors: old.errors });
@@ -52,17 +63,23 @@ async function withoutState(
   }
 }
 
-async function review(folder: string, revision: string, hasState: boolean): Promise<Reviewed[]> {
+async function review(project: Project, revision: string, hasState: boolean): Promise<Reviewed[]> {
+  const { folder } = project;
   const repository = new GitRepository(folder);
   const fork = repository.forkPoint(revision);
   const changed = repository.changedSince(fork);
   const affected = affectedBy(changed, environmentsIn(folder));
   const forgotten = environmentsAmong(changed).filter((name) => !affected.includes(name));
-  const previewed = await (hasState ? withState(folder, affected) : withoutState(repository, fork, affected));
+  const previewed = await (hasState ? withState(project, affected) : withoutState(repository, fork, affected));
   const withSettings = (one: Reviewed): Reviewed => {
     const before = settingsOf(one.environment, (file) => ({ text: repository.textAt(fork, file) }));
     const after = settingsOf(one.environment, filesIn(folder));
-    return { ...one, settings: changedSettings(before, after), secrets: changedSecrets(before, after) };
+    return {
+      ...one,
+      settings: changedSettings(before, after),
+      secrets: changedSecrets(before, after),
+      unset: unsetIn(folder, one.environment),
+    };
   };
   return [
     ...previewed.map(withSettings),
@@ -78,7 +95,7 @@ export async function writeReview(project: Project, revision: string, ignoresSta
   await project.setUp();
   const { OUTPUT, MAY_FAIL = '' } = process.env;
   const hasState = !ignoresState && !hasOwnBackend(project.folder);
-  const reviewed = await review(project.folder, revision, hasState).catch((error: unknown) => {
+  const reviewed = await review(project, revision, hasState).catch((error: unknown) => {
     if (OUTPUT) writeFileSync(OUTPUT, renderFailure(messageOf(error)));
     throw error;
   });

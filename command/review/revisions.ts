@@ -1,5 +1,5 @@
 /** Copies a repository at two revisions to folders in which environments can be previewed without secrets. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
@@ -50,6 +50,12 @@ export class GitRepository {
     } catch {
       return '';
     }
+  }
+
+  /** True if a file exists, and git ignores it. */
+  hasIgnored(file: string): boolean {
+    if (!existsSync(path.resolve(this.folder, file))) return false;
+    return spawnSync('git', ['check-ignore', '--quiet', '--', file], { cwd: this.folder }).status === 0;
   }
 
   /** Writes the files of a commit to a new folder. */

@@ -3,7 +3,8 @@ import { valueAt } from '../../config/file/edit';
 import { encryptedPaths } from '../../config/file/encrypted';
 import { environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
 import { pathText } from '../../config/file/places';
-import { MergedSettings, type ReadFile } from '../../config/file/shared';
+import { type Reference, unsetReferences } from '../../config/file/references';
+import { filesIn, MergedSettings, type ReadFile } from '../../config/file/shared';
 import { diffTrees } from '../../core/compose/diff';
 import { hasCode } from '../../core/errors';
 import { isRecord } from '../../core/records';
@@ -12,6 +13,11 @@ import { isRecord } from '../../core/records';
 export function changedSettings(before: object, after: object): string[] {
   const changes = diffTrees(before, after, () => true);
   return changes.map(({ keys }) => pathText(keys).replace(/\.secure$/, ''));
+}
+
+/** Lists the references of an environment whose variables aren't set in this process. */
+export function unsetIn(folder: string, environment: string): Reference[] {
+  return unsetReferences(settingsOf(environment, filesIn(folder)), process.env);
 }
 
 /** Lists places whose encrypted value is new or has changed. */
