@@ -139,7 +139,7 @@ function unwrap(schema: z.ZodType, value: unknown): z.ZodType {
   if (!(schema instanceof z.ZodUnion)) return schema;
   if (!(schema instanceof z.ZodDiscriminatedUnion)) {
     const last = schema.options.at(-1);
-    return isRecord(value) && last instanceof z.ZodObject ? last : schema;
+    return isRecord(value) && !isDeferred(value) && last instanceof z.ZodObject ? last : schema;
   }
   const { discriminator } = schema.def;
   const kind = (value as Record<string, unknown>)[discriminator];

@@ -3,6 +3,7 @@
  * described in the environment file, which Pulumi passes to the provider as configuration. Loaded only for imports.
  */
 import { knownTexts } from '../components/deferred';
+import { withPassedValues } from '../config/file/passed-values';
 import { MergedSettings } from '../config/file/shared';
 import { traitsOf } from '../config/machines/kinds';
 import { environmentSchema, type EnvironmentFile } from '../config/schema';
@@ -19,7 +20,10 @@ import { type ImportSource, refused } from '../core/state/import-source';
  * @throws StepError if the value is missing or describes machines that pulumi up creates
  */
 export function importSource(configuration: string | undefined, what: string): ImportSource {
-  const file = environmentSchema.safeParse(withSharedFiles(parse(configuration), what));
+  const passed = withPassedValues(withSharedFiles(parse(configuration), what), process.env);
+  const [unset] = passed.problems;
+  if (unset) throw refused(what, `${unset.path} needs an environment variable that is not set`, 'set it as for `up`');
+  const file = environmentSchema.safeParse(passed.settings);
   if (!file.success) {
     throw refused(what, 'the environment file is missing or invalid', 'describe the machines there first');
   }

@@ -1,6 +1,6 @@
 /** Walks the schema of environment files: its sections and keys. */
 import { exampleAt } from './examples';
-import type { JsonSchema } from './schema';
+import { isReferenceSchema, type JsonSchema } from './schema';
 
 /** A section of an environment file with keys. */
 export interface Part {
@@ -54,10 +54,14 @@ function inner(schema: JsonSchema): { suffix: string; schemas: JsonSchema[] } | 
   if (schema.properties) return { suffix: '', schemas: [schema] };
   if (schema.items?.properties) return { suffix: '[]', schemas: [schema.items] };
   const others = typeof schema.additionalProperties === 'object' ? schema.additionalProperties : {};
-  const named = (others.anyOf ?? [others]).filter(({ properties }) => properties);
+  const named = (others.anyOf ?? [others]).filter(isSection);
   if (named.length > 0) return { suffix: '.<name>', schemas: named };
-  const kinds = (schema.oneOf ?? schema.anyOf ?? []).filter(({ properties }) => properties);
+  const kinds = (schema.oneOf ?? schema.anyOf ?? []).filter(isSection);
   return kinds.length > 0 ? { suffix: '', schemas: kinds } : undefined;
+}
+
+function isSection(schema: JsonSchema): boolean {
+  return schema.properties !== undefined && !isReferenceSchema(schema);
 }
 
 /** Returns an example for a key: a defined one, or a value that the type allows. Undefined if there is none. */

@@ -28,12 +28,18 @@ export interface JsonSchema {
   programType?: string;
 }
 
+/** True for `{ fromEnvironment: NAME }`, which is one value and no section. */
+export function isReferenceSchema({ properties = {} }: JsonSchema): boolean {
+  return 'fromEnvironment' in properties;
+}
+
 /** Returns the schema of the value of `swarm:environment`. */
 export function environmentJsonSchema(): JsonSchema {
   return JSON.parse(JSON.stringify(argumentsJsonSchema()), (_, value: JsonSchema | null) => {
-    if (!value?.anyOf?.at(-1)?.programType) return value;
+    if (!value?.anyOf?.some(({ programType }) => programType)) return value;
     const { anyOf, ...rest } = value;
-    return anyOf.length === 2 ? { ...rest, ...anyOf[0] } : { ...value, anyOf: anyOf.slice(0, -1) };
+    const inFiles = anyOf.filter(({ programType }) => !programType);
+    return inFiles.length === 1 ? { ...rest, ...inFiles[0] } : { ...value, anyOf: inFiles };
   }) as JsonSchema;
 }
 
@@ -83,6 +89,7 @@ export function sharedJsonSchema(): object {
 
 /** Lets mappings lack keys, which another file may have. Lists aren't merged, so their items stay complete. */
 function partial(schema: JsonSchema): JsonSchema {
+  if (isReferenceSchema(schema)) return schema;
   const { properties, additionalProperties: others, oneOf, anyOf, ...rest } = schema;
   delete rest.required;
   const choices = oneOf ?? anyOf;
@@ -105,7 +112,9 @@ function requiredKeys({
 }: JsonSchema): JsonSchema | undefined {
   const inner = Object.entries(mapValues(properties, requiredKeys)).filter(([, child]) => child);
   const ofOthers = typeof others === 'object' ? requiredKeys(others) : undefined;
-  const choices = (rest.oneOf ?? rest.anyOf ?? []).flatMap((choice) => requiredKeys(choice) ?? []);
+  const choices = (rest.oneOf ?? rest.anyOf ?? [])
+    .filter((choice) => !isReferenceSchema(choice))
+    .flatMap((choice) => requiredKeys(choice) ?? []);
   const schema = {
     ...(required && { required }),
     ...(only !== undefined && { const: only }),
@@ -130,6 +139,7 @@ function allowEncrypted(schema: JsonSchema, path: string[]): JsonSchema {
   if (rest.type === 'string') {
     return canBeSecret(path) ? { description: rest.description, anyOf: [rest, ENCRYPTED] } : rest;
   }
+  if (anyOf?.some(isReferenceSchema)) return canBeSecret(path) ? { ...schema, anyOf: [...anyOf, ENCRYPTED] } : schema;
   const within = (child: JsonSchema, key: string): JsonSchema => allowEncrypted(child, [...path, key]);
   return {
     ...rest,

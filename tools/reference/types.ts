@@ -1,8 +1,9 @@
-import type { JsonSchema } from './schema';
+import { isReferenceSchema, type JsonSchema } from './schema';
 
 /** Describes a type briefly: `text`, `whole number, 1 to 65535`, `list of text`. */
 export function typeOf(schema: JsonSchema): string {
   if (schema.const !== undefined) return `\`${schema.const}\``;
+  if (isReferenceSchema(schema)) return '[`fromEnvironment`](stacks.md#values-from-ci)';
   if (schema.enum) return schema.enum.map((word) => `\`${word}\``).join(', ');
   if (schema.oneOf?.some(({ properties }) => properties)) return 'keys by kind';
   const choices = schema.oneOf ?? schema.anyOf;

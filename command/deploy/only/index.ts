@@ -6,6 +6,7 @@ import { previewRun } from '../../project/pulumi/preview';
 import { isSelectionOption } from '../../project/pulumi/selection';
 import { type Planned } from '../../project/pulumi/steps';
 import { requireCompleteState } from '../../project/state/journal';
+import { substitutesVariable, unsetOutside } from '../../project/substitutes';
 import { type Screen } from '../../screen/screen';
 import { collect, type Target } from '../../target';
 import { ProgramFailure } from '../../terminal/process';
@@ -43,6 +44,9 @@ export async function limitTo(
 ): Promise<{ options: string[]; planned: Planned[] }> {
   if (isNew) throw notDeployed();
   requireCompleteState(target);
+  // For this preview and the run: both execute the whole program, with the stacks that are left out.
+  const unset = unsetOutside(stacks, target.project.fileOf(target.environment).merged.value, process.env);
+  Object.assign(process.env, substitutesVariable(unset, target));
   const planned = await screen.during(`finding the changes of ${stacks.join(', ')}`, () =>
     previewRun(target, screen.tell),
   );

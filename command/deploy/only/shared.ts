@@ -90,9 +90,11 @@ export function ownersOfPortChanges(filters: readonly Planned[], stacks: readonl
   const changed = new Set(
     filters.flatMap(({ before, after }) => difference(portsOf(before), portsOf(after))).map(portName),
   );
-  const declared = modelsOf(stacks).flatMap(({ name, model }) =>
-    servicePorts(name, model).map((port) => ({ name, port: portName(port) })),
-  );
+  const declared = modelsOf(stacks).flatMap(({ name, model }) => {
+    // Ports that are still unknown are in no filter.
+    const known = Object.entries(model.services).filter(([, { ports }]) => Array.isArray(ports));
+    return servicePorts(name, { services: Object.fromEntries(known) }).map((port) => ({ name, port: portName(port) }));
+  });
   // A port without an owner is secret, or that of a stack which has gone in an earlier run.
   const owners = [...changed].flatMap((port) => {
     const found = declared.filter((one) => one.port === port).map(({ name }) => name);

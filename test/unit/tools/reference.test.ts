@@ -50,6 +50,18 @@ describe('the reference of environment files', () => {
     expect(accepts({ ssh: { user: secure } })).toBe(false);
   });
 
+  it('lets editors accept fromEnvironment as one value, where it is allowed', () => {
+    const file = z.fromJSONSchema(fileJsonSchema() as never);
+    const accepts = (web: object): boolean => {
+      const settings = { extends: 'shared.yaml', nodes: [{ name: 'n1', role: 'manager' }], stacks: { web } };
+      return file.safeParse({ config: { [CONFIG_KEY]: settings } }).success;
+    };
+    const passed = { fromEnvironment: 'A', default: 'b' };
+    expect(accepts({ variables: { A: { ...passed, secret: true } }, services: { web: { image: passed } } })).toBe(true);
+    expect(accepts({ variables: { A: { default: 'b' } } })).toBe(false);
+    expect(accepts({ pull: passed })).toBe(false);
+  });
+
   it('lets editors accept missing keys only in a file with extends', () => {
     const file = z.fromJSONSchema(fileJsonSchema() as never);
     const accepts = (more: object): boolean =>
