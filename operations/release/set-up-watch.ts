@@ -81,8 +81,8 @@ export class SetUpWatch implements SetUps {
     this.recorded = canonical(running);
   }
 
-  /** Fails a service whose set-up was cut short. @param mustListen true if a set-up keeps its service from converging */
-  judge(service: ServiceConvergence, mustListen: boolean): ServiceConvergence {
+  /** Fails a service whose set-up was cut short. A service that is still setting up hasn't converged, so its dependents wait. */
+  judge(service: ServiceConvergence): ServiceConvergence {
     const task = this.cutShort.find((one) => one.service === service.name)?.task;
     if (task) {
       const { cause, fix } = describeEarlyEnd(task);
@@ -91,7 +91,7 @@ export class SetUpWatch implements SetUps {
     }
     if (!this.underWay.includes(service.name)) return service;
     const waitsFor = service.waitsFor ?? 'not listening yet';
-    return { ...service, converged: service.converged && !mustListen, waitsFor };
+    return { ...service, converged: false, waitsFor };
   }
 
   private begin(database: NewDatabase, { ID }: ApiTask): void {

@@ -31,7 +31,7 @@ export interface SetUps {
   /** Names of the services that don't listen yet. */
   readonly underWay: readonly string[];
   check(swarm: SwarmSnapshot): Promise<void>;
-  judge(service: ServiceConvergence, mustListen: boolean): ServiceConvergence;
+  judge(service: ServiceConvergence): ServiceConvergence;
 }
 
 export interface ServicesToWaitFor extends ProgressOptions {
@@ -106,7 +106,7 @@ export async function waitForServices(
     await setUps?.check({ ...view, tasks });
     const judged = ofSwarm.services.map(async (service) => {
       const checked = (await health?.judge(service, view.nodes)) ?? service;
-      return setUps?.judge(checked, terms.lasting) ?? checked;
+      return setUps?.judge(checked) ?? checked;
     });
     const convergence = convergenceOf(await Promise.all(judged));
     if (excused.size > excusedSoFar || setUps?.underWay.length) servers?.restartClock();
