@@ -5,6 +5,7 @@ import { excludes } from '../../core/swarm/releases/change';
 import { databasesFirst } from '../../core/swarm/releases/databases-first';
 import { crashesBeside } from '../../core/swarm/releases/first-start';
 import { currentRelease } from '../../core/swarm/releases/history';
+import { describeUndoneScaling } from '../../core/swarm/releases/scaled-by-hand';
 import { isSameVersion } from '../../core/swarm/releases/undo';
 import { withTimeToStart } from '../../core/swarm/services/health-checks';
 import { type Convergence, judgeService, type ServiceConvergence } from '../../core/swarm/services/rollout/convergence';
@@ -14,7 +15,7 @@ import { serviceNamed } from '../../core/swarm/snapshot';
 import { startSecondsOf } from '../access/limits';
 import type { Investigation } from '../access/on-node';
 import { readSwarm, writeSpec } from '../access/services';
-import type { StepContext } from '../context';
+import { type StepContext, tell } from '../context';
 import { NoManager } from '../no-manager';
 import { CrashExcuses } from '../services/crash-excuses';
 import { HealthWatch } from '../services/health-watch';
@@ -98,6 +99,7 @@ export class Rollout {
     const { onManager } = access;
     if (stack !== undefined) this.setUps = await resumeSetUps(stack, release, access, context);
     const prepared = await prepare(release, access, context);
+    tell(describeUndoneScaling(release.request, release.seen), context);
     this.setUps?.expect(newDatabases);
     const all = newWave({
       environment,
@@ -322,6 +324,7 @@ export class Rollout {
         found: prepared.found,
         downgrades: await this.conversions.findRebased(),
         failed: new Set(failed.map(({ id }) => id)),
+        suspects: failed.flatMap(({ suspect }) => suspect ?? []),
         unproven: this.unproven,
         busy,
         databasesAmong: (names) => this.databasesAmong(names),

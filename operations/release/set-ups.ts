@@ -13,6 +13,7 @@ import { runOnFiles } from '../data/files';
 import { type DataAccess, NodeReader } from '../data/reader';
 import { readStack } from '../services/view';
 import { type Aftermath } from './failures';
+import { showLastLog } from './last-log';
 import type { PlannedRelease } from './observe';
 import { removeService } from './services';
 import { type CutShort, SetUpWatch } from './set-up-watch';
@@ -61,6 +62,7 @@ export async function discardHalfSetUp(
       // The undoing of the release may have taken the service back to another volume or folder.
       const written = writtenPlaces(service ? [service.Spec] : [], inventory);
       if (service && written.some((one) => setUp.places.some((place) => isWithinPlace(one, place)))) {
+        await showLastLog(setUp.service, setUp.task, access.onManager, context);
         await access.onManager((manager) => removeService(manager, service, context));
         facts.push(`${setUp.service} is removed again`);
       }

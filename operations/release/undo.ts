@@ -25,6 +25,7 @@ import { overwriteStoppedPreviousSpec, stopIfTasksWouldOverlap } from '../servic
 import { readStack } from '../services/view';
 import { type Aftermath } from './failures';
 import { judgeTasks } from './judge';
+import { showLastLog } from './last-log';
 import {
   applyServices,
   createService,
@@ -42,6 +43,8 @@ interface FailedRelease extends Pick<FailedDeployment, 'downgrades' | 'unproven'
   found: StackView;
   /** Ids of services. */
   failed: ReadonlySet<string>;
+  /** The tasks whose logs may say why those services have failed. */
+  suspects: readonly ApiTask[];
   /** Returns those of these services that the others need as their databases. */
   databasesAmong: (names: readonly string[]) => readonly string[];
   /** For the previous version. */
@@ -50,7 +53,7 @@ interface FailedRelease extends Pick<FailedDeployment, 'downgrades' | 'unproven'
 
 /** @returns what has become of the services, as parts of the error; empty if nothing was changed */
 export async function undoDeployment(
-  { wave, found, failed, downgrades, unproven, busy, databasesAmong, demands }: FailedRelease,
+  { wave, found, failed, suspects, downgrades, unproven, busy, databasesAmong, demands }: FailedRelease,
   access: DataAccess,
   context: StepContext,
 ): Promise<string[]> {
@@ -79,6 +82,10 @@ export async function undoDeployment(
     const working = workingIn(found);
     const alone = plan.reverted.filter((one) => canReturnAlone(one, services)).map(({ Spec }) => Spec.Name);
     const databases = databasesAmong(alone).filter((name) => working.includes(name));
+    for (const { ID, Spec } of plan.discarded) {
+      const suspect = suspects.find(({ ServiceID }) => ServiceID === ID);
+      if (suspect) await showLastLog(Spec.Name, suspect, onManager, context);
+    }
     const [first, rest] = splitOff(databases, { ...plan, slow });
     try {
       await revert(first, wave, onManager, context);

@@ -69,13 +69,18 @@ export async function diagnose(service: FailingService, investigation: Investiga
   };
 }
 
-/** Reads the log of one task, as that of its service also has tasks that were stopped. Some logs can't be read. */
+/** Returns the few lines of a task's log that an error quotes. */
 export async function lastLogLines(task: string, ways: Pick<Investigation, 'onManager' | 'signal'>): Promise<string[]> {
+  return logExcerpt(await readLogTail(task, ways));
+}
+
+/** Reads the log of one task, as that of its service also has tasks that were stopped. Empty if it can't be read. */
+export async function readLogTail(task: string, ways: Pick<Investigation, 'onManager' | 'signal'>): Promise<string> {
   const text = await attempt(ways, (signal) =>
     ways.onManager(({ api }) => api.taskLogs(task, { tail: LOG_LINES, signal })),
   );
   // The engine's complaint about a node that is down is no line of the task.
-  return logExcerpt(text?.replace(/^Error grabbing logs: .*$/gm, '') ?? '');
+  return text?.replace(/^Error grabbing logs: .*$/gm, '') ?? '';
 }
 
 async function attempt<T>(

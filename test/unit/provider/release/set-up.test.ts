@@ -96,6 +96,15 @@ describe('a set-up of a minute whose script fails after 40 s', () => {
     await expect(data.up()).rejects.toThrow(/no service was changed.*may be half set up/);
   });
 
+  it('shows the whole log that goes with the service, and keeps it out of the error', async () => {
+    const lines = ['InnoDB: cannot allocate memory', ...Array<string>(40).fill('advice'), '[ERROR] Aborting'];
+    jest
+      .spyOn(EngineApi.prototype, 'taskLogs')
+      .mockImplementation(() => Promise.resolve(workload.services.size > 0 ? `${lines.join('\n')}\n` : ''));
+    expect(await scene.upAndWrite()).not.toContain('InnoDB');
+    expect(warnings()).toEqual([['app_db is removed with its log, which ends with:', ...lines].join('\n    ')]);
+  });
+
   it('fails the run in a folder of the node', async () => {
     for (const { files } of data.app.scene.simulation.machines) files.makeFolder('/srv/db');
     const failure = await scene.upAndWrite(() => data.up({ volumes: [`/srv/db:${PGDATA}`] }));
@@ -143,6 +152,25 @@ describe('a set-up of a minute whose script fails after 40 s', () => {
     expect(await scene.upAndWrite(() => data.up({ environment: { PGDATA: folder } }), folder)).toMatch(HALF);
     expect(await outcomeOf(data.up())).toContain('the folder 17 of the volume app_data');
   });
+});
+
+it('a job that depends on a new database starts once that listens, although its task counts as running before', async () => {
+  const migrate = { image: 'web:1', deploy: { mode: 'replicated-job' }, depends_on: ['db'] };
+  data.others = { migrate };
+  workload.setUpTimes.set('postgres:17', 40_000);
+  expect(await scene.upAndWrite()).toBe('passed');
+  const [database = 0, job = 0] = workload.list().map(({ CreatedAt }) => Date.parse(CreatedAt));
+  expect(job - database).toBeGreaterThanOrEqual(40_000);
+});
+
+it('a failed service that makes way for its predecessor has its log shown', async () => {
+  const { scene: swarm } = data.app;
+  await swarm.deploy('services: { old: { image: "web:1", ports: ["80:80"] } }');
+  workload.crashes.set('web:2', 1000);
+  jest.spyOn(EngineApi.prototype, 'taskLogs').mockResolvedValue('no such module');
+  const failure = await outcomeOf(swarm.deploy('services: { new: { image: "web:2", ports: ["80:80"] } }'));
+  expect(failure).toContain('removed again: app_new');
+  expect(warnings()).toEqual(['app_new is removed with its log, which ends with:\n    no such module']);
 });
 
 describe('a set-up that takes longer than the time limit', () => {
