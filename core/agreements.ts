@@ -10,6 +10,7 @@ const AGREEMENTS = [
   'SWARM_ALLOW_EMPTY_VOLUMES',
   'SWARM_ALLOW_SERVICE_LOSS',
   'SWARM_ALLOW_BUILD',
+  'SWARM_ALLOW_OLD_PASSWORD',
 ] as const;
 
 type Agreement = (typeof AGREEMENTS)[number];

@@ -34,6 +34,8 @@ export interface ReleaseRequest extends WantedRelease {
   record: DataRecord | undefined;
   /** The key of each volume in the compose file, by its name on the swarm. Default: unknown. */
   volumeKeys?: ReadonlyMap<string, string>;
+  /** The configs and secrets whose contents are known. Default: none. */
+  objects?: readonly SwarmObject[];
   /** The configs and secrets to create. The specs have no ids for them yet. Default: none. */
   newObjects?: readonly SwarmObject[];
   /** Default: none is created. */

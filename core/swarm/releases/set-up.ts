@@ -33,8 +33,8 @@ export function findNewDatabases(specs: readonly ServiceSpec[], inventory: Inven
   return databases.filter((one) => !databases.some((other) => other !== one && shareFiles(one.folders, other.folders)));
 }
 
-/** Returns nothing for a service that uses the image of a database for another command, such as a dump. */
-function databaseFolders(spec: ServiceSpec, inventory: Inventory): Place[] {
+/** Lists the folders in which an image sets up its database. None for another command of that image, such as a dump. */
+export function databaseFolders(spec: ServiceSpec, inventory: Inventory): Place[] {
   const workload = workloadOf(spec, inventory);
   const declared = commandOf(spec.TaskTemplate);
   const command = declared.length > 0 ? declared : (workload.image?.command ?? []);

@@ -10,6 +10,7 @@ import type { VolumePolicies } from '../data/volumes/local';
 import type { Copies } from '../data/volumes/plan';
 import type { SwarmSnapshot } from '../snapshot';
 import type { History } from './history';
+import type { TriedLogin } from './login-refusals';
 
 export interface WantedRelease {
   purpose: DeploymentPurpose | RollbackPurpose | RestartPurpose;
@@ -82,4 +83,6 @@ export interface Observation {
   missingPaths: ReadonlyMap<string, readonly string[]>;
   /** Why a new site would lead nowhere. Absent if all new sites are answered. */
   deadRoute?: Cause;
+  /** What the databases have answered to the logins that the release changes. Default: it changes none. */
+  databaseLogins?: readonly TriedLogin[];
 }

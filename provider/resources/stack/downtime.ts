@@ -13,7 +13,7 @@ import {
 import { parseDuration } from '../../../core/compose/units';
 import { NANOSECONDS_PER_SECOND } from '../../../core/docker/types';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
-import { mapValues, ownValue } from '../../../core/records';
+import { ownValue } from '../../../core/records';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { UNKNOWN } from '../../../core/state/values';
 import type { DataEntry } from '../../../core/swarm/data/record';
@@ -128,7 +128,7 @@ function changesMeshPorts(before: ServiceModel | undefined, after: ServiceModel)
 }
 
 /** Returns the new model, with the deployed values in place of unknown ones, such as an image that is still to be built. */
-function knownModel(
+export function knownModel(
   { model }: PreviewInputs<StackInputs>,
   { inputs: { model: deployed } }: Before,
 ): StackModel | undefined {
@@ -142,13 +142,14 @@ function knownModel(
     ]);
     return [[name, Object.fromEntries(known) as ServiceModel] as const];
   });
-  const { volumes, networks } = mapValues({ volumes: model.volumes, networks: model.networks }, getResolved);
   return {
     ...deployed,
-    ...(volumes && { volumes }),
-    ...(networks && { networks }),
+    volumes: getResolved(model.volumes) ?? deployed.volumes,
+    networks: getResolved(model.networks) ?? deployed.networks,
+    configs: getResolved(model.configs) ?? deployed.configs,
+    secrets: getResolved(model.secrets) ?? deployed.secrets,
     services: Object.fromEntries(staying),
-  } as StackModel;
+  };
 }
 
 function restartedServices(

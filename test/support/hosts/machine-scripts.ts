@@ -19,6 +19,7 @@ import buildImage from '../../../operations/images/build.sh';
 import listContext from '../../../operations/images/list-context.sh';
 import removeImages from '../../../operations/images/remove.sh';
 import missingPaths from '../../../operations/release/missing-paths.sh';
+import tryLogin from '../../../operations/release/try-login.sh';
 import { PROGRAM_TEXT as scheduler } from '../../../operations/schedules/program';
 import relay from '../../../operations/tunnel/relay.sh';
 import { validateDaemonFile } from '../../../operations/access/daemon';
@@ -117,6 +118,7 @@ export async function machineScripts(): Promise<Record<string, string>> {
     routes: withVariables(empty('PROXY_PID', 'RESOLV_CONF', 'ANSWER_SECONDS'), speaksTls + routes),
     servers: withVariables(empty('ANSWER_SECONDS'), speaksTls + servers),
     'missing paths': missingPaths,
+    'login of a database': withVariables(empty('KIND', 'LOGIN', 'PASSWORD'), tryLogin),
     examination: QUESTIONS_SCRIPT,
     'second round of an examination': inParallel(followUps()),
     repair: withVariables(empty('STEP'), REPAIR_SCRIPT),

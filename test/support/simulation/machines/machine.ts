@@ -66,6 +66,8 @@ export class SimulatedMachine {
   clockAheadSeconds = 0;
   /** Addresses and ports that a firewall blocks, such as `10.64.1.2 udp/4789`. */
   readonly reachesNot = new Set<string>();
+  /** The passwords that its databases accept, by user. Default: they accept any. */
+  databaseLogins?: Record<string, string>;
   /** True if Docker's rules for the routing mesh are gone. */
   hasLostMesh = false;
   /** The source address of its routes. Default: it reports none. */

@@ -69,6 +69,15 @@ const SCRIPTS: Script[] = [
       return folder && (folder.entries.size > 0 || folder.hasFiles()) ? 'file\n' : '';
     },
   },
+  {
+    name: 'database login',
+    matches: (command, stdin) => command.startsWith('docker exec ') && stdin.includes('\ntry_postgres() '),
+    run: ({ databaseLogins }, stdin) => {
+      const { KIND, LOGIN = '', PASSWORD } = variablesOf('sh -s', stdin);
+      if (!databaseLogins || databaseLogins[LOGIN] === PASSWORD) return 'accepted\n';
+      return `denied ${KIND === 'postgres' ? 'psql' : 'mariadb'}\n`;
+    },
+  },
   ...FILE_SCRIPTS,
   {
     name: 'usage',

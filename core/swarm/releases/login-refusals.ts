@@ -1,0 +1,116 @@
+/** Refuses a release that gives a database a login which that database doesn't accept (database-logins.ts). */
+import { commandLine, page } from '../../command-line';
+import type { ServiceSpec } from '../../docker/types';
+import { withFix } from '../../errors';
+import { quote } from '../../ssh/shell';
+import type { Notice, Ruling, StackData } from '../data/refusals';
+import { serviceNamed } from '../snapshot';
+import {
+  type ChangedLogin,
+  changedLogins,
+  changesUser,
+  describeChange,
+  type LoginSettings,
+  type Setting,
+} from './database-logins';
+import { databaseFolders } from './set-up';
+import type { WantedRelease } from './wanted';
+
+/** The program in the database's container that has tried a login. */
+export type DatabaseClient = 'psql' | 'mariadb' | 'mysql';
+
+export type LoginAnswer =
+  { result: 'accepted' } | { result: 'denied'; client: DatabaseClient } | { result: 'unknown'; reason: string };
+
+/** The values of its files are the names of configs and secrets in the swarm. */
+export interface LoginToTry extends ChangedLogin {
+  service: string;
+}
+
+export type TriedLogin = LoginToTry & LoginAnswer;
+
+/** Lists the changed logins of the databases that keep their data. */
+export function findLoginsToTry({ plan, inventory }: StackData): LoginToTry[] {
+  const logins: LoginToTry[] = [];
+  for (const spec of plan.specs) {
+    const running = serviceNamed(spec.Name, inventory);
+    const startsEmpty = plan.losses.some(({ entry }) => entry.service === spec.Name);
+    if (!running || startsEmpty || databaseFolders(spec, inventory).length === 0) continue;
+    for (const login of changedLogins(settingsOf(running.Spec), settingsOf(spec)))
+      logins.push({ ...login, service: spec.Name });
+  }
+  return logins;
+}
+
+/** The name of a config or secret in the swarm changes with its content. */
+function settingsOf({ TaskTemplate: { ContainerSpec } }: ServiceSpec): LoginSettings {
+  const { Env = [], Configs = [], Secrets = [] } = ContainerSpec ?? {};
+  const variables = Env.map((line) => {
+    const [name = '', ...value] = line.split('=');
+    return [name, value.join('=')] as const;
+  });
+  const files = new Map<string, string>();
+  for (const { File, ConfigName } of Configs) files.set(File?.Name ?? ConfigName, ConfigName);
+  for (const { File, SecretName } of Secrets) files.set(File?.Name ?? SecretName, SecretName);
+  return { variables: Object.fromEntries(variables), files };
+}
+
+/** A login that couldn't be tried only gets a warning: the release may be the repair of a database that doesn't start. */
+export function ruleOnLogins(
+  { attempted, agreements, environment }: WantedRelease,
+  logins: readonly TriedLogin[],
+): Ruling {
+  const guide = page('backups.md#change-a-databases-password');
+  const notices: Notice[] = [];
+  for (const login of logins) {
+    if (login.result !== 'unknown') continue;
+    const text = `it is unknown whether ${login.service} accepts the new ${describeChange(login)}: ${login.reason}`;
+    notices.push({ level: 'warn', text: withFix(text, `change it in the database too; see ${guide}`) });
+  }
+  const denied = logins.filter((login) => login.result === 'denied');
+  if (denied.length === 0) return { notices };
+  const cause = denied.map((login) => `${login.service} doesn’t accept the new ${describeChange(login)}`).join('; ');
+  if (agreements.has('SWARM_ALLOW_OLD_PASSWORD'))
+    return { notices: [...notices, { level: 'warn', text: `continuing as requested: ${cause}` }] };
+  const { command, subject, step, outcome } = attempted;
+  const details = [
+    ...denied.flatMap((login) => describeFix(login, login.client, environment)),
+    `clients with the old password then can’t connect until they are replaced; to avoid that, see ${guide}`,
+    `to leave the database’s logins as they are: ${agreements.commandWith('SWARM_ALLOW_OLD_PASSWORD', command)}`,
+  ];
+  const fix = `change the login in the database, and at once run: ${command}`;
+  const reason = 'a database only takes its logins from variables while its volume is empty';
+  return { refusal: { subject, step, outcome, cause: `${cause}: ${reason}`, details, fix }, notices };
+}
+
+function describeFix(login: LoginToTry, client: DatabaseClient, environment: string): string[] {
+  const change = describeChange(login);
+  if (changesUser(login)) return [`create the new ${change} in the database, with the rights of the old user`];
+  const { script, input } = passwordChange(login, client);
+  const command = commandLine('exec', environment, login.service, '--', 'sh', '-c', quote(script));
+  return [`to set the new ${change}: ${command}`, `  then enter ${input}`];
+}
+
+/**
+ * Returns a script that logs in with the container's own settings, and what to type there. So the user needn't know the old
+ * password, and no password is in the arguments of a process.
+ */
+function passwordChange(
+  { before: { user, password } }: ChangedLogin,
+  client: DatabaseClient,
+): { script: string; input: string } {
+  const name = typeof user === 'string' ? user : inShell(user);
+  if (client === 'psql') {
+    const script = `PGPASSWORD=${inShell(password)} psql -U ${name} -d postgres -c "\\password"`;
+    return { script, input: 'the new password' };
+  }
+  const script = `MYSQL_PWD=${inShell(password)} ${client} -u ${name}`;
+  // The images create two accounts for root. Other users may only change their password with SET PASSWORD.
+  if (user === 'root')
+    return { script, input: `ALTER USER IF EXISTS root IDENTIFIED BY '<new>', root@localhost IDENTIFIED BY '<new>';` };
+  return { script, input: client === 'mariadb' ? `SET PASSWORD = PASSWORD('<new>');` : `SET PASSWORD = '<new>';` };
+}
+
+function inShell({ variable, isFile }: Setting): string {
+  return isFile ? `"$(cat "$${variable}")"` : `"$${variable}"`;
+}
