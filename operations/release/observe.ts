@@ -25,6 +25,7 @@ import { serversBehind, type TriedServer, tryServers } from '../services/servers
 import { type Baseline, readBaseline } from './judge';
 import missingPathsScript from './missing-paths.sh';
 import type { ReleaseRequest } from './request';
+import { tryLogins } from './try-logins';
 
 /** Time for a server that is already released to open the port of a new site. */
 const ROUTE_SECONDS = 30;
@@ -60,13 +61,14 @@ export async function observe(
   ]);
   // The data decides which nodes may get tasks, and so what else they are asked.
   const known = { swarm, networkNames, touched, data: guard };
-  const [missingPaths, listed, allDisks] = await Promise.all([
+  const [missingPaths, listed, allDisks, databaseLogins] = await Promise.all([
     readMissingPaths(startsOf(request, known), nodeAccess),
     readCopies(request, known, nodeAccess),
     readDisksForExternalVolumes(request, guard, nodeAccess),
+    tryLogins(request, guard, nodeAccess),
   ]);
   return {
-    seen: { ...known, ...listed, time: Date.now(), history, missingPaths, allDisks, deadRoute },
+    seen: { ...known, ...listed, time: Date.now(), history, missingPaths, allDisks, deadRoute, databaseLogins },
     guard,
     baseline,
   };

@@ -24,6 +24,7 @@ import { findFirstStarts } from './first-start';
 import type { NewDatabase } from './history';
 import { type ImageNeeds, nodesAfterCopies } from './images';
 import { refusalOfObstacles } from './locate';
+import { ruleOnLogins } from './login-refusals';
 import { placeServices, type StackPlacement } from './placement';
 import { ruleOnRisks } from './risks';
 import { findNewDatabases } from './set-up';
@@ -94,7 +95,11 @@ export function startsOf(
 }
 
 /** The first refusal counts. */
-function rulingsOnData(wanted: WantedRelease, { allDisks, touched }: Observation, data: StackData): Ruling[] {
+function rulingsOnData(
+  wanted: WantedRelease,
+  { allDisks, touched, databaseLogins = [] }: Observation,
+  data: StackData,
+): Ruling[] {
   const { purpose, attempted, agreements } = wanted;
   const rulings = [ruleOnRisks(wanted, touched, data), ruleOnData(data, attempted, agreements)];
   if (purpose.kind === 'deployment' && allDisks) {
@@ -102,7 +107,7 @@ function rulingsOnData(wanted: WantedRelease, { allDisks, touched }: Observation
     rulings.push(ruleOnLosses(missingVolumes(added, data.inventory, allDisks), attempted, agreements));
   }
   if (purpose.kind === 'deployment') rulings.push({ notices: describeAddedMounts(data) });
-  return [...rulings, ruleOnSetUps(wanted, data)];
+  return [...rulings, ruleOnSetUps(wanted, data), ruleOnLogins(wanted, databaseLogins)];
 }
 
 function describeAddedMounts({ plan, inventory }: StackData): Notice[] {

@@ -20,6 +20,7 @@ import { type Existing, type PreviewInputs, type PropertyChange, type Diff } fro
 import { changedBy } from '../../run/drift';
 import { deepDiff, isResolved } from '../../run/inputs';
 import { changesOtherPolicies } from './data/stored-record';
+import { databaseLoginLines } from './database-logins';
 import { downtimeLines, upgradeLines } from './downtime';
 import { rebalanceLines } from './rebalance';
 import { networkOf } from './state/observe';
@@ -99,6 +100,7 @@ export function describeStack(
     ...(hasFailed ? [RETRY] : []),
     ...(outputs.isUnchecked ? ['no manager answered in the last refresh: checking its services'] : []),
     ...(outputs.isRecordMissing ? ['the swarm has lost the record of its data: writing it again'] : []),
+    ...databaseLoginLines(news, old),
     ...downtimeLines(news, old, changes, isSecret),
     ...changeLines(changes, telling),
     ...upgradeLines(news, old, changes),
