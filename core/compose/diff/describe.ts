@@ -35,10 +35,10 @@ export function changeLines(changes: readonly StackChange[], context: ChangeCont
   const routes = inOrder.map((change) => (context.isSecret(change.keys) ? undefined : routeLine(change)));
   const others = inOrder.filter((_, index) => routes[index] === undefined);
   const ownerOf = ({ keys }: StackChange): string => keys.slice(0, 2).join('.');
-  const replaced = new Set(
-    changes.filter(({ effect }) => effect === 'restartsTasks' || effect === 'replacesService').map(ownerOf),
-  );
-  const lines = others.map((change) => lineOf(change, context, replaced.has(ownerOf(change))));
+  const endsTasks = (change: StackChange): boolean =>
+    change.effect === 'restartsTasks' || change.effect === 'replacesService' || surplusOf(change) > 0;
+  const losingTasks = new Set(changes.filter(endsTasks).map(ownerOf));
+  const lines = others.map((change) => lineOf(change, context, losingTasks.has(ownerOf(change))));
   return [...routes.filter((line) => line !== undefined), ...lines];
 }
 
@@ -107,8 +107,8 @@ export function driftLines(
   });
 }
 
-/** @param isReplaced true if any change replaces the tasks of this service */
-function lineOf(change: StackChange, context: ChangeContext, isReplaced: boolean): string {
+/** @param losesTasks true if any change replaces or stops tasks of this service */
+function lineOf(change: StackChange, context: ChangeContext, losesTasks: boolean): string {
   const { keys, effect } = change;
   const [section = '', name = '', ...inside] = keys;
   const path = keys.join('.') || 'its compose file';
@@ -116,16 +116,30 @@ function lineOf(change: StackChange, context: ChangeContext, isReplaced: boolean
   if (isContent(keys)) return contentLine(section as 'configs', name, !isUnknown(change.new), context);
   if (section === 'services' && effect !== 'replacesService' && hasSchedule(context.services[name]))
     return `${path}: ${valuesOf(change, context)} (from its next run on)`;
+  if (surplusOf(change) > 0 && !context.isSecret(keys))
+    return `${path}: ${valuesOf(change, context)} (${describeStop(change)})`;
   const isUnscheduled = inside[0] === 'schedule' && change.kind === 'delete';
   const happens = {
-    inPlace: isReplaced ? '' : 'tasks keep running',
-    moves: isReplaced ? '' : 'tasks keep running, except on nodes that no longer match',
+    inPlace: losesTasks ? '' : 'tasks keep running',
+    moves: losesTasks ? '' : 'tasks keep running, except on nodes that no longer match',
     restartsTasks: restartOf(section, name, context),
     replacesService: `the service is deleted and created again${isUnscheduled ? ', and runs now' : ''}`,
     notApplied: 'not applied: swarm cannot change an existing network',
   }[effect];
   const kept = section === 'volumes' ? 'existing volumes do not change' : '';
   return `${path}: ${valuesOf(change, context)}${inParentheses([happens, kept].filter(Boolean).join('; '))}`;
+}
+
+/** Returns the number of replicas that a change takes from a service. */
+function surplusOf({ keys: [section, , ...inside], old, new: next }: Change): number {
+  const isOfReplicas = section === 'services' && inside.join('.') === 'deploy.replicas';
+  return isOfReplicas && typeof old === 'number' && typeof next === 'number' ? Math.max(old - next, 0) : 0;
+}
+
+function describeStop(change: Change): string {
+  if (change.new === 0) return 'all its tasks stop';
+  const surplus = surplusOf(change);
+  return surplus === 1 ? '1 task stops' : `${surplus} tasks stop`;
 }
 
 function describeWhole({ keys: [section], kind, old, new: next }: StackChange): string {
