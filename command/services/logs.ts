@@ -5,6 +5,9 @@ import { IncompleteLog, type LogLine } from '../../core/docker/service-log';
 import type { ApiService } from '../../core/docker/types';
 import { messageOf, usageError } from '../../core/errors';
 import { hostnameOf, isReady } from '../../core/swarm/nodes';
+import { historiesAmong, type History, RELEASE_LABEL } from '../../core/swarm/releases/history';
+import { hasMixedVersions, versionById, versionOf } from '../../core/swarm/releases/task-versions';
+import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { stackOf } from '../../core/swarm/specs';
 import { firstToEnd, pause } from '../../core/time-limit';
 import type { ConnectedMachine } from '../../operations/access/access';
@@ -13,19 +16,12 @@ import { type RunningEnvironment, withEnvironment } from '../open';
 import { targetOf } from '../target';
 import { quietlyInterruptible } from '../terminal/process';
 import { tellingOfWait } from '../terminal/waiting';
-import { printInOrder } from './log-order';
-import type { TimedLine } from './log-sorter';
+import { type LogOptions, type LogSource, printSources } from './log-sources';
 import { printMachineLogs } from './machine-logs';
 import { noSuchService, serviceCommand } from './services';
 
 /** One node whose runtime hangs keeps the swarm from sending any line. With --follow, silence is normal. */
 const SILENT_SECONDS = 8;
-
-interface LogsOptions {
-  follow?: true;
-  since?: number;
-  tail?: number;
-}
 
 export function addLogs(program: Command): void {
   serviceCommand(
@@ -39,7 +35,8 @@ export function addLogs(program: Command): void {
       parseSince(text, Date.now()),
     )
     .option('--tail <lines>', 'number of lines from the end of each log', parseLines)
-    .action(async (environment: string, service: string, options: LogsOptions) => {
+    .option('--timestamps', 'begin each line with its time, in UTC')
+    .action(async (environment: string, service: string, options: LogOptions) => {
       const target = targetOf(environment);
       await quietlyInterruptible((signal) =>
         withEnvironment(target, { signal }, (running) => showLog(running, service, options)),
@@ -47,7 +44,7 @@ export function addLogs(program: Command): void {
     });
 }
 
-async function showLog(running: RunningEnvironment, name: string, options: LogsOptions): Promise<void> {
+async function showLog(running: RunningEnvironment, name: string, options: LogOptions): Promise<void> {
   const { nodes, onManager, signal } = running;
   const patience = await patienceFor(running.managers, running);
   const search = askInTime(() => onManager(({ api }) => api.swarmInspect({ signal })), signal, patience);
@@ -75,18 +72,17 @@ function parseLines(text: string): number {
 export async function printLog(
   { api }: Pick<ConnectedMachine, 'api'>,
   name: string,
-  options: LogsOptions,
+  options: LogOptions,
   signal: AbortSignal,
   onLine?: () => void,
 ): Promise<void> {
   const services = servicesNamed(await api.services(), name);
-  const [nodes, tasks] = await Promise.all([api.nodes(), api.tasks({ service: services.map(({ ID }) => ID) })]);
-  const names = new Map(nodes.map((node) => [node.ID, hostnameOf(node)]));
-  const slots = new Map(tasks.map((task) => [task.ID, task.Slot]));
-  const width = Math.max(
-    0,
-    ...tasks.map(({ ID, NodeID = '' }) => placeOf({ task: ID, node: NodeID }, names, slots).length),
-  );
+  const [nodes, tasks, configs] = await Promise.all([
+    api.nodes(),
+    api.tasks({ service: services.map(({ ID }) => ID) }),
+    api.configs({ label: [RELEASE_LABEL] }),
+  ]);
+  const labelOf = taskLabels({ services, nodes, tasks }, historiesAmong(configs));
   const nameWidth = Math.max(...services.map(({ Spec }) => Spec.Name.length));
   // Each node keeps the logs of its own tasks. This comes first, as the engine may wait for such a node.
   const down = nodes.filter((node) => !isReady(node) && tasks.some(({ NodeID }) => NodeID === node.ID));
@@ -94,35 +90,22 @@ export async function printLog(
     console.error(`error: the log lacks the lines of nodes that are down: ${down.map(hostnameOf).join(', ')}`);
     process.exitCode = 1;
   }
-  const read = async ({ ID, Spec }: ApiService, add: (line: TimedLine) => void): Promise<void> => {
+  const sources = services.map(({ ID, Spec }): LogSource => {
     const isOfStack = Spec.Name !== name;
-    const service = isOfStack ? `${Spec.Name.padEnd(nameWidth)}  ` : '';
-    try {
-      let time = '';
-      for await (const line of api.serviceLog(ID, options, signal)) {
-        onLine?.();
-        // A line without a time stays behind the line before it.
-        time = line.time ?? time;
-        add({ time, text: `${service}${placeOf(line, names, slots).padEnd(width)}  ${line.text}` });
-      }
-    } catch (error) {
-      // After Ctrl-C, errors of the closed connection don't matter.
-      if (signal.aborted) return;
-      // The engine names the same nodes again, by their ids.
-      if (error instanceof IncompleteLog && down.length > 0) return;
-      if (!isOfStack) throw error;
-      // The other services go on: this one may have a logging driver that can't be read.
-      console.error(`error: ${Spec.Name}: ${messageOf(error)}`);
-      process.exitCode = 1;
-    }
-  };
-  await printInOrder(
-    async (add) => {
-      if (options.follow) await Promise.all(services.map((service) => read(service, add)));
-      else for (const service of services) await read(service, add);
-    },
-    { follow: options.follow, signal },
-  );
+    return {
+      read: () => api.serviceLog(ID, options, signal),
+      labelOf: (line) => (isOfStack ? `${Spec.Name.padEnd(nameWidth)}  ${labelOf(line)}` : labelOf(line)),
+      onError: (error) => {
+        // The engine names the same nodes again, by their ids.
+        if (error instanceof IncompleteLog && down.length > 0) return;
+        if (!isOfStack) throw error;
+        // The other services go on: this one may have a logging driver that can't be read.
+        console.error(`error: ${Spec.Name}: ${messageOf(error)}`);
+        process.exitCode = 1;
+      },
+    };
+  });
+  await printSources(sources, options, signal, onLine);
 }
 
 /** Returns the service of that name, else those of the stack. @throws Failure (`usage`) with the existing names */
@@ -135,13 +118,33 @@ function servicesNamed(all: readonly ApiService[], name: string): ApiService[] {
   throw noSuchService(`service or stack '${name}'`, [...new Set(known)]);
 }
 
-/** Returns the node and replica number of a line, as in `node4 2`. Global services have no replica numbers. */
-function placeOf(
-  { task = '', node = '' }: Pick<LogLine, 'task' | 'node'>,
-  names: ReadonlyMap<string, string>,
-  slots: ReadonlyMap<string, number | undefined>,
-): string {
-  return [names.get(node) ?? (node && 'removed-node'), slots.get(task)].filter(Boolean).join(' ');
+/**
+ * Returns a function that labels a line with its node and replica, as in `node4 2`. Global services have no replica numbers.
+ * If a replica has had several versions, the label also has the version: `node4 2 release 7`.
+ */
+function taskLabels(
+  { services, nodes, tasks }: SwarmSnapshot,
+  histories: ReadonlyMap<string, History>,
+): (line: Pick<LogLine, 'task' | 'node'>) => string {
+  const names = new Map(nodes.map((node) => [node.ID, hostnameOf(node)]));
+  const started = services.flatMap(({ ID, Spec }) => {
+    const releases = histories.get(stackOf(Spec) ?? '')?.releases ?? [];
+    const own = tasks.filter((task) => task.ServiceID === ID && task.NodeID);
+    return own.map((task) => ({
+      task,
+      replica: `${ID} ${task.Slot ?? task.NodeID}`,
+      version: versionOf(task, Spec, releases),
+    }));
+  });
+  const isMixed = hasMixedVersions(started);
+  const known = new Map(started.map(({ task, version }) => [task.ID, [task.Slot, isMixed && version]]));
+  const labelOf = ({ task, node }: Pick<LogLine, 'task' | 'node'>): string => {
+    // With --follow, tasks start that weren't listed.
+    const ofTask = task === undefined ? [] : (known.get(task) ?? [versionById(task)]);
+    return [node && (names.get(node) ?? 'removed-node'), ...ofTask].filter(Boolean).join(' ');
+  };
+  const width = Math.max(0, ...started.map(({ task }) => labelOf({ task: task.ID, node: task.NodeID }).length));
+  return (line) => labelOf(line).padEnd(width);
 }
 
 const SECONDS = { s: 1, m: 60, h: 3600, d: 86_400 } as const;

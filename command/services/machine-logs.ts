@@ -2,29 +2,30 @@
 import { commandLine } from '../../core/command-line';
 import { STACK_LABEL } from '../../core/compose/objects';
 import { EngineApi } from '../../core/docker/engine-api';
-import type { ServiceLogOptions } from '../../core/docker/requests';
 import { Failure, firstLineOf } from '../../core/errors';
 import { SERVICE_LABEL } from '../../core/swarm/data/unnamed';
 import type { MachineEndpoint } from '../../core/swarm/endpoints';
 import { type TaskContainer, taskContainerOf } from '../../core/swarm/examination/task-containers';
+import { hasMixedVersions, versionById } from '../../core/swarm/releases/task-versions';
 import { within } from '../../core/time-limit';
 import type { ExaminationAccess } from '../../operations/examination';
 import { printError } from '../terminal/print';
-import { printInOrder } from './log-order';
-import type { TimedLine } from './log-sorter';
+import { type LogOptions, type LogSource, printSources } from './log-sources';
 
 /** Time for a login, and the list of containers. */
 const MACHINE_SECONDS = 6;
 
 interface Source extends TaskContainer {
   api: EngineApi;
+  /** The id of the container's task, with which its name ends. */
+  task: string;
 }
 
 /** @param name of a service or of a stack @param reason why the swarm isn't asked */
 export async function printMachineLogs(
   machines: readonly MachineEndpoint[],
   name: string,
-  options: ServiceLogOptions,
+  options: LogOptions,
   access: ExaminationAccess,
   reason: string,
 ): Promise<void> {
@@ -42,26 +43,25 @@ export async function printMachineLogs(
   printError(`${severity}: ${reason}, so these lines come from the machines${lacking}`);
   if (silent.length > 0) process.exitCode = 1;
 
-  const placeOf = ({ api, service, replica }: Source): string =>
-    [service === name ? '' : `${service} `, api.machine, replica ?? ''].filter(Boolean).join(' ');
-  const width = Math.max(...sources.map((source) => placeOf(source).length));
-  const read = async (source: Source, add: (line: TimedLine) => void): Promise<void> => {
-    try {
-      let time = '';
-      for await (const line of source.api.containerLog(source.id, options, signal)) {
-        time = line.time ?? time;
-        add({ time, text: `${placeOf(source).padEnd(width)}  ${line.text}` });
-      }
-    } catch (error) {
-      if (signal.aborted) return;
+  const isMixed = hasMixedVersions(sources.map((source) => ({ replica: placeOf(source, name), version: source.task })));
+  // Only the managers know the releases.
+  const labelOf = (source: Source): string =>
+    isMixed ? `${placeOf(source, name)} ${versionById(source.task)}` : placeOf(source, name);
+  const width = Math.max(...sources.map((source) => labelOf(source).length));
+  const logs = sources.map((source): LogSource => ({
+    read: () => source.api.containerLog(source.id, options, signal),
+    labelOf: () => labelOf(source).padEnd(width),
+    onError: (error) => {
       printError(`error: ${firstLineOf(error)}`);
       process.exitCode = 1;
-    }
-  };
-  const readAll = async (add: (line: TimedLine) => void): Promise<void> => {
-    await Promise.all(sources.map((source) => read(source, add)));
-  };
-  await printInOrder(readAll, { follow: options.follow, signal });
+    },
+  }));
+  await printSources(logs, options, signal);
+}
+
+/** @param name of the service or stack that the user has asked for */
+function placeOf({ api, service, replica }: Source, name: string): string {
+  return [service === name ? '' : `${service} `, api.machine, replica ?? ''].filter(Boolean).join(' ');
 }
 
 /** Lists a machine's containers of the service or stack, with those that have ended. */
@@ -71,6 +71,6 @@ function sourcesOn(machine: MachineEndpoint, name: string, access: ExaminationAc
     const containers = await api.allContainers({ label: [SERVICE_LABEL] }, { signal });
     return containers
       .filter(({ Labels }) => Labels?.[SERVICE_LABEL] === name || Labels?.[STACK_LABEL] === name)
-      .map((container) => ({ ...taskContainerOf(container), api }));
+      .map((container) => ({ ...taskContainerOf(container), api, task: container.Names[0]?.split('.').at(-1) ?? '' }));
   });
 }

@@ -233,10 +233,10 @@ describe('a command in a fresh container', () => {
 
 it('`logs --follow` prints new lines of all services of a stack, until Ctrl-C', async () => {
   const running = installation.start(['logs', 'production', 'shop', '--follow', '--tail', '0']);
-  await running.shows(/^shop_worker +node\d 1 +worker v1: 0 orders/m);
+  await running.shows(/^shop_worker +node\d 1( release \d+| task \w+)? +worker v1: 0 orders/m);
   // The lab's Apache has no access log.
   await command('exec', 'production', 'shop_web', '--', 'sh', '-c', 'echo hello >/proc/1/fd/1');
-  await running.shows(/^shop_web +node\d 1 +hello$/m);
+  await running.shows(/^shop_web +node\d 1( release \d+| task \w+)? +hello$/m);
   running.child.kill('SIGINT');
   expect(await running.status).toBe(0);
 });

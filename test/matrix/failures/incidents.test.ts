@@ -127,7 +127,7 @@ it('a Docker that hangs is restarted, and nothing offers to give up its volume',
 
 it('a containerd that hangs keeps no log back', async () => {
   await machines.run(4, `kill -STOP ${pidOf('containerd')}`);
-  expect((await installation.command(['logs', 'shop_db'])).stdout).toMatch(/^node4 1 +ready$/m);
+  expect((await installation.command(['logs', 'shop_db'])).stdout).toMatch(/^node4 1( task \w+)? +ready$/m);
   await followFix(/node4: .*containerd doesn’t/);
   await expectHealthy();
 });
@@ -208,7 +208,7 @@ it('deleted configs', async () => {
 it('without quorum, status and logs show what the machines have', async () => {
   await Promise.all([1, 3].map((node) => machines.disconnect(node)));
   expect(await statusWith(/1 of 3 managers works, 2 are needed/)).toMatch(/^node4 .* shop_db\.1/m);
-  expect((await installation.command(['logs', 'shop_db'])).stdout).toMatch(/^node4 1 +ready$/m);
+  expect((await installation.command(['logs', 'shop_db'])).stdout).toMatch(/^node4 1( task \w+)? +ready$/m);
   await Promise.all([1, 3].map((node) => machines.connect(node)));
   await expectHealthy();
 });

@@ -70,7 +70,9 @@ export function testUpgradeFrom(version: string, commit: string, machines: LabMa
 
   // Before the next release, after which a node keeps only two ended containers of each replica.
   it('the log has the lines of all releases in the order of time', async () => {
-    const versions = (await command('logs', 'site_web')).match(/(?<=^node\d \d {2}serving )v\d$/gm);
+    const versions = (await command('logs', 'site_web')).match(
+      /(?<=^node\d \d (?:release \d+|task \w+) +serving )v\d$/gm,
+    );
     expect(versions).toEqual(['v1', 'v1', 'v2', 'v2', 'v1', 'v1']);
   });
 

@@ -1,9 +1,11 @@
 import fc from 'fast-check';
 import { LogSorter } from '../../../command/services/log-sorter';
+import type { LogOptions } from '../../../command/services/log-sources';
 import { printLog } from '../../../command/services/logs';
 import { endInterruption, ProgramFailure, quietlyInterruptible } from '../../../command/terminal/process';
 import type { EngineApi } from '../../../core/docker/engine-api';
 import { IncompleteLog, type LogLine } from '../../../core/docker/service-log';
+import { releaseConfig } from '../../../core/swarm/releases/history';
 
 const service = (stack: string, name: string) => ({
   ID: name,
@@ -20,7 +22,8 @@ async function printed(
   const api = {
     services: () => [service('shop', 'web'), service('shop', 'db'), service('blog', 'page')],
     nodes: () => [{ ID: 'n', Description: { Hostname: 'node1' }, Status: { State } }],
-    tasks: () => [{ ID: 't', NodeID: 'n', Slot: 1 }],
+    tasks: () => [{ ID: 't', ServiceID: 'web', NodeID: 'n', Slot: 1 }],
+    configs: () => [],
     async *serviceLog(id: string): AsyncGenerator<LogLine> {
       for await (const text of logs[id]?.() ?? [])
         yield { task: 't', node: 'n', text, time: /^\d{4}/.exec(text)?.[0].concat('-01-01T00:00:00.000000000Z') };
@@ -47,6 +50,60 @@ it('the log of a stack names the service in each line, and that of a service doe
   const logs = { web: saying('GET /'), db: saying('ready'), page: saying('other') };
   expect(await printed('shop', logs)).toEqual(['shop_db   node1 1  ready', 'shop_web  node1 1  GET /', 0]);
   expect(await printed('shop_web', logs)).toEqual(['node1 1  GET /', 0]);
+});
+
+describe('the label of a line', () => {
+  const web = service('shop', 'web');
+  const running = (Image: string) => ({ ContainerSpec: { Image } });
+
+  /** Returns the printed lines. @param images of the listed tasks, by id @param ids of the tasks that print a line */
+  async function linesOf(images: Record<string, string>, ids: string[], options: LogOptions = {}): Promise<unknown[]> {
+    const configs = [6, 7].map((number) => {
+      const services = [{ ...web.Spec, Mode: {}, TaskTemplate: running(`web:${number}`) }];
+      const { data, labels } = releaseConfig('shop', { number, time: '', waves: [], services });
+      return { Version: { Index: number }, Spec: { Labels: labels, Data: data.toString('base64') } };
+    });
+    const api = {
+      services: () => [web],
+      nodes: () => [{ ID: 'n', Description: { Hostname: 'node1' }, Status: { State: 'ready' } }],
+      tasks: () =>
+        Object.entries(images).map(([ID, image]) => ({
+          ID,
+          ServiceID: 'web',
+          NodeID: 'n',
+          Slot: 1,
+          Spec: running(image),
+        })),
+      configs: () => configs,
+      serviceLog: () => ids.map((task) => ({ task, node: 'n', text: 'GET /', time: '2026-01-31T12:00:00.123456789Z' })),
+    } as unknown as EngineApi;
+    const lines: unknown[] = [];
+    jest.spyOn(console, 'log').mockImplementation((line) => lines.push(line));
+    await printLog({ api }, 'shop_web', options, new AbortController().signal);
+    return lines;
+  }
+
+  it('has the release if a replica has run several, and the id of a task that is in none', async () => {
+    expect(await linesOf({ a: 'web:6', b: 'web:7', broken9abc: 'web:8' }, ['a', 'b', 'broken9abc'])).toEqual([
+      'node1 1 release 6    GET /',
+      'node1 1 release 7    GET /',
+      'node1 1 task broken  GET /',
+    ]);
+  });
+
+  it('has no release if all tasks have the same, but marks a task that starts later', async () => {
+    expect(await linesOf({ a: 'web:7', b: 'web:7' }, ['a', 'b', 'latest9abc'])).toEqual([
+      'node1 1  GET /',
+      'node1 1  GET /',
+      'node1 task latest  GET /',
+    ]);
+  });
+
+  it('follows the time with --timestamps', async () => {
+    expect(await linesOf({ a: 'web:7' }, ['a'], { timestamps: true })).toEqual([
+      '2026-01-31T12:00:00.123Z  node1 1  GET /',
+    ]);
+  });
 });
 
 it('with --follow, a quiet service does not block the others', async () => {
