@@ -9,6 +9,7 @@ import { viewServices } from '../services/view';
 import { adviceOn } from './advice';
 import { type AskMachines, askMachines, type HealthAccess } from './answers';
 import { restoreFinding } from './backups';
+import { currentReleasesOf } from './current-releases';
 import { Deadline } from './deadline';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices, type RunningChange } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
@@ -118,6 +119,7 @@ export async function examine(
     deadline.meet('the encrypted networks', readSplitFindings(snapshot, access), []),
   ]);
   const parts = {
+    currentReleases: currentReleasesOf(declared.stacks, histories),
     releases,
     pending: pendingChanges(snapshot, declared.nodes, declared.pending),
     missingImages,

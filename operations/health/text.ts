@@ -1,6 +1,7 @@
 /** Formats a verdict as `status` prints it. */
 import { backupsTable } from './backups';
 import { certificatesTable } from './network/certificates';
+import { releasesTable } from './current-releases';
 import { findingText } from './findings';
 import { jobsTable } from './workloads/jobs';
 import { nodesTable, quorumText } from './nodes';
@@ -16,6 +17,7 @@ export function healthText(environment: string, health: Health, moreTables: read
   const sections = [
     `${environment}: ${isHealthy ? good : 'unhealthy, see below'}; ${quorumText(managers)}`,
     nodesTable(nodes),
+    health.currentReleases && releasesTable(health.currentReleases),
     services.length > 0 && servicesTable(services),
     ports && portsText(ports, reachability),
     jobs && jobsTable(jobs),

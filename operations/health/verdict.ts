@@ -3,6 +3,7 @@ import { commandLine } from '../../core/command-line';
 import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { backupFindings, type BackupHealth } from './backups';
 import { certificateFindings, type CertificateHealth } from './network/certificates';
+import type { CurrentRelease } from './current-releases';
 import type { DeclaredEnvironment, RunningChange } from './declared';
 import { deploymentFindings, type ReleaseNotice } from './deployments';
 import { bySeverity, type Finding, isProblem } from './findings';
@@ -27,6 +28,7 @@ export interface Observations {
   nodes: NodeHealth[];
   /** Without scheduled jobs. */
   services: ServiceHealth[];
+  currentReleases?: CurrentRelease[];
   releases?: ReleaseNotice[];
   unfinished?: UnfinishedDeployment;
   running?: RunningChange;
