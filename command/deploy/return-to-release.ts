@@ -18,7 +18,7 @@ import { printError } from '../terminal/print';
 export async function returnToRelease(
   running: RunningEnvironment,
   stored: StoredStack,
-  choice: Pick<Rollback, 'history' | 'to' | 'staying'>,
+  choice: Pick<Rollback, 'history' | 'to' | 'hasFailed' | 'staying'>,
   screen: Screen,
 ): Promise<void> {
   const { name: stack, registries = {} } = stored;

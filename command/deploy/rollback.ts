@@ -87,7 +87,7 @@ async function rollBack(
   screen: Screen,
 ): Promise<void> {
   const { environment, onManager, signal } = running;
-  const { name: stack } = stored;
+  const { name: stack, hasFailed } = stored;
   const [history, now, view] = await Promise.all([
     historyOf(running, stack),
     onManager((manager) => readRunningStack(manager, stack, signal)),
@@ -96,14 +96,14 @@ async function rollBack(
   print(`${releasesText(stack, history)}\n`);
   const to =
     options.to === undefined
-      ? releaseBefore(history, now.services, stored.hasFailed)
+      ? releaseBefore(history, now.services, hasFailed)
       : history.releases.find(({ number }) => number === options.to);
   if (!to) throw noSuchRelease(environment, stack, options.to);
   const unready = stored.failedServices?.map((service) => `${stack}_${service}`);
   const { staying, downgraded } = await limitDowngrades(planRollback(to, now), view, running, unready);
   const plan = planRollback(to, now, { staying, exposure: exposuresOf([stored])[0] });
   if (plan.changes.length === 0 && to === currentRelease(history)) {
-    const reason = stored.hasFailed ? ', as its failed deployment was taken back' : '';
+    const reason = hasFailed ? ', as its failed deployment was taken back' : '';
     print(`${stack} runs release ${to.number} already${reason}; name another one with --to`);
     return;
   }
@@ -113,7 +113,7 @@ async function rollBack(
   const down = view.nodes.filter((node) => !isReady(node) && !isStaleJoin(node)).map(nameOf);
   if (down.length > 0) printError(`warning: continuing without the nodes that are down: ${down.join(', ')}`);
   print('');
-  await returnToRelease(running, stored, { history, to, staying }, screen).catch((error: unknown) => {
+  await returnToRelease(running, stored, { history, to, hasFailed, staying }, screen).catch((error: unknown) => {
     if (!signal.aborted) throw withHeading(`the rollback of ${stack} has failed`, error);
     const fix = `run it again, and name release ${to.number} with --to`;
     throw new Failure(
@@ -122,8 +122,7 @@ async function rollBack(
     );
   });
   print(`${stack} runs release ${to.number}, until the next up deploys what the files say`);
-  // The newest release isn't marked as a rollback, so `status` goes on reporting the failure, and needs its cause.
-  if (!stored.hasFailed || to !== history.releases[0]) await forgetFailure(running, stored.urn);
+  await forgetFailure(running, stored.urn);
 }
 
 function noSuchRelease(environment: string, stack: string, number: number | undefined): Error {

@@ -52,6 +52,8 @@ export interface Rollback extends RollbackLimits, Pick<ReleaseRequest, 'limits'>
   stack: string;
   history: History;
   to: Release;
+  /** True if the stack's last deployment has failed, so that its files differ from all releases. Default: false. */
+  hasFailed?: boolean;
   /** If empty, those of the user on the manager are used. */
   registries: Logins;
   /** Returns true if the last `up` has brought a built image to a node. Default: unknown. */
@@ -79,7 +81,7 @@ export async function limitDowngrades(
 
 /** @throws StepError if a service fails; the stack then runs what it ran before */
 export async function rollBackStack(rollback: Rollback, access: ReleaseAccess, context: StepContext): Promise<void> {
-  const { stack, history, to, registries } = rollback;
+  const { stack, history, to, hasFailed, registries } = rollback;
   const { onManager } = access;
   const mark = (number: number | undefined): Promise<void> =>
     onManager((manager) => markRolledBack(manager, stack, number, context));
@@ -88,7 +90,7 @@ export async function rollBackStack(rollback: Rollback, access: ReleaseAccess, c
     const release = await planOrRefuse(requestOf(rollback, swarm, logins, access), swarm, access, context);
     try {
       // Mark the stack before the first change, as swarm continues an update even if this command is interrupted.
-      await mark(to === history.releases[0] ? undefined : to.number);
+      await mark(to === history.releases[0] && !hasFailed ? undefined : to.number);
       await unpinServices(await execute(release, access, context), onManager, context);
     } catch (error) {
       if (!context.signal.aborted) await mark(history.rolledBackTo);
