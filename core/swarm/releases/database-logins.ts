@@ -22,7 +22,7 @@ export interface Setting {
   isFile: boolean;
 }
 
-export interface Login {
+interface Login {
   /** A text for a user that no variable names. */
   user: Setting | string;
   password: Setting;
