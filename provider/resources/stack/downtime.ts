@@ -12,7 +12,7 @@ import {
 } from '../../../core/compose/start-first';
 import { parseDuration } from '../../../core/compose/units';
 import { NANOSECONDS_PER_SECOND } from '../../../core/docker/types';
-import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
+import { HTTPS_STACK, PROXY_SERVICE, ROUTES_SERVICE } from '../../../core/https/sites';
 import { ownValue } from '../../../core/records';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { UNKNOWN } from '../../../core/state/values';
@@ -43,6 +43,8 @@ export function downtimeLines(
     return [
       'sites pause for some seconds on each proxy in turn; clients that know only one address are refused meanwhile',
     ];
+  if (old.outputs.name === HTTPS_STACK && restarted.has(ROUTES_SERVICE))
+    return ['the proxies reload without a restart, and other sites go on answering'];
   const startFirst = getResolved(news.startFirst) === true;
   const sites = getResolved(news.sites) ?? {};
   const replaced = new Set(

@@ -122,11 +122,13 @@ export class FirstRun {
     const isOld = BEFORE_0_2.includes(this.release);
     const pinned = NEWLY_PINNED[name] ?? [];
     // The only restarts that the changelog names.
-    const replaced = 'https' in released.config ? ['https_routes', 'https_tls-proxy'] : (REPLACED[name] ?? []);
+    const hasProxies = 'https' in released.config;
+    const replaced = hasProxies ? ['https_tls-proxy'] : (REPLACED[name] ?? []);
+    const added = hasProxies ? [`https_gateway-${name}_default`, 'https_routes'] : [];
     const updated = this.services().filter(({ ID, Version }) => {
       return released.swarm.services.find((service) => service.ID === ID)?.Version.Index !== Version.Index;
     });
-    expect(updated.map(({ Spec }) => Spec.Name).sort()).toEqual([...pinned, ...replaced].sort());
+    expect(updated.map(({ Spec }) => Spec.Name).sort()).toEqual([...pinned, ...replaced, ...added].sort());
     expect(this.replacedServices().filter((service) => !replaced.includes(service))).toEqual([]);
     // A pin takes labels of the node and a constraint of the service.
     for (const { Spec } of updated.filter((service) => pinned.includes(service.Spec.Name)))

@@ -24,8 +24,9 @@ volumes:
   given: { external: true }
   fixed: { name: data }
   share: { driver_opts: { type: nfs, device: ":/srv/db" } }
+  memory: { driver_opts: { type: tmpfs, device: tmpfs } }
 `;
-  const mounts = '[own:/a, given:/b, fixed:/c, share:/d, /srv/e:/e, /srv/f:/f:ro, /run/docker.sock:/g]';
+  const mounts = '[own:/a, given:/b, fixed:/c, share:/d, /srv/e:/e, /srv/f:/f:ro, /run/docker.sock:/g, memory:/h]';
   expect(claims({ web: serviceWith(`volumes: ${mounts}`) + volumes })).toEqual({
     web: ['folder /srv/e', 'folder :/srv/db', 'volume data', 'volume given'],
   });

@@ -30,6 +30,15 @@ describe('a preview', () => {
     ]);
   });
 
+  it('announces a pause for the settings that restart the proxies, and for no change of a site', () => {
+    const outputs = { name: 'https', deployed: { routes: {} }, data: '[]' } as unknown as StackOutputs;
+    const firstLine = (https: object): string | undefined =>
+      describeStack(inputs(https), { id: 'https', inputs: inputs({}), outputs }, new Set())[0];
+    expect(firstLine({ sites: { ...SHOP, 'blog.example.org': 'blog_web:80' } })).toMatch(/^the proxies reload/);
+    for (const setting of [{ image: 'caddy:3' }, { acme: { directory: 'https://ca.lan/acme' } }])
+      expect(firstLine(setting)).toMatch(/^sites pause for some seconds/);
+  });
+
   const at = (target: unknown, name = 'shop.example.org'): object => ({ sites: { [name]: target } });
   it.each<[string, object, string]>([
     [
