@@ -4,7 +4,7 @@
  * Works with Caddy 2.6 and later. Source: https://caddyserver.com/docs/json/
  */
 import { isIPv4 } from 'node:net';
-import { GRACE_SECONDS, toGateway } from './gateway';
+import { toGateway } from './gateway';
 import { maintenanceHandler } from './maintenance';
 import {
   FILES,
@@ -19,6 +19,7 @@ import {
   type Route,
   type Site,
 } from './sites';
+import { PROXY_STOP } from './stopping';
 
 /** Port on which the proxies ask each other for the answer to a challenge. It isn't published. */
 const PEER_PORT = 8079;
@@ -26,21 +27,12 @@ const PEER_PORT = 8079;
 /** A token has at least 128 bits in base64url (RFC 8555, section 8.3). */
 const CHALLENGE_PATH = '^/\\.well-known/acme-challenge/[\\w-]{22,}$';
 
-/**
- * Seconds from when Caddy is told to stop, or has started a new configuration, until it closes the old listeners. The proxy
- * takes no new connections meanwhile, so that its last clients can send their requests. It doesn't answer ARP either, and
- * its host gives up on it after three seconds of that.
- */
-export const HANDSHAKE_SECONDS = 2;
-
 const NOT_FOUND = { handle: [{ handler: 'static_response', status_code: 404 }] };
 
 /** Caddy would hold back the headers of an event stream until its first event, and give a compressed part the plain file's range. */
 const COMPRESSIBLE = [{ not: [{ header: { Accept: ['*text/event-stream*'] } }, { header: { Range: ['*'] } }] }];
 
 const STORAGE = { module: 'file_system', root: '/data/caddy' };
-
-const ENDING = { shutdown_delay: `${HANDSHAKE_SECONDS}s`, grace_period: `${GRACE_SECONDS}s` };
 
 /**
  * Tells serve.sh that a configuration has started. As each has another folder, a reload also closes an address, and only
@@ -53,7 +45,7 @@ export function relayConfiguration(proxies: Proxies): object {
   return {
     admin: { disabled: true, config: { persist: false } },
     storage: STORAGE,
-    apps: { http: { ...ENDING, servers: { http: httpServer(proxies) } } },
+    apps: { http: { ...PROXY_STOP, servers: { http: httpServer(proxies) } } },
   };
 }
 
@@ -65,7 +57,7 @@ export function caddyConfiguration(proxies: Proxies): object {
     storage: STORAGE,
     apps: {
       http: {
-        ...ENDING,
+        ...PROXY_STOP,
         servers: {
           https: httpsServer(proxies),
           ...(http && { http: httpServer(proxies), peers: peerServer() }),

@@ -1,14 +1,7 @@
 /** Generates the compose file of the stack `https`. Each of its services has one task on each proxy's node. */
 import { mapValues } from '../records';
-import { caddyConfiguration, HANDSHAKE_SECONDS, relayConfiguration } from './caddy';
-import {
-  gatewayConfiguration,
-  gatewayName,
-  gatewayNetworks,
-  gatewaySocket,
-  GRACE_SECONDS,
-  SOCKETS_FOLDER,
-} from './gateway';
+import { caddyConfiguration, relayConfiguration } from './caddy';
+import { gatewayConfiguration, gatewayName, gatewayNetworks, gatewaySocket, SOCKETS_FOLDER } from './gateway';
 import gatewayScript from './gateway.sh';
 import readyScript from './ready.sh';
 import { routeLabels } from './route-labels';
@@ -25,6 +18,7 @@ import {
   publishedPorts,
   ROUTES_SERVICE,
 } from './sites';
+import { STOP_GRACE_PERIOD } from './stopping';
 
 /**
  * Seconds from when a proxy serves until the next one stops. It gets its missing certificates in this time: a challenge
@@ -92,6 +86,7 @@ function serviceRunning(script: string, { image }: Proxies, update: object): obj
     cap_drop: ['ALL'],
     cap_add: [NEEDED_BY_CADDY],
     healthcheck: { test: ['CMD', 'sh', `/${FILES.ready}`], interval: '1s', timeout: '10m' },
+    stop_grace_period: STOP_GRACE_PERIOD,
     deploy: {
       mode: 'global',
       placement: { constraints: [`node.labels.${PROXY_LABEL.key} == ${PROXY_LABEL.value}`] },
@@ -108,7 +103,6 @@ function gatewayService(proxies: Proxies, network: string): object {
     configs: [FILES.gateway, FILES.gatewayConfiguration, FILES.ready],
     networks: [networkKey(network)],
     volumes: [MOUNTS.gateways, SCRATCH],
-    stop_grace_period: `${GRACE_SECONDS + 2}s`,
   };
 }
 
@@ -141,7 +135,6 @@ function proxyService(proxies: Proxies): object {
     // The routing mesh would replace the client's address.
     ports: publishedPorts(proxies).map((port) => ({ target: port, published: port, mode: 'host' })),
     volumes: [MOUNTS.certificates, MOUNTS.routes, MOUNTS.gateways],
-    stop_grace_period: `${HANDSHAKE_SECONDS + GRACE_SECONDS + 2}s`,
   };
 }
 

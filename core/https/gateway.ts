@@ -4,15 +4,13 @@
  */
 import { createHash } from 'node:crypto';
 import type { Route, Site } from './sites';
+import { GATEWAY_STOP } from './stopping';
 
 /** Where the proxies and the gateways have their shared volume. */
 export const SOCKETS_FOLDER = '/gateways';
 
 /** The header in which a proxy names the host and port for a request. So a gateway's configuration never changes. */
 const TARGET_HEADER = 'Pulumi-Swarm-Target';
-
-/** Seconds that requests get to finish when a proxy or gateway stops. */
-export const GRACE_SECONDS = 5;
 
 /** Swarm allows 63 letters, digits, `-` and `_` for the name of a service (swarmkit, controlapi/common.go). */
 const USABLE_NAME = /^(?=.{1,48}$)[a-z\d]+([_-]+[a-z\d]+)*$/;
@@ -70,6 +68,6 @@ export function gatewayConfiguration(): object {
   const server = { listen: ['unix/{env.NEW_SOCKET}'], routes: [{ handle: [toService] }] };
   return {
     admin: { disabled: true, config: { persist: false } },
-    apps: { http: { grace_period: `${GRACE_SECONDS}s`, servers: { gateway: server } } },
+    apps: { http: { ...GATEWAY_STOP, servers: { gateway: server } } },
   };
 }

@@ -26,7 +26,7 @@ launch() {
 terminate() { [ ! -e "/dev/shm/$1.pid" ] || kill "$(cat "/dev/shm/$1.pid")" || true; }
 
 # reload FOLDER: fails if Caddy refuses that version, and goes on with the one that it has. Otherwise the new version opens
-# its socket `started`, and the old one serves for two more seconds (shutdown_delay in caddy.ts).
+# its socket `started`, and the old one serves for two more seconds (stopping.ts).
 reload() {
   terminate relay
   caddy reload --config "$1/caddy.json" >"$1/output" 2>&1 &
