@@ -11,6 +11,7 @@ import {
 import { networkName } from '../../../core/compose/swarm-spec';
 import { overlap, startsWith } from '../../../core/compose/yaml/paths';
 import { newRouteLines } from '../../../core/https/route-labels';
+import { HTTPS_STACK } from '../../../core/https/sites';
 import { secretPlaces, placeInState } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/values';
 import { declaredMounts, localNames, policyOf } from '../../../core/swarm/data/volumes/local';
@@ -118,7 +119,8 @@ export function describeStack(
     ...contentLines('secrets', inputs, news, telling),
     ...loginLines(inputs.registries, news.registries),
     ...rebalanceLines(old, news),
-    ...tagLines(old, news, isSecret),
+    // The proxies have no key `pull`.
+    ...(outputs.name === HTTPS_STACK ? [] : tagLines(old, news, isSecret)),
     ...volumeLines(old, news),
     ...hostnameLines(old, news),
   ];

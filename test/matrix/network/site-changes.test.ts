@@ -45,7 +45,9 @@ describe.each([
       await change({ maintenance: 'Back <soon>' }, 503);
       stacks.blog = stackOf('blog', { REPLICAS: '0' });
       await change({ maintenance: 'Back <at noon>' }, 503);
-      expect((await swarm.ask('https://blog.test/', { addresses })).text).toContain('Back &#60;at noon&#62;');
+      expect((await swarm.ask('https://blog.test/', { addresses, ...PATIENT })).text).toContain(
+        'Back &#60;at noon&#62;',
+      );
       expect(await swarm.status()).toMatch(/: healthy[^]*\non purpose: blog\.test: in maintenance/);
       stacks.blog = stackOf('blog');
       await change({}, 200);

@@ -32,8 +32,6 @@ export interface Answer {
   waitedMs?: number;
 }
 
-const INTERVAL_MS = 50;
-
 /** How long every other client takes for its handshake: so long that one is always under way at each of three addresses. */
 const DISTANT_MS = 700;
 
@@ -73,8 +71,12 @@ export class Browser {
     return answer;
   }
 
-  /** Sends 20 requests a second during `work`, each on a new connection, beginning with another address each time. */
-  async during(request: Request, work: (answers: readonly Answer[]) => Promise<unknown>): Promise<Answer[]> {
+  /** Sends requests during `work`, each on a new connection, beginning with another address each time. */
+  async during(
+    request: Request,
+    work: (answers: readonly Answer[]) => Promise<unknown>,
+    perSecond = 10,
+  ): Promise<Answer[]> {
     const [answers, pending]: [Answer[], Promise<unknown>[]] = [[], []];
     const end = new AbortController();
     const done = work(answers).finally(() => {
@@ -86,14 +88,14 @@ export class Browser {
       const addresses = [...request.addresses.slice(first), ...request.addresses.slice(0, first)];
       const delayMs = pending.length % 2 === 0 ? 0 : DISTANT_MS;
       pending.push(this.ask({ ...request, addresses, delayMs }).then((answer) => answers.push(answer)));
-      await sleep(INTERVAL_MS);
+      await sleep(1000 / perSecond);
     }
     await Promise.all([done, ...pending]);
     return answers;
   }
 
   /**
-   * Runs `work` while clients of a site send requests, and keep a WebSocket and a download open. Expects that none fails.
+   * Runs `work` while clients of a site send 20 requests a second, and keep a WebSocket and a download open. Expects that none fails.
    * @param paths of the WebSocket, and of a download without an end
    */
   async expectUnnoticed(
@@ -106,7 +108,7 @@ export class Browser {
     let socket: Answer | undefined;
     const download = await this.keepOpen(to(paths.download), async () => {
       socket = await this.keepOpen({ ...to(paths.socket), headers: WEBSOCKET }, async () => {
-        answers = await this.during(to('/'), () => sleep(1000).then(work));
+        answers = await this.during(to('/'), () => sleep(1000).then(work), 20);
       });
     });
     const waits = answers.map(({ waitedMs = 0 }) => waitedMs);
