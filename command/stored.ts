@@ -6,11 +6,9 @@ import { servedNames } from '../core/https/route-labels';
 import { HTTPS_STACK, PROXY_LABEL, PROXY_SERVICE } from '../core/https/sites';
 import { grouped } from '../core/records';
 import { type Connection } from '../core/ssh/connection';
-import { withLoginOf } from '../core/ssh/login';
-import { withoutConnectionLines } from '../core/state/connection-encoding';
 import { type StoredResource } from '../core/state/exported';
 import { stackEncoding } from '../core/state/stack-encoding';
-import { nameOf } from '../core/state/urn';
+import { withConnections } from '../core/state/stored-machines';
 import { type PropertyMap } from '../core/state/values';
 import { compareNames } from '../core/swarm/nodes';
 import type { Limits } from '../operations/access/limits';
@@ -19,6 +17,8 @@ import type { Logins } from '../operations/access/registry-logins';
 import { type DeployedHttps } from '../operations/health/network/read-certificates';
 import { describeImage, type PendingChange } from '../operations/health/workloads/pending';
 import type { StackOrder } from '../operations/power/stop-order';
+
+export { ofOneSwarm } from '../core/state/stored-machines';
 
 /** A node as recorded in the state. */
 export interface StoredNode {
@@ -35,42 +35,21 @@ export interface StoredNode {
   limits?: Partial<Limits>;
 }
 
-/** If a program has several swarms, keeps only the swarm with this name; undefined if no swarm has the name. */
-export function ofOneSwarm(resources: StoredResource[], name: string): StoredResource[] | undefined {
-  const swarms = resources.filter(({ type }) => type === 'swarm:index:Cluster');
-  if (swarms.length < 2) return resources;
-  const own = swarms.find(({ urn }) => nameOf(urn) === name);
-  return own && resources.filter(({ type, provider }) => !type.startsWith('swarm:index:') || provider === own.provider);
-}
-
 export function nodesAmong(resources: readonly StoredResource[]): StoredNode[] {
-  return withConnections(resources, 'swarm:index:Node');
+  return withConnections<StoredNode>(resources, 'swarm:index:Node');
 }
 
 /** Returns the nodes. After a refresh has found their swarm gone, returns their machines, each as a possible manager. */
 export function machinesAmong(resources: readonly StoredResource[]): StoredNode[] {
   const nodes = nodesAmong(resources);
   if (nodes.length > 0) return nodes;
-  const hosts = withConnections(resources, 'swarm:index:Host');
+  const hosts = withConnections<StoredNode>(resources, 'swarm:index:Host');
   return [...grouped(hosts, ({ name }) => name)].map(([name, [{ connection }]]) => ({
     name,
     connection,
     role: 'manager',
     address: connection.host,
   }));
-}
-
-function withConnections(resources: readonly StoredResource[], wanted: string): StoredNode[] {
-  // The login that machines share is in their provider's configuration.
-  const providers = resources.filter(({ type }) => type === 'pulumi:providers:swarm');
-  const logins = new Map(providers.map(({ urn, id, inputs }) => [`${urn}::${id}`, inputs as { login?: Connection }]));
-  return resources
-    .filter(({ type }) => type === wanted)
-    .map(({ inputs, provider = '' }) => {
-      const node = withoutConnectionLines({ ...inputs }) as unknown as StoredNode;
-      return { ...node, connection: withLoginOf(node.connection, logins.get(provider)?.login ?? {}) };
-    })
-    .sort((one, other) => compareNames(one.name, other.name));
 }
 
 const STACK = 'swarm:index:Stack';
