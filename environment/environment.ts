@@ -1,11 +1,11 @@
 import * as pulumi from '@pulumi/pulumi';
 import { backUp } from '../components/backups';
 import { runPreflight, prepareHosts } from '../components/hosts';
-import { buildOnNodes } from '../components/images';
+import { buildOnNodes, promoteImages } from '../components/images';
 import { MachineFactory } from '../components/machines';
 import { resourceName, type ComponentOptions } from '../components/options';
 import { Provider } from '../components/resources';
-import { Applications, type ComposeStackArgs } from '../components/stacks';
+import { Applications, imagesRunBy, type ComposeStackArgs } from '../components/stacks';
 import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../components/swarm';
 import { environmentOf, loadEnvironment } from '../config';
 import { isBuiltOnNodes } from '../core/registries';
@@ -80,7 +80,8 @@ export class Environment extends pulumi.ComponentResource {
     ];
     super(type, name, {}, { ...options, transformations });
     // Under plain Pulumi, the user may have created the folder. The builders of pushed images get their keys there.
-    const isPushing = environment.images.some(({ repository }) => !isBuiltOnNodes(repository));
+    const builtHere = environment.images.filter(({ from }) => !from);
+    const isPushing = builtHere.some(({ repository }) => !isBuiltOnNodes(repository));
     if (isPushing || hasStateFolder(process.cwd())) makeStateFolder(process.cwd());
     const aliases = !isNamed && login ? [...FORMER_PROVIDERS] : [];
     const provider = new Provider(resourceName('swarm', { namePrefix }), { login }, { parent: this, aliases });
@@ -93,13 +94,19 @@ export class Environment extends pulumi.ComponentResource {
     const { preflight, machines } = runPreflight(name, declared, { ...environment.preflight, volumes }, afterIntent);
     const managers = managerEndpoints(machines);
     const files = factory.access.sharedFiles;
-    const members = prepareHosts(name, machines, { preflight, settings, engine, limits, managers, files }, child);
+    const used = environment.stacks.flatMap(imagesRunBy);
+    const promotions = promoteImages(environment.images, { preflight, used, registries, limits }, child);
+    // No machine is changed unless the other environment has all images.
+    const checks = [...promotions.values()].map(({ resource }) => resource);
+    const preparation = { preflight, settings, engine, limits, managers, files, after: checks };
+    const members = prepareHosts(name, machines, preparation, child);
     const hosts = members.map(({ host }) => host);
     const backups = environment.backup ? backUp(hosts, environment.backup, limits, managers) : [];
     // Services must not start before their data is there.
     const after = restoreRequest(name) ? backups : [];
-    const unpushed = environment.images.filter(({ repository }) => isBuiltOnNodes(repository));
-    const { references, builds } = buildOnNodes(hosts, unpushed, limits, { registries, managers });
+    const unpushed = builtHere.filter(({ repository }) => isBuiltOnNodes(repository));
+    const promoted = [...promotions.values()].flatMap(({ onNodes }) => onNodes ?? []);
+    const { references, builds } = buildOnNodes(hosts, unpushed, limits, { registries, managers, promoted });
     // A node gets tasks as soon as it joins, and couldn't pull these images for them.
     const joining = members.map((member) => ({ ...member, after: builds.get(member.host) }));
     const cluster = { ...environment.cluster, pathMtu: preflight.pathMtu };
@@ -125,6 +132,7 @@ export class Environment extends pulumi.ComponentResource {
         stacks,
         images: environment.images,
         onNodes: references,
+        promotions,
         hosts,
         buildersFolder: `.state/ssh/${name}`,
         nodes: this.swarm.activeNodeIds,

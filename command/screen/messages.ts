@@ -1,4 +1,5 @@
 /** Formats the notes, warnings and errors of a run, and tells each only once. */
+import { originOf } from '../../core/docker/build/promoted-name';
 import { splitAtFixes } from '../../core/errors';
 import { grouped } from '../../core/records';
 import { NO_REGISTRY } from '../../core/registries';
@@ -11,14 +12,22 @@ import { listNames } from './wording';
 export const MOST_NOTES = 6;
 
 /** The tags of a built image are hashes of its sources, which say nothing to a reader. */
-export const NEW_BUILD = new RegExp(`${NO_REGISTRY}/(\\S+):\\w+ => ${NO_REGISTRY}/\\1:\\w+`);
+export const NEW_BUILD = new RegExp(`${NO_REGISTRY}/(\\S+):[\\w.-]+ => ${NO_REGISTRY}/\\1:\\w[\\w.-]*`);
+
+/** Puts `new build`, or `new image from staging`, in place of the change of such a tag. */
+export function withoutHashes(text: string): string {
+  return text.replace(NEW_BUILD, (change) => {
+    const origin = originOf(change);
+    return origin === undefined ? 'new build' : `new image from ${origin}`;
+  });
+}
 
 /** Puts the subject before a message that doesn't name it. */
 export function withSubject({ urn, text }: Message): string {
   const { kind, name } = subjectOf(urn);
   const isNamed = kind !== 'foreign' && kind !== 'part' && firstWords(text).includes(name);
-  // The error of an image begins with the machine that builds it.
-  const needsNone = ['record', 'check', 'swarm', 'image'].includes(kind);
+  // The error of an image begins with the machine that builds it, or with the name of a promoted image.
+  const needsNone = ['record', 'check', 'swarm', 'image', 'promoted image'].includes(kind);
   if (isNamed || needsNone) return text;
   if (kind === 'stack' || kind === 'node') return `${name}: ${text}`;
   return `${describeResource(urn)}: ${text}`;

@@ -3,7 +3,7 @@ import { grouped } from '../../core/records';
 import { removalsIn } from '../deploy/removals';
 import { type Message } from '../project/pulumi/messages';
 import { type Planned } from '../project/pulumi/steps';
-import { MOST_NOTES, NEW_BUILD, noteLines } from './messages';
+import { MOST_NOTES, noteLines, withoutHashes } from './messages';
 import { byRank, joinTitles, titleOf } from './wording';
 
 const SIGNS = { create: '+', update: '~', replace: '-+', delete: '-' };
@@ -24,7 +24,7 @@ export function planLines(resources: readonly Planned[], notes: readonly Message
   });
   const lines = [...grouped(changes.sort(byRank), ({ sign, label }) => sign + label).values()].flatMap((all) => {
     const details = all.flatMap((change) => change.details);
-    const texts = all.length === 1 ? details.map(({ text }) => text.replace(NEW_BUILD, 'new build')) : limited(details);
+    const texts = all.length === 1 ? details.map(({ text }) => withoutHashes(text)) : limited(details);
     return [`  ${all[0].sign.padEnd(3)}${joinTitles(all)}`, ...texts.map((text) => text.replace(/^/gm, '       '))];
   });
   return [...noteLines([...notesByUrn.values()].flat()).map((text) => `  note ${text}`), ...lines];
@@ -39,6 +39,6 @@ function limited(notes: readonly Message[]): string[] {
 /** Names the properties of a resource that doesn't describe its change. Their values may be secret. */
 function changedProperties({ urn, kind, diff }: Planned): Message[] {
   const paths = Object.keys(diff).sort();
-  const isExplained = ['image', 'check'].includes(kind);
+  const isExplained = ['image', 'promoted image', 'check'].includes(kind);
   return paths.length === 0 || isExplained ? [] : [{ urn, severity: 'info', text: `changes: ${paths.join(', ')}` }];
 }

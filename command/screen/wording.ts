@@ -15,6 +15,7 @@ const LABELS: Record<Subject['kind'], Labels> = {
   'forwarded ports': ['forward the ports of', 'forward the ports of', ''],
   'host key': ['get the host key of', 'check the host key of', ''],
   check: ['check the machines of', 'check the machines of', ''],
+  'promoted image': ['promote image', 'promote image', ''],
   address: ['set the address of', 'set the address of', ''],
   host: ['set up', 'set up', ''],
   script: ['run script', 'run script', ''],
@@ -50,14 +51,19 @@ export function titleOf({ urn, kind, name, item, action, inState }: Planned, isO
   const [create, update, remove, replace] = LABELS[kind];
   const removeOld = replace === undefined ? '' : remove.replace(/ (the )?/, ' the old ');
   const template = { create, update, delete: isOld ? removeOld : remove, replace: replace ?? create }[action];
-  // The image of the service web in the stack shop is `shop.web` in a URN, and `shop-web` in Docker.
-  const label = template.replace('%', () => (kind === 'image' ? item.replace('.', '-') : item));
+  const label = template.replace('%', () => (kind === 'image' ? dockerName(item) : item));
   const rank = action === 'delete' ? 2 * KINDS.length - KINDS.indexOf(kind) : KINDS.indexOf(kind);
   if (label === '') return undefined;
   if (inState) return { ...titleInState(inState, urn), rank };
   const isRemoval = replace !== undefined && (action === 'delete' || action === 'replace');
+  if (kind === 'promoted image') return { label: `${label} ${dockerName(name)}`, name: '', rank, isRemoval };
   const hasOwnLine = kind === 'stack' || kind === 'foreign';
   return hasOwnLine ? { label: `${label} ${name}`, name: '', rank, isRemoval } : { label, name, rank, isRemoval };
+}
+
+/** The image of the service web in the stack shop is `shop.web` in a URN, and `shop-web` in Docker. */
+function dockerName(image: string): string {
+  return image.replace('.', '-');
 }
 
 /** Returns the title of a step that changes nothing on the machines. */

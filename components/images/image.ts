@@ -5,7 +5,7 @@ import { Image as DockerImage } from '@pulumi/docker/image';
 import * as pulumi from '@pulumi/pulumi';
 import { DOCKERFILE, dockerfilePath, readRules, stricterRules } from '../../core/docker/build/build-context';
 import { withImages } from '../../core/docker/build/dockerfile-images';
-import { type ImageSource, tagOfSource } from '../../core/docker/build/image-source';
+import { buildOptionsOf, type ImageSource, tagOfSource } from '../../core/docker/build/image-source';
 import { makeStateFolder, STATE_FOLDER } from '../../core/state-folder';
 import { messageOf } from '../../core/errors';
 import { requireText } from '../../core/read-text';
@@ -75,7 +75,9 @@ export class Image extends pulumi.ComponentResource {
       });
       this.reference = this.combine(name, { ...args, imageName: `${args.repository}:${args.tag ?? tag}` }, parts);
     }
-    this.registerOutputs({ reference: this.reference });
+    // An environment that promotes the image reads these from the state: the reference may have a tag of the user's.
+    const built = buildOptionsOf(args, Object.keys(args.platforms));
+    this.registerOutputs({ reference: this.reference, imageName: this.imageName, options: built });
   }
 
   private build(
@@ -143,7 +145,7 @@ export class Image extends pulumi.ComponentResource {
 type Target = ImageArgs & { imageName: string };
 
 /** Returns the tag for the content of an image. @throws RunError if the context can't be read */
-export function tagOf(name: string, image: ImageSource & Partial<Pick<ImageArgs, 'platforms' | 'repository'>>): string {
+export function tagOf(name: string, image: ImageSource & { platforms?: object }): string {
   try {
     return tagOfSource(image, Object.keys(image.platforms ?? {}));
   } catch (error) {

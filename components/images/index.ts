@@ -1,3 +1,4 @@
 export * from './builder';
 export * from './image';
 export * from './on-nodes';
+export * from './promoted';

@@ -4,7 +4,7 @@ import { mapValues } from '../../core/records';
 import type { Host } from '../hosts';
 import { replacedWith } from '../machines';
 import { ALWAYS_DELETABLE } from '../options';
-import { type Limits, type ManagerEndpoint, NodeImage, type RegistryLoginArgs } from '../resources';
+import { type Limits, type ManagerEndpoint, NodeImage, type NodeImageArgs, type RegistryLoginArgs } from '../resources';
 import { type ImageArgs, tagOf } from './image';
 
 /** Settings that only images without a registry have. */
@@ -19,12 +19,31 @@ export interface OnNodesSettings {
   cacheGigabytes?: number;
 }
 
-interface Source extends OnNodesSettings, Omit<ImageArgs, 'platforms' | 'tag' | 'login' | 'builtOn'> {
+/** Where an image is promoted from. */
+export interface ImageOrigin {
+  /** Name of the environment. */
+  environment: string;
+  /** Of the image in that environment. */
+  repository: string;
+}
+
+export interface Source extends OnNodesSettings, Omit<ImageArgs, 'platforms' | 'tag' | 'login' | 'builtOn'> {
   name: string;
   /** Names of other sources, by the name that the Dockerfile has for their images. Default: none. */
   builtOn?: Readonly<Record<string, string>>;
   /** Names of the nodes that build, by platform. Default: a manager, if the platform has one. */
   platforms?: Readonly<Record<string, string>>;
+  /** Default: the image is built here. */
+  from?: ImageOrigin;
+}
+
+/** An image that every host gets. */
+export interface ImageOnNodes {
+  name: string;
+  /** Names of the images that a host needs first. */
+  builtOn: readonly string[];
+  after: readonly pulumi.Resource[];
+  inputs: Omit<NodeImageArgs, 'name' | 'connection'>;
 }
 
 export interface BuiltOnNodes {
@@ -38,6 +57,8 @@ interface Surroundings {
   registries?: Record<string, RegistryLoginArgs>;
   /** The managers, which build unless an image names other nodes. */
   managers?: readonly Pick<ManagerEndpoint, 'name'>[];
+  /** Images of another environment, which the hosts get as well. Default: none. */
+  promoted?: readonly ImageOnNodes[];
 }
 
 /**
@@ -48,10 +69,10 @@ export function buildOnNodes(
   hosts: readonly Host[],
   sources: readonly Source[],
   limits?: Limits,
-  { registries = {}, managers = [] }: Surroundings = {},
+  { registries = {}, managers = [], promoted = [] }: Surroundings = {},
 ): BuiltOnNodes {
   const references = new Map<string, string>();
-  const images = basesFirst(sources).map(({ name, repository, platforms = {}, builtOn, ...source }) => {
+  const images = basesFirst(sources).map(({ name, repository, platforms = {}, builtOn, ...source }): ImageOnNodes => {
     const { context, dockerfile, args, secrets, target, network, extraHosts, platform, pull, rebuild } = source;
     const bases = builtOn && mapValues(builtOn, (base) => references.get(base) ?? base);
     const settings = {
@@ -73,8 +94,8 @@ export function buildOnNodes(
     return {
       name,
       builtOn: Object.values(builtOn ?? {}),
-      engines: hosts.filter(({ machine }) => builders.includes(machine.name)).map(({ engine }) => engine),
-      build: {
+      after: hosts.filter(({ machine }) => builders.includes(machine.name)).map(({ engine }) => engine),
+      inputs: {
         ...settings,
         image,
         ...(Object.keys(platforms).length > 0 && { builders: platforms }),
@@ -88,9 +109,9 @@ export function buildOnNodes(
     const { name, connection, madeBy } = host.machine;
     const options = { parent: host, deletedWith: madeBy, ...replacedWith(host.machine), ...ALWAYS_DELETABLE };
     const made = new Map<string, NodeImage>();
-    for (const image of images) {
-      const dependsOn = [host.engine, ...image.engines, ...image.builtOn.flatMap((base) => made.get(base) ?? [])];
-      const inputs = { ...image.build, name, connection };
+    for (const image of [...images, ...promoted]) {
+      const dependsOn = [host.engine, ...image.after, ...image.builtOn.flatMap((base) => made.get(base) ?? [])];
+      const inputs = { ...image.inputs, name, connection };
       made.set(image.name, new NodeImage(`${host.resourceName}/${image.name}`, inputs, { ...options, dependsOn }));
     }
     return [...made.values()];
@@ -98,7 +119,7 @@ export function buildOnNodes(
   return { references, builds: new Map(hosts.map((host) => [host, bringTo(host)])) };
 }
 
-function basesFirst(sources: readonly Source[]): Source[] {
+export function basesFirst(sources: readonly Source[]): Source[] {
   const ordered = new Set<Source>();
   const add = (source: Source): void => {
     if (ordered.has(source)) return;

@@ -2,7 +2,7 @@ import * as pulumi from '@pulumi/pulumi';
 import type { Host } from '../hosts';
 import { mapValues } from '../../core/records';
 import { registryOf } from '../../core/registries';
-import { Image, ImageBuilder, type OnNodesSettings } from '../images';
+import { Image, ImageBuilder, type ImageOrigin, type OnNodesSettings, type Promotion } from '../images';
 import type { ComponentOptions } from '../options';
 import { ComposeStack, type ComposeStackArgs } from './stack';
 
@@ -56,6 +56,13 @@ export interface ImageDeclaration extends OnNodesSettings {
   builtOn?: Readonly<Record<string, string>>;
   /** Names of stacks that must run before the image is pushed. */
   dependsOn: readonly string[];
+  /** Default: the image is built here. */
+  from?: ImageOrigin;
+}
+
+/** Lists the names of the declared images that a stack runs. */
+export function imagesRunBy({ images, serviceImages }: Pick<StackDeclaration, 'images' | 'serviceImages'>): string[] {
+  return [...Object.values(images), ...Object.values(serviceImages)];
 }
 
 export interface ApplicationsArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>, 'stacks' | 'outlines'> {
@@ -63,6 +70,8 @@ export interface ApplicationsArgs extends Omit<Pick<ComposeStackArgs, SharedArgs
   images: readonly ImageDeclaration[];
   /** References of the images that the nodes have without a registry, by name. Default: none. */
   onNodes?: ReadonlyMap<string, string>;
+  /** The images that are taken from another environment, by name. Default: none. */
+  promotions?: ReadonlyMap<string, Promotion>;
   /** Ids of the active nodes, by name. */
   nodes: Readonly<Record<string, pulumi.Input<string>>>;
   /** All hosts that build images. */
@@ -86,7 +95,7 @@ export class Applications {
     private readonly args: ApplicationsArgs,
     private readonly options: ComponentOptions & { dependsOn: pulumi.Resource },
   ) {
-    for (const { name } of args.images) this.reference(name);
+    for (const { name, from } of args.images) if (!from) this.reference(name);
     for (const { name } of args.stacks) this.stack(name);
     // The process of an inline program outlives the run.
     pulumi.all([...this.images.values()].map(({ reference }) => reference)).apply(() => {
@@ -106,9 +115,9 @@ export class Applications {
         this.args.stacks,
         name,
       );
-      const needed = [...Object.values(images), ...Object.values(serviceImages)]
+      const needed = imagesRunBy({ images, serviceImages })
         .filter((image) => !this.args.onNodes?.has(image))
-        .map((image) => this.image(image));
+        .map((image) => this.args.promotions?.get(image)?.resource ?? this.image(image));
       const references = Object.entries(images).map(([variable, image]) => [variable, this.reference(image)]);
       const built = Object.entries(serviceImages).map(([service, image]) => {
         return [service, { ...overrides?.[service], image: this.reference(image) }] as const;
@@ -148,10 +157,10 @@ export class Applications {
 
   /** Returns the dependencies between stacks, including those of their images. */
   private stackDependencies(): ComposeStackArgs['stacks'] {
-    const dependencies = ({ dependsOn, images, serviceImages }: StackDeclaration): string[] => {
-      const built = [...Object.values(images), ...Object.values(serviceImages)];
-      return [...dependsOn, ...built.flatMap((image) => find(this.args.images, image).dependsOn)];
-    };
+    const dependencies = (stack: StackDeclaration): string[] => [
+      ...stack.dependsOn,
+      ...imagesRunBy(stack).flatMap((image) => find(this.args.images, image).dependsOn),
+    ];
     return Object.fromEntries(this.args.stacks.map((stack) => [stack.name, [...new Set(dependencies(stack))]]));
   }
 
@@ -161,7 +170,8 @@ export class Applications {
   }
 
   private reference(image: string): string | pulumi.Output<string> {
-    return this.args.onNodes?.get(image) ?? this.image(image).reference;
+    const { onNodes, promotions } = this.args;
+    return promotions?.get(image)?.reference ?? onNodes?.get(image) ?? this.image(image).reference;
   }
 
   private image(name: string): Image {

@@ -1,9 +1,11 @@
 /** Made-up outputs for the resources that the components declare. Public addresses are from the range for tests (RFC 2544). */
+import { withDigest } from '../../core/compose/image';
 import type { ServiceModel } from '../../core/compose/model';
 import { parseCompose } from '../../core/compose/parse';
 import { withStartFirst } from '../../core/compose/start-first';
 import { formatProblem } from '../../core/compose/yaml/source';
 import { isRecord, mapValues, ownValue } from '../../core/records';
+import { isBuiltOnNodes } from '../../core/registries';
 import type { PreflightInputs } from '../../core/settings/values';
 import { composeOf, type DeclaredCompose } from '../../core/state/compose-inputs';
 
@@ -60,6 +62,10 @@ const OUTPUTS: Readonly<Record<string, Outputs>> = {
     hostname: inputs.name,
     engineVersion: DOCKER_VERSION,
   }),
+  'swarm:index:PromotedImage': ({ inputs }) => {
+    const image = inputs.image as string;
+    return { reference: isBuiltOnNodes(image) ? image : withDigest(image, DIGEST) };
+  },
   'swarm:index:Stack': ({ inputs }) => ({
     services: mapValues(parseStack(inputs).services, ({ image, deploy: { mode, replicas }, ports }) => ({
       image,

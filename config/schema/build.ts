@@ -1,9 +1,20 @@
 import * as z from 'zod';
+import { ENVIRONMENT_NAME } from '../../core/docker/build/promoted-name';
 import { nodeImage } from '../../core/settings/node-image';
 import { platforms, rebuild } from './image';
 import { about, text } from './values';
 
 export const build = z.strictObject({
+  from: z
+    .string()
+    .regex(ENVIRONMENT_NAME, { error: 'must be the name of another environment, such as staging' })
+    .optional()
+    .meta({
+      description:
+        'Another environment, such as `staging`. Nothing is built here: services run the images that it has released from the ' +
+        'same sources. The other keys of `build` are then taken from its file. Default: none; images are built here.',
+      examples: ['staging'],
+    }),
   registry: text.optional().meta({
     description:
       'Registry that images are pushed to and pulled from: host and port, such as 127.0.0.1:5000, or docker.io/me. An image ' +

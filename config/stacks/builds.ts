@@ -1,4 +1,5 @@
 /** Plans the images of services with `build` in their compose file. */
+import type { ImageOrigin } from '../../components/images';
 import { withBases } from '../../core/compose/build-bases';
 import { besideCompose } from '../../core/compose/files';
 import { normalImage } from '../../core/compose/image';
@@ -12,11 +13,13 @@ import { dockerfilePath } from '../../core/docker/build/build-context';
 import { isSamePlatform } from '../../core/docker/platform';
 import { readBytes, readText } from '../../core/read-text';
 import { mapValues, ownValue } from '../../core/records';
-import { isBuiltOnNodes } from '../../core/registries';
+import { isBuiltOnNodes, NO_REGISTRY, registryOf } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';
 import type { StackEntry } from '../schema/stack';
 import { composeOf, composeLoader, type LoadCompose, type StackCompose } from './files';
 import { NO_SECRETS } from './images';
+import { withOriginSettings } from './origin';
+import { isLoopbackRegistry } from './registry-dependencies';
 import { basesOfImage, repositoryOf } from './stack-images';
 
 /** An image from `images` of the environment file, or one planned for a service with `build`. */
@@ -30,6 +33,7 @@ type DeclaredImage = EnvironmentFile['images'][string] & {
   cacheGigabytes?: number;
   /** Names of other images, by the name that the Dockerfile has for them. */
   builtOn?: Record<string, string>;
+  from?: ImageOrigin;
 };
 
 type BuildSettings = Partial<NonNullable<EnvironmentFile['build']>>;
@@ -51,10 +55,11 @@ export interface Builds {
  * @param encrypted paths of encrypted values in the file
  */
 export function declareBuilds(
-  file: EnvironmentFile,
+  written: EnvironmentFile,
   encrypted: readonly (readonly (string | number)[])[] = [],
   load: LoadCompose = composeLoader(),
 ): Builds {
+  const file = withOriginSettings(written);
   const { build, stacks } = file;
   const found = Object.entries(stacks).flatMap(([stack, entry]) => {
     const variables = encrypted.filter(
@@ -96,7 +101,9 @@ export function declareBuilds(
     environment: {
       ...file,
       stacks: Object.fromEntries(entries),
-      images: mapValues(all, (image) => withSharedSettings(image, build)),
+      images: mapValues(all, (image, name) =>
+        withOrigin(withSharedSettings(image, build), repositoryOf(name, all), build),
+      ),
     },
     problems: [...shown, ...linked.problems, ...problems, ...missing].map(formatProblem),
     warnings: found.flatMap(({ warnings }) => warnings.map(formatProblem)),
@@ -231,6 +238,19 @@ function withSharedSettings(image: DeclaredImage, settings: BuildSettings = {}):
     // The builders for a registry may be of other platforms than they build for.
     platforms: { ...(registry === undefined && platforms), ...image.platforms },
     ...(cacheGigabytes !== undefined && { cacheGigabytes }),
+  };
+}
+
+/** Marks an image as promoted, if the environment has `build.from`. @param repository of the image in that environment */
+function withOrigin(image: DeclaredImage, repository: string, { from }: BuildSettings = {}): DeclaredImage {
+  if (from === undefined) return image;
+  // Behind a loopback address, each swarm has a registry of its own. So the image is copied, as without a registry.
+  const isCopied = isLoopbackRegistry(registryOf(repository));
+  return {
+    ...image,
+    repository: isCopied ? repository.replace(registryOf(repository), NO_REGISTRY) : repository,
+    dependsOn: [],
+    from: { environment: from, repository },
   };
 }
 

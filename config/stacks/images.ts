@@ -8,23 +8,31 @@ import { usesOpenSsh } from '../../core/ssh/connection';
 import { suggest } from '../../core/text/suggest';
 import type { NodeSettings } from '../environment';
 import type { EnvironmentFile } from '../schema';
+import { originProblems } from './origin';
 
 type ImageEntry = EnvironmentFile['images'][string];
 
 export const NO_SECRETS = 'the plugin that pushes images to a registry has no build secrets; build without a registry';
 
-/** Reports problems that would keep images from being built. */
+/**
+ * Reports problems that would keep images from being built, or from being promoted.
+ * @param isArguments true if a program passes the environment itself. Default: false
+ */
 export function imageProblems(
   { images, stacks, build }: Pick<EnvironmentFile, 'images' | 'stacks' | 'build'>,
   nodes: readonly NodeSettings[],
+  isArguments = false,
 ): Problem[] {
+  const from = build?.from;
+  // With `from`, the builders are nodes of another environment.
+  const ifBuiltHere = (problems: Problem[]): Problem[] => (from === undefined ? problems : []);
   const ofImages = Object.entries(images).flatMap(([name, image]) => [
     ...contextProblems(image, `images.${name}`),
     ...(image.repository === undefined
-      ? [...onNodesProblems(name, image), ...unknownNodes(image, nodes, `images.${name}.platforms`)]
+      ? [...onNodesProblems(name, image), ...ifBuiltHere(unknownNodes(image, nodes, `images.${name}.platforms`))]
       : [
           ...repositoryProblems(image.repository, `images.${name}.repository`),
-          ...builderProblems(image, nodes, `images.${name}.platforms`),
+          ...ifBuiltHere(builderProblems(image, nodes, `images.${name}.platforms`)),
           ...(image.secrets ? [{ path: `images.${name}.secrets`, message: NO_SECRETS }] : []),
         ]),
   ]);
@@ -36,8 +44,9 @@ export function imageProblems(
         message: `${variable} is also set under variables; remove one of them`,
       })),
   );
-  const ofBuild = build ? buildProblems(build, nodes) : [];
-  return [...ofImages, ...ofBuild, ...ofVariables, ...mistypedNames(stacks, Object.keys(images))];
+  const ofBuild = build ? ifBuiltHere(buildProblems(build, nodes)) : [];
+  const ofOrigin = from === undefined ? [] : originProblems(from, !isArguments);
+  return [...ofImages, ...ofBuild, ...ofOrigin, ...ofVariables, ...mistypedNames(stacks, Object.keys(images))];
 }
 
 /** Reports a plain word that is almost the name of an entry of `images`: a typo rather than an image of Docker Hub. */

@@ -18,6 +18,11 @@ export const nodeImage = {
       text,
       'Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out.',
     ),
+    from: setting(
+      text,
+      'Another environment of the project, which has released the image. The image is taken from there, and never built.',
+      { example: 'staging' },
+    ),
     dockerfile: setting(text, 'Path of the Dockerfile, relative to the context.', { default: 'Dockerfile' }),
     args: setting(map(text), 'Build arguments. Anyone who has the image can read them, so do not put secrets here.'),
     secrets: setting(map(text), 'Contents of the secrets for `RUN --mount=type=secret`, by id.', { secret: true }),

@@ -1,9 +1,7 @@
 /**
  * Brings images to machines: every pull, copy and build starts here. A built image is built once for a platform, and only
- * if no machine has it.
+ * if no machine has it. A promoted image is copied from another environment instead.
  */
-import { basename } from 'node:path';
-import { repositoryOf } from '../../core/compose/image';
 import { isSamePlatform } from '../../core/docker/platform';
 import { isConnectionFailure, messageOf, StepError } from '../../core/errors';
 import { SEE_OTHER_NODE } from '../../core/failure-notes';
@@ -11,7 +9,7 @@ import { grouped } from '../../core/records';
 import { isBuiltOnNodes } from '../../core/registries';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
-import { shortImage } from '../../core/swarm/missing-images';
+import { shortImage, shortName } from '../../core/swarm/missing-images';
 import type { Access, ConnectedMachine } from '../access/access';
 import { type DownNodes } from '../access/down-nodes';
 import { withDefaultLimits } from '../access/limits';
@@ -32,6 +30,8 @@ export interface WantedImage extends Build {
   builders?: Readonly<Record<string, string>>;
   /** The version that the machine has got in an earlier run. */
   previous?: string;
+  /** Set for a promoted image, which is never built: returns it on a machine of the environment that has released it. */
+  findOriginal?: (platform: string, context: StepContext) => Promise<Original>;
 }
 
 /** Where the machines of a platform get an image from. */
@@ -100,7 +100,7 @@ export class ImageSupply {
       if (original.ssh.machine === name) await built;
       else {
         await Promise.all([built, prepareCopy(original.ssh, ssh, wanted, context)]);
-        await asPart(context, `copy ${imageName(wanted)} to`, name, async () =>
+        await asPart(context, `copy ${shortName(wanted.image)} to`, name, async () =>
           original.copyTo(await this.access.ssh(machine, context), context),
         );
       }
@@ -109,7 +109,7 @@ export class ImageSupply {
     }
   }
 
-  /** Builds an image of the program that all machines have lost. Does nothing for any other image. */
+  /** Builds or promotes an image of the program that all machines have lost. Does nothing for any other image. */
   async rebuild(name: string, image: string, context: StepContext): Promise<void> {
     const [machine, wanted] = [this.machines.get(name), this.declared.get(image)];
     if (machine && wanted) await this.provide(machine, wanted, context);
@@ -125,6 +125,7 @@ export class ImageSupply {
     const others = isBuiltOnNodes(image) ? await this.survey(asker, image, context) : [];
     const holder = others.find(({ hasImage }) => hasImage);
     if (holder) return { original: new Original(await this.logIn(holder.name, context), image, seconds) };
+    if (wanted.findOriginal) return { original: await wanted.findOriginal(asker.platform, context) };
     const chosen = Object.entries(builders).find(([platform]) => isSamePlatform(platform, asker.platform))?.[1];
     const own = chosen === undefined ? undefined : await this.logInToBuilder(chosen, context);
     if (own) assertBuildsFor(own.machine, await stockOf(own, image, context.signal), asker.platform);
@@ -163,7 +164,9 @@ export class ImageSupply {
     const turns = this.access.mutexes.get(`builds on ${ssh.machine}`);
     return {
       original: new Original(ssh, wanted.image, wanted.seconds),
-      built: turns.run(context.signal, () => asPart(context, `build ${imageName(wanted)} on`, ssh.machine, build)),
+      built: turns.run(context.signal, () =>
+        asPart(context, `build ${shortName(wanted.image)} on`, ssh.machine, build),
+      ),
       // Only a cancellation fails it, which the build or the copy reports.
       pruned: turns.run(context.signal, () => limitCache(ssh, wanted, context)).catch(() => undefined),
     };
@@ -228,11 +231,6 @@ export class ImageSupply {
     const fix = 'add the machine to the machines of Preflight, and run the command again without --target';
     throw new StepError({ subject: name, step: 'building', cause: 'the machine is not part of this run', fix });
   }
-}
-
-/** Returns `shop-web` for `localhost:0/shop-web:3f2a90c`. */
-function imageName({ image }: WantedImage): string {
-  return basename(repositoryOf(image));
 }
 
 /** Runs during the build, to save time. Errors are ignored, as the copy makes the same request again. */

@@ -1,5 +1,6 @@
 /** Has the images of services brought to their nodes before tasks stop or start, and finds the services that can't get theirs. */
 import { commandLine } from '../../core/command-line';
+import { originOf } from '../../core/docker/build/promoted-name';
 import type { ApiNode } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
@@ -91,9 +92,12 @@ async function provideBuilt(
 }
 
 function describeLost(image: string, { mayLack }: ImageNeeds, environment: string): Cause {
+  const origin = originOf(image);
+  const [again, doesAgain] =
+    origin === undefined ? ['build it', 'builds it'] : [`take it from ${origin}`, `takes it from ${origin}`];
   const fix = mayLack
-    ? 'choose another release, or check out its commit and run up, which builds it again'
-    : `build it again first: ${commandLine('up', environment, '--refresh')}`;
+    ? `choose another release, or check out its commit and run up, which ${doesAgain} again`
+    : `${again} again first: ${commandLine('up', environment, '--refresh')}`;
   return { cause: `no node has the built image ${shortImage(image)}`, fix };
 }
 

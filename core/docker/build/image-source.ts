@@ -22,6 +22,22 @@ export interface ImageSource {
   secrets?: Readonly<Record<string, unknown>>;
 }
 
+/** The settings of a build that environments with the same files can differ in. */
+export interface BuildOptions {
+  args?: Readonly<Record<string, string>>;
+  target?: string;
+  /** Default: those of all nodes. */
+  platforms?: string[];
+  rebuild?: string;
+}
+
+/** @param pushedFor the platforms of an image that is pushed to a registry. Default: it isn't pushed */
+export function buildOptionsOf(source: ImageSource, pushedFor: readonly string[] = []): BuildOptions {
+  const { args, target, platform, rebuild } = source;
+  const platforms = platform === undefined ? pushedFor.toSorted() : [platform];
+  return { args, target, rebuild, ...(platforms.length > 0 && { platforms }) };
+}
+
 /**
  * Returns the tag of an image.
  * @param pushedFor the platforms of an image that is pushed to a registry. Default: it isn't pushed

@@ -2,6 +2,7 @@
  * Copies an image from one machine to others, through this computer. The source pushes only the layers that a target lacks,
  * and the target loads them, so no machine reads a layer that hasn't changed.
  */
+import { repositoryOf } from '../../../core/compose/image';
 import { isConnectionFailure, messageOf, StepError } from '../../../core/errors';
 import { sizeText } from '../../../core/text/sizes';
 import { type SshConnection } from '../../../core/ssh/session';
@@ -24,11 +25,16 @@ export class Original {
   private stored?: Promise<StoredImage>;
   private manifest?: Manifest;
 
-  /** @param seconds time limit of each transfer */
+  /**
+   * @param image the name that the copies get
+   * @param seconds time limit of each transfer
+   * @param nameOnSource default: the same name
+   */
   constructor(
     readonly ssh: SshConnection,
     private readonly image: string,
     private readonly seconds: number,
+    private readonly nameOnSource = image,
   ) {
     this.source = ImageStore.of(ssh);
   }
@@ -38,14 +44,14 @@ export class Original {
     const target = ImageStore.of(ssh);
     const limits = { signal: context.signal, timeoutSeconds: this.seconds };
     const copy = async (): Promise<void> => {
-      const stored = await (this.stored ??= this.source.inspect(this.image, context.signal));
+      const stored = await (this.stored ??= this.source.inspect(this.nameOnSource, context.signal));
       await this.copyMissingLayers(stored, target, limits, context).catch(async (error: unknown) => {
         const isFull =
           error instanceof StepError && error.parts.subject === ssh.machine && DISK_FULL.test(error.message);
         if (context.signal.aborted || isConnectionFailure(error) || isFull) throw error;
         // A slow release is better than none.
         context.warn(`${ssh.machine} gets the whole image, which takes longer: ${messageOf(error)}`);
-        await target.load(this.image, this.source.api.imageArchive(this.image, limits), limits);
+        await this.copyWhole(target, limits);
       });
     };
     await target.arrivals.run(context.signal, copy).catch((error: unknown) => {
@@ -58,13 +64,26 @@ export class Original {
     return this.blobs.close();
   }
 
+  private async copyWhole(target: ImageStore, limits: TransferLimits): Promise<void> {
+    const { image, nameOnSource } = this;
+    const { api } = this.source;
+    const copy = (): Promise<void> => target.load(image, api.imageArchive(image, limits), limits);
+    if (nameOnSource === image) return copy();
+    // An archive has the name under which it was saved, so the source needs the new name for that time.
+    return this.downloads.run(limits.signal, async () => {
+      const repository = repositoryOf(image);
+      await api.imageTag(nameOnSource, repository, image.slice(repository.length + 1), { signal: limits.signal });
+      await copy().finally(() => api.imageRemove(image, { timeoutSeconds: 5 }).catch(() => undefined));
+    });
+  }
+
   private async copyMissingLayers(
     stored: StoredImage,
     target: ImageStore,
     limits: TransferLimits,
     context: StepContext,
   ): Promise<void> {
-    const { closest, shared } = await target.closestTo(stored, limits.signal);
+    const { closest, shared } = await target.closestTo({ ...stored, name: this.image }, limits.signal);
     const partAbove = (count: number): string =>
       `${stored.layers.length - count} of ${stored.layers.length} layers from ${this.ssh.machine}`;
     context.status(`copying ${partAbove(shared)}`);

@@ -13,6 +13,7 @@ import { markImageMissing, markImagePresent } from '../../../operations/images/l
 import { removeOldVersions, stockOf } from '../../../operations/images/stock';
 import { lacks, type WantedImage } from '../../../operations/images/supply';
 import {
+  type CheckContext,
   type CheckResult,
   type Diff,
   type Existing,
@@ -35,6 +36,7 @@ import { brokenEngine } from '../../run/outages/broken';
 import { type RunParts } from '../../run/run';
 import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from '../../run/outages/unchecked';
 import { connectionFailure, isUnreachable, UNREACHABLE_CODES, warnOfUnreachable } from '../../run/outages/unreachable';
+import { promotionFailures } from '../promoted-image/failures';
 
 export interface NodeImageOutputs extends Pick<NodeImageInputs, 'name' | 'image'>, Checked {
   /** True if a refresh hasn't found the image on the machine. */
@@ -46,13 +48,17 @@ type Built = Existing<NodeImageInputs, NodeImageOutputs>;
 export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOutputs> {
   readonly token = 'swarm:index:NodeImage';
 
-  constructor(private readonly run: RunParts<'access' | 'downNodes' | 'failures' | 'images' | 'notices'>) {}
+  constructor(private readonly run: RunParts<'access' | 'downNodes' | 'failures' | 'images' | 'notices' | 'origins'>) {}
 
-  check(inputs: PreviewInputs<NodeImageInputs>): CheckResult {
+  check(inputs: PreviewInputs<NodeImageInputs>, { urn }: CheckContext): CheckResult {
     const { connection, limits, image, secrets, cacheGigabytes } = inputs;
     const known = getResolved(inputs);
-    if (isPresent(image)) this.run.images.declareImage(image, known && wantedBy(known));
-    const failures = [...connectionFailures(connection, 'connection'), ...limitFailures(limits)];
+    if (isPresent(image)) this.run.images.declareImage(image, known && this.wantedBy(known, urn));
+    const failures = [
+      ...connectionFailures(connection, 'connection'),
+      ...limitFailures(limits),
+      ...promotionFailures(inputs, urn),
+    ];
     if (isPresent(image) && !(isImageReference(image) && /^[^@]+:[^/@]+$/.test(image))) {
       failures.push({ property: 'image', reason: 'must be a name with a tag, and without a digest' });
     }
@@ -144,7 +150,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   ): Promise<NodeImageOutputs> {
     const { name, connection, image } = inputs;
     try {
-      await this.run.images.provide({ name, connection }, { ...wantedBy(inputs), previous }, context);
+      await this.run.images.provide({ name, connection }, { ...this.wantedBy(inputs, context.urn), previous }, context);
     } catch (error) {
       if (await this.postpone(inputs, error, context)) return { name, image, isPending: true };
       this.run.failures.recordContained(context.urn, error);
@@ -198,9 +204,16 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       .get(`image labels of ${name}`)
       .run(context.signal, () => change((work) => access.onManager(swarm, context, work)));
   }
-}
 
-function wantedBy({ name: _name, connection: _connection, limits, ...build }: NodeImageInputs): WantedImage {
-  const { cacheGigabytes = nodeImage.inputs.cacheGigabytes.default } = build;
-  return { ...build, cacheGigabytes, seconds: withDefaultLimits(limits).installSeconds };
+  private wantedBy({ name: _name, connection, limits, from, ...build }: NodeImageInputs, urn: string): WantedImage {
+    const { image, cacheGigabytes = nodeImage.inputs.cacheGigabytes.default } = build;
+    const seconds = withDefaultLimits(limits).installSeconds;
+    const wanted = { ...build, cacheGigabytes, seconds };
+    if (from === undefined) return wanted;
+    const findOriginal: WantedImage['findOriginal'] = async (platform, context) => {
+      const origin = await this.run.origins.open({ image, from }, urn, connection);
+      return origin.original({ image, from }, platform, seconds, context);
+    };
+    return { ...wanted, findOriginal };
+  }
 }

@@ -1,0 +1,85 @@
+/** Images that are taken from another environment, and never built. */
+import type * as pulumi from '@pulumi/pulumi';
+import { buildOptionsOf } from '../../core/docker/build/image-source';
+import { promotedName } from '../../core/docker/build/promoted-name';
+import { mapValues } from '../../core/records';
+import { isBuiltOnNodes, registriesOf } from '../../core/registries';
+import { ALWAYS_DELETABLE, type ComponentOptions, resourceName } from '../options';
+import { type FoundMachine, type Limits, type Preflight, PromotedImage, type RegistryLoginArgs } from '../resources';
+import { tagOf } from './image';
+import { basesFirst, type ImageOnNodes, type ImageOrigin, type Source } from './on-nodes';
+
+export interface Promotion {
+  resource: PromotedImage;
+  /** What services run. */
+  reference: string | pulumi.Output<string>;
+  /** Undefined if the nodes pull the image from a registry. */
+  onNodes?: ImageOnNodes;
+}
+
+interface Surroundings {
+  preflight: Preflight;
+  /** Names of the sources that stacks run. No release has tested any other, and no service needs it. */
+  used: readonly string[];
+  registries: Record<string, RegistryLoginArgs>;
+  limits?: Limits;
+}
+
+/**
+ * Checks that the origin of each source with `from` has released its image.
+ * @returns the promotions, by name of the source
+ * @throws RunError if a context can't be read
+ */
+export function promoteImages(
+  sources: readonly Source[],
+  { preflight, used, registries, limits }: Surroundings,
+  options: ComponentOptions,
+): Map<string, Promotion> {
+  const promotions = new Map<string, Promotion>();
+  const originalNames = new Map<string, string>();
+  for (const source of basesFirst(sources)) {
+    const { name, repository, context, from } = source;
+    if (!from) continue;
+    const original = asInOrigin(source, from, originalNames);
+    const tag = tagOf(name, original);
+    originalNames.set(name, `${from.repository}:${tag}`);
+    if (!used.includes(name)) continue;
+    const image = promotedName(`${repository}:${tag}`, from.environment);
+    const built = buildOptionsOf(original, Object.keys(original.platforms ?? {}));
+    const resource = new PromotedImage(
+      resourceName(name, options),
+      {
+        image,
+        from: from.environment,
+        options: built,
+        architectures: preflight.found.apply(architecturesIn),
+        registries: registriesOf([image], registries),
+      },
+      { parent: options.parent, provider: options.provider, ...ALWAYS_DELETABLE },
+    );
+    if (!isBuiltOnNodes(image)) {
+      // A run that excludes a new image, with its stacks, gets no output.
+      promotions.set(name, { resource, reference: resource.reference.apply((known?: string) => known ?? image) });
+      continue;
+    }
+    const platform = built.platforms?.length === 1 ? built.platforms[0] : undefined;
+    const inputs = { image, from: from.environment, context, platform, limits };
+    promotions.set(name, { resource, reference: image, onNodes: { name, builtOn: [], after: [resource], inputs } });
+  }
+  return promotions;
+}
+
+/** Returns what the origin makes the tag from. Only the tag of a pushed image depends on the platforms of its builders. */
+function asInOrigin(
+  source: Source,
+  from: ImageOrigin,
+  originalNames: ReadonlyMap<string, string>,
+): Parameters<typeof tagOf>[1] {
+  const bases = source.builtOn && mapValues(source.builtOn, (base) => originalNames.get(base) ?? base);
+  return { ...source, bases, platforms: isBuiltOnNodes(from.repository) ? undefined : source.platforms };
+}
+
+/** @param found undefined with mocks that leave out all outputs */
+function architecturesIn(found: Record<string, FoundMachine> = {}): string[] {
+  return [...new Set(Object.values(found).map(({ architecture }) => architecture))].sort();
+}

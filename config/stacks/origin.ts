@@ -1,0 +1,72 @@
+/** Follows `build.from` to the environment that builds the images. */
+import { readdirSync } from 'node:fs';
+import { hasCode } from '../../core/errors';
+import type { Problem } from '../../core/problem';
+import { isRecord, mapValues } from '../../core/records';
+import { hintAt } from '../../core/text/suggest';
+import { valueAt } from '../file/edit';
+import { environmentIn, environmentsAmong, parseEnvironmentFile } from '../file/environment-file';
+import { filesIn, MergedSettings } from '../file/shared';
+import type { EnvironmentFile } from '../schema';
+import { build as buildSchema } from '../schema/build';
+import { platforms as platformsSchema } from '../schema/image';
+
+type Build = NonNullable<EnvironmentFile['build']>;
+
+type Builder =
+  | { kind: 'found'; build: Build; settings: unknown }
+  /** A program has the settings. */
+  | { kind: 'not in its file' }
+  | { kind: 'no file'; name: string }
+  | { kind: 'invalid'; message: string };
+
+/**
+ * Returns the environment with the build settings of the environment that builds its images, as they count for the tags.
+ * Without `from`, or if no file has those settings, the environment keeps its own.
+ */
+export function withOriginSettings(file: EnvironmentFile): EnvironmentFile {
+  const from = file.build?.from;
+  const builder = from === undefined ? undefined : findBuilder(from);
+  if (builder?.kind !== 'found') return file;
+  const images = mapValues(file.images, (image, name) => {
+    const platforms = platformsSchema.safeParse(valueAt(builder.settings, ['images', name, 'platforms'])).data;
+    return { ...image, platforms: platforms ?? image.platforms };
+  });
+  return { ...file, images, build: { ...builder.build, from, dependsOn: [] } };
+}
+
+/** @param isInFile false for a program's own environment, whose origin needs no file either */
+export function originProblems(from: string, isInFile: boolean): Problem[] {
+  const builder = findBuilder(from);
+  if (builder.kind === 'invalid') return [{ path: 'build.from', message: builder.message }];
+  if (builder.kind !== 'no file' || !isInFile) return [];
+  const hint = hintAt(builder.name, environmentsAmong(readdirSync(process.cwd())).sort());
+  return [{ path: 'build.from', message: `there is no environment ${builder.name} (${hint})` }];
+}
+
+/** @param passed the environments that have led to this one */
+function findBuilder(name: string, passed: readonly string[] = []): Builder {
+  if (passed.includes(name)) {
+    const cycle = [...passed.slice(passed.indexOf(name)), name].join(' from ');
+    const fix = 'remove `from` in one of them, or leave it out there with `without: [build.from]`';
+    return { kind: 'invalid', message: `no environment builds the images: ${cycle}; ${fix}` };
+  }
+  const file = `Pulumi.${name}.yaml`;
+  const read = filesIn(process.cwd())(file);
+  if ('failure' in read)
+    return read.kind === 'missing'
+      ? { kind: 'no file', name }
+      : { kind: 'invalid', message: `${file}: ${read.failure}` };
+  let settings: unknown;
+  try {
+    settings = new MergedSettings(file, environmentIn(parseEnvironmentFile(read.text))).value;
+  } catch (error) {
+    if (hasCode(error, 'shared-file')) return { kind: 'invalid', message: error.message };
+    if (hasCode(error, 'environment-file')) return { kind: 'invalid', message: `${file}: ${error.message}` };
+    throw error;
+  }
+  if (!isRecord(settings)) return { kind: 'not in its file' };
+  const build = buildSchema.safeParse(settings.build ?? {}).data;
+  if (!build) return { kind: 'invalid', message: `${file}: build is not valid; a preview of ${name} says why` };
+  return build.from === undefined ? { kind: 'found', build, settings } : findBuilder(build.from, [...passed, name]);
+}

@@ -1,0 +1,89 @@
+/** Finds out from the state of another environment how to reach its swarm, and which images its last `up` has had. */
+import { type BuildOptions, buildOptionsOf, type ImageSource } from '../docker/build/image-source';
+import { isRecord } from '../records';
+import { type Connection } from '../ssh/connection';
+import { withoutLogin } from '../ssh/login';
+import { type ManagerEndpoint } from '../swarm/endpoints';
+import { type OriginImage } from '../swarm/releases/promotion';
+import { HIDDEN, type StoredResource } from './exported';
+import { ofOneSwarm, withConnections } from './stored-machines';
+
+export interface OriginNode extends ManagerEndpoint {
+  role: string;
+}
+
+/** An environment that images are promoted from. */
+export interface StoredOrigin {
+  name: string;
+  clusterId: string;
+  nodes: OriginNode[];
+  images: OriginImage[];
+  /** True if its logins are encrypted with another passphrase, so that the caller's key takes their place. */
+  usesOwnKey: boolean;
+}
+
+/**
+ * @param state whose secrets may be hidden
+ * @param own a login of the environment that asks
+ * @returns undefined if the state has no swarm
+ */
+export function originIn(
+  name: string,
+  state: StoredResource[],
+  own: Partial<Connection> = {},
+): StoredOrigin | undefined {
+  const resources = ofOneSwarm(state, name) ?? [];
+  const cluster = resources.find(({ type }) => type === 'swarm:index:Cluster');
+  const stored = withConnections<OriginNode>(resources, 'swarm:index:Node');
+  if (!cluster || stored.length === 0) return undefined;
+  const nodes = stored.map(({ name: node, role, address, connection }) => ({
+    // Both environments may have a node1.
+    name: `${node} of ${name}`,
+    role,
+    address,
+    // One try shows that a machine is off.
+    connection: { ...withUsableLogin(connection, own), dialErrorLimit: 1 },
+  }));
+  return {
+    name,
+    clusterId: (cluster.outputs as { clusterId: string }).clusterId,
+    nodes,
+    images: resources.flatMap((resource) => imageIn(resource) ?? []),
+    usesOwnKey: stored.some(({ connection }) => isHidden(connection)),
+  };
+}
+
+/** Passwords are never passed on: the machines of the other environment would get to read them. */
+function withUsableLogin({ proxy, ...connection }: Connection, own: Partial<Connection>): Connection {
+  const { client, knownHostsFile, privateKey, privateKeyFile, privateKeyPassword, agentSocketPath } = own;
+  const key = { client, knownHostsFile, privateKey, privateKeyFile, privateKeyPassword, agentSocketPath };
+  return {
+    ...(isHidden(connection) ? { ...withoutLogin(connection), ...key } : connection),
+    ...(proxy && { proxy: withUsableLogin(proxy, own.proxy ?? own) }),
+  };
+}
+
+function isHidden(connection: Connection): boolean {
+  return Object.values(connection).includes(HIDDEN);
+}
+
+function imageIn({ type, inputs, outputs }: StoredResource): OriginImage | undefined {
+  if (type === 'swarm:index:PromotedImage') {
+    const { image, options = {} } = inputs as { image: string; options?: BuildOptions };
+    return { image, options };
+  }
+  if (type === 'swarm:index:NodeImage') {
+    const source = inputs as ImageSource & { image: string; from?: string };
+    return source.from === undefined ? { image: source.image, options: buildOptionsOf(source) } : undefined;
+  }
+  // An earlier release has recorded only the reference.
+  if (type === 'swarm:images:Image' && isRecord(outputs) && typeof outputs.imageName === 'string') {
+    const { imageName, reference, options } = outputs as {
+      imageName: string;
+      reference?: string;
+      options: BuildOptions;
+    };
+    return { image: imageName, digest: reference?.split('@')[1], options };
+  }
+  return undefined;
+}
