@@ -12,7 +12,7 @@ import type { Environment } from './environment';
  */
 export function pluginProblems({ images }: Pick<Environment, 'images'>): Problem[] {
   if (process.env.PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION !== 'true') return [];
-  const pushed = images.filter(({ repository }) => !isBuiltOnNodes(repository));
+  const pushed = images.filter(({ repository, from }) => !isBuiltOnNodes(repository) && !from);
   if (pushed.length === 0 || hasPlugin('docker', dockerVersion)) return [];
   const message =
     `pushing to a registry needs the official Pulumi plugin docker ${dockerVersion}, which isn't installed; install it with: ` +

@@ -130,7 +130,7 @@ export function readEnvironment(
     ...backupProblems(entries, name),
     ...dependencyProblems(entries, found.registryDependencies),
     ...connections.problems,
-    ...imageProblems(written, nodes),
+    ...imageProblems(written, nodes, isArguments),
     ...found.problems,
     ...proxies.problems,
     ...ports.problems,

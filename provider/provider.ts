@@ -29,6 +29,7 @@ import { NodeImageResource } from './resources/node-image/resource';
 import { PortFilterResource } from './resources/port-filter/resource';
 import { type FoundMachine, type PreflightMachine } from './resources/preflight/properties';
 import { PreflightResource } from './resources/preflight/resource';
+import { PromotedImageResource } from './resources/promoted-image/resource';
 import { SchedulerResource } from './resources/scheduler/resource';
 import { ScriptResource } from './resources/script/resource';
 import { StackResource } from './resources/stack/resource';
@@ -76,6 +77,7 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     new ScriptResource(run.access),
     new EngineResource(run),
     new BackupResource(run),
+    new PromotedImageResource(run),
     new NodeImageResource(run),
     new ClusterResource(run, importer),
     new NodeResource(run, new Duplicates(), importer),
@@ -128,6 +130,7 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     close: async () => {
       for (const set of shared) set.close();
       await run.access.close();
+      await run.origins.close();
       await run.images.close();
     },
   };

@@ -31,7 +31,7 @@ const MOST_NODES = 8;
 const RECENT_MS = 15_000;
 
 /** The resources of a release. Any other may change a machine, its login or its rules. */
-const RELEASE_TYPES = ['swarm:index:Stack', 'swarm:index:NodeImage'];
+const RELEASE_TYPES = ['swarm:index:Stack', 'swarm:index:NodeImage', 'swarm:index:PromotedImage'];
 
 interface Inquiry {
   questions: Questions;

@@ -58,6 +58,10 @@ const GROUPS: readonly Group[] = [
   },
   { has: is('Backup', 'delete'), line: (names) => md`**Backups end** on ${names}` },
   { has: buildsImage, line: (names) => md`**Images that are built**: ${names}; services that run them get new tasks` },
+  {
+    has: promotesImage,
+    line: (names) => md`**Images that are promoted**: ${names}; services that run them get new tasks`,
+  },
   { has: is('Stack', 'add'), line: (names) => md`**New stacks**: ${names}` },
   { has: is('Stack', 'replace'), line: (names) => md`**Stacks that are removed and deployed again**: ${names}` },
   { has: is('Stack', 'delete'), line: (names) => md`**Removed stacks**, with all of their services: ${names}` },
@@ -119,8 +123,16 @@ function restartsDocker(change: ResourceChange): boolean {
   );
 }
 
-function buildsImage({ kind, resource, diff }: ResourceChange): boolean {
-  const isImage = ['swarm:index:NodeImage', 'docker:index/image:Image'].includes(resource.type);
+function buildsImage(change: ResourceChange): boolean {
+  return bringsImage(change) && change.resource.inputs.from === undefined;
+}
+
+function promotesImage(change: ResourceChange): boolean {
+  return bringsImage(change) && change.resource.inputs.from !== undefined;
+}
+
+function bringsImage({ kind, resource, diff }: ResourceChange): boolean {
+  const isImage = /^(swarm:index:(Node|Promoted)Image|docker:index\/image:Image)$/.test(resource.type);
   return isImage && (kind === 'add' || 'image' in diff || 'imageName' in diff);
 }
 

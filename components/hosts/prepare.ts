@@ -11,7 +11,7 @@ interface Unprepared extends OwnSettings {
   machine: Machine;
 }
 
-export interface PrepareArgs extends Pick<HostArgs, 'preflight' | 'engine' | 'managers' | 'limits'> {
+export interface PrepareArgs extends Pick<HostArgs, 'preflight' | 'engine' | 'managers' | 'limits' | 'after'> {
   /** Settings for all hosts. Default: only what a swarm needs. */
   settings?: HostSettings;
   /** File system to mount from if no host exports folders and no other server is set. Default: none. */
@@ -26,14 +26,14 @@ export interface PrepareArgs extends Pick<HostArgs, 'preflight' | 'engine' | 'ma
 export function prepareHosts<M extends Unprepared>(
   environment: string,
   machines: readonly M[],
-  { settings = {}, files, ...shared }: PrepareArgs,
+  { settings = {}, files, after: ofAll = [], ...shared }: PrepareArgs,
   options?: ComponentOptions,
 ): (M & { host: Host })[] {
   const all = machines.map(({ machine }) => machine);
   const plan = new HostPlan(environment, settings, files, options);
   const declared = declareMachines(shared.preflight, all);
   const make = ({ name, machine, ...own }: Unprepared, after: HostArgs['after'] = []): Host =>
-    new Host(name, { machine, ...shared, after: [declared, ...after], ...plan.of(machine, own) }, options);
+    new Host(name, { machine, ...shared, after: [declared, ...ofAll, ...after], ...plan.of(machine, own) }, options);
   const server = machines.find(({ name }) => plan.isServer(name));
   const serverHost = server && make(server);
   const after = serverHost?.memberSetup && [serverHost.memberSetup];

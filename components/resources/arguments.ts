@@ -312,6 +312,18 @@ export interface RegistryLoginArgs {
   password: pulumi.Input<string>;
 }
 
+/** The settings of a build that environments can differ in. */
+export interface BuildOptions {
+  /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
+  args?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
+  /** Stage of the Dockerfile to build. Default: the last. */
+  target?: pulumi.Input<string>;
+  /** Platforms of the image. Default: those of all nodes. */
+  platforms?: pulumi.Input<pulumi.Input<string>[]>;
+  /** Any text, such as a date. Changing it gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
+  rebuild?: pulumi.Input<string>;
+}
+
 /** Settings of the swarm that can change while it runs. */
 export interface ClusterSpec {
   /** Whether managers need an unlock key after a restart. `pulumi up --refresh` unlocks them. The key is the secret output `unlockKey`, in an environment `access.unlockKey`. Default: false. */
@@ -532,6 +544,20 @@ export interface BackupArgs {
   onSuccess?: pulumi.Input<string>;
 }
 
+/** Inputs of the resource `PromotedImage`. */
+export interface PromotedImageArgs {
+  /** Name of the image, and its tag in the other environment followed by `-from-<environment>`. */
+  image: pulumi.Input<string>;
+  /** Another environment of the project, which has released the image. The image is taken from there, and never built. */
+  from: pulumi.Input<string>;
+  /** How the image would be built here. A refusal names what differs. */
+  options?: pulumi.Input<BuildOptions>;
+  /** Those of the machines, such as amd64. The other environment must have them too. */
+  architectures?: pulumi.Input<pulumi.Input<string>[]>;
+  /** Logins by host, to ask whether a registry has the image. */
+  registries?: pulumi.Input<Record<string, pulumi.Input<RegistryLoginArgs>> | undefined>;
+}
+
 /** Inputs of the resource `NodeImage`. */
 export interface NodeImageArgs {
   /** Name of the machine. */
@@ -542,6 +568,8 @@ export interface NodeImageArgs {
   connection: ConnectionArgs;
   /** Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out. */
   context: pulumi.Input<string>;
+  /** Another environment of the project, which has released the image. The image is taken from there, and never built. */
+  from?: pulumi.Input<string>;
   /** Path of the Dockerfile, relative to the context. Default: Dockerfile. */
   dockerfile?: pulumi.Input<string>;
   /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */

@@ -11,6 +11,7 @@ export { Node } from './node';
 export { NodeImage } from './node-image';
 export { PortFilter } from './port-filter';
 export { Preflight, type FoundMachine } from './preflight';
+export { PromotedImage } from './promoted-image';
 export { Provider, type ProviderArgs } from './provider';
 export { Scheduler } from './scheduler';
 export { Script } from './script';

@@ -12,6 +12,7 @@ export * from './node';
 export * from './node-image';
 export * from './port-filter';
 export * from './preflight';
+export * from './promoted-image';
 export * from './provider';
 export * from './scheduler';
 export * from './script';

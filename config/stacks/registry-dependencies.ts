@@ -22,7 +22,7 @@ export function findRegistryDependencies(
   { nodes, images }: Pick<EnvironmentFile, 'nodes' | 'images'>,
   stacks: readonly ParsedStack[],
 ): RegistryDependency[] {
-  const hosts = new Set(['localhost', '[::1]', ...nodes.flatMap(({ name, address, host }) => [name, address, host])]);
+  const hosts = new Set(nodes.flatMap(({ name, address, host }) => [name, address, host]));
   const publishers = new Map(
     stacks.flatMap(({ name, model }) =>
       portsOf(model).map(({ published, protocol }) => [`${published}/${protocol}`, name]),
@@ -30,7 +30,7 @@ export function findRegistryDependencies(
   );
   const from = (of: string, image: string): RegistryDependency[] => {
     const [, host = '', port = '443'] = /^(.+?)(?::(\d+))?$/.exec(registryOf(image)) ?? [];
-    const registry = host.startsWith('127.') || hosts.has(host) ? publishers.get(`${port}/tcp`) : undefined;
+    const registry = isLoopbackRegistry(host) || hosts.has(host) ? publishers.get(`${port}/tcp`) : undefined;
     return registry === undefined ? [] : [{ of, image, registry }];
   };
   return [
@@ -41,6 +41,11 @@ export function findRegistryDependencies(
       repository === undefined ? [] : from(`image ${name}`, repository),
     ),
   ];
+}
+
+/** @param registry a host, with or without a port */
+export function isLoopbackRegistry(registry: string): boolean {
+  return /^(127\.|(localhost|\[::1\])(:|$))/.test(registry);
 }
 
 /** Adds dependencies on these registries to the stacks and images that use them. */

@@ -13,6 +13,7 @@ import { addressToCome, hostKey, keyPair, portCheck, preflight, preflightMachine
 import { node, nodeAvailability, nodeRole, otherLabels } from './node';
 import { nodeImage } from './node-image';
 import { filteredPort, portFilter, portRules } from './port-filter';
+import { buildOptions, promotedImage } from './promoted-image';
 import { scheduler } from './scheduler';
 import { script } from './script';
 import {
@@ -37,6 +38,7 @@ export const resources: Readonly<Record<string, ResourceDefinition>> = {
   Script: script,
   Engine: engine,
   Backup: backup,
+  PromotedImage: promotedImage,
   NodeImage: nodeImage,
   Cluster: cluster,
   Node: node,
@@ -78,6 +80,7 @@ export const types: readonly NamedType[] = [
   composeLayer,
   serviceOverride,
   registryLogin,
+  buildOptions,
   clusterSpec,
   volumePolicy,
   envFileFormat,

@@ -347,6 +347,18 @@ export interface RegistryLogin {
   password: string;
 }
 
+/** The settings of a build that environments can differ in. */
+export interface BuildOptions {
+  /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
+  args?: Record<string, string>;
+  /** Stage of the Dockerfile to build. Default: the last. */
+  target?: string;
+  /** Platforms of the image. Default: those of all nodes. */
+  platforms?: string[];
+  /** Any text, such as a date. Changing it gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
+  rebuild?: string;
+}
+
 /** Settings of the swarm that can change while it runs. */
 export interface ClusterSpec {
   /** Whether managers need an unlock key after a restart. `pulumi up --refresh` unlocks them. The key is the secret output `unlockKey`, in an environment `access.unlockKey`. Default: false. */
@@ -567,6 +579,20 @@ export interface BackupInputs {
   onSuccess?: string;
 }
 
+/** Inputs of the resource `PromotedImage`. */
+export interface PromotedImageInputs {
+  /** Name of the image, and its tag in the other environment followed by `-from-<environment>`. */
+  image: string;
+  /** Another environment of the project, which has released the image. The image is taken from there, and never built. */
+  from: string;
+  /** How the image would be built here. A refusal names what differs. */
+  options?: BuildOptions;
+  /** Those of the machines, such as amd64. The other environment must have them too. */
+  architectures?: string[];
+  /** Logins by host, to ask whether a registry has the image. */
+  registries?: Record<string, RegistryLogin>;
+}
+
 /** Inputs of the resource `NodeImage`. */
 export interface NodeImageInputs {
   /** Name of the machine. */
@@ -577,6 +603,8 @@ export interface NodeImageInputs {
   connection: Connection;
   /** Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out. */
   context: string;
+  /** Another environment of the project, which has released the image. The image is taken from there, and never built. */
+  from?: string;
   /** Path of the Dockerfile, relative to the context. Default: Dockerfile. */
   dockerfile?: string;
   /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */

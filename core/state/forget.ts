@@ -1,8 +1,8 @@
 /** Removes lost machines from an environment's state, so that the next `up` sets up new ones. */
 import { type StoredResource } from './exported';
 
-/** Keys that machines and users log in with are as good for new machines. */
-const KEPT = new Set(['swarm:index:KeyPair']);
+/** Keys that machines and users log in with are as good for new machines. So is the digest of a promoted image. */
+const KEPT = new Set(['swarm:index:KeyPair', 'swarm:index:PromotedImage']);
 
 /**
  * What was done on machines. Commands and resources of this provider adopt what still exists when they are created again;

@@ -3,7 +3,8 @@
  * image, and the services with that image have a constraint against the label. When the node gets the image, only the
  * label is removed: no service changes, and no task restarts.
  */
-import { normalImage } from '../compose/image';
+import { basename } from 'node:path';
+import { normalImage, repositoryOf } from '../compose/image';
 import type { ApiNode, ServiceSpec } from '../docker/types';
 import { NO_REGISTRY } from '../registries';
 
@@ -18,6 +19,11 @@ export function missingImageLabel(image: string): string {
 /** Returns `shop-web:3f2a90c` for `localhost:0/shop-web:3f2a90c`. */
 export function shortImage(image: string): string {
   return normalImage(image).replace(`${NO_REGISTRY}/`, '');
+}
+
+/** Returns `shop-web` for `localhost:0/shop-web:3f2a90c`. */
+export function shortName(image: string): string {
+  return basename(repositoryOf(image));
 }
 
 export function isMissingImageLabel(key: string): boolean {

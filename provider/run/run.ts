@@ -16,6 +16,7 @@ import { HandOver } from './hand-over';
 import { ManagedObjects } from './managed-objects';
 import { Membership } from './membership';
 import { Notices } from './notices';
+import { Origins } from './origins';
 import { StoredState } from './stored-state';
 
 export class Run {
@@ -33,6 +34,7 @@ export class Run {
   readonly downNodes: DownNodes;
   readonly images: ImageSupply;
   readonly objects: ManagedObjects;
+  readonly origins: Origins;
 
   /** @param access the connections to the machines */
   constructor(
@@ -40,6 +42,7 @@ export class Run {
     readonly state = new StoredState(),
   ) {
     this.objects = new ManagedObjects(state);
+    this.origins = new Origins(state);
     this.downNodes = new DownNodes(access, (address) => this.environment.machineAt(address));
     this.images = new ImageSupply(access, this.downNodes, this.failures);
   }

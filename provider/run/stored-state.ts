@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readlink } from 'node:fs/promises';
 import * as path from 'node:path';
 import { promisify } from 'node:util';
-import { exportArguments, type ExportedState, type StoredResource } from '../../core/state/exported';
+import { exportArguments, type ExportedState, resourcesIn, type StoredResource } from '../../core/state/exported';
 import { environmentOf, projectOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
 
@@ -15,12 +15,16 @@ const ATTEMPTS = 5;
 /** A resource in an exported state, whose secrets are encrypted. */
 export type ExportedResource = StoredResource<PropertyMap>;
 
-/** Needs neither the passphrase nor the lock, which the running command has. */
-export async function exportState(stack: string, signal: AbortSignal): Promise<ExportedResource[]> {
+/** Needs no lock, which the running command has, and the passphrase only for `withSecrets`. */
+export async function exportState(
+  stack: string,
+  signal: AbortSignal,
+  withSecrets = false,
+): Promise<ExportedResource[]> {
   // The Pulumi that has started this process may not be in PATH.
   const parent = await readlink(`/proc/${process.ppid}/exe`).catch(() => '');
   const pulumi = path.basename(parent) === 'pulumi' ? parent : 'pulumi';
-  const args = [...exportArguments(stack), '--non-interactive'];
+  const args = [...exportArguments(stack, { withSecrets }), '--non-interactive'];
   const { stdout } = await promisify(execFile)(pulumi, args, { maxBuffer: Infinity, signal });
   return (JSON.parse(stdout) as ExportedState<PropertyMap>).deployment?.resources ?? [];
 }
@@ -52,9 +56,24 @@ export class StoredState {
 
   /** @param urn of any resource of the stack */
   read(urn: string): Promise<ExportedResource[]> {
-    const stack = environmentOf(urn);
-    const name = this.organization === undefined ? stack : `${this.organization}/${projectOf(urn)}/${stack}`;
-    return readWithRetries(this.exportOnce, name);
+    return readWithRetries(this.exportOnce, this.fullName(environmentOf(urn), urn));
+  }
+
+  /**
+   * Returns the current resources of another environment of the project. Their secrets are hidden unless this run's
+   * passphrase opens them.
+   * @param urn of any resource of this run
+   */
+  async readOther(environment: string, urn: string): Promise<StoredResource[]> {
+    const name = this.fullName(environment, urn);
+    const resources = await this.exportOnce(name, AbortSignal.timeout(EXPORT_MS), true).catch(() =>
+      readWithRetries(this.exportOnce, name),
+    );
+    return resourcesIn({ deployment: { resources } });
+  }
+
+  private fullName(stack: string, urn: string): string {
+    return this.organization === undefined ? stack : `${this.organization}/${projectOf(urn)}/${stack}`;
   }
 }
 

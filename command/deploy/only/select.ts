@@ -133,7 +133,8 @@ function imagesOf(parts: readonly Planned[], resources: readonly Planned[]): Pla
   const onNodes = resources.filter(
     ({ kind, after }) => kind === 'image' && after && inputs.includes(JSON.stringify(after.inputs?.image)),
   );
-  const pushed = new Map(resources.filter(({ urn }) => urn.includes('swarm:images:')).map((one) => [one.urn, one]));
+  const isAwaited = ({ urn, kind }: Planned): boolean => urn.includes('swarm:images:') || kind === 'promoted image';
+  const pushed = new Map(resources.filter(isAwaited).map((one) => [one.urn, one]));
   const copied = new Map(resources.filter(({ kind }) => kind === 'image').map((one) => [one.urn, one]));
   const needed = new Set([...onNodes, ...parts]);
   // The loop also visits the resources that it adds.

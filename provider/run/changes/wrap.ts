@@ -5,7 +5,7 @@ import { type AnyResource, type OperationContext } from '../../protocol/resource
 const tokensOf = (...types: string[]): string[] => types.map((type) => `swarm:index:${type}`);
 
 /** Resources that change no machine. */
-const CHANGE_NOTHING = tokensOf('KeyPair', 'HostKey', 'Claim', 'Preflight');
+const CHANGE_NOTHING = tokensOf('KeyPair', 'HostKey', 'Claim', 'Preflight', 'PromotedImage');
 
 /** Resources whose deletion changes nothing on the machines. */
 const DELETE_NOTHING = [...CHANGE_NOTHING, ...tokensOf('StaticAddress', 'Host', 'Script', 'Engine', 'NodeImage')];

@@ -66,6 +66,7 @@ describe('the schema of the provider swarm', () => {
       'NodeImage',
       'PortFilter',
       'Preflight',
+      'PromotedImage',
       'Scheduler',
       'Script',
       'Stack',

@@ -15,6 +15,7 @@ import { contextOf } from '../../support/provider/swarm';
 const SOURCE = { context: 'test/released/environments/image' };
 const IMAGE = `localhost:0/web:${tagOfSource(SOURCE)}`;
 const NAMES = ['n1', 'n2', 'n3'];
+const CHECKING = { urn: contextOf('test').urn, secretPaths: new Set<string>() };
 let simulation: Simulation;
 let lan: Lan;
 
@@ -40,7 +41,7 @@ async function deploy(
   const machineOf = (name: string) => ({ name, connection: { ...lan.connection(name), dialErrorLimit: 1 } });
   run.images.declare(NAMES.map((name) => ({ ...machineOf(name), role: name === 'n2' ? 'manager' : 'worker' })));
   const resource = new NodeImageResource(run);
-  resource.check({ ...machineOf('n1'), ...SOURCE, image: IMAGE });
+  resource.check({ ...machineOf('n1'), ...SOURCE, image: IMAGE }, CHECKING);
   try {
     await Promise.all(
       names.map((name) => resource.create({ ...machineOf(name), ...SOURCE, image: IMAGE, ...more }, context)),
@@ -115,5 +116,5 @@ it('is left out on machines of another platform than its own', async () => {
 
 it('is refused in a preview with an id of a secret that no file can be named after', () => {
   const inputs = { name: 'n1', connection: lan.connection('n1'), ...SOURCE, image: IMAGE, secrets: { '../a': 'b' } };
-  expect(new NodeImageResource(new Run()).check(inputs).failures).toMatchObject([{ property: 'secrets' }]);
+  expect(new NodeImageResource(new Run()).check(inputs, CHECKING).failures).toMatchObject([{ property: 'secrets' }]);
 });

@@ -1,6 +1,7 @@
 /** Decides which image a service gets on restored data. Its tag may stand for the next major version by now. */
 import { createHash } from 'node:crypto';
 import { hasName, withDigest } from '../../../compose/image';
+import { originOf } from '../../../docker/build/promoted-name';
 import { isBuiltOnNodes } from '../../../registries';
 import { type Cause } from '../../cause';
 import { isWithin } from '../paths';
@@ -66,7 +67,9 @@ export function chooseImage(
   failure?: string,
 ): ImageChoice {
   if (isBuiltOnNodes(image)) {
-    const rebuilt = `${name}: the image that wrote its backup is not in any backup, and was built again`;
+    const origin = originOf(image);
+    const how = origin === undefined ? 'built' : `taken from ${origin}`;
+    const rebuilt = `${name}: the image that wrote its backup is not in any backup, and was ${how} again`;
     if (former !== undefined && former !== image) return { warning: `${rebuilt}, from files that have changed since` };
     return isDatabase ? { warning: `${rebuilt}; the tag of its base image may have a newer version now` } : {};
   }

@@ -69,6 +69,12 @@ it('takes a pushed image along, with the check of its builder', () => {
   expect(excluded(['shop'], login, image('app'), image('pages'), shop)).toEqual(['pages']);
 });
 
+it('takes the promotion of its image along, but not that of another image', () => {
+  const image = (name: string) => step('PromotedImage', name, { image: `${name}:1` }, { image: `${name}:2` });
+  const shop = step('Stack', 'shop', runs('app:1'), runs('app:2'), { dependencies: [image('app').urn] });
+  expect(excluded(['shop'], image('app'), image('pages'), shop)).toEqual(['pages']);
+});
+
 it('leaves out changes of nodes, and refuses if nodes join, leave or change their role', () => {
   const [worker, manager] = [{ role: 'worker' }, { role: 'manager' }];
   const changes = [step('Node', 'n2', worker, { ...worker, labels: 1 }), step('Engine', 'n2', {}, { version: '29' })];
