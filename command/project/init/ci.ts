@@ -1,6 +1,7 @@
 /** Sets up CI for a project, in the repository that contains it. */
 import { spawnSync } from 'node:child_process';
 import * as path from 'node:path';
+import { valueAt } from '../../../config/file/edit';
 import { commandLine, page } from '../../../core/command-line';
 import { Failure, withFix } from '../../../core/errors';
 import { requireText } from '../../../core/read-text';
@@ -25,6 +26,7 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
     environments: environmentsWith(({ machines }) => !machines.isLocal),
     usesAws: environmentsWith(({ machines }) => machines.needsAws).length > 0,
     onContainers: environmentsWith(({ kind }) => kind === 'containers'),
+    origins: originsIn(project),
   };
   const files = Object.entries(workflowFiles(system, settings)).map(
     ([file, text]) => [path.relative(project.folder, path.join(top, file)), text] as const,
@@ -40,6 +42,15 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
     cause: `${others.map(([file]) => file).join(', ')}: differs from what this project needs, and was not changed`,
     fix: 'move the file away, run this again, then copy your own changes into the new file',
   });
+}
+
+function originsIn(project: Project): Record<string, string> {
+  const origins: Record<string, string> = {};
+  for (const name of project.environments) {
+    const from = valueAt(project.fileOf(name).merged.value, ['build', 'from']);
+    if (typeof from === 'string') origins[name] = from;
+  }
+  return origins;
 }
 
 function warnOfIgnoredFiles(stack: NamedEnvironment): void {

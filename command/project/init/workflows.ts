@@ -14,6 +14,8 @@ export interface WorkflowSettings {
   usesAws: boolean;
   /** Environments on containers, which a job brings up for each pull request. Default: none. */
   onContainers?: readonly string[];
+  /** The value of `build.from`, by the environments that have one. Default: none. */
+  origins?: Readonly<Record<string, string>>;
 }
 
 const AWS = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'];
@@ -32,11 +34,15 @@ const LOGINS: Readonly<Record<string, readonly string[]>> = {
 export function workflowFiles(system: (typeof CI_SYSTEMS)[number], settings: WorkflowSettings): Record<string, string> {
   const { onContainers = [] } = settings;
   const hasTrial = onContainers.length > 0;
-  if (system === 'gitlab')
-    return { '.gitlab-ci.yml': gitLabJobs(settings) + (hasTrial ? gitLabTrial(onContainers) : '') };
+  const stages = canDeploy(settings) ? promotionStages(settings) : [];
+  if (system === 'gitlab') {
+    const trial = hasTrial ? gitLabTrial(onContainers) : '';
+    return { '.gitlab-ci.yml': gitLabJobs(settings) + stages.map(gitLabPromotion).join('') + trial };
+  }
   return {
     '.github/workflows/swarm-review.yml': gitHubReview(settings),
     ...(hasTrial && { '.github/workflows/swarm-trial.yml': gitHubTrial(settings, onContainers) }),
+    ...(stages.length > 0 && { '.github/workflows/swarm-promote.yml': gitHubPromotion(settings, stages) }),
     ...(canDeploy(settings) && {
       '.github/workflows/swarm-deploy.yml': gitHubDeploy(settings),
       '.github/workflows/swarm-drift.yml': gitHubDrift(settings),
@@ -46,6 +52,21 @@ export function workflowFiles(system: (typeof CI_SYSTEMS)[number], settings: Wor
 
 export function canDeploy({ backend, environments }: WorkflowSettings): boolean {
   return backend !== undefined && environments.length > 0;
+}
+
+/** An environment on the way from a commit to production. */
+interface Stage {
+  environment: string;
+  /** Undefined for the environment that builds. */
+  after?: string;
+}
+
+/** Lists the environments that take images from another one or give it theirs, if jobs can reach both. */
+function promotionStages({ environments, origins = {} }: WorkflowSettings): Stage[] {
+  const links = Object.entries(origins).filter((pair) => pair.every((name) => environments.includes(name)));
+  const linked = environments.filter((name) => links.flat().includes(name));
+  const stages = linked.map((environment) => ({ environment, after: new Map(links).get(environment) }));
+  return stages.sort((one, other) => Number(one.after !== undefined) - Number(other.after !== undefined));
 }
 
 /** Lists the secrets with which a job opens the state. */
@@ -147,8 +168,22 @@ const DEPLOY = `SWARM_CONFIRM=1 npx ${PACKAGE} up "$ENVIRONMENT"`;
 
 const AGREES_TO = 'remove or replace nodes and stacks, and to undo a newer commit';
 
+/** @param environment its name, or an expression */
+function gitHubDeployJob(settings: WorkflowSettings, environment: string): string {
+  const variables = [`ENVIRONMENT: ${environment}`, 'AGREE: ${{ inputs.agree }}'];
+  return `    # Reviewers of the GitHub environment with this name have to approve the run.
+    environment: ${environment}
+    # A running job is never cancelled, as it may be changing managers.
+    concurrency: swarm-${environment}
+${gitHubConnected(settings, variables, ['[ "$AGREE" != true ] || set -- --yes', `${DEPLOY} "$@"`])}`;
+}
+
+const GITHUB_AGREE = `      agree:
+        description: '--yes: agree to ${AGREES_TO}'
+        type: boolean
+        default: false`;
+
 function gitHubDeploy(settings: WorkflowSettings): string {
-  const variables = ['ENVIRONMENT: ${{ inputs.environment }}', 'AGREE: ${{ inputs.agree }}'];
   return `# Deploys an environment when somebody starts this workflow: ${page('teams.md#pull-requests-and-ci')}
 name: swarm deploy
 on:
@@ -157,21 +192,35 @@ on:
       environment:
         type: choice
         options: ${listOf(settings.environments)}
-      agree:
-        description: '--yes: agree to ${AGREES_TO}'
-        type: boolean
-        default: false
+${GITHUB_AGREE}
 
 permissions:
   contents: read
 
 jobs:
   deploy:
-    # Reviewers of the GitHub environment with this name have to approve the run.
-    environment: \${{ inputs.environment }}
-    # A running job is never cancelled, as it may be changing managers.
-    concurrency: swarm-\${{ inputs.environment }}
-${gitHubConnected(settings, variables, ['[ "$AGREE" != true ] || set -- --yes', `${DEPLOY} "$@"`])}`;
+${gitHubDeployJob(settings, '${{ inputs.environment }}')}`;
+}
+
+function gitHubPromotion(settings: WorkflowSettings, stages: readonly Stage[]): string {
+  // The id of a job begins with a letter, and has no dots.
+  const idOf = (environment: string): string => `deploy-${environment.replaceAll('.', '_')}`;
+  const jobs = stages.map(({ environment, after }) => {
+    const needs = after === undefined ? '' : `    needs: ${idOf(after)}\n`;
+    return `  ${idOf(environment)}:\n${needs}${gitHubDeployJob(settings, environment)}`;
+  });
+  return `# Brings a commit to production when somebody starts this workflow: ${page('teams.md#from-a-commit-to-production')}
+name: swarm promote
+on:
+  workflow_dispatch:
+    inputs:
+${GITHUB_AGREE}
+
+permissions:
+  contents: read
+
+jobs:
+${jobs.join('\n')}`;
 }
 
 /** The job fails if either command does, with the exit status of the first failure. */
@@ -260,6 +309,32 @@ ${lines(6, TRIAL)}
 `;
 }
 
+const ON_DEFAULT_BRANCH = '$CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH';
+
+/** The first job is manual, and must not be allowed to fail: the next one would start after its failure too. */
+function gitLabPromotion({ environment, after }: Stage): string {
+  const start =
+    after === undefined
+      ? ['    when: manual', '    allow_failure: false', 'needs: []']
+      : [`needs: ${listOf([`swarm promote ${after}`])}`];
+  return `
+# Brings a commit to production: ${page('teams.md#from-a-commit-to-production')}
+swarm promote ${environment}:
+  extends: .swarm
+  stage: deploy
+  rules:
+    - if: ${ON_DEFAULT_BRANCH}
+${lines(2, start)}
+  variables:
+    ENVIRONMENT: '${environment}'
+  resource_group: swarm-$ENVIRONMENT
+  environment: $ENVIRONMENT
+  script:
+    - |
+${lines(6, [INSTALL_KEY, DEPLOY])}
+`;
+}
+
 /** An exit status that no command of the job has. */
 const NO_COMMENT = 78;
 
@@ -321,7 +396,7 @@ swarm deploy:
   extends: .swarm machines
   stage: deploy
   rules:
-    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: ${ON_DEFAULT_BRANCH}
       when: manual
       allow_failure: true
   environment: $ENVIRONMENT

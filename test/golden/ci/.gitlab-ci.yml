@@ -36,7 +36,7 @@ swarm review:
   extends: .swarm
   parallel:
     matrix:
-      - ENVIRONMENT: ['production']
+      - ENVIRONMENT: ['production', 'staging']
   # A running job is never cancelled, as it may be changing managers.
   resource_group: swarm-$ENVIRONMENT
 
@@ -73,6 +73,40 @@ swarm drift:
       npx pulumi-swarm drift "$ENVIRONMENT" || failure=$?
       npx pulumi-swarm status "$ENVIRONMENT" || failure=${failure:-$?}
       exit "${failure:-0}"
+
+# Brings a commit to production: docs/teams.md#from-a-commit-to-production
+swarm promote staging:
+  extends: .swarm
+  stage: deploy
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      when: manual
+      allow_failure: false
+  needs: []
+  variables:
+    ENVIRONMENT: 'staging'
+  resource_group: swarm-$ENVIRONMENT
+  environment: $ENVIRONMENT
+  script:
+    - |
+      [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
+      SWARM_CONFIRM=1 npx pulumi-swarm up "$ENVIRONMENT"
+
+# Brings a commit to production: docs/teams.md#from-a-commit-to-production
+swarm promote production:
+  extends: .swarm
+  stage: deploy
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  needs: ['swarm promote staging']
+  variables:
+    ENVIRONMENT: 'production'
+  resource_group: swarm-$ENVIRONMENT
+  environment: $ENVIRONMENT
+  script:
+    - |
+      [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
+      SWARM_CONFIRM=1 npx pulumi-swarm up "$ENVIRONMENT"
 
 # Tries each merge request on a swarm of containers, and removes it: docs/containers.md#in-ci
 # Set the variable SWARM_DOCKER_RUNNER to the tag of a shell runner with Docker and Node.js.

@@ -5,7 +5,7 @@ on:
     inputs:
       environment:
         type: choice
-        options: ['production']
+        options: ['production', 'staging']
       agree:
         description: '--yes: agree to remove or replace nodes and stacks, and to undo a newer commit'
         type: boolean

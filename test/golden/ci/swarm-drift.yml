@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        environment: ['production']
+        environment: ['production', 'staging']
     concurrency: swarm-${{ matrix.environment }}
     timeout-minutes: 30
     # For machines in a private network, set this variable of the repository to the label of a runner there.

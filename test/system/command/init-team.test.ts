@@ -148,14 +148,47 @@ describe('the deploy job asks before a removal in any environment, and agrees on
   });
 });
 
+describe('--ci with build.from goes through staging to production', () => {
+  const filesFor = async (system: string): Promise<void> => {
+    await init('--state', 's3://states');
+    write('Pulumi.staging.yaml', read('Pulumi.home.yaml'));
+    write('Pulumi.home.yaml', read('Pulumi.home.yaml').replace(/^ {4}nodes:/m, '    build: { from: staging }\n$&'));
+    expect(await run('init', '--ci', system)).toBe(0);
+  };
+
+  it('on GitHub', async () => {
+    await filesFor('github');
+    const { jobs } = parse(read('.github/workflows/swarm-promote.yml')) as { jobs: object };
+    expect(jobs).toMatchObject({
+      'deploy-staging': { environment: 'staging', concurrency: 'swarm-staging' },
+      'deploy-home': { environment: 'home', needs: 'deploy-staging' },
+    });
+    expect(jobs).toHaveProperty('deploy-home.steps.4.env.ENVIRONMENT', 'home');
+  });
+
+  it('on GitLab, and not after a failure there', async () => {
+    await filesFor('gitlab');
+    expect(parse(read('.gitlab-ci.yml'))).toMatchObject({
+      'swarm promote staging': { rules: [{ when: 'manual', allow_failure: false }] },
+      'swarm promote home': { needs: ['swarm promote staging'], variables: { ENVIRONMENT: 'home' } },
+    });
+  });
+});
+
 it('--ci fails if a file with other jobs is in the way, and keeps it', async () => {
   write('.gitlab-ci.yml', 'mine');
   expect([await init('--ci', 'gitlab'), read('.gitlab-ci.yml')]).toEqual([1, 'mine']);
 });
 
 it.each(CI_SYSTEMS)('the files for %s are those in test/golden/ci, which the linter checks', (system) => {
-  const settings = { folder: 'my cluster', backend: 's3://states', environments: ['production'], usesAws: false };
-  for (const [file, text] of Object.entries(workflowFiles(system, { ...settings, onContainers: ['local'] }))) {
+  const settings = {
+    folder: 'my cluster',
+    backend: 's3://states',
+    environments: ['production', 'staging'],
+    usesAws: false,
+  };
+  const more = { onContainers: ['local'], origins: { production: 'staging' } };
+  for (const [file, text] of Object.entries(workflowFiles(system, { ...settings, ...more }))) {
     const golden = path.join(projectRoot, 'test/golden/ci', path.basename(file));
     if (process.env.UPDATE_GOLDEN) {
       mkdirSync(path.dirname(golden), { recursive: true });
