@@ -71,6 +71,16 @@ export class Environment {
     return environment;
   }
 
+  /** Creates another environment in the same backend. @param passphrase default: the same keeper of secrets */
+  async createBeside(name: string, config: object, passphrase?: string): Promise<Environment> {
+    const variables = { ...this.variables, ...(passphrase !== undefined && { PULUMI_CONFIG_PASSPHRASE: passphrase }) };
+    const environment = new Environment(name, this.stateFolder, variables);
+    environment.configure(config);
+    const secrets = passphrase === undefined ? SECRETS_PROVIDER : 'passphrase';
+    await pulumi(['stack', 'init', name, '--secrets-provider', secrets], { environment: variables });
+    return environment;
+  }
+
   /** Overwrites the environment file. */
   configure(config: object): void {
     writeConfiguration(this.name, config);

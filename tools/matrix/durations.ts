@@ -89,6 +89,7 @@ export const DURATIONS: Durations = {
   ports: 1200,
   power: 830,
   preflight: 90,
+  promotion: 700,
   registry: 360,
   reachability: 600,
   reliability: 330,
