@@ -90,11 +90,12 @@ export class Origin {
     return this.access.close();
   }
 
-  private async readSwarm(wanted: WantedPromotion, { signal, status }: StepContext): Promise<OriginSwarm> {
+  private async readSwarm(wanted: WantedPromotion, context: StepContext): Promise<OriginSwarm> {
+    const { signal } = context;
     const { name, nodes, clusterId, usesOwnKey } = this.stored;
     const read = async (): Promise<OriginSwarm> => {
       const managers = nodes.filter(({ role }) => role === 'manager');
-      const manager = await this.access.liveManager({ managers, clusterId }, { signal, status, mayBeDown: true });
+      const manager = await this.access.liveManager({ managers, clusterId }, { ...context, mayBeDown: true });
       return { nodes: await manager.api.nodes({}, { signal }), released: await readReleasedImages(manager, signal) };
     };
     try {
