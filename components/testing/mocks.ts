@@ -3,6 +3,7 @@ import type { ServiceModel } from '../../core/compose/model';
 import { isRecord, mapValues } from '../../core/records';
 import { isDeferred } from '../deferred';
 import type { NodeAvailability, NodeRole } from '../resources/arguments';
+import { MOCKS_KEY } from '../under-mocks';
 import { INSTANCE, lookUp, type MockedResource, outputsOf, parseStack, type Values } from './outputs';
 
 export type { MockedResource };
@@ -44,7 +45,7 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
   constructor(private readonly own: OwnMocks = {}) {}
 
   /**
-   * Sets these mocks, runs a program, and waits until it has registered all its resources.
+   * Sets these mocks, runs a program, and waits until it has registered all its resources. It reads no file with an SSH key.
    * @param program such as `() => require('./index')`
    * @returns what the program returns
    */
@@ -55,7 +56,7 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
     const entries = Object.entries(config).map(
       ([key, value]) => [key.includes(':') ? key : `${project}:${key}`, value] as const,
     );
-    pulumi.runtime.setAllConfig(Object.fromEntries(entries));
+    pulumi.runtime.setAllConfig({ ...Object.fromEntries(entries), [MOCKS_KEY]: 'true' });
     const result = await program();
     await pulumi.runtime.disconnect();
     return result;

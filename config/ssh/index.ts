@@ -34,12 +34,16 @@ export class Connections {
   private readonly otherProblems: Problem[] = [];
   private readonly hostKeys: HostKeys;
 
-  /** @param isPreview true if nothing will be changed, so that missing key files are only a warning */
+  /**
+   * @param isPreview true if nothing will be changed, so that missing key files are only a warning
+   * @param isMocked true in a unit test of a program, which gets placeholders for the keys in files
+   */
   constructor(
     private readonly ssh: Ssh,
     private readonly isPreview: boolean,
+    isMocked = false,
   ) {
-    this.keys = new KeyFiles(isPreview);
+    this.keys = new KeyFiles(isPreview, isMocked);
     this.hostKeys = new HostKeys(ssh);
   }
 

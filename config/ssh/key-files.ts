@@ -20,7 +20,11 @@ export class KeyFiles {
   private readonly keys = new Map<string, string>();
   private readonly failures = new Map<string, Failure>();
 
-  constructor(private readonly isPreview: boolean) {}
+  /** @param isMocked true to read no file, so that a unit test has the same result on every computer */
+  constructor(
+    private readonly isPreview: boolean,
+    private readonly isMocked: boolean,
+  ) {}
 
   get problems(): Problem[] {
     return [...this.failures.values()].filter(({ isAbsent }) => !isAbsent).map(problemOf);
@@ -31,6 +35,7 @@ export class KeyFiles {
   }
 
   read(file: string, name: string, place: string, fix: string, passphrase?: unknown): string | undefined {
+    if (this.isMocked) return absentKey(file);
     const failed = this.failures.get(`${place} ${file}`);
     if (failed) failed.names.push(name);
     else if (!this.keys.has(file)) this.readFirst(file, name, place, fix, passphrase);
@@ -39,6 +44,7 @@ export class KeyFiles {
 
   /** Checks a file that is only read at the login. */
   checkExists(file: string, name: string, place: string): void {
+    if (this.isMocked) return;
     const read = readText(expandHome(file));
     if ('text' in read) return;
     const names = [...(this.failures.get(`${place} ${file}`)?.names ?? []), name];

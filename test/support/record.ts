@@ -2,6 +2,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { RegisterResourceRequest } from '@pulumi/pulumi/proto/resource_pb';
 import { SwarmMocks } from '../../components/testing/exports';
+import { MOCKS_KEY } from '../../components/under-mocks';
 
 const UNKNOWN_SENTINEL = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';
 const SIGNATURE_KEY = '4dabf18193072939515e22adb298388d';
@@ -83,6 +84,9 @@ export async function record<Result>(program: () => Result, options: RecordOptio
     call: ({ token, inputs }) => lookups?.(token, inputs as Record<string, unknown>),
   });
   const recorded = (): Recording<Result> => {
+    // Without the mark of the mocks, the program reads key files as in a real run.
+    const { [MOCKS_KEY]: _, ...unmarked } = pulumi.runtime.allConfig();
+    pulumi.runtime.setAllConfig(unmarked);
     // Mocks get neither parents nor options.
     const registrations: Registration[] = [];
     const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;

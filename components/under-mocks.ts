@@ -1,0 +1,10 @@
+/** What components do differently in a unit test with `SwarmMocks`. */
+import * as pulumi from '@pulumi/pulumi';
+
+/** The key of Pulumi's configuration that `SwarmMocks` sets for its run. */
+export const MOCKS_KEY = 'pulumi-swarm:mocks';
+
+/** True while `SwarmMocks` runs the program. A real run has an engine, so no setting makes it pass for a test. */
+export function isUnderMocks(): boolean {
+  return pulumi.runtime.getConfig(MOCKS_KEY) !== undefined && pulumi.runtime.getEngine() === undefined;
+}
