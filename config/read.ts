@@ -2,6 +2,7 @@ import * as pulumi from '@pulumi/pulumi';
 import { namesFiles } from '../components/deferred';
 import type { RegistryLoginArgs } from '../components/resources';
 import type { StackDeclaration } from '../components/stacks';
+import { isUnderMocks } from '../components/under-mocks';
 import { formatProblem, type Path } from '../core/compose/yaml/source';
 import { withLogRotation } from '../core/engine/daemon-file';
 import { hasCode } from '../core/errors';
@@ -109,7 +110,7 @@ export function readEnvironment(
     found.networkDependencies,
   );
   const ports = declarePorts(entries, found.published, https);
-  const connections = new Connections(entries.ssh, pulumi.runtime.isDryRun());
+  const connections = new Connections(entries.ssh, pulumi.runtime.isDryRun(), isUnderMocks());
   const secrets = new LoginSecrets();
   const names = entries.nodes.map((node) => node.name);
   const nodes = entries.nodes.map((node, index): NodeSettings => {

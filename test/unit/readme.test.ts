@@ -1,5 +1,5 @@
 /** Runs the examples of the README. test/provider/package.test.ts checks the types of its program. */
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { compileFunction } from 'node:vm';
 import * as pulumi from '@pulumi/pulumi';
@@ -63,7 +63,15 @@ it('the preview is the one that a review prints', async () => {
   expect(comment.split(/^```\w*\n/m)).toContain(readmeBlock('! '));
 });
 
-describe('the test with mocks:', () => {
+describe('the test with mocks, on a computer without an SSH key:', () => {
+  const keyFile = (): string => path.join(process.env.HOME ?? '', '.ssh/id_ed25519');
+  beforeEach(() => {
+    rmSync(keyFile());
+  });
+  afterEach(() => {
+    writeFileSync(keyFile(), PRIVATE_KEY);
+  });
+
   run('// index.test.ts', {
     'pulumi-swarm/testing': () => testing,
     './index': () => {
