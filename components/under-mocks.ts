@@ -8,3 +8,12 @@ export const MOCKS_KEY = 'pulumi-swarm:mocks';
 export function isUnderMocks(): boolean {
   return pulumi.runtime.getConfig(MOCKS_KEY) !== undefined && pulumi.runtime.getEngine() === undefined;
 }
+
+/** The function by which `SwarmMocks` gets a warning in its argument `message`. Pulumi passes no log to mocks. */
+export const RECORD_WARNING = 'swarm:testing:recordWarning';
+
+/** Logs a warning about the program, which a unit test finds in `SwarmMocks.warnings()`. */
+export function warn(message: string, resource?: pulumi.Resource): void {
+  void pulumi.log.warn(message, resource);
+  if (isUnderMocks()) void pulumi.runtime.invoke(RECORD_WARNING, { message });
+}

@@ -1,4 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
+import { warn } from '../components/under-mocks';
 import { readSource } from '../core/read-text';
 import type { Environment } from './environment';
 import { CONFIG_KEY } from './file/environment-file';
@@ -52,7 +53,9 @@ export function environmentOf(name: string, value: unknown): Environment {
 /** Reads an environment, checks that this computer can run it, and logs its warnings. */
 function readHere(source: EnvironmentSource): Environment {
   const environment = readEnvironment(source, checkHere);
-  for (const warning of [...environment.warnings, ...agentWarnings()]) void pulumi.log.warn(warning);
+  for (const warning of environment.warnings) warn(warning);
+  // These are about the computer, so a unit test of the program doesn't get them.
+  for (const warning of agentWarnings()) void pulumi.log.warn(warning);
   return environment;
 }
 

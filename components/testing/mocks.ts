@@ -1,10 +1,21 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { ServiceModel } from '../../core/compose/model';
+import { HTTPS_STACK } from '../../core/https/sites';
 import { isRecord, mapValues } from '../../core/records';
 import { isDeferred } from '../deferred';
 import type { NodeAvailability, NodeRole } from '../resources/arguments';
-import { MOCKS_KEY } from '../under-mocks';
+import { MOCKS_KEY, RECORD_WARNING } from '../under-mocks';
 import { INSTANCE, lookUp, type MockedResource, outputsOf, parseStack, type Values } from './outputs';
+import {
+  composeWarningsOf,
+  type MockedPin,
+  type MockedPort,
+  type MockedSite,
+  openPortsOf,
+  pinsOf,
+  sitesOf,
+  type StackValues,
+} from './stacks';
 
 export type { MockedResource };
 
@@ -41,6 +52,7 @@ export interface MockedNode {
 export class SwarmMocks implements pulumi.runtime.Mocks {
   /** In the order of their registration. */
   readonly resources: MockedResource[] = [];
+  private readonly loggedWarnings: string[] = [];
 
   constructor(private readonly own: OwnMocks = {}) {}
 
@@ -52,6 +64,7 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
   async run<Result>(program: () => Result, options: RunOptions = {}): Promise<Awaited<Result>> {
     const { config = {}, project = 'project', stack = 'test', preview = false } = options;
     this.resources.length = 0;
+    this.loggedWarnings.length = 0;
     await pulumi.runtime.setMocks(this, project, stack, preview);
     const entries = Object.entries(config).map(
       ([key, value]) => [key.includes(':') ? key : `${project}:${key}`, value] as const,
@@ -91,6 +104,37 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
     return nodes.sort((one, other) => one.name.localeCompare(other.name));
   }
 
+  /** Returns the host names that all swarms serve by HTTPS, sorted by name. */
+  sites(): MockedSite[] {
+    const proxies = this.stacks().filter(({ name }) => name === HTTPS_STACK);
+    return proxies.flatMap(sitesOf).sort((one, other) => one.name.localeCompare(other.name));
+  }
+
+  /**
+   * Returns the ports of all stacks that another machine reaches, with who reaches them, sorted by number. The ports of
+   * the sites are among them; those of SSH and of the swarm itself are not.
+   */
+  openPorts(): MockedPort[] {
+    return this.stacks()
+      .flatMap(openPortsOf)
+      .sort((one, other) => (one.published ?? 0) - (other.published ?? 0));
+  }
+
+  /**
+   * Returns the services that the volumes of their stack keep on one node, sorted by name. A deployment may pin more, as
+   * only it sees the `VOLUME`s of images, the folders of nodes, and what other stacks write.
+   */
+  pins(): MockedPin[] {
+    return this.stacks()
+      .flatMap(pinsOf)
+      .sort((one, other) => one.service.localeCompare(other.service));
+  }
+
+  /** Returns the warnings about the settings and the compose files, sorted. A preview adds those that need the state. */
+  warnings(): string[] {
+    return [...new Set([...this.loggedWarnings, ...this.stacks().flatMap(composeWarningsOf)])].sort();
+  }
+
   /** Returns the value of an output, even of a secret one. It never resolves for an output that a preview doesn't know. */
   resolve<Value>(output: pulumi.Input<Value>): Promise<pulumi.Unwrap<Value>> {
     return new Promise((resolve) => pulumi.output(output).apply(resolve));
@@ -107,7 +151,17 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
   }
 
   call(args: pulumi.runtime.MockCallArgs): pulumi.runtime.MockCallResult {
+    if (args.token === RECORD_WARNING) {
+      this.loggedWarnings.push((args.inputs as { message: string }).message);
+      return {};
+    }
     return this.own.call?.(args) ?? lookUp(args.token);
+  }
+
+  /** @throws Error before a run, as a test that expects an empty list would pass */
+  private stacks(): StackValues[] {
+    if (this.resources.length === 0) throw new Error('the program has registered no resource; await run() first');
+    return this.ofType('swarm:index:Stack').map(({ inputs }) => inputs as StackValues);
   }
 
   private ofType(wanted: string): MockedResource[] {

@@ -2,6 +2,7 @@ import * as ec2 from '@pulumi/aws/ec2';
 import * as pulumi from '@pulumi/pulumi';
 import { resourceName, type ComponentOptions } from '../../options';
 import { KeyPair, type ConnectionArgs, type NodeRole } from '../../resources';
+import { warn } from '../../under-mocks';
 import { cloudConfig, pinnedHostKey, type HostKeyPair } from '../cloud-init';
 import { BOOTING_TRIES, type Machine } from '../machine';
 import { imageParameter } from './images';
@@ -176,7 +177,7 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
         for (const key of ['zone', 'instance type'] as const) {
           if (found[key] === undefined || found[key] === wanted[key]) continue;
           const fix = 'to change it, replace the node by one with another name';
-          void pulumi.log.warn(`${this.name} has ${key} ${found[key]}, not ${wanted[key]}; ${fix}`, instance);
+          warn(`${this.name} has ${key} ${found[key]}, not ${wanted[key]}; ${fix}`, instance);
         }
       });
   }

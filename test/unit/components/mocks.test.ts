@@ -1,7 +1,7 @@
 /** What a user's unit test gets from `SwarmMocks`. */
 import * as pulumi from '@pulumi/pulumi';
 import { SwarmMocks } from '../../../components/testing/exports';
-import { Environment, type EnvironmentArgs } from '../../../environment';
+import { ComposeStack, Environment, type EnvironmentArgs } from '../../../environment';
 import { liveInHome, PRIVATE_KEY } from '../../support/environment-file';
 
 liveInHome({ 'real-key': `${PRIVATE_KEY}mine`, 'no-key': 'some text' });
@@ -28,6 +28,7 @@ describe('a key file', () => {
   ])('is not needed with the login %j', async (ssh) => {
     const mocks = await mocked(() => home({ ssh }));
     expect(mocks.nodes()).toMatchObject([{ name: 'n1' }]);
+    expect(mocks.warnings()).toEqual([]);
   });
 
   it('stays out of the recorded resources', async () => {
@@ -40,4 +41,85 @@ describe('a key file', () => {
     await expect(mocked(home)).rejects.toThrow('private key file ~/.ssh/id_ed25519: no such file');
     getEngine.mockRestore();
   });
+});
+
+describe.each([false, true])('with preview: %s, the mocks show', (preview) => {
+  const compose = {
+    services: {
+      web: { image: 'web:1', configs: ['note'], volumes: ['cache:/cache'], ports: ['127.0.0.1:8080:80'] },
+      api: { image: 'api:1', volumes: ['shared:/shared', 'seed:/seed:ro'] },
+      db: { image: 'postgres:17', ports: ['5432:5432'], volumes: ['data:/var/lib/postgresql/data'] },
+      agent: { image: 'agent:1', volumes: ['state:/state'], deploy: { mode: 'global' as const } },
+    },
+    configs: { note: { content: 'hello' } },
+    volumes: { data: {}, cache: {}, seed: {}, state: {}, shared: { driver_opts: { type: 'nfs', device: ':/files' } } },
+  };
+  const notes = {
+    services: { app: { image: 'notes:1', attach: false, ports: ['53:53/udp'], volumes: ['notes:/notes'] } },
+    volumes: { notes: {} },
+  };
+  let mocks: SwarmMocks;
+
+  beforeAll(async () => {
+    jest.spyOn(pulumi.log, 'warn').mockResolvedValue();
+    mocks = await mocked(() => {
+      const { target } = home({
+        hosts: { firewall: { allow: [{ port: 5432, from: ['10.0.0.0/8'] }] } },
+        volumes: { shop_cache: 'disposable', shop_typo: 'disposable' },
+        stacks: { shop: { compose } },
+        https: {
+          issuer: 'internal',
+          sites: {
+            'shop.test': { service: 'shop_web:80', paths: { '/api': 'shop_api:3000' }, redirects: ['www.shop.test'] },
+            'admin.test': { service: 'shop_api:3001', users: { ada: 'a long password' } },
+          },
+        },
+      });
+      new ComposeStack('notes', { ...target, compose: notes });
+    }, preview);
+  });
+
+  it('the sites, with their paths, logins and redirects', () => {
+    const open = { issuer: 'internal', hasLogin: false };
+    expect(mocks.sites()).toEqual([
+      { name: 'admin.test', paths: { '/': 'shop_api:3001' }, issuer: 'internal', hasLogin: true },
+      { name: 'shop.test', paths: { '/': 'shop_web:80', '/api': 'shop_api:3000' }, ...open },
+      { name: 'www.shop.test', paths: { '/': 'redirects to shop.test' }, ...open },
+    ]);
+  });
+
+  it('the ports that other machines reach, and none on 127.0.0.1', () => {
+    expect(mocks.openPorts()).toEqual([
+      { service: 'notes_app', published: 53, protocol: 'udp', from: 'anybody' },
+      { service: 'https_tls-proxy', published: 80, protocol: 'tcp', from: 'anybody' },
+      { service: 'https_tls-proxy', published: 443, protocol: 'tcp', from: 'anybody' },
+      { service: 'shop_db', published: 5432, protocol: 'tcp', from: ['10.0.0.0/8'] },
+    ]);
+  });
+
+  it('the pins, of which a disposable, shared or unwritten volume and a global service have none', () => {
+    expect(mocks.pins()).toEqual([
+      { service: 'notes_app', volumes: ['notes_notes'] },
+      { service: 'shop_db', volumes: ['shop_data'] },
+    ]);
+  });
+
+  it('the warnings about settings and compose files', () => {
+    expect(mocks.warnings()).toEqual([
+      expect.stringContaining('volumes.shop_typo: no stack has this volume'),
+      expect.stringContaining('services.app.attach'),
+    ]);
+  });
+});
+
+it('a second run has none of the first one’s warnings', async () => {
+  jest.spyOn(pulumi.log, 'warn').mockResolvedValue();
+  const mocks = await mocked(() => home({ volumes: { shop_typo: 'disposable' } }));
+  expect(mocks.warnings()).toHaveLength(1);
+  await mocks.run(home);
+  expect(mocks.warnings()).toEqual([]);
+});
+
+it.each(['sites', 'openPorts', 'pins', 'warnings'] as const)('%s() fails before a run', (member) => {
+  expect(() => new SwarmMocks()[member]()).toThrow('await run() first');
 });

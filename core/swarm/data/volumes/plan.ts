@@ -76,6 +76,12 @@ export function needsCopies(stack: StackToPin, snapshot: SwarmSnapshot): boolean
   );
 }
 
+/** Lists the services that the stack's own volumes would pin on an empty swarm, each with these volumes. */
+export function demandedPins(stack: StackToPin): { service: string; volumes: string[] }[] {
+  const { demands } = new Planner(stack, { services: [], tasks: [], nodes: [] }, new Map());
+  return demands.map(({ spec, volumes }) => ({ service: spec.Name, volumes }));
+}
+
 /**
  * Pins each service to the nodes where it runs; a new one to those with its volumes; else to the best ones.
  * @param snapshot the whole swarm, as stacks can share volumes
