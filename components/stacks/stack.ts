@@ -9,6 +9,7 @@ import { isRecord, mapValues, ownValue } from '../../core/records';
 import { registriesOf } from '../../core/registries';
 import { pickUnchanged, type UnchangedKey } from '../../core/settings/stack';
 import type { EnvFileFormat, MountKind } from '../../core/settings/values';
+import { isDatabasePort } from '../../core/swarm/data/database-ports';
 import { outlineOf, type StackOutline, type StackOutlines } from '../../core/swarm/data/volumes/outline';
 import { guestStackRefusal } from '../../core/swarm/owner';
 import { knownOverrides, knownTexts, namesFiles, ownText } from '../deferred';
@@ -120,7 +121,7 @@ export interface ComposeStackArgs extends Pick<
 
 /** A compose application on a swarm. */
 export class ComposeStack extends pulumi.ComponentResource {
-  /** URLs of published ports, and then of sites, by service. */
+  /** URLs of published ports, and then of sites, by service. The port of a well-known database has `tcp://`. */
   readonly endpoints: pulumi.Output<Record<string, string[]>>;
   /** Images and volumes of the services, as far as they are known before any resource; null if they aren't. */
   readonly outline: StackOutline | null;
@@ -290,22 +291,27 @@ export function urlsOf(
   };
   const urls = Object.entries(services).map(([service, { ports }]): [string, string[]] => {
     const meshed = ports.filter(({ protocol, mode }) => protocol === 'tcp' && mode === 'ingress');
-    const numbers = meshed
+    const numbered = meshed
       .filter(isForOthers)
       // The compose file may leave the number to swarm.
-      .flatMap(({ published }: Partial<PublishedPort>) => published ?? [])
-      .sort((one, other) => one - other);
-    return [service, numbers.flatMap((port) => urlsOfPort(port, endpoints))];
+      .filter(({ published }: Partial<PublishedPort>) => typeof published === 'number')
+      .sort((one, other) => one.published - other.published);
+    return [service, numbered.flatMap((port) => urlsOfPort(port, endpoints))];
   });
   return Object.fromEntries(urls.filter(([, answering]) => answering.length > 0));
 }
 
-function urlsOfPort(port: number, endpoints: readonly pulumi.Unwrap<EndpointArgs>[]): string[] {
-  const open = endpoints.filter(({ address, openPorts }) => address !== '' && (openPorts?.includes(port) ?? true));
-  return [...new Set(open.map(({ address, portOffset = 0 }) => urlOf(address, port + portOffset)))];
+function urlsOfPort({ published, target }: PublishedPort, endpoints: readonly pulumi.Unwrap<EndpointArgs>[]): string[] {
+  const open = endpoints.filter(({ address, openPorts }) => address !== '' && (openPorts?.includes(published) ?? true));
+  const urlOf = isDatabasePort(target) ? tcpUrl : httpUrl;
+  return [...new Set(open.map(({ address, portOffset = 0 }) => urlOf(address, published + portOffset)))];
 }
 
-function urlOf(endpoint: string, port: number): string {
+function tcpUrl(endpoint: string, port: number): string {
+  return `tcp://${bracketed(endpoint)}:${port}`;
+}
+
+function httpUrl(endpoint: string, port: number): string {
   return `http://${bracketed(endpoint)}${port === 80 ? '' : `:${port}`}/`;
 }
 

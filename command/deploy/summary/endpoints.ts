@@ -29,6 +29,11 @@ export function withoutSites(outputs: Outputs): Outputs {
   return { ...outputs, endpoints };
 }
 
+/** True for a URL that a browser can open, unlike that of a database. */
+export function isWebUrl(url: string): boolean {
+  return /^https?:/.test(url);
+}
+
 /** Results of requests by URL: `ok`, or a short reason for the failure. */
 export type Answers = ReadonlyMap<string, string>;
 
@@ -152,7 +157,7 @@ export async function withoutAliases(
  */
 export async function urlsToOpen(services: Record<string, string[]>, downHosts: readonly string[]): Promise<string[]> {
   const choose = async (all: readonly string[]): Promise<string[]> => {
-    const url = all.find((one) => /^https?:/.test(one) && !downHosts.includes(new URL(one).hostname));
+    const url = all.find((one) => isWebUrl(one) && !downHosts.includes(new URL(one).hostname));
     // The verdict has waited for the port, so one try is enough.
     const isMute = url && isOnThisComputer(url) && (await ask(url, TIMEOUTS, 0)).startsWith(NO_ANSWER);
     return url === undefined || isMute ? [] : [url];

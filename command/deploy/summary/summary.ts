@@ -5,7 +5,7 @@
 import { align } from '../../../core/text/columns';
 import { commandLine } from '../../../core/command-line';
 import { type PortStatus, portsText } from '../../../operations/health/network/ports';
-import { type Answers, NO_ANSWER, type Outputs } from './endpoints';
+import { type Answers, isWebUrl, NO_ANSWER, type Outputs } from './endpoints';
 
 export interface ServiceRow {
   name: string;
@@ -41,7 +41,8 @@ export function renderSummary(
   const heading = ['SERVICE', 'TASKS', 'URL', answers.size > 0 ? 'ANSWER' : ''];
   if (services.length > 0) sections.push(table(heading, services.flatMap(serviceRows(answers, ports))));
   if (ports.length > 0) sections.push(portsText(ports));
-  if (services.some(({ urls }) => urls.some((url) => !answers.has(url)))) {
+  const onWeb = services.map(({ name, urls }) => ({ name, urls: urls.filter(isWebUrl) }));
+  if (onWeb.some(({ urls }) => urls.some((url) => !answers.has(url)))) {
     sections.push('Not all URLs were tested: a firewall may keep this computer out.');
   }
   const unreachable = unreachableManagers(outputs, managers);
@@ -51,8 +52,8 @@ export function renderSummary(
   }
   if (outputs.nodes.length > 0)
     sections.push(`Docker on a manager:  ${commandLine('docker', environment, '--', 'service ls')}`);
-  const answering = services.filter(({ urls }) => urls.some((url) => !answers.get(url)?.startsWith(NO_ANSWER)));
-  const mute = services.filter((service) => service.urls.length > 0 && !answering.includes(service));
+  const answering = onWeb.filter(({ urls }) => urls.some((url) => !answers.get(url)?.startsWith(NO_ANSWER)));
+  const mute = onWeb.filter((service) => service.urls.length > 0 && !answering.includes(service));
   if (mute.length > 0) sections.push(`No answer over HTTP from ${mute.map(({ name }) => name).join(', ')}`);
   if (answering.length > 0) {
     const rows = answering.map(({ name, urls }) => [name, addressToOpen(urls, answers)]);

@@ -157,6 +157,19 @@ describe('the URLs of services', () => {
     expect(urlsOf({ web: { ports: [port(80)] } }, balancer)).toEqual({ web: ['http://lb.example.org/'] });
   });
 
+  it('have tcp:// for a database, by the port in its container', () => {
+    const services = {
+      db: { ports: [port(15_432, { target: 5432 })] },
+      queue: { ports: [port(5672, { target: 5672 }), port(15_672, { target: 15_672 })] },
+      web: { ports: [port(3306)] },
+    };
+    expect(urlsOf(services, at('10.0.0.1'))).toEqual({
+      db: ['tcp://10.0.0.1:15432'],
+      queue: ['tcp://10.0.0.1:5672', 'http://10.0.0.1:15672/'],
+      web: ['http://10.0.0.1:3306/'],
+    });
+  });
+
   it('have IPv6 addresses in brackets', () => {
     expect(urlsOf({ web: { ports: [port(80)] } }, at('fd00::1'))).toEqual({ web: ['http://[fd00::1]/'] });
   });

@@ -72,6 +72,13 @@ describe('the summary', () => {
     expect(renderSummary('dev', outputs, answers).split('Open in a browser')[1]).not.toContain('visualizer');
   });
 
+  test('lists the address of a database, and expects no page from it', () => {
+    const endpoints = { shop: { db: ['tcp://127.77.0.11:5432'] } };
+    const text = renderSummary('dev', { nodes: outputs.nodes, endpoints }, new Map());
+    expect(text).toMatch(/^shop_db .* tcp:\/\/127.77.0.11:5432$/m);
+    expect(text).not.toMatch(/browser|tested|No answer/);
+  });
+
   test('names the command for Docker, which works with every login', () => {
     expect(lines).toContain('Docker on a manager:  setup/command docker dev -- service ls');
   });
