@@ -684,7 +684,7 @@ export interface StackArgs {
   round?: number;
   /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
   portRules?: PortRules;
-  /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out are databases, services with a local volume, single replicas that write to any volume or folder, and services whose `update_config` has an `order`. `init` sets it. Default: false. */
+  /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out are databases, services with a local volume, single replicas that write to any volume or folder, and services whose `update_config` has an `order`. Default: false. */
   startFirst?: boolean;
   /** URLs of the sites that each service is behind, for `startFirst` and for previews. Default: none. */
   sites?: Readonly<Record<string, readonly string[]>>;

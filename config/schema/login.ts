@@ -26,8 +26,8 @@ const login = (shared: Before = '') => ({
     .optional()
     .meta({
       description:
-        'The private key itself, in OpenSSH or PEM format, in place of `privateKeyFile`. Encrypt it with ' +
-        `\`pulumi-swarm secret set\`. Default: ${shared}none.`,
+        'The private key itself, in OpenSSH or PEM format, in place of `privateKeyFile`. Set it as a secret. ' +
+        `Default: ${shared}none.`,
     }),
   privateKeyPassword: input(text)
     .optional()
@@ -48,7 +48,7 @@ const privileges = (shared: Before = '') => ({
     .optional()
     .meta({
       description:
-        'Password that sudo asks for. Encrypt it with `pulumi-swarm secret set`. ' +
+        'Password that sudo asks for. Set it as a secret. ' +
         (shared && 'For a node with its own `user`, the one under `ssh` is not used. ') +
         `Default: ${shared}sudo asks for none (NOPASSWD).`,
     }),

@@ -11,13 +11,9 @@ const registry = z.strictObject({
       ...about(username),
       description: 'User name with which stacks pull images from this registry. Nodes need no login of their own.',
     }),
-  password: input(text)
-    .optional()
-    .meta({
-      description:
-        'Password or access token. Encrypt it with `pulumi-swarm secret set`. Only stacks with images from this ' +
-        'registry get it.',
-    }),
+  password: input(text).optional().meta({
+    description: 'Password or access token. Set it as a secret. Only stacks with images from this registry get it.',
+  }),
   certificateAuthority: text.optional().meta({
     description:
       'Certificate of the authority that signed the certificate of the registry, PEM. Every node trusts it for this registry, ' +

@@ -24,7 +24,7 @@ export const engineSource = object(
     keepInstalled: setting(
       boolean,
       'Whether a machine that has Docker keeps it, unless `version` asks for another. A system that the repository does not ' +
-        'support then gets its own package. `init` writes it.',
+        'support then gets its own package.',
       { default: false, example: true },
     ),
     suite: setting(

@@ -168,7 +168,7 @@ export const startFirst = setting(
   boolean,
   'Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out ' +
     'are databases, services with a local volume, single replicas that write to any volume or folder, and services whose ' +
-    '`update_config` has an `order`. `init` sets it.',
+    '`update_config` has an `order`.',
   { default: false, example: true, plain: true },
 );
 

@@ -303,7 +303,7 @@ export interface EngineSourceKeys {
   url?: string;
   /** Channel of Docker’s repositories. Default: stable. */
   channel?: 'stable' | 'test';
-  /** Whether a machine that has Docker keeps it, unless `version` asks for another. A system that the repository does not support then gets its own package. `init` writes it. Default: false. */
+  /** Whether a machine that has Docker keeps it, unless `version` asks for another. A system that the repository does not support then gets its own package. Default: false. */
   keepInstalled?: boolean;
   /** Suite of an apt repository. A suite that ends in a slash is a folder without components. Default: the code name of each machine’s release. */
   suite?: string;
@@ -717,7 +717,7 @@ export interface StackInputs {
   round?: number;
   /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
   portRules?: PortRules;
-  /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out are databases, services with a local volume, single replicas that write to any volume or folder, and services whose `update_config` has an `order`. `init` sets it. Default: false. */
+  /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out are databases, services with a local volume, single replicas that write to any volume or folder, and services whose `update_config` has an `order`. Default: false. */
   startFirst?: boolean;
   /** URLs of the sites that each service is behind, for `startFirst` and for previews. Default: none. */
   sites?: Record<string, string[]>;

@@ -62,5 +62,5 @@ export const nfs = z
   .meta({
     description:
       'Folders shared over NFS by a node, by another server or, on AWS, by a file system created for them. Folders that are ' +
-      'removed from the file are unmounted or no longer exported; their data stays.',
+      'removed from these settings are unmounted or no longer exported; their data stays.',
   });
