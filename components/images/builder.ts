@@ -26,7 +26,7 @@ export interface ImageBuilderArgs {
  */
 export class ImageBuilder extends pulumi.ComponentResource {
   readonly host: Host;
-  readonly provider: Provider;
+  readonly provider: pulumi.ProviderResource;
   /**
    * Resources that images depend on. The provider isn't listed: if Pulumi skips a provider, it aborts the whole run.
    */

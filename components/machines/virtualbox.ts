@@ -31,7 +31,7 @@ export interface VirtualBoxGroupArgs {
 export class VirtualBoxGroup extends pulumi.ComponentResource {
   readonly environment: Readonly<Record<'VM_GROUP' | 'VM_SUBNET', string>>;
   /** Creates the network and the base disk. */
-  readonly command: local.Command;
+  readonly command: pulumi.CustomResource;
   private readonly resourceName: string;
   private ownLogin?: KeyPair;
 
