@@ -1,7 +1,7 @@
 /** Exports of `pulumi-swarm`: the complete environment, and the components it consists of. */
 export { Environment, type EnvironmentOutputs } from './environment';
 export type { EnvironmentAccess } from './access';
-export type { EnvironmentArgs } from './args';
+export type * from './args';
 export {
   Host,
   prepareHosts,

@@ -54,10 +54,8 @@ export interface EndpointArgs {
   portOffset?: number;
 }
 
-export interface ComposeStackArgs extends Pick<
-  StackArgs,
-  UnchangedKey | 'volumes' | 'portRules' | 'startFirst' | 'sites'
-> {
+// The types of the npm package leave out the internal members, which only an environment sets.
+export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volumes' | 'portRules' | 'startFirst'> {
   /** Name of the stack on the swarm, with which its services and volumes begin. Default: the name of the resource. */
   name?: string;
   /** The `clusterId` of a `Swarm`, as in its `target`. By this very output, the stacks of a swarm find each other. */
@@ -72,7 +70,7 @@ export interface ComposeStackArgs extends Pick<
    * folder if there is none.
    */
   compose: string | readonly string[] | ComposeSpecificationArgs;
-  /** The compose files, if they have been read already. Default: they are read from `compose`. */
+  /** @internal The compose files, if they have been read already. Default: they are read from `compose`. */
   files?: ComposeFiles;
   /** Values of `${NAME}` in the compose file. */
   variables?: Texts;
@@ -80,7 +78,7 @@ export interface ComposeStackArgs extends Pick<
   variablesFrom?: string | readonly string[];
   /** Profiles of the compose file that are on; `*` for all. Default: those in the variable `COMPOSE_PROFILES`, else none. */
   profiles?: string[];
-  /** `compose` reads the files of `env_file` as docker compose does. Default: `raw`, as docker stack deploy does. */
+  /** `compose` reads the files of `env_file` as docker compose does, and `raw` as docker stack deploy does. Default: compose. */
   envFileFormat?: EnvFileFormat;
   /**
    * What mounted paths stand for, by their paths from the folder of the compose file; see docs/compose.md. Pin the volumes
@@ -89,7 +87,7 @@ export interface ComposeStackArgs extends Pick<
   mounts?: Record<string, MountKind>;
   /** Settings by service that replace those of the compose file. Default: none. */
   overrides?: Record<string, ServiceOverrideArgs>;
-  /** Name of the overrides in messages. Default: `overrides`. */
+  /** @internal Name of the overrides in messages. Default: `overrides`. */
   overridesPlace?: string;
   /** Contents of secrets that have no file in the compose file, by name. */
   secrets?: Texts;
@@ -106,24 +104,28 @@ export interface ComposeStackArgs extends Pick<
    */
   rebalance?: Record<string, pulumi.Input<string>>;
   /**
+   * @internal
    * Exclusive resources, such as `port 8080/tcp`. If a deleted stack has one of them, it is removed before this stack
    * is deployed. Default: the stack takes over only its ports in the routing mesh, and its volumes.
    */
   claims?: readonly string[];
   /**
+   * @internal
    * Names of all declared stacks, with those that each depends on. With them, a renamed stack doesn't start on empty
    * volumes. Default: the stacks with the same `clusterId`.
    */
   stacks?: ClaimArgs['stacks'];
-  /** The `outline` of each declared stack, by which services are recognised in another one. Default: as for `stacks`. */
+  /** @internal The `outline` of each declared stack, by which services are recognised in another one. Default: as for `stacks`. */
   outlines?: Promise<StackOutlines>;
+  /** @internal URLs of the sites that each service is behind. Default: none. */
+  sites?: StackArgs['sites'];
 }
 
 /** A compose application on a swarm. */
 export class ComposeStack extends pulumi.ComponentResource {
   /** URLs of published ports, and then of sites, by service. The port of a well-known database has `tcp://`. */
   readonly endpoints: pulumi.Output<Record<string, string[]>>;
-  /** Images and volumes of the services, as far as they are known before any resource; null if they aren't. */
+  /** @internal Images and volumes of the services, as far as they are known before any resource; null if they aren't. */
   readonly outline: StackOutline | null;
 
   constructor(resource: string, args: ComposeStackArgs, options?: ComponentOptions) {

@@ -24,19 +24,26 @@ const TSCONFIG = { compilerOptions: TEMPLATE_OPTIONS, files: ['program.ts', 'rea
 
 const PROGRAM = `
 import * as pulumi from '@pulumi/pulumi';
-import { ComposeStack, Environment, Swarm } from 'pulumi-swarm';
+import { ComposeStack, Environment, type HostsFirewallArgs, type NodeArgs, Swarm } from 'pulumi-swarm';
+import 'pulumi-swarm/components/images';
+import 'pulumi-swarm/components/machines';
 import { type NodeRole } from 'pulumi-swarm/components/resources';
 import { SwarmMocks } from 'pulumi-swarm/testing';
 
 const role: NodeRole = 'manager';
+const node: NodeArgs = { name: 'n1', role, address: '192.0.2.1' };
+const firewall: HostsFirewallArgs = { allow: [{ port: 80 }] };
 const home = new Environment('home', {
   machines: { kind: 'existing' },
-  nodes: [{ name: 'n1', role, address: '192.0.2.1' }],
+  nodes: [node],
+  hosts: { firewall },
   stacks: { web: { compose: 'web.yaml', services: { web: { replicas: 2 } } } },
 });
 const swarm: Swarm = home.swarm;
 const compose = { services: { api: { image: pulumi.output('api:1') } } };
 const api = new ComposeStack('api', { ...home.target, compose }, { dependsOn: swarm });
+// @ts-expect-error -- only an environment gives a stack its sites
+new ComposeStack('site', { ...home.target, compose, sites: {} });
 export const endpoints: pulumi.Output<Record<string, string[]>> = api.endpoints;
 export const root: pulumi.Output<string> | undefined = home.access.https?.rootCertificate;
 export const image: string = new SwarmMocks().services('api').api.image;
