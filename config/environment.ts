@@ -1,3 +1,4 @@
+import type * as pulumi from '@pulumi/pulumi';
 import type { BackupSettings } from '../components/backups';
 import type { HostSettings, OwnSettings } from '../components/hosts';
 import type { MachineDeclaration } from '../components/machines';
@@ -59,7 +60,7 @@ export interface Environment {
 export interface NodeSettings extends OwnSettings {
   name: string;
   role: NodeRole;
-  labels: Record<string, string>;
+  labels: Record<string, pulumi.Input<string>>;
   otherLabels?: OtherLabels;
   availability: NodeAvailability;
   machine: MachineDeclaration;

@@ -2,6 +2,7 @@ import { knownText } from '../components/deferred';
 import { checkDaemonFile } from '../core/engine/daemon-file';
 import { checkSource } from '../core/engine/source';
 import { type Problem } from '../core/problem';
+import { mapValues } from '../core/records';
 import { checkRegistries } from '../core/registries';
 import { cluster as swarm } from '../core/settings/cluster';
 import { checkClusterSettings } from '../core/swarm/cluster-settings';
@@ -14,8 +15,14 @@ import type { EnvironmentFile } from './schema';
 /** Checks the rules that involve several keys of the file. */
 export function ruleProblems(file: EnvironmentFile): Problem[] {
   const settings = { ...file.cluster, autolock: file.cluster.autolock ?? false };
+  const nodes = file.nodes.map((node) => ({
+    ...node,
+    address: knownText(node.address),
+    // The key of an output can be checked now; the provider checks its value.
+    labels: mapValues(node.labels, (value) => knownText(value) ?? ''),
+  }));
   return [
-    ...checkNodes(file.nodes.map((node) => ({ ...node, address: knownText(node.address) }))),
+    ...checkNodes(nodes),
     ...checkClusterSettings(settings, (setting) => `cluster.${setting}`),
     ...(file.engine.source ? checkSource(file.engine.source, 'engine.source') : []),
     ...checkRegistries(file.registries, insecureRegistries(file), 'registries'),

@@ -1,5 +1,6 @@
 /** Tells the provider what the run is going to do, so that Preflight can compare it with a swarm that exists. */
 import * as pulumi from '@pulumi/pulumi';
+import { isDeferred, knownTexts } from '../components/deferred';
 import type { Environment } from '../config';
 import { besideCompose, type ComposeFiles } from '../core/compose/files';
 import type { StackModel } from '../core/compose/model';
@@ -20,7 +21,9 @@ export async function declareIntent(
   if (pulumi.runtime.isDryRun()) return [];
   const intent: Intent = {
     nodes: nodes.map(({ name, role, labels, otherLabels, availability }) => {
-      return { name, role, labels, otherLabels, availability };
+      // The Node resource compares such a node, once its labels are known.
+      if (Object.values(labels).some(isDeferred)) return { name, role };
+      return { name, role, labels: knownTexts(labels), otherLabels, availability };
     }),
     engine,
     firewall: hosts.firewall,

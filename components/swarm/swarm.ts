@@ -22,7 +22,7 @@ export interface Member {
   host: Host;
   role: NodeRole;
   /** Default: none. */
-  labels?: Record<string, string>;
+  labels?: Record<string, pulumi.Input<string>>;
   /** Whether labels that were set by hand are removed or kept. Default: remove. */
   otherLabels?: OtherLabels;
   /** Default: active. */
@@ -48,7 +48,7 @@ export interface NodeSummary {
   /** Advertise address. */
   address: pulumi.Input<string>;
   nodeId: pulumi.Output<string>;
-  labels: Record<string, string>;
+  labels: Record<string, pulumi.Input<string>>;
 }
 
 /** A swarm and its nodes. */

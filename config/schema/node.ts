@@ -4,7 +4,7 @@ import { node as definition } from '../../core/settings/node';
 import { packages, network, device } from './hosts';
 import { reach } from './login';
 import { awsNode } from './machines-aws';
-import { about, input, text, texts } from './values';
+import { about, input, inputs, text } from './values';
 
 export const node = z.strictObject({
   name: text.meta({
@@ -21,7 +21,7 @@ export const node = z.strictObject({
         'if that is an address of the machine itself; otherwise its only address, preferring IPv4 and ignoring those of ' +
         'Docker and of virtual bridges. If there are several, an error lists them.',
     }),
-  labels: texts.default({}).meta(about(definition.echoed.labels)),
+  labels: inputs.default({}).meta(about(definition.echoed.labels)),
   availability: z
     .enum(['active', 'pause', 'drain'])
     .optional()

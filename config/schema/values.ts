@@ -24,9 +24,6 @@ export const host = text
     error: 'contains a port; set it separately, as `port`',
   });
 
-/** Values of variables, labels and secrets. YAML reads 1.10 as the number 1.1, so only text is taken. */
-export const texts = z.record(z.string(), z.string());
-
 /** Accepts outputs and promises. Its message marks it among the choices of a setting. */
 export const NOT_DEFERRED = 'is no output or promise';
 const deferred = z.custom<Deferred<string>>(isDeferred, NOT_DEFERRED).meta({ programType: 'Input<string>' });
@@ -36,7 +33,7 @@ export function input<Text extends z.ZodType<string>>(schema: Text): z.ZodUnion<
   return z.union([schema, deferred]);
 }
 
-/** Texts by name that a program may give as outputs or promises. */
+/** Texts by name that a program may give as outputs or promises. YAML reads 1.10 as the number 1.1, so only text is taken. */
 export const inputs = z.record(z.string(), input(z.string()));
 
 /** `{ fromEnvironment: NAME }` in place of a text. config/file/references.ts lists the settings that take it. */

@@ -1,4 +1,4 @@
-import { knownText, knownTexts } from '../../components/deferred';
+import { isDeferred, knownText, knownTexts } from '../../components/deferred';
 import { socketWarnings } from '../../core/compose/check/socket';
 import { type Hidden, withHidden } from '../../core/compose/hidden-values';
 import { VARIABLES_FROM } from '../../core/compose/load';
@@ -138,6 +138,8 @@ export function inspectStacks(
   const declared = nodes.map((node) => ({
     ...node,
     address: knownText(node.address),
+    labels: knownTexts(node.labels),
+    unknownLabels: Object.keys(node.labels).filter((key) => isDeferred(node.labels[key])),
     availability: availabilityOf(environment, node),
     hasOwnAvailability: node.availability !== undefined,
     hasOtherLabels: membership.otherLabels === 'keep',

@@ -78,6 +78,8 @@ export interface KnownNode {
   name: string;
   role: string;
   labels: Readonly<Record<string, string>>;
+  /** Keys of further labels, whose values are only known later. Default: none. */
+  unknownLabels?: readonly string[];
   /** True if it may have other labels too. */
   hasOtherLabels: boolean;
   address?: string;
@@ -89,6 +91,7 @@ export function mayMatch(node: KnownNode, { key, equal, value }: Constraint): bo
   if (lower === 'node.ip') return node.address === undefined || inSubnet(node.address, value) === equal;
   const [known] = valuesOf(node, key);
   const isLabel = lower.startsWith('node.labels.');
+  if (isLabel && node.unknownLabels?.includes(key.slice('node.labels.'.length))) return true;
   if (known === undefined && (!isLabel || node.hasOtherLabels)) return true;
   return ((known ?? '').toLowerCase() === value.toLowerCase()) === equal;
 }

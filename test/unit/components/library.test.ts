@@ -2,6 +2,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import { SwarmMocks } from '../../../components/testing/exports';
 import { readEnvironment } from '../../../config/read';
+import { DECLARE_INTENT } from '../../../core/swarm/takeover/intent';
 import { type ComposeSpecificationArgs, ComposeStack, Environment, type EnvironmentArgs } from '../../../environment';
 import { PRIVATE_KEY } from '../../support/environment-file';
 import { record, secret, UNKNOWN, valueOf } from '../../support/record';
@@ -120,6 +121,42 @@ it('an environment has its outputs as properties, with the addresses of sites, a
     access: { https: { addresses: ['10.9.0.1'] } },
   });
   expect(await valueOf(register.mock.calls[register.mock.contexts.indexOf(result)]?.[0])).toEqual(values);
+});
+
+describe('a label of a node that is an output', () => {
+  const nodesWith = (labels: EnvironmentArgs['nodes'][number]['labels']): EnvironmentArgs['nodes'] => [
+    { name: 'n1', role: 'manager', address: '10.9.0.1', labels },
+  ];
+  const placedBy = (...constraints: string[]): EnvironmentArgs['stacks'] => ({
+    shop: { compose: { services: { web: { image: 'web:1', deploy: { placement: { constraints } } } } } },
+  });
+  const program = (): Environment =>
+    home({ nodes: nodesWith({ zone: idOf('zone'), disk: 'ssd' }), stacks: placedBy('node.labels.zone == a') });
+
+  it('reaches the node, and may meet any constraint in a preview', async () => {
+    const [preview, made] = [await record(program, { preview: true }), await record(program)];
+    expect(preview.get('Node home-n1').inputs.labels).toEqual({ zone: UNKNOWN, disk: 'ssd' });
+    expect(made.get('Node home-n1').inputs.labels).toEqual({ zone: 'zone-id', disk: 'ssd' });
+  });
+
+  it('leaves the comparison with an existing node to the Node resource', async () => {
+    const intents: unknown[] = [];
+    await record(program, {
+      lookups: (token, { intent }) => {
+        if (token === DECLARE_INTENT) intents.push(JSON.parse(pulumi.runtime.unwrapRpcSecret(intent) as string));
+        return {};
+      },
+    });
+    expect(intents).toEqual([expect.objectContaining({ nodes: [{ name: 'n1', role: 'manager' }] })]);
+  });
+
+  it.each([
+    [{ 'a b': later }, 'node.role == manager', '"a b" is not a valid label key'],
+    [{ zone: later, disk: 'ssd' }, 'node.labels.disk == hdd', 'no node meets node.labels.disk == hdd'],
+    [{ zone: later }, 'node.labels.zoen == a', 'no node has this label'],
+  ])('still has its key and the other labels checked: %#', (labels, constraint, problem) => {
+    expect(() => read({ nodes: nodesWith(labels), stacks: placedBy(constraint) })).toThrow(problem);
+  });
 });
 
 describe('machines on AWS', () => {
