@@ -34,7 +34,7 @@ export interface RunOptions {
   project?: string;
   /** Name of the Pulumi stack. Default: `test`. */
   stack?: string;
-  /** True to leave outputs unknown, as in a first preview. Default: false. */
+  /** True to leave outputs unknown, as in a first preview. Reading a stack that uses one then throws. Default: false. */
   preview?: boolean;
 }
 
@@ -130,7 +130,7 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
       .sort((one, other) => one.service.localeCompare(other.service));
   }
 
-  /** Returns the warnings about the settings and the compose files, sorted. A preview adds those that need the state. */
+  /** Returns the warnings about the settings and the compose files, sorted. A preview has further ones from the provider. */
   warnings(): string[] {
     return [...new Set([...this.loggedWarnings, ...this.stacks().flatMap(composeWarningsOf)])].sort();
   }

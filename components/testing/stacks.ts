@@ -3,7 +3,7 @@ import type { StackModel } from '../../core/compose/model';
 import { parseCompose } from '../../core/compose/parse';
 import { serviceSpecs } from '../../core/compose/swarm-spec';
 import { formatProblem } from '../../core/compose/yaml/source';
-import { servicePorts, sourcesOf } from '../../core/hosts/published-ports';
+import { isOpenToAll, servicePorts, sourcesOf } from '../../core/hosts/published-ports';
 import { declaredLabels, routesIn, servedNames, targetOf } from '../../core/https/route-labels';
 import { mapValues } from '../../core/records';
 import type { StackInputs } from '../../core/settings/values';
@@ -28,7 +28,7 @@ export interface MockedPort {
   /** Undefined if swarm chooses the number. */
   published?: number;
   protocol: string;
-  /** Addresses and networks; `members` stands for the nodes. */
+  /** `anybody` if all of IPv4 or of IPv6 may connect. Otherwise addresses and networks; `members` stands for the nodes. */
   from: 'anybody' | readonly string[];
 }
 
@@ -43,7 +43,7 @@ export interface MockedPin {
 export type StackValues = DeclaredCompose & Pick<StackInputs, 'name' | 'portRules' | 'volumes'>;
 
 export function sitesOf(stack: StackValues): MockedSite[] {
-  const labels = declaredLabels(modelOf(stack));
+  const labels = declaredLabels(parse(stack).model);
   return servedNames(labels).map(({ name, service, issuer }) => {
     const routes = routesIn(labels).filter((route) => route.name === name);
     const paths = Object.fromEntries(routes.map((route) => [route.path, targetOf(route)]));
@@ -53,15 +53,16 @@ export function sitesOf(stack: StackValues): MockedSite[] {
 }
 
 export function openPortsOf(stack: StackValues): MockedPort[] {
-  const ports = servicePorts(stack.name, modelOf(stack)).map((port): MockedPort => {
+  const ports = servicePorts(stack.name, parse(stack).model).map((port): MockedPort => {
     const { service, published, protocol } = port;
-    return { service, published, protocol, from: sourcesOf(port, stack.portRules) };
+    const from = isOpenToAll(port, stack.portRules) ? 'anybody' : sourcesOf(port, stack.portRules);
+    return { service, published, protocol, from };
   });
   return ports.filter(({ from }) => from === 'anybody' || from.length > 0);
 }
 
 export function pinsOf(stack: StackValues): MockedPin[] {
-  const model = modelOf(stack);
+  const { model } = parse(stack);
   // Only a deployment has the ids of these, and no pin depends on them.
   const madeUp = (_: unknown, name: string): { id: string; name: string } => ({ id: name, name });
   const ids = { configs: mapValues(model.configs, madeUp), secrets: mapValues(model.secrets, madeUp) };
@@ -70,12 +71,12 @@ export function pinsOf(stack: StackValues): MockedPin[] {
 }
 
 export function composeWarningsOf(stack: StackValues): string[] {
-  return parseCompose(composeOf(stack)).warnings.map(formatProblem);
+  return parse(stack).warnings;
 }
 
 /** @throws Error with the problems of the compose file */
-function modelOf(stack: StackValues): StackModel {
-  const { model, problems } = parseCompose(composeOf(stack));
+function parse(stack: StackValues): { model: StackModel; warnings: string[] } {
+  const { model, problems, warnings } = parseCompose(composeOf(stack));
   if (!model) throw new Error(`stack ${stack.name}: ${problems.map(formatProblem).join('\n')}`);
-  return model;
+  return { model, warnings: warnings.map(formatProblem) };
 }

@@ -47,7 +47,7 @@ describe.each([false, true])('with preview: %s, the mocks show', (preview) => {
   const compose = {
     services: {
       web: { image: 'web:1', configs: ['note'], volumes: ['cache:/cache'], ports: ['127.0.0.1:8080:80'] },
-      api: { image: 'api:1', volumes: ['shared:/shared', 'seed:/seed:ro'] },
+      api: { image: 'api:1', ports: ['8053:53/udp'], volumes: ['shared:/shared', 'seed:/seed:ro'] },
       db: { image: 'postgres:17', ports: ['5432:5432'], volumes: ['data:/var/lib/postgresql/data'] },
       agent: { image: 'agent:1', volumes: ['state:/state'], deploy: { mode: 'global' as const } },
     },
@@ -64,7 +64,14 @@ describe.each([false, true])('with preview: %s, the mocks show', (preview) => {
     jest.spyOn(pulumi.log, 'warn').mockResolvedValue();
     mocks = await mocked(() => {
       const { target } = home({
-        hosts: { firewall: { allow: [{ port: 5432, from: ['10.0.0.0/8'] }] } },
+        hosts: {
+          firewall: {
+            allow: [
+              { port: 5432, from: ['10.0.0.0/8'] },
+              { port: 8053, protocol: 'udp', from: ['0.0.0.0/0'] },
+            ],
+          },
+        },
         volumes: { shop_cache: 'disposable', shop_typo: 'disposable' },
         stacks: { shop: { compose } },
         https: {
@@ -94,6 +101,7 @@ describe.each([false, true])('with preview: %s, the mocks show', (preview) => {
       { service: 'https_tls-proxy', published: 80, protocol: 'tcp', from: 'anybody' },
       { service: 'https_tls-proxy', published: 443, protocol: 'tcp', from: 'anybody' },
       { service: 'shop_db', published: 5432, protocol: 'tcp', from: ['10.0.0.0/8'] },
+      { service: 'shop_api', published: 8053, protocol: 'udp', from: 'anybody' },
     ]);
   });
 
@@ -118,6 +126,12 @@ it('a second run has none of the first one’s warnings', async () => {
   expect(mocks.warnings()).toHaveLength(1);
   await mocks.run(home);
   expect(mocks.warnings()).toEqual([]);
+});
+
+it('an invalid compose file fails a test, rather than count as one without warnings', async () => {
+  const compose = { services: { web: { image: 'web:1', ports: ['http'] } } };
+  const mocks = await mocked(() => new ComposeStack('notes', { ...home().target, compose }));
+  expect(() => mocks.warnings()).toThrow('stack notes: services.web.ports');
 });
 
 it.each(['sites', 'openPorts', 'pins', 'warnings'] as const)('%s() fails before a run', (member) => {
