@@ -1,4 +1,4 @@
-/** The default ports at which well-known databases speak a protocol of their own. Source: `EXPOSE` in their official images. */
+/** The default ports at which well-known databases speak a protocol of their own. */
 const DATABASE_PORTS = {
   sqlServer: 1433,
   oracle: 1521,
