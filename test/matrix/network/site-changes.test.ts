@@ -48,7 +48,6 @@ describe.each([
       expect((await swarm.ask('https://blog.test/', { addresses, ...PATIENT })).text).toContain(
         'Back &#60;at noon&#62;',
       );
-      expect(await swarm.status()).toMatch(/: healthy[^]*\non purpose: blog\.test: in maintenance/);
       stacks.blog = stackOf('blog');
       await change({}, 200);
       await change({ service: 'shop_web:8080', compress: true }, 200);
@@ -68,16 +67,25 @@ describe.each([
   }, 1_800_000);
 });
 
+it('one run puts a site into maintenance and stops its service, and status calls that intended', async () => {
+  https.sites['shop.test'] = { service: 'shop_web:8080', maintenance: 'Closed' };
+  stacks.shop = stackOf('shop', { REPLICAS: '0' });
+  await swarm.up();
+  expect((await swarm.askEach('https://shop.test/')).map(({ status }) => status)).toEqual([503, 503, 503]);
+  expect(await swarm.status()).toMatch(/^e2e-https: healthy[^]*\non purpose: shop\.test: in maintenance/);
+});
+
 it('a proxy that was off during a change starts with the current routes', async () => {
   await machines.off(2);
-  https.sites['shop.test'] = { service: 'shop_web:8080', maintenance: 'Closed' };
+  https.sites['shop.test'] = 'shop_web:8080';
+  stacks.shop = stackOf('shop');
   await until('node2 is down', 120, async () => (await swarm.proxyTasks()).length === 2);
   await swarm.up();
   await machines.boot(2);
   const seen = new Set<number | undefined>();
   await until('node2 answers', 240, async () => {
     seen.add((await swarm.ask('https://shop.test/', { addresses: [NODE2] })).status);
-    return seen.has(503);
+    return seen.has(200);
   });
-  expect(seen).not.toContain(200);
+  expect(seen).not.toContain(503);
 });
