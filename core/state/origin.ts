@@ -8,7 +8,7 @@ import { type OriginImage } from '../swarm/releases/promotion';
 import { HIDDEN, type StoredResource } from './exported';
 import { ofOneSwarm, withConnections } from './stored-machines';
 
-export interface OriginNode extends ManagerEndpoint {
+interface OriginNode extends ManagerEndpoint {
   role: string;
 }
 

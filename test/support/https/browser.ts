@@ -38,7 +38,7 @@ const DISTANT_MS = 700;
 /** A client without a second address to try, which waits as long as Let's Encrypt does. */
 export const PATIENT = { connectMs: 10_000 };
 
-export const WEBSOCKET = { connection: 'Upgrade', upgrade: 'websocket', 'sec-websocket-version': '13' };
+const WEBSOCKET = { connection: 'Upgrade', upgrade: 'websocket', 'sec-websocket-version': '13' };
 
 export class Browser {
   /** The only authorities that it trusts, PEM. */

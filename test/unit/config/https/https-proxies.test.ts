@@ -86,7 +86,7 @@ describe('the proxies', () => {
 
   it('run on the first three nodes by name, but not on managers that are always drained', () => {
     const labelled = ({ nodes }: Environment): string[] =>
-      nodes.filter(({ labels }) => labels['pulumi-swarm.https']).map(({ name }) => name);
+      nodes.filter(({ labels }) => labels['pulumi-swarm.https'] === 'proxy').map(({ name }) => name);
     expect(labelled(read({}))).toEqual(['node1', 'node2', 'node3']);
     expect(labelled(read({ nodes: ['node10'] }))).toEqual(['node10']);
     const drained = { nodes: nodesOf('a', 'b', 'c'), membership: { drainManagers: true } };
