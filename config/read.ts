@@ -24,6 +24,7 @@ import { placeIn } from './file/places';
 import { MergedSettings } from './file/shared';
 import { dockerDiskOf, firewallOf, hostSettings, unusualDataRoot } from './hosts';
 import { declareHttps } from './https';
+import { withMaintenanceFirst } from './https/maintenance';
 import { declareMachine } from './machines';
 import { AWS_PREFLIGHT } from './machines/aws';
 import { declarePorts } from './ports';
@@ -105,10 +106,11 @@ export function readEnvironment(
   const builds = declareBuilds(written, secretPaths, loadFiles);
   const { load, https, ...proxies } = declareHttps(builds.environment, loadFiles);
   const found = inspectStacks(proxies.environment, load, https, fileText === undefined ? undefined : name);
-  const { environment: entries, warnings: cycles } = withNetworkDependencies(
+  const { environment: ordered, warnings: cycles } = withNetworkDependencies(
     withRegistryDependencies(proxies.environment, found.registryDependencies),
     found.networkDependencies,
   );
+  const entries = withMaintenanceFirst(ordered, https?.stacksInMaintenance);
   const ports = declarePorts(entries, found.published, https);
   const connections = new Connections(entries.ssh, pulumi.runtime.isDryRun(), isUnderMocks());
   const secrets = new LoginSecrets();

@@ -46,6 +46,8 @@ export interface HttpsSettings extends Pick<HttpsEntry, 'addresses'> {
   clientPort?: number;
   /** By stack and service, the URLs that the service is behind. */
   served: ReadonlyMap<string, Record<string, string[]>>;
+  /** Names of the stacks behind the sites that are in maintenance. */
+  stacksInMaintenance: string[];
 }
 
 export interface DeclaredHttps<File> {
@@ -106,6 +108,7 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
   }
   const clientPort = shiftedHttpsPort(file);
   const text = proxyCompose(proxies);
+  const closed = sites.filter(({ maintenance }) => maintenance !== undefined);
   const hasAuthority = sites.some(({ issuer }) => issuer === 'internal');
   return {
     environment: withProxies(file, nodes, { ...secrets, ...(hasAuthority && AUTHORITY) }),
@@ -119,6 +122,7 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
       ports: publishedPorts(proxies),
       clientPort,
       served: servedUrls(sites, models, clientPort),
+      stacksInMaintenance: [...servedUrls(closed, models).keys()],
     },
     problems,
     warnings,

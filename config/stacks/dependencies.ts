@@ -81,3 +81,15 @@ export function findCycle(waits: ReadonlyMap<string, readonly string[]>): string
   }
   return undefined;
 }
+
+/** Returns the environment with a stack that is deployed after another one. */
+export function withDependency<Environment extends Pick<EnvironmentFile, 'stacks'>>(
+  environment: Environment,
+  stack: string,
+  other: string,
+): Environment {
+  const entry = environment.stacks[stack];
+  if (!entry || entry.dependsOn.includes(other)) return environment;
+  const dependsOn = [...entry.dependsOn, other];
+  return { ...environment, stacks: { ...environment.stacks, [stack]: { ...entry, dependsOn } } };
+}

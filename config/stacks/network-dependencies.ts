@@ -3,7 +3,7 @@ import { networkName, networksOf } from '../../core/compose/swarm-spec';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { EnvironmentFile } from '../schema';
 import type { ParsedStack } from './checks';
-import { findCycle, dependencyGraph } from './dependencies';
+import { dependencyGraph, findCycle, withDependency } from './dependencies';
 
 /** An external network of a stack that another stack creates. */
 export interface NetworkDependency {
@@ -71,10 +71,7 @@ export function withNetworkDependencies<Environment extends Declared>(
   if (findCycle(dependencyGraph(environment))) return { environment, warnings };
   let complete = environment;
   for (const { stack, maker, cycleProblem } of networkDependencies) {
-    const entry = complete.stacks[stack];
-    if (!entry || entry.dependsOn.includes(maker)) continue;
-    const dependsOn = [...entry.dependsOn, maker];
-    const next = { ...complete, stacks: { ...complete.stacks, [stack]: { ...entry, dependsOn } } };
+    const next = withDependency(complete, stack, maker);
     const cycle = findCycle(dependencyGraph(next));
     if (cycle) warnings.push(cycleProblem(cycle));
     else complete = next;

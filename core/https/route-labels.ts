@@ -142,6 +142,12 @@ export function routeLine(change: { keys: readonly string[]; old?: unknown; new?
   return `route https://${label.slice(PREFIX.length)}: ${old} => ${next}`;
 }
 
+/** True for a change of the stack `https` that only follows from its routes, and says nothing to a user. */
+export function followsFromRoutes({ keys: [section, name = '', part] }: { keys: readonly string[] }): boolean {
+  if (section === 'services') return name !== PROXY_SERVICE && part !== 'labels';
+  return section === 'networks' || (section === 'configs' && !name.endsWith('.crt'));
+}
+
 /** Returns a line for each route of a new stack. */
 export function newRouteLines(services: unknown): string[] {
   return Object.entries(isRecord(services) ? services : {}).flatMap(([name, service]) =>

@@ -118,6 +118,7 @@ function lineOf(change: StackChange, context: ChangeContext, losesTasks: boolean
     return `${path}: ${valuesOf(change, context)} (from its next run on)`;
   if (surplusOf(change) > 0 && !context.isSecret(keys))
     return `${path}: ${valuesOf(change, context)} (${describeStop(change)})`;
+  if (inside.join('.') === 'deploy.replicas' && change.old === 0) return `${path}: ${valuesOf(change, context)}`;
   const isUnscheduled = inside[0] === 'schedule' && change.kind === 'delete';
   const happens = {
     inPlace: losesTasks ? '' : 'tasks keep running',

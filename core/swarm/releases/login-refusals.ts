@@ -57,7 +57,7 @@ function settingsOf({ TaskTemplate: { ContainerSpec } }: ServiceSpec): LoginSett
 
 /** A login that couldn't be tried only gets a warning: the release may be the repair of a database that doesn't start. */
 export function ruleOnLogins(
-  { attempted, agreements, environment }: WantedRelease,
+  { attempted, agreements, environment, purpose }: WantedRelease,
   logins: readonly TriedLogin[],
 ): Ruling {
   const guide = page('backups.md#change-a-databases-password');
@@ -73,6 +73,12 @@ export function ruleOnLogins(
   if (agreements.has('SWARM_ALLOW_OLD_PASSWORD'))
     return { notices: [...notices, { level: 'warn', text: `continuing as requested: ${cause}` }] };
   const { command, subject, step, outcome } = attempted;
+  if (purpose.kind === 'rollback') {
+    const names = denied.map((login) => `${login.service} doesn’t accept that release’s ${describeChange(login)}`);
+    const keep = `to go back and keep today’s login, take the code back in your files, and run: ${commandLine('up', environment)}`;
+    const anyway = `to roll back anyway: ${agreements.commandWith('SWARM_ALLOW_OLD_PASSWORD', command)}`;
+    return { refusal: { subject, step, outcome, cause: names.join('; '), details: [anyway], fix: keep }, notices };
+  }
   const details = [
     ...denied.flatMap((login) => describeFix(login, login.client, environment)),
     `clients with the old password then can’t connect until they are replaced; to avoid that, see ${guide}`,

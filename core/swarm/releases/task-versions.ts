@@ -8,7 +8,8 @@ import { isSameVersion } from './undo';
 const ID_LENGTH = 6;
 
 /**
- * Returns `release 7`, by the newest release that has the task's settings. A task of a failed release has none, and is named by its id.
+ * Returns `release 7` for the release that has started a task: the first with its settings that has ended after the task began.
+ * A task that began later, as after a crash, gets the newest with its settings. A task of a failed release is named by its id.
  * @param releases of the task's stack, the newest first
  */
 export function versionOf(task: ApiTask, service: ServiceSpec, releases: readonly Release[]): string {
@@ -18,7 +19,8 @@ export function versionOf(task: ApiTask, service: ServiceSpec, releases: readonl
     const { Networks, Placement } = released.TaskTemplate;
     return isSameVersion(released, { ...released, TaskTemplate: { ...task.Spec, Networks, Placement } });
   };
-  const release = releases.find(({ services }) => services.some(hasTask));
+  const fitting = releases.filter(({ services }) => services.some(hasTask));
+  const release = fitting.findLast(({ time }) => Date.parse(time) >= Date.parse(task.CreatedAt)) ?? fitting[0];
   return release ? `release ${release.number}` : versionById(task.ID);
 }
 

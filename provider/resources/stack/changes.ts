@@ -10,8 +10,8 @@ import {
 } from '../../../core/compose/diff/describe';
 import { networkName } from '../../../core/compose/swarm-spec';
 import { overlap, startsWith } from '../../../core/compose/yaml/paths';
-import { newRouteLines } from '../../../core/https/route-labels';
-import { HTTPS_STACK } from '../../../core/https/sites';
+import { newRouteLines, followsFromRoutes } from '../../../core/https/route-labels';
+import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { secretPlaces, placeInState } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/values';
 import { declaredMounts, localNames, policyOf } from '../../../core/swarm/data/volumes/local';
@@ -93,6 +93,7 @@ export function describeStack(
   const telling: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
   const changes = collapseBelow(modelChanges(old, model), secret);
   const hasFailed = Object.keys(outputs.deployed).length === 0;
+  const isProxies = outputs.name === HTTPS_STACK && model.services !== UNKNOWN && PROXY_SERVICE in model.services;
   const { rolledBackTo } = outputs;
   // The state doesn't know which values of an earlier release were secret.
   const wholeServices = Object.keys(outputs.deployed).map((name) => ['services', name]);
@@ -103,7 +104,7 @@ export function describeStack(
     ...(outputs.isRecordMissing ? ['the swarm has lost the record of its data: writing it again'] : []),
     ...databaseLoginLines(news, old),
     ...downtimeLines(news, old, changes, isSecret),
-    ...changeLines(changes, telling),
+    ...changeLines(isProxies ? changes.filter((change) => !followsFromRoutes(change)) : changes, telling),
     ...upgradeLines(news, old, changes),
     ...(outputs.isLost ? ['its swarm is gone; its services only start again where their data is'] : []),
     ...(hasFailed || outputs.isLost
@@ -120,7 +121,7 @@ export function describeStack(
     ...loginLines(inputs.registries, news.registries),
     ...rebalanceLines(old, news),
     // The proxies have no key `pull`.
-    ...(outputs.name === HTTPS_STACK ? [] : tagLines(old, news, isSecret)),
+    ...(isProxies ? [] : tagLines(old, news, isSecret)),
     ...volumeLines(old, news),
     ...hostnameLines(old, news),
   ];

@@ -70,7 +70,10 @@ describe.each([
 it('one run puts a site into maintenance and stops its service, and status calls that intended', async () => {
   https.sites['shop.test'] = { service: 'shop_web:8080', maintenance: 'Closed' };
   stacks.shop = stackOf('shop', { REPLICAS: '0' });
-  await swarm.up();
+  const answers = await swarm.browser.during({ url: 'https://shop.test/', addresses: ALL, ...PATIENT }, () =>
+    swarm.up(),
+  );
+  expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200, 503]));
   expect((await swarm.askEach('https://shop.test/')).map(({ status }) => status)).toEqual([503, 503, 503]);
   expect(await swarm.status()).toMatch(/^e2e-https: healthy[^]*\non purpose: shop\.test: in maintenance/);
 });

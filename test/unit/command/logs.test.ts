@@ -58,9 +58,11 @@ describe('the label of a line', () => {
 
   /** Returns the printed lines. @param images of the listed tasks, by id @param ids of the tasks that print a line */
   async function linesOf(images: Record<string, string>, ids: string[], options: LogOptions = {}): Promise<unknown[]> {
-    const configs = [6, 7].map((number) => {
-      const services = [{ ...web.Spec, Mode: {}, TaskTemplate: running(`web:${number}`) }];
-      const { data, labels } = releaseConfig('shop', { number, time: '', waves: [], services });
+    // Release 8 has left the service as it was.
+    const configs = [6, 7, 8].map((number) => {
+      const services = [{ ...web.Spec, Mode: {}, TaskTemplate: running(`web:${Math.min(number, 7)}`) }];
+      const time = `2026-01-0${number}T12:00:00Z`;
+      const { data, labels } = releaseConfig('shop', { number, time, waves: [], services });
       return { Version: { Index: number }, Spec: { Labels: labels, Data: data.toString('base64') } };
     });
     const api = {
@@ -72,6 +74,7 @@ describe('the label of a line', () => {
           ServiceID: 'web',
           NodeID: 'n',
           Slot: 1,
+          CreatedAt: `2026-01-0${image.at(-1)}T11:59:00Z`,
           Spec: running(image),
         })),
       configs: () => configs,
@@ -83,7 +86,7 @@ describe('the label of a line', () => {
     return lines;
   }
 
-  it('has the release if a replica has run several, and the id of a task that is in none', async () => {
+  it('has the release that has started its task if a replica has run several, and the id of a task that is in none', async () => {
     expect(await linesOf({ a: 'web:6', b: 'web:7', broken9abc: 'web:8' }, ['a', 'b', 'broken9abc'])).toEqual([
       'node1 1 release 6    GET /',
       'node1 1 release 7    GET /',

@@ -32,11 +32,14 @@ describe('a preview', () => {
 
   it('announces a pause for the settings that restart the proxies, and for no change of a site', () => {
     const outputs = { name: 'https', deployed: { routes: {} }, data: '[]' } as unknown as StackOutputs;
-    const firstLine = (https: object): string | undefined =>
-      describeStack(inputs(https), { id: 'https', inputs: inputs({}), outputs }, new Set())[0];
-    expect(firstLine({ sites: { ...SHOP, 'blog.example.org': 'blog_web:80' } })).toMatch(/^the proxies reload/);
+    const lines = (https: object): string[] =>
+      describeStack(inputs(https), { id: 'https', inputs: inputs({}), outputs }, new Set());
+    expect(lines({ sites: { ...SHOP, 'blog.example.org': 'blog_web:80' } })).toEqual([
+      'the proxies reload without a restart, and other sites go on answering',
+      'route https://blog.example.org/: none => blog_web:80',
+    ]);
     for (const setting of [{ image: 'caddy:3' }, { acme: { directory: 'https://ca.lan/acme' } }])
-      expect(firstLine(setting)).toMatch(/^sites pause for some seconds/);
+      expect(lines(setting)[0]).toMatch(/^sites pause for some seconds/);
   });
 
   const at = (target: unknown, name = 'shop.example.org'): object => ({ sites: { [name]: target } });

@@ -67,6 +67,18 @@ describe('the proxies', () => {
     expect(problemsOf(shopWith({ maintenance: true }))).toContain('must be the text for the visitors');
   });
 
+  it('show the page before its stack is released, unless they need that stack for another site', () => {
+    const closed = { 'shop.example.org': { service: 'shop_web:8080', maintenance: 'Back soon' } };
+    const order = (sites: object): object =>
+      Object.fromEntries(read({ sites }).stacks.map(({ name, dependsOn }) => [name, dependsOn]));
+    expect(order({ ...closed, 'blog.example.org': 'blog_web:80' })).toEqual({
+      blog: [],
+      https: ['blog'],
+      shop: ['https'],
+    });
+    expect(order({ ...closed, 'api.example.org': 'shop_api:80' })).toEqual({ blog: [], https: ['shop'], shop: [] });
+  });
+
   it('have a name that swarm takes for the gateway of any network', () => {
     const property = fc.property(fc.stringMatching(/^[a-zA-Z\d][\w.-]{0,80}$/, { size: 'max' }), (network) => {
       expect(`https_${gatewayName(network)}`).toMatch(/^(?=.{1,63}$)[a-z\d]+([_-]+[a-z\d]+)*$/);

@@ -20,6 +20,7 @@ describe('the preview line of a changed service has its place, its values and th
   it.each<[string, string, string]>([
     ['deploy: {replicas: 3}', 'deploy: {replicas: 5}', 'deploy.replicas: 3 => 5 (tasks keep running)'],
     ['deploy: {replicas: 5}', 'deploy: {replicas: 3}', 'deploy.replicas: 5 => 3 (2 tasks stop)'],
+    ['deploy: {replicas: 0}', '', 'deploy.replicas: 0 => 1'],
     ['', 'deploy: {replicas: 0}', 'deploy.replicas: 1 => 0 (all its tasks stop)'],
     ['hostname: a', 'hostname: b', 'hostname: a => b (its tasks are replaced)'],
     ['', 'user: "1000"', 'user: none => 1000 (its tasks are replaced)'],

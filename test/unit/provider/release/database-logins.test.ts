@@ -77,7 +77,9 @@ describe('a new POSTGRES_PASSWORD', () => {
   it('keeps a rollback from bringing the old password back', async () => {
     setLogins({ shop: 'second-word' });
     await up('second-word');
-    expect(await data.refusal(() => data.rollBack(1))).toMatch(/doesn’t accept[^]*rollback test app --to 1/);
+    expect(await data.refusal(() => data.rollBack(1))).toMatch(
+      /doesn’t accept that release’s[^]*rollback test app --to 1/,
+    );
   });
 
   it('is not tried when another variable changes', async () => {
