@@ -76,7 +76,8 @@ beforeEach(() => {
 });
 
 it('a preview removes nothing wherever the shortcut says so', async () => {
-  const changeable = KEYS.filter((one) => !isFixed(one));
+  // A preview refuses `build.from` without the file of the other environment.
+  const changeable = KEYS.filter((one) => !isFixed(one) && one.path !== 'build.from');
   const property = fc.asyncProperty(fc.shuffledSubarray(changeable, { minLength: changeable.length }), async (keys) => {
     const { settings, taken } = await edited(keys);
     // Most of the other keys are for machines that the environment creates, or need files.
