@@ -103,7 +103,7 @@ export const DURATIONS: Durations = {
   'simulated-successors': 250,
   'simulated-verdict': 260,
   simulation: 250,
-  'site-changes': 1200,
+  'site-changes': 1500,
   sites: 1300,
   'slow-stop': 600,
   rabbitmq: 600,
