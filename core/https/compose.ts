@@ -111,7 +111,8 @@ function routesService(proxies: Proxies, files: readonly string[]): object {
   const inFolder = (source: string): object => ({ source, target: `/files/${source}`, mode: 0o400 });
   const gateways = gatewayNetworks(proxies.sites).map((network) => [gatewayName(network), HEALTHY] as const);
   return {
-    ...serviceRunning(FILES.routes, proxies, { parallelism: 0, order: 'stop-first' }),
+    // One proxy reloads at a time, so that clients with several addresses find another that takes connections.
+    ...serviceRunning(FILES.routes, proxies, { parallelism: 1, order: 'stop-first' }),
     depends_on: Object.fromEntries(gateways),
     labels: routeLabels(proxies.sites),
     configs: [FILES.routes, FILES.ready, ...files.map(inFolder)],
