@@ -79,6 +79,7 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
   const { chosen: nodes, passedOver } = proxyNodes(file, https);
   const proxies: Proxies = {
     image: https.image,
+    hasAuthority: sites.some(({ issuer }) => issuer === 'internal'),
     areSeveral: nodes.length > 1,
     http: https.http,
     trustedProxies: https.trustedProxies?.toSorted() ?? [],

@@ -77,6 +77,12 @@ export function proxyCompose(proxies: Proxies): string {
   return JSON.stringify(compose, undefined, 1).replaceAll('$', '$$$$');
 }
 
+/** Returns the compose file of an application's routes and gateways, which use the proxies of the environment. */
+export function routesCompose(stack: string, { image, sites }: Pick<Proxies, 'image' | 'sites'>): string {
+  const routes = { image, labels: routeLabels(sites), environment: { STACK: stack } };
+  return JSON.stringify({ services: { [ROUTES_SERVICE]: routes } });
+}
+
 /** Returns what all three kinds of service have. @param update how their tasks are replaced */
 function serviceRunning(script: string, { image }: Proxies, update: object): object {
   return {

@@ -1,7 +1,27 @@
 /** The sites that the proxies serve, and the names that the proxies have in the swarm. */
+import { createHash } from 'node:crypto';
 
-/** Name of the generated stack. */
+/** Name of the generated stack with the proxies, and with the routes of the environment's own sites. */
 export const HTTPS_STACK = 'https';
+
+const ROUTES_STACK_PREFIX = `${HTTPS_STACK}--`;
+
+/** Leaves room for the name of a gateway within the 63 characters of a service's name. */
+const MAX_ROUTES_STACK_LENGTH = 40;
+
+/** Returns the name of the generated stack with the routes of an application's sites, such as `https--shop-pr-12`. */
+export function routesStackName(application: string): string {
+  const words = application.toLowerCase().match(/[a-z\d]+/g) ?? [];
+  const name = ROUTES_STACK_PREFIX + words.join('-');
+  if (words.length > 0 && name.length <= MAX_ROUTES_STACK_LENGTH) return name;
+  const hash = createHash('sha256').update(application).digest('hex').slice(0, 8);
+  return name.slice(0, MAX_ROUTES_STACK_LENGTH - hash.length) + hash;
+}
+
+/** True for a generated stack: that of the proxies, or that of an application's routes. */
+export function isHttpsStack(stack: string | undefined): boolean {
+  return stack === HTTPS_STACK || stack?.startsWith(ROUTES_STACK_PREFIX) === true;
+}
 
 /** The proxies' service. It has the ports and the certificates, and no change of a site changes it. */
 export const PROXY_SERVICE = 'tls-proxy';
@@ -65,6 +85,8 @@ export interface Site {
 export interface Proxies {
   image: string;
   sites: readonly Site[];
+  /** True if the proxies have the internal authority, for these sites or those of applications. */
+  hasAuthority: boolean;
   /** True if there is more than one proxy. */
   areSeveral: boolean;
   /** False if port 80 is left to a stack. */
