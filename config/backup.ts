@@ -7,6 +7,7 @@ import { checkBackup } from '../core/hosts/backup-rules';
 import type { Problem } from '../core/problem';
 import { restoreRequest } from '../core/restore-request';
 import type { EnvironmentFile } from './schema';
+import { type ApplicationEntry } from './schema/application';
 
 /** @param environment name of the environment */
 export function backupProblems({ backup, nodes }: EnvironmentFile, environment: string): Problem[] {
@@ -47,7 +48,7 @@ export function backupSettings({ backup }: EnvironmentFile, environment: string)
 }
 
 /** Returns the options under `backup.volumes`, without the volumes that are left out. */
-export function listedVolumes(backup: EnvironmentFile['backup']): Record<string, VolumeBackup> {
+export function listedVolumes(backup: ApplicationEntry['backup']): Record<string, VolumeBackup> {
   const listed: Record<string, VolumeBackup> = {};
   for (const [name, options] of Object.entries(backup?.volumes ?? {})) if (options !== false) listed[name] = options;
   return listed;

@@ -16,44 +16,54 @@ import type { ImageDeclaration, StackDeclaration } from '../components/stacks';
 import type { StackModel } from '../core/compose/model';
 import { type VolumePolicies } from '../core/swarm/data/volumes/local';
 import type { HttpsSettings } from './https';
+import { type SiteSettings } from './https/site-settings';
 import type { EnvironmentFile } from './schema';
+import { type SwarmSettings } from './swarm-settings';
 
-/**
- * A complete environment (one Pulumi stack, from machines to compose stacks): validated, with all defaults filled in.
- */
-export interface Environment {
-  /** Name of the Pulumi stack. */
+/** Stacks with their images and sites: those of an environment, or of an application. Validated, with all defaults. */
+export interface ApplicationSettings {
+  /** Name of the environment or application. */
   name: string;
-  /** The key that machines share, if it is known before any resource exists. */
-  login?: ProviderArgs['login'];
-  engine: EnvironmentFile['engine'];
   /** Registry logins by host name. */
   registries: Record<string, RegistryLoginArgs>;
-  /** Operating system settings of all hosts. */
-  hosts: HostSettings;
-  /** Who may reach published ports. Default: anybody. */
-  portRules?: PortRules;
-  /** Default: none. */
-  backup?: BackupSettings;
   /** Default: none. */
   volumes?: VolumePolicies;
   /** Default: false. */
   startFirst?: boolean;
-  limits: EnvironmentFile['limits'];
-  cluster: Omit<ClusterArgs, 'name' | 'managers'>;
-  preflight: Omit<PreflightArgs, 'machines'> & { limitedPorts: number[] };
-  /** Sorted by name, so that the order in the file has no effect. */
-  nodes: NodeSettings[];
   /** Sorted by name. */
   images: ImageDeclaration[];
   /** Sorted by name. */
   stacks: StackDeclaration[];
   /** By name, the compose files of the stacks that depend on no output, with images that are still to be built. */
   models: Record<string, StackModel>;
-  /** The proxies, whose stack is among `stacks`. Default: none. */
-  https?: HttpsSettings;
+  /** The sites, whose generated stack is among `stacks`. Default: none. */
+  https?: SiteSettings;
   /** Settings that are allowed but probably unintended, one line each with file and place. */
   warnings: string[];
+}
+
+/** A complete environment (one Pulumi stack, from machines to compose stacks). Its own stacks are its first application. */
+export interface Environment extends ApplicationSettings {
+  /** The key that machines share, if it is known before any resource exists. */
+  login?: ProviderArgs['login'];
+  engine: EnvironmentFile['engine'];
+  /** Operating system settings of all hosts. */
+  hosts: HostSettings;
+  /** Who may reach published ports. Default: anybody. */
+  portRules?: PortRules;
+  /** Default: none. */
+  backup?: BackupSettings;
+  limits: EnvironmentFile['limits'];
+  cluster: Omit<ClusterArgs, 'name' | 'managers'>;
+  preflight: Omit<PreflightArgs, 'machines'> & { limitedPorts: number[] };
+  /** Sorted by name, so that the order in the file has no effect. */
+  nodes: NodeSettings[];
+  /** The proxies, whose stack is among `stacks`. Default: none. */
+  https?: HttpsSettings;
+  /** What further applications are checked against. */
+  swarm: SwarmSettings;
+  /** Set if the environment takes guests. `portRules`: the ports that they may publish. */
+  guests?: { portRules: PortRules };
 }
 
 /** A node of the swarm and its machine. */

@@ -1,3 +1,3 @@
-export type { Environment } from './environment';
-export { environmentOf, loadEnvironment } from './load';
+export type { ApplicationSettings, Environment } from './environment';
+export { loadEnvironment, openArguments, openEnvironmentFile } from './load';
 export { EnvironmentError } from './problems';

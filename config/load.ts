@@ -8,14 +8,16 @@ import { exampleProblems } from './machines/aws';
 import { packageProblems } from './package';
 import { agentWarnings, pluginProblems } from './plugins';
 import { EnvironmentError } from './problems';
-import { readEnvironment, type Check, type EnvironmentSource } from './read';
+import { readEnvironment, type Check } from './read';
 import { environmentSchema } from './schema';
+import { guestSchema } from './schema/application';
+import { OpenedSource } from './source';
 
 /**
- * Reads the environment of the running Pulumi stack.
- * @throws EnvironmentError with every problem found, one a line, before any resource is registered
+ * Opens the environment file of the running Pulumi stack.
+ * @throws EnvironmentError
  */
-export function loadEnvironment(): Environment {
+export function openEnvironmentFile(): OpenedSource {
   const name = pulumi.getStack();
   const file = `Pulumi.${name}.yaml`;
   const [namespace = '', key = ''] = CONFIG_KEY.split(':');
@@ -34,7 +36,7 @@ export function loadEnvironment(): Environment {
       misplaced.map((other) => `${file}: ${other}: has no effect here; put it under config, ${CONFIG_KEY}`),
     );
   }
-  return readHere({
+  return new OpenedSource({
     name,
     file,
     fileText: 'text' in onDisk ? onDisk.text : undefined,
@@ -42,16 +44,16 @@ export function loadEnvironment(): Environment {
   });
 }
 
-/**
- * Reads an environment that a program passes as an argument instead of in a file.
- * @throws EnvironmentError with every problem found, one a line, before any resource is registered
- */
-export function environmentOf(name: string, value: unknown): Environment {
-  return readHere({ name, file: `environment ${name}`, value, isArguments: true });
+/** Opens the settings that a program passes to a component. @throws EnvironmentError */
+export function openArguments(component: 'environment' | 'application', name: string, value: unknown): OpenedSource {
+  return new OpenedSource({ name, file: `${component} ${name}`, value, isArguments: true });
 }
 
-/** Reads an environment, checks that this computer can run it, and logs its warnings. */
-function readHere(source: EnvironmentSource): Environment {
+/**
+ * Reads an environment, checks that this computer can run it, and logs its warnings.
+ * @throws EnvironmentError with every problem found, one a line, before any resource is registered
+ */
+export function loadEnvironment(source: OpenedSource = openEnvironmentFile()): Environment {
   const environment = readEnvironment(source, checkHere);
   for (const warning of environment.warnings) warn(warning);
   // These are about the computer, so a unit test of the program doesn't get them.
@@ -70,7 +72,7 @@ function checkHere(environment: Environment): ReturnType<Check> {
 /** Lists environment keys at the top level of the file, where Pulumi ignores them silently. */
 export function misplacedKeys(fileText: string): string[] {
   const outermost = new Set(fileText.match(/^\w+(?=:)/gm));
-  return Object.keys(environmentSchema.shape).filter((key) => outermost.has(key));
+  return Object.keys({ ...environmentSchema.shape, ...guestSchema.shape }).filter((key) => outermost.has(key));
 }
 
 /**

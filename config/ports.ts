@@ -45,6 +45,8 @@ export interface DeclaredPorts {
   /** Returns undefined for all nodes if no port has to be closed. */
   filterOf: (node: string) => OwnSettings['portFilter'];
   aws?: AwsPorts;
+  /** Only the ports that the owner has opened in so many words: Docker's default would let a guest open any. */
+  forGuests: PortRules;
   /** What the provider needs to check the ports that the environment doesn't declare, or has declared before. */
   preflight: { limitedPorts: number[]; portCheck?: { allow: PortRule[]; mayBePublic: boolean } };
   problems: Problem[];
@@ -74,6 +76,7 @@ export function declarePorts(
     rules,
     filterOf: (node) => (hasFilter ? { rules: onHosts, ports: filteredOn(node, filtered) } : undefined),
     aws,
+    forGuests: { policy: firewall?.publishedPorts ?? 'closed', allow: written.allow },
     preflight: { limitedPorts: limited, portCheck },
     problems: [
       ...sharedLoopbackProblems(ports),

@@ -38,6 +38,8 @@ export type FailureCode =
   | 'lock-taken'
   /** This run has had the lock, and may have done a part of its work. */
   | 'lock-lost'
+  /** A stack, a host name or the whole swarm is in use by another environment. The run has changed nothing. */
+  | 'held'
   /** The program doesn't declare the node. */
   | 'no-login'
   /** The state has no nodes: nothing is deployed yet, a refresh has found the swarm gone, or a restore isn't finished. */

@@ -1,41 +1,21 @@
 import * as pulumi from '@pulumi/pulumi';
-import { backUp } from '../components/backups';
-import { runPreflight, prepareHosts } from '../components/hosts';
-import { buildOnNodes, promoteImages } from '../components/images';
-import { MachineFactory } from '../components/machines';
-import { resourceName, type ComponentOptions } from '../components/options';
-import { Provider } from '../components/resources';
-import { Applications, imagesRunBy, type ComposeStackArgs } from '../components/stacks';
-import { dockerHost, managerEndpoints, Swarm, type NodeSummary } from '../components/swarm';
-import { environmentOf, loadEnvironment } from '../config';
-import { isBuiltOnNodes } from '../core/registries';
-import { restoreRequest } from '../core/restore-request';
-import { hasStateFolder, makeStateFolder } from '../core/state-folder';
+import type { ComponentOptions } from '../components/options';
+import type { NodeSummary, Swarm } from '../components/swarm';
+import { loadEnvironment, openArguments, openEnvironmentFile } from '../config';
 import type { EnvironmentAccess } from './access';
 import type { EnvironmentArgs } from './args';
-import { checkEdit } from './check-edit';
-import { FORMER_PROVIDERS, withFormerNames } from './former-names';
-import { serveHttps } from './https';
-import { declareIntent } from './intent';
+import { FORMER_PROVIDERS } from './former-names';
+import { deployGuestFile } from './guest';
+import { declareEnvironment, type EnvironmentTarget, type OwnSwarm } from './machines-and-swarm';
+import type { EnvironmentOutputs } from './outputs';
 import { keepLoadBalancer, passProtectionDown } from './protection';
 import { followRenames } from './renames';
-
-/** The outputs of an environment in one object; see the properties of {@link Environment}. */
-export interface EnvironmentOutputs {
-  nodes: readonly NodeSummary[];
-  managers: readonly pulumi.Input<string>[];
-  endpoints: pulumi.Output<Record<string, Record<string, string[]>>>;
-  dockerHost?: pulumi.Output<string>;
-  dockerHosts: readonly pulumi.Output<string>[];
-  access: EnvironmentAccess;
-}
-
-/** Arguments of a {@link ComposeStack} that say where it runs. */
-type Target = Swarm['target'] & Pick<ComposeStackArgs, 'registries' | 'volumes' | 'portRules' | 'startFirst'>;
 
 /**
  * A complete environment, from machines to running stacks. A preflight checks all machines before any of them is
  * changed; then follow hosts, swarm, images and stacks.
+ *
+ * A file with `target` in place of machines describes a guest. Its only outputs are `endpoints` and `access.https`.
  */
 export class Environment extends pulumi.ComponentResource {
   /** All nodes, with name, role, address, node id and labels. */
@@ -51,9 +31,8 @@ export class Environment extends pulumi.ComponentResource {
   readonly access: EnvironmentAccess;
   /** The outputs above in one object, for a program that exports them all. */
   readonly outputs: EnvironmentOutputs;
-  readonly swarm: Swarm;
-  /** Arguments for {@link ComposeStack}s that the program deploys itself. */
-  readonly target: Target;
+  /** Undefined for a guest. */
+  private readonly own?: OwnSwarm;
 
   /** Creates the environment described in the file of the Pulumi stack, `Pulumi.<stack>.yaml`. */
   constructor(options?: ComponentOptions);
@@ -67,97 +46,46 @@ export class Environment extends pulumi.ComponentResource {
   constructor(name: string, args: EnvironmentArgs, options?: ComponentOptions);
   constructor(first?: string | ComponentOptions, args?: EnvironmentArgs, last?: ComponentOptions) {
     const isNamed = typeof first === 'string';
-    const environment = isNamed ? environmentOf(first, args) : loadEnvironment();
-    const { name, engine, limits, hosts: settings, registries, volumes, portRules, login } = environment;
+    const source = isNamed ? openArguments('environment', first, args) : openEnvironmentFile();
+    const environment = source.isGuest && !isNamed ? undefined : loadEnvironment(source);
+    const { name } = source;
     const { namePrefix = isNamed ? `${name}-` : '', ...options } = (isNamed ? last : first) ?? {};
     // With one type for both, the former names of prefixed resources would be the current ones of an unprefixed environment.
     const type = namePrefix === '' ? 'swarm:index:Environment' : 'swarm:index:NamedEnvironment';
     const transformations = [
       ...(options.transformations ?? []),
-      followRenames(environment, options),
+      followRenames({ name, nodes: environment?.nodes ?? [] }, options),
       passProtectionDown(),
-      keepLoadBalancer(),
+      keepLoadBalancer(environment?.guests !== undefined),
     ];
     super(type, name, {}, { ...options, transformations });
-    // Under plain Pulumi, the user may have created the folder. The builders of pushed images get their keys there.
-    const builtHere = environment.images.filter(({ from }) => !from);
-    const isPushing = builtHere.some(({ repository }) => !isBuiltOnNodes(repository));
-    if (isPushing || hasStateFolder(process.cwd())) makeStateFolder(process.cwd());
-    const aliases = !isNamed && login ? [...FORMER_PROVIDERS] : [];
-    const provider = new Provider(resourceName('swarm', { namePrefix }), { login }, { parent: this, aliases });
-    const child = { ...withFormerNames(this, namePrefix), provider };
-
-    const checked = checkEdit(environment, this, provider);
-    const factory = new MachineFactory({ ...child, dependsOn: checked });
-    const declared = environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) }));
-    const afterIntent = { ...child, dependsOn: checked.then(() => declareIntent(environment, provider)) };
-    const { preflight, machines } = runPreflight(name, declared, { ...environment.preflight, volumes }, afterIntent);
-    const managers = managerEndpoints(machines);
-    const files = factory.access.sharedFiles;
-    const used = environment.stacks.flatMap(imagesRunBy);
-    const promotions = promoteImages(environment.images, { preflight, used, registries, limits }, child);
-    // No machine is changed unless the other environment has all images.
-    const checks = [...promotions.values()].map(({ resource }) => resource);
-    const preparation = { preflight, settings, engine, limits, managers, files, after: checks };
-    const members = prepareHosts(name, machines, preparation, child);
-    const hosts = members.map(({ host }) => host);
-    const backups = environment.backup ? backUp(hosts, environment.backup, limits, managers) : [];
-    // Services must not start before their data is there.
-    const after = restoreRequest(name) ? backups : [];
-    const unpushed = builtHere.filter(({ repository }) => isBuiltOnNodes(repository));
-    const promoted = [...promotions.values()].flatMap(({ onNodes }) => onNodes ?? []);
-    const { references, builds } = buildOnNodes(hosts, unpushed, limits, { registries, managers, promoted });
-    // A node gets tasks as soon as it joins, and couldn't pull these images for them.
-    const joining = members.map((member) => ({ ...member, after: builds.get(member.host) }));
-    const cluster = { ...environment.cluster, pathMtu: preflight.pathMtu };
-    this.swarm = new Swarm(name, { members: joining, managers, cluster, after, limits }, child);
-    this.target = {
-      ...this.swarm.target,
-      registries,
-      volumes,
-      portRules,
-      startFirst: environment.startFirst,
-      provider,
-    };
-
-    const { stacks, access: https } = serveHttps(
-      environment,
-      machines.map(({ machine }) => machine),
-      // A run that the preflight refuses must not have changed the authority.
-      { ...child, dependsOn: preflight },
-    );
-    const applications = new Applications(
-      {
-        ...this.target,
-        stacks,
-        images: environment.images,
-        onNodes: references,
-        promotions,
-        hosts,
-        buildersFolder: `.state/ssh/${name}`,
-        nodes: this.swarm.activeNodeIds,
-      },
-      // Swarm doesn't rebalance running tasks: stacks deployed earlier would all run on the first nodes.
-      { ...child, dependsOn: this.swarm },
-    );
-
-    const dockerHosts = managers.map(dockerHost);
-    const { nodes, unlockKey } = this.swarm;
-    const addresses = managers.map(({ address }) => address);
-    this.nodes = nodes;
-    this.managers = pulumi.all(addresses);
-    this.endpoints = applications.endpoints;
-    this.dockerHosts = pulumi.all(dockerHosts);
-    this.dockerHost = this.dockerHosts.apply((all) => all.find(Boolean) ?? '');
-    this.access = { ...factory.access, ...(unlockKey && { unlockKey }), ...(https && { https }) };
-    this.outputs = {
-      nodes,
-      managers: addresses,
-      endpoints: this.endpoints,
-      dockerHost: this.dockerHost,
-      dockerHosts,
-      access: this.access,
-    };
+    if (environment) {
+      const aliases = !isNamed && environment.login ? [...FORMER_PROVIDERS] : [];
+      this.own = declareEnvironment(environment, this, { namePrefix, aliases });
+    }
+    this.outputs = this.own?.outputs ?? deployGuestFile(source, { parent: this, namePrefix });
+    this.nodes = this.outputs.nodes;
+    this.managers = pulumi.all([...this.outputs.managers]);
+    this.endpoints = this.outputs.endpoints;
+    this.dockerHosts = pulumi.all([...this.outputs.dockerHosts]);
+    this.dockerHost = this.outputs.dockerHost ?? pulumi.output('');
+    this.access = this.outputs.access;
     this.registerOutputs({ ...this.outputs });
+  }
+
+  get swarm(): Swarm {
+    return this.requireOwn().swarm;
+  }
+
+  /** For the {@link Application}s and {@link ComposeStack}s that the program declares itself. */
+  get target(): EnvironmentTarget {
+    return this.requireOwn().target;
+  }
+
+  private requireOwn(): OwnSwarm {
+    if (this.own) return this.own;
+    throw new pulumi.RunError(
+      `${pulumi.getStack()} is a guest, and has no swarm of its own; give an Application the owner's output \`target\``,
+    );
   }
 }

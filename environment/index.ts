@@ -1,5 +1,9 @@
 /** Exports of `pulumi-swarm`: the complete environment, and the components it consists of. */
-export { Environment, type EnvironmentOutputs } from './environment';
+export { Application, type ApplicationArgs } from './application';
+export { Environment } from './environment';
+export type { EnvironmentTarget } from './machines-and-swarm';
+export type { EnvironmentOutputs } from './outputs';
+export type { Target } from '../config/target';
 export type { EnvironmentAccess } from './access';
 export type * from './args';
 export {

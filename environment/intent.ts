@@ -1,13 +1,14 @@
 /** Tells the provider what the run is going to do, so that Preflight can compare it with a swarm that exists. */
 import * as pulumi from '@pulumi/pulumi';
 import { isDeferred, knownTexts } from '../components/deferred';
-import type { Environment } from '../config';
+import type { ApplicationSettings, Environment } from '../config';
 import { besideCompose, type ComposeFiles } from '../core/compose/files';
 import type { StackModel } from '../core/compose/model';
 import { type ConfigDigests, digestOf } from '../core/compose/objects/kept';
 import { readBytes } from '../core/read-text';
 import { mapValues } from '../core/records';
-import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
+import { type OwnerKey } from '../core/swarm/guests';
+import { DECLARE_APPLICATION, DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
 
 /**
  * Sends the intent by a provider function. As an input of Preflight, it would put every compose file into the state
@@ -15,7 +16,7 @@ import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
  * @returns an empty list for Preflight's `dependsOn`, which resolves once the provider has the intent
  */
 export async function declareIntent(
-  { nodes, engine, cluster, hosts, portRules, models, images, stacks, preflight }: Environment,
+  { nodes, engine, cluster, hosts, portRules, models, images, stacks, preflight, guests, https, backup }: Environment,
   provider: pulumi.ProviderResource,
 ): Promise<pulumi.Resource[]> {
   if (pulumi.runtime.isDryRun()) return [];
@@ -35,9 +36,23 @@ export async function declareIntent(
       configDigests(model, stacks.find((one) => one.name === name)?.files),
     ),
     built: images.map(({ repository }) => repository),
+    offered: [guests && 'guests', https && 'https', backup && 'backup'].filter(
+      (key): key is OwnerKey => key !== undefined,
+    ),
   };
   await pulumi.runtime.invoke(DECLARE_INTENT, { intent: pulumi.secret(JSON.stringify(intent)) }, { provider });
   return [];
+}
+
+/**
+ * Tells the provider which stacks and sites an application has, so that a release is judged by the routes that it will get.
+ */
+export async function declareApplication(
+  { models }: ApplicationSettings,
+  provider: pulumi.ProviderResource,
+): Promise<void> {
+  if (pulumi.runtime.isDryRun()) return;
+  await pulumi.runtime.invoke(DECLARE_APPLICATION, { stacks: pulumi.secret(JSON.stringify(models)) }, { provider });
 }
 
 function configDigests({ configs }: StackModel, compose: Pick<ComposeFiles, 'file'> = { file: '' }): ConfigDigests {

@@ -8,7 +8,8 @@ import * as pulumi from '@pulumi/pulumi';
 type Protection = Pick<pulumi.ResourceOptions, 'protect' | 'retainOnDelete'>;
 
 /** The components that are named after the environment, or have children that opt out. Their other children keep them. */
-const GROUPS = /^swarm:(index:(Named)?Environment|swarm:Swarm|hosts:Host|stacks:ComposeStack|machines:Aws\w*)$/;
+const GROUPS =
+  /^swarm:(index:(Named)?Environment|index:Application|swarm:Swarm|hosts:Host|stacks:ComposeStack|machines:Aws\w*)$/;
 
 /** Returns a transformation for an environment and all below it. */
 export function passProtectionDown(): pulumi.ResourceTransformation {
@@ -25,12 +26,13 @@ export function passProtectionDown(): pulumi.ResourceTransformation {
 /**
  * Returns a transformation that lets protected stacks depend on the parts of a load balancer. These can't be protected, as they
  * go with their port, and even a refused destroy deletes all that no protected resource needs.
+ * @param hasGuests true if all stacks count as protected, as guests make a destroy fail
  */
-export function keepLoadBalancer(): pulumi.ResourceTransformation {
+export function keepLoadBalancer(hasGuests: boolean): pulumi.ResourceTransformation {
   const parts: pulumi.Resource[] = [];
   return ({ resource, type, props, opts }) => {
     if (type.startsWith('aws:lb/')) parts.push(resource);
-    if (type !== 'swarm:index:Stack' || opts.protect !== true) return undefined;
+    if (type !== 'swarm:index:Stack' || (opts.protect !== true && !hasGuests)) return undefined;
     const { dependsOn } = pulumi.mergeOptions({ dependsOn: opts.dependsOn }, { dependsOn: [...parts] });
     return { props, opts: { ...opts, dependsOn } };
   };

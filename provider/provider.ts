@@ -6,7 +6,7 @@ import { type ReadSource } from '../core/state/import-source';
 import { type PropertyMap } from '../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../core/swarm/endpoints';
 import { CHECK_EDIT, type Edit } from '../core/state/edit';
-import { DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
+import { DECLARE_APPLICATION, DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
 import { holderFor } from '../operations/lock/holder';
 import { isSwarmLocked, isSwarmUnreachable, NoManager } from '../operations/no-manager';
 import { RETIRED_TYPES, withOldFormats } from './old-formats';
@@ -19,6 +19,7 @@ import { BackupResource } from './resources/backup/resource';
 import { ClaimResource } from './resources/claim/resource';
 import { ClusterResource } from './resources/cluster/resource';
 import { EngineResource } from './resources/engine/resource';
+import { GuestResource } from './resources/guest/resource';
 import { membersAmong } from './resources/host/member';
 import { HostResource } from './resources/host/resource';
 import { HostKeyResource } from './resources/host-key/resource';
@@ -34,6 +35,7 @@ import { SchedulerResource } from './resources/scheduler/resource';
 import { ScriptResource } from './resources/script/resource';
 import { StackResource } from './resources/stack/resource';
 import { StaticAddressResource } from './resources/static-address/resource';
+import { GuestGuard } from './run/changes/guest-guard';
 import { checkEdit } from './run/check-edit';
 import { FailureRecord } from './run/changes/failure-record';
 import { withSwarmLock } from './run/changes/lock';
@@ -63,6 +65,7 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
   const login = new ProviderLogin();
   const power = new PowerCheck(run.access);
   const failureRecord = new FailureRecord(run);
+  const guestGuard = new GuestGuard(run);
   const progress = new Progress();
   const shared = [progress.unfinished, run.objects.declared, run.objects.handled];
   // Pulumi is the holder, so that all providers of its run share the lock.
@@ -81,13 +84,14 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     new NodeImageResource(run),
     new ClusterResource(run, importer),
     new NodeResource(run, new Duplicates(), importer),
+    new GuestResource(run),
     new ClaimResource(run),
     new StackResource(run, importer),
     new SchedulerResource(run),
   ];
   const wrap = (resource: AnyResource): AnyResource => {
     const locked = withSwarmLock(
-      failureRecord.wrap(withSharedFailures(withOldFormats(resource, run), run, power)),
+      guestGuard.wrap(failureRecord.wrap(withSharedFailures(withOldFormats(resource, run), run, power))),
       run,
     );
     const wrapped = Object.assign(withOwnerCheck(locked, run), {
@@ -107,6 +111,9 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
       [DECLARE_INTENT]: ({ intent }) => {
         run.firstContact.intent = JSON.parse(intent as string) as Intent;
       },
+      [DECLARE_APPLICATION]: ({ stacks }) => {
+        run.firstContact.applications.push(JSON.parse(stacks as string) as Intent['stacks']);
+      },
       [CHECK_EDIT]: async (args) => {
         const edit = args as unknown as Edit;
         // A state that can't be read shows nothing to refuse.
@@ -118,13 +125,14 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
         if (found) run.environment.recordFallbackMembers(membersAmong(machines, found));
       },
     },
-    configurationKeys: ['login', 'organization'],
+    configurationKeys: ['login', 'organization', 'guestOf'],
     configure: (variables, name) => {
       const notes = process.env[NOTES_VARIABLE];
       if (notes) run.failures.shareThrough(notes, name);
       importer.configure(variables);
       login.configure(variables);
       run.state.configure(variables);
+      run.guests.configure(variables);
       for (const set of shared) set.open(process.ppid);
     },
     close: async () => {

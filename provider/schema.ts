@@ -28,12 +28,16 @@ export function schema(version: string): string {
     text,
     'Organization of the stack in Pulumi Cloud, whose state the provider reads. Default: your default organization.',
   );
+  const guestOf = setting(
+    text,
+    'For a Guest, the project and Pulumi stack that own the swarm. Default: this one owns it.',
+  );
   return JSON.stringify({
     name: 'swarm',
     version,
     description: 'Docker Swarm as real Pulumi resources: engines, the cluster, nodes and stacks.',
     types: Object.fromEntries(types.map((type) => [`swarm:index:${type.name}`, namedType(type)])),
-    provider: { inputProperties: propertiesOf({ login, organization }) },
+    provider: { inputProperties: propertiesOf({ login, organization, guestOf }) },
     resources: Object.fromEntries(
       Object.entries(resources).map(([name, definition]) => [`swarm:index:${name}`, resourceType(definition)]),
     ),

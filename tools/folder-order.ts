@@ -6,6 +6,7 @@ const ORDERS: Readonly<Record<string, readonly string[]>> = {
   '.': ['test', 'tools', 'lab', 'command', 'environment', 'config', 'components', 'provider', 'operations', 'core'],
   operations: [
     'health',
+    'guests',
     'examination',
     'volumes',
     'backup',

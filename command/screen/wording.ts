@@ -15,6 +15,7 @@ const LABELS: Record<Subject['kind'], Labels> = {
   'forwarded ports': ['forward the ports of', 'forward the ports of', ''],
   'host key': ['get the host key of', 'check the host key of', ''],
   check: ['check the machines of', 'check the machines of', ''],
+  guest: ['register guest', 'register guest', 'remove guest'],
   'promoted image': ['promote image', 'promote image', ''],
   address: ['set the address of', 'set the address of', ''],
   host: ['set up', 'set up', ''],

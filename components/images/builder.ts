@@ -1,9 +1,8 @@
 import { Provider } from '@pulumi/docker/provider';
 import * as pulumi from '@pulumi/pulumi';
 import { joinScripts } from '../../core/hosts/script';
-import type { Host } from '../hosts';
 import { forOtherPlugins, scriptResource } from './script';
-import { replacedWith } from '../machines';
+import { type Machine, replacedWith } from '../machines';
 import { resourceName, type ComponentOptions } from '../options';
 import type { ConnectionArgs } from '../resources';
 import { dockerHost } from '../swarm';
@@ -11,8 +10,15 @@ import { FilesForRun } from './files-for-run';
 import mayUseDocker from './scripts/may-use-docker.sh';
 import { sshFiles, sshOptions, type SshLogin } from './ssh-options';
 
+/** A machine that builds or gets images, such as a `Host`. */
+export interface ImageHost {
+  readonly machine: Pick<Machine, 'name' | 'connection' | 'madeBy' | 'mayMove'>;
+  /** The resource after which Docker runs there. */
+  readonly engine: pulumi.Resource;
+}
+
 export interface ImageBuilderArgs {
-  host: Host;
+  host: ImageHost;
   /**
    * Folder for files that the program `ssh` needs, including private keys. They only exist during a deployment. The
    * path is relative to the project's folder, where Pulumi starts its plugins, so that the state works in every clone.
@@ -25,7 +31,7 @@ export interface ImageBuilderArgs {
  * the machine's user must be allowed to use Docker without sudo. For users with sudo, this is checked first.
  */
 export class ImageBuilder extends pulumi.ComponentResource {
-  readonly host: Host;
+  readonly host: ImageHost;
   readonly provider: pulumi.ProviderResource;
   /**
    * Resources that images depend on. The provider isn't listed: if Pulumi skips a provider, it aborts the whole run.

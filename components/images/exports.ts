@@ -1,3 +1,3 @@
 /** Exports of `pulumi-swarm/components/images`. */
-export { ImageBuilder, type ImageBuilderArgs } from './builder';
+export { ImageBuilder, type ImageBuilderArgs, type ImageHost } from './builder';
 export { Image, type ImageArgs } from './image';

@@ -1,10 +1,10 @@
 /** Images without a registry: one node of each architecture builds them, and the others get a copy. */
 import type * as pulumi from '@pulumi/pulumi';
 import { mapValues } from '../../core/records';
-import type { Host } from '../hosts';
 import { replacedWith } from '../machines';
-import { ALWAYS_DELETABLE } from '../options';
+import { ALWAYS_DELETABLE, type ComponentOptions, resourceName } from '../options';
 import { type Limits, type ManagerEndpoint, NodeImage, type NodeImageArgs, type RegistryLoginArgs } from '../resources';
+import { type ImageHost } from './builder';
 import { type ImageArgs, tagOf } from './image';
 
 /** Settings that only images without a registry have. */
@@ -49,7 +49,7 @@ export interface ImageOnNodes {
 export interface BuiltOnNodes {
   /** Repository and tag, by name of the image. Without a digest, which only a registry gives. */
   references: ReadonlyMap<string, string>;
-  builds: ReadonlyMap<Host, readonly NodeImage[]>;
+  builds: ReadonlyMap<ImageHost, readonly NodeImage[]>;
 }
 
 interface Surroundings {
@@ -59,17 +59,19 @@ interface Surroundings {
   managers?: readonly Pick<ManagerEndpoint, 'name'>[];
   /** Images of another environment, which the hosts get as well. Default: none. */
   promoted?: readonly ImageOnNodes[];
+  limits?: Limits;
 }
 
 /**
  * Brings images to all hosts, once Docker runs there and on the builders.
+ * @param optionsOn returns the options of a host's images
  * @throws RunError if a context can't be read
  */
-export function buildOnNodes(
+export function buildOnNodes<Host extends ImageHost>(
   hosts: readonly Host[],
   sources: readonly Source[],
-  limits?: Limits,
-  { registries = {}, managers = [], promoted = [] }: Surroundings = {},
+  { registries = {}, managers = [], promoted = [], limits }: Surroundings,
+  optionsOn: (host: Host) => Pick<ComponentOptions, 'parent' | 'provider' | 'namePrefix'>,
 ): BuiltOnNodes {
   const references = new Map<string, string>();
   const images = basesFirst(sources).map(({ name, repository, platforms = {}, builtOn, ...source }): ImageOnNodes => {
@@ -107,12 +109,16 @@ export function buildOnNodes(
   });
   const bringTo = (host: Host): NodeImage[] => {
     const { name, connection, madeBy } = host.machine;
-    const options = { parent: host, deletedWith: madeBy, ...replacedWith(host.machine), ...ALWAYS_DELETABLE };
+    const { namePrefix, ...given } = optionsOn(host);
+    const options = { ...given, deletedWith: madeBy, ...replacedWith(host.machine), ...ALWAYS_DELETABLE };
     const made = new Map<string, NodeImage>();
     for (const image of [...images, ...promoted]) {
       const dependsOn = [host.engine, ...image.after, ...image.builtOn.flatMap((base) => made.get(base) ?? [])];
       const inputs = { ...image.inputs, name, connection };
-      made.set(image.name, new NodeImage(`${host.resourceName}/${image.name}`, inputs, { ...options, dependsOn }));
+      made.set(
+        image.name,
+        new NodeImage(resourceName(`${name}/${image.name}`, { namePrefix }), inputs, { ...options, dependsOn }),
+      );
     }
     return [...made.values()];
   };

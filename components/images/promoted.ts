@@ -5,7 +5,7 @@ import { promotedName } from '../../core/docker/build/promoted-name';
 import { mapValues } from '../../core/records';
 import { isBuiltOnNodes, registriesOf } from '../../core/registries';
 import { ALWAYS_DELETABLE, type ComponentOptions, resourceName } from '../options';
-import { type FoundMachine, type Limits, type Preflight, PromotedImage, type RegistryLoginArgs } from '../resources';
+import { type Limits, PromotedImage, type RegistryLoginArgs } from '../resources';
 import { tagOf } from './image';
 import { basesFirst, type ImageOnNodes, type ImageOrigin, type Source } from './on-nodes';
 
@@ -18,7 +18,8 @@ export interface Promotion {
 }
 
 interface Surroundings {
-  preflight: Preflight;
+  /** Those of the nodes, such as `amd64`. */
+  architectures: pulumi.Input<string[]>;
   /** Names of the sources that stacks run. No release has tested any other, and no service needs it. */
   used: readonly string[];
   registries: Record<string, RegistryLoginArgs>;
@@ -32,7 +33,7 @@ interface Surroundings {
  */
 export function promoteImages(
   sources: readonly Source[],
-  { preflight, used, registries, limits }: Surroundings,
+  { architectures, used, registries, limits }: Surroundings,
   options: ComponentOptions,
 ): Map<string, Promotion> {
   const promotions = new Map<string, Promotion>();
@@ -52,7 +53,7 @@ export function promoteImages(
         image,
         from: from.environment,
         options: built,
-        architectures: preflight.found.apply(architecturesIn),
+        architectures,
         registries: registriesOf([image], registries),
       },
       { parent: options.parent, provider: options.provider, ...ALWAYS_DELETABLE },
@@ -77,9 +78,4 @@ function asInOrigin(
 ): Parameters<typeof tagOf>[1] {
   const bases = source.builtOn && mapValues(source.builtOn, (base) => originalNames.get(base) ?? base);
   return { ...source, bases, platforms: isBuiltOnNodes(from.repository) ? undefined : source.platforms };
-}
-
-/** @param found undefined with mocks that leave out all outputs */
-function architecturesIn(found: Record<string, FoundMachine> = {}): string[] {
-  return [...new Set(Object.values(found).map(({ architecture }) => architecture))].sort();
 }

@@ -45,7 +45,7 @@ export interface UnsettledMachine extends Omit<Machine, 'address'> {
 }
 
 /** Returns the resource option that replaces a resource whenever its machine is replaced. */
-export function replacedWith({ madeBy }: Machine): Pick<pulumi.CustomResourceOptions, 'replaceWith'> {
+export function replacedWith({ madeBy }: Pick<Machine, 'madeBy'>): Pick<pulumi.CustomResourceOptions, 'replaceWith'> {
   return madeBy ? { replaceWith: [madeBy] } : {};
 }
 

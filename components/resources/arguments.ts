@@ -262,6 +262,20 @@ export interface AddressToCome {
   foundAt?: pulumi.Input<string>;
 }
 
+/** A node of the swarm, as its owner has exported it, with the guest’s own login. */
+export interface GuestMachine {
+  /** Name of the machine. */
+  name: pulumi.Input<string>;
+  /** Role in the swarm: `manager` or `worker`. */
+  role: pulumi.Input<NodeRole>;
+  /** Advertise address. */
+  address: pulumi.Input<string>;
+  /** Version of its Linux kernel. */
+  kernelVersion: pulumi.Input<string>;
+  /** How to reach the machine. */
+  connection: ConnectionArgs;
+}
+
 /** How long to wait for machines and for the swarm, in seconds. A change of limits alone changes nothing else. */
 export interface Limits {
   /** Seconds to wait for tasks to leave a drained node. Docker gives a task 10 seconds to stop, unless its service asks for more. Tasks with a `stop_grace_period` over 50 s are waited for in addition. Default: 180. */
@@ -654,6 +668,30 @@ export interface NodeArgs {
   otherLabels?: pulumi.Input<OtherLabels>;
   /** Whether the program creates the machine, and so replaces it when its address changes. Default: false. */
   isMade?: pulumi.Input<boolean>;
+}
+
+/** Inputs of the resource `Guest`. */
+export interface GuestArgs {
+  /** Name of the application. */
+  name: pulumi.Input<string>;
+  /** Project and Pulumi stack that own the swarm, such as `infra/staging`. */
+  owner: pulumi.Input<string>;
+  /** Docker’s id of the swarm. */
+  clusterId: pulumi.Input<string>;
+  /** All nodes of the swarm. */
+  machines: readonly GuestMachine[];
+  /** Names of its stacks. */
+  stacks: pulumi.Input<pulumi.Input<string>[]>;
+  /** Names of its sites. */
+  hostNames?: pulumi.Input<pulumi.Input<string>[]>;
+  /** Repositories of its images that are built on the nodes. */
+  repositories?: pulumi.Input<pulumi.Input<string>[]>;
+  /** Keys that the owner must keep for it. */
+  needs?: pulumi.Input<pulumi.Input<'https' | 'backup'>[]>;
+  /** Whether deleting it also deletes the volumes and images of its stacks. Default: false. */
+  temporary?: pulumi.Input<boolean>;
+  /** How long to wait, in seconds. Only `quorumSeconds` is used. */
+  limits?: Limits;
 }
 
 /** Inputs of the resource `Claim`. */

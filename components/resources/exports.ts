@@ -4,6 +4,7 @@ export { Backup } from './backup';
 export { Claim } from './claim';
 export { Cluster } from './cluster';
 export { Engine } from './engine';
+export { Guest } from './guest';
 export { Host, type HostParts, type FirewallSettings } from './host';
 export { HostKey } from './host-key';
 export { KeyPair } from './key-pair';

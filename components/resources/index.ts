@@ -5,6 +5,7 @@ export * from './claim';
 export * from './cluster';
 export * from './connection';
 export * from './engine';
+export * from './guest';
 export * from './host';
 export * from './host-key';
 export * from './key-pair';

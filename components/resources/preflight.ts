@@ -24,6 +24,13 @@ export class Preflight extends pulumi.CustomResource {
     );
   }
 
+  /** The architectures of the machines, each once. */
+  get architectures(): pulumi.Output<string[]> {
+    return this.found.apply((found: Record<string, FoundMachine> | undefined) =>
+      [...new Set(Object.values(found ?? {}).map(({ architecture }) => architecture))].sort(),
+    );
+  }
+
   /** Returns what was found on one machine. In a preview, this is known for machines that passed before. */
   machine(name: string): pulumi.Output<FoundMachine> {
     const machine = this.found[name];

@@ -8,11 +8,13 @@ export interface ProviderArgs {
    * provider whose configuration is unknown. Default: each resource stores its own.
    */
   login?: Pick<ConnectionArgs, 'client' | 'knownHostsFile' | 'privateKey' | 'privateKeyFile' | 'privateKeyPassword'>;
+  /** For a `Guest`, the project and Pulumi stack that own the swarm. Default: this one owns it. */
+  guestOf?: string;
 }
 
 /** The provider of one swarm: its resources learn of each other through it, such as which nodes a firewall lets in. */
 export class Provider extends pulumi.ProviderResource {
-  constructor(name: string, { login }: ProviderArgs = {}, options?: pulumi.ResourceOptions) {
+  constructor(name: string, { login, guestOf }: ProviderArgs = {}, options?: pulumi.ResourceOptions) {
     const secret = login && {
       ...login,
       privateKey: login.privateKey && secretText(login.privateKey),
@@ -20,7 +22,12 @@ export class Provider extends pulumi.ProviderResource {
     };
     // Without the key on this computer, a preview would show a change of the login.
     const own = { ignoreChanges: login && lacksKey(login) ? ['login'] : [] };
-    super('swarm', name, { login: secret, organization: cloudOrganization() }, pulumi.mergeOptions(own, options));
+    super(
+      'swarm',
+      name,
+      { login: secret, organization: cloudOrganization(), guestOf },
+      pulumi.mergeOptions(own, options),
+    );
   }
 }
 

@@ -1,3 +1,3 @@
-export * from './applications';
+export * from './deployment';
 export type { ComposeSpecificationArgs } from './specification';
 export * from './stack';

@@ -163,7 +163,7 @@ export class ComposeStack extends pulumi.ComponentResource {
     const round = list?.add(name, this.outline);
     const named = args.outlines ?? (args.stacks && { ...mapValues(args.stacks, () => null), ...own });
     const outlines = round?.outlines.then(async (listed) => ({ ...(await named), ...listed })) ?? named;
-    // Applications gives its stacks their dependencies and claims.
+    // Deployment gives its stacks their dependencies and claims.
     const isSeparate = list !== undefined && args.outlines === undefined;
     const { dependsOn } = pulumi.mergeOptions(
       { dependsOn: given },
@@ -196,7 +196,8 @@ export class ComposeStack extends pulumi.ComponentResource {
         limits: args.limits,
         rebalance: args.rebalance,
         volumes: args.volumes,
-        ...(isSeparate && { round: round?.number, claims: ifAny(meshPortsOf(model)) }),
+        ...((isSeparate || round?.number !== 0) && { round: round?.number }),
+        ...(isSeparate && { claims: ifAny(meshPortsOf(model)) }),
         ...(claims.length > 0 && { claims }),
         outlines,
         portRules: args.portRules,

@@ -7,7 +7,7 @@ import type { EnvironmentFile } from '../schema';
 export { expandHome };
 
 /** Expands `~` in all paths except those of SSH keys, known_hosts and agents, which messages quote as written. */
-export function withHomeFolder(environment: EnvironmentFile): EnvironmentFile {
+export function withHomeFolder<File extends Pick<EnvironmentFile, 'stacks' | 'images'>>(environment: File): File {
   const { stacks, images } = environment;
   return {
     ...environment,

@@ -8,6 +8,7 @@ import { isRecord } from '../../core/records';
 import { hintAt } from '../../core/text/suggest';
 import { placesOf, valueAt, type Keys } from './edit';
 import { CONFIG_KEY, isEncrypted, parseEnvironmentDocument } from './environment-file';
+import { namesTarget, withEnvironmentName } from './environment-name';
 import { follow, merge, omit, sourcesOf } from './merge';
 import { pathText, placeIn } from './places';
 
@@ -26,9 +27,9 @@ interface SharedFile {
 
 /** The settings of an environment, with those that it inherits. */
 export class MergedSettings {
-  /** The result, which has neither `extends` nor `without`. */
+  /** The result, which has neither `extends` nor `without`. That of a guest has its name in place of `{environment}`. */
   readonly value: unknown;
-  private readonly shared: readonly SharedFile[] = [];
+  private readonly shared: readonly SharedFile[];
 
   /**
    * @param source the environment file, or `environment <name>` if the program passes the environment itself
@@ -40,16 +41,22 @@ export class MergedSettings {
     readonly own: unknown,
     read: ReadFile = filesIn(process.cwd()),
   ) {
-    this.value = own;
-    if (!isRecord(own) || (own.extends === undefined && own.without === undefined)) return;
+    const { shared, value } = this.inherit(own, read);
+    const filled = <Value>(part: Value): Value => (namesTarget(value) ? withEnvironmentName(part, source) : part);
+    this.shared = shared.map((file) => ({ ...file, value: filled(file.value) }));
+    this.value = filled(value);
+  }
+
+  private inherit(own: unknown, read: ReadFile): { shared: SharedFile[]; value: unknown } {
+    if (!isRecord(own) || (own.extends === undefined && own.without === undefined)) return { shared: [], value: own };
     const { extends: named, without, ...settings } = own;
     const files = this.texts('extends', named, 'the path of a shared file').map((file) => this.load(file, read));
     const inherited = merge(files.map(({ value }) => value));
     const omitted = this.texts('without', without, 'a key such as stacks.mail').map((key) =>
       this.inheritedKeys(key, inherited),
     );
-    this.shared = files.map((file) => ({ ...file, value: omitted.reduce(omit, file.value) }));
-    this.value = merge([...this.shared.map(({ value }) => value), settings]);
+    const shared = files.map((file) => ({ ...file, value: omitted.reduce(omit, file.value) }));
+    return { shared, value: merge([...shared.map(({ value }) => value), settings]) };
   }
 
   /** Returns the last file that contains a setting, or the environment file if no file contains it. */

@@ -15,11 +15,10 @@ import { compareNames } from '../../core/swarm/nodes';
 import { hintAt } from '../../core/text/suggest';
 import type { EnvironmentFile } from '../schema';
 import { type HttpsEntry, LETS_ENCRYPT } from '../schema/https';
-import { stack } from '../schema/stack';
 import { availabilityOf } from '../stacks/availability';
-import { composeOf, type LoadCompose, type StackCompose } from '../stacks/files';
+import type { LoadCompose } from '../stacks/files';
+import { type ProxySettings } from '../swarm-settings';
 import { certificatesIn } from './own-certificate';
-import { type Model, type Models, servedUrls } from './routes';
 import {
   emailProblems,
   nameProblems,
@@ -28,58 +27,48 @@ import {
   takenPorts,
   usesLetsEncrypt,
 } from './rules';
+import {
+  type DeclaredSites,
+  describeSites,
+  generatedStack,
+  modelsOf,
+  type SiteSettings,
+  withGeneratedFile,
+} from './site-settings';
 import { readSites } from './sites';
 
 /** The proxies of an environment, besides their stack. */
-export interface HttpsSettings extends Pick<HttpsEntry, 'addresses'> {
+export interface HttpsSettings extends SiteSettings, ProxySettings, Pick<HttpsEntry, 'addresses'> {
   /** Names of their nodes. */
   nodes: string[];
   /** Set if there is no `https.nodes`, and more nodes could run a proxy than get one. */
   defaultChoice?: ProxyChoice;
-  /** True if a site uses the internal authority. */
-  hasAuthority: boolean;
-  /** True if a site uses Let's Encrypt. */
-  usesLetsEncrypt: boolean;
   /** TCP ports that the proxies have on their nodes. */
   ports: number[];
-  /** The port at which clients reach the sites, unless it is 443. */
-  clientPort?: number;
-  /** By stack and service, the URLs that the service is behind. */
-  served: ReadonlyMap<string, Record<string, string[]>>;
-  /** Names of the stacks behind the sites that are in maintenance. */
-  stacksInMaintenance: string[];
 }
-
-export interface DeclaredHttps<File> {
-  environment: File;
-  /** Also returns the generated compose file. */
-  load: LoadCompose;
-  /** Undefined without sites. */
-  https?: HttpsSettings;
-  problems: Problem[];
-  warnings: Problem[];
-}
-
-/** Stands for the path of the proxies' compose file, also in messages. */
-const GENERATED = '(generated from https)';
 
 /** The environment replaces these contents by the outputs of the authority's key pair. */
 const AUTHORITY = { [FILES.rootCertificate]: 'to come', [FILES.rootKey]: 'to come' };
 
 const DEFAULT_PROXIES = 3;
 
-export function declareHttps<File extends EnvironmentFile>(file: File, load: LoadCompose): DeclaredHttps<File> {
+export function declareHttps<File extends EnvironmentFile>(
+  file: File,
+  load: LoadCompose,
+): DeclaredSites<File, HttpsSettings> {
   const { https } = file;
-  if (!https || Object.keys(https.sites).length === 0) return { environment: file, load, problems: [], warnings: [] };
+  if (!https || !needsProxies(https, file)) return { environment: file, load, problems: [], warnings: [] };
   const models = modelsOf(file, load);
   const { sites, secrets, ...found } = readSites(https, models);
   const { directory = LETS_ENCRYPT, certificateAuthority: given } = https.acme;
   const certificateAuthority = given && certificatesIn(given)?.join('');
   const acme = { directory, email: https.email, certificateAuthority };
   const { chosen: nodes, passedOver } = proxyNodes(file, https);
+  // A guest can't create the authority later.
+  const hasAuthority = file.guests === true || [https, ...sites].some(({ issuer }) => issuer === 'internal');
   const proxies: Proxies = {
     image: https.image,
-    hasAuthority: sites.some(({ issuer }) => issuer === 'internal'),
+    hasAuthority,
     areSeveral: nodes.length > 1,
     http: https.http,
     trustedProxies: https.trustedProxies?.toSorted() ?? [],
@@ -108,13 +97,17 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
     return { environment: file, load, problems, warnings };
   }
   const clientPort = shiftedHttpsPort(file);
-  const text = proxyCompose(proxies);
-  const closed = sites.filter(({ maintenance }) => maintenance !== undefined);
-  const hasAuthority = sites.some(({ issuer }) => issuer === 'internal');
   return {
     environment: withProxies(file, nodes, { ...secrets, ...(hasAuthority && AUTHORITY) }),
-    load: (places) => (places === GENERATED ? { files: { text, file: GENERATED, layers: [] } } : load(places)),
+    load: withGeneratedFile(load, proxyCompose(proxies)),
     https: {
+      ...describeSites(sites, models, clientPort),
+      stack: HTTPS_STACK,
+      image: https.image,
+      issuer: https.issuer,
+      http: https.http,
+      directory,
+      count: nodes.length,
       hasAuthority,
       usesLetsEncrypt: usesLetsEncrypt(proxies),
       nodes,
@@ -122,33 +115,20 @@ export function declareHttps<File extends EnvironmentFile>(file: File, load: Loa
       addresses: https.addresses,
       ports: publishedPorts(proxies),
       clientPort,
-      served: servedUrls(sites, models, clientPort),
-      stacksInMaintenance: [...servedUrls(closed, models).keys()],
     },
     problems,
     warnings,
   };
 }
 
+/** Without `sites`, or with guests, the proxies are there for applications. Otherwise they go with the last site. */
+function needsProxies({ sites }: HttpsEntry, { guests }: EnvironmentFile): boolean {
+  return sites === undefined || guests === true || Object.keys(sites).length > 0;
+}
+
 function shiftedHttpsPort({ machines }: EnvironmentFile): number | undefined {
   if (machines.kind !== 'containers' || machines.portOffset === 0) return undefined;
   return HTTPS_PORT + machines.portOffset;
-}
-
-function modelsOf({ stacks, images }: EnvironmentFile, load: LoadCompose): Models {
-  return new Map(
-    Object.entries(stacks).map(([name, entry]): [string, Model] => {
-      const read = composeOf(name, entry, { load, images });
-      if ('failure' in read || !read.parsed.model) return [name, 'invalid'];
-      return [name, read.parsed.isUnknown || hasUnknownNetworks(read) ? 'unknown' : read.parsed.model];
-    }),
-  );
-}
-
-/** True if outputs in a compose object decide which networks the proxies would have to join. */
-function hasUnknownNetworks({ compose: { given = [] }, parsed }: StackCompose): boolean {
-  const places = parsed.dependents(given.map(({ name }) => name));
-  return places.some(([section = 'networks', , key = 'name']) => section === 'networks' && key === 'name');
 }
 
 /** DNS points at these nodes, so the default depends on neither roles nor a node's own, passing availability. */
@@ -184,8 +164,7 @@ function withProxies<File extends EnvironmentFile>(
   const certificates = `${HTTPS_STACK}_${PROXY_VOLUMES.certificates}`;
   return {
     ...file,
-    // Its gateways join the networks of other stacks, and so is deployed after these and removed before them.
-    stacks: { ...stacks, [HTTPS_STACK]: { ...stack.parse({ compose: GENERATED }), secrets } },
+    stacks: { ...stacks, [HTTPS_STACK]: generatedStack(secrets) },
     nodes: nodes.map((node) =>
       proxies.includes(node.name)
         ? { ...node, labels: { ...node.labels, [PROXY_LABEL.key]: PROXY_LABEL.value } }

@@ -1,7 +1,7 @@
 /** Lets the page of a site in maintenance appear before its stack is released, which may stop the site's service. */
-import { HTTPS_STACK } from '../../core/https/sites';
 import type { EnvironmentFile } from '../schema';
 import { dependencyGraph, findCycle, withDependency } from '../stacks/dependencies';
+import { type SiteSettings } from './site-settings';
 
 /**
  * Deploys these stacks after the proxies, except for a stack that the proxies wait for because of another site.
@@ -9,11 +9,12 @@ import { dependencyGraph, findCycle, withDependency } from '../stacks/dependenci
  */
 export function withMaintenanceFirst<Environment extends Pick<EnvironmentFile, 'stacks' | 'images'>>(
   environment: Environment,
-  stacksInMaintenance: readonly string[] = [],
+  https: Pick<SiteSettings, 'stack' | 'stacksInMaintenance'> | undefined,
 ): Environment {
+  if (!https) return environment;
   let complete = environment;
-  for (const stack of stacksInMaintenance) {
-    const next = withDependency(complete, stack, HTTPS_STACK);
+  for (const stack of https.stacksInMaintenance) {
+    const next = withDependency(complete, stack, https.stack);
     if (!findCycle(dependencyGraph(next))) complete = next;
   }
   return complete;

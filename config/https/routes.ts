@@ -37,7 +37,7 @@ export function resolveRoute(path: string, target: string, models: Models): Reso
     const meant = names.find((name) => name.endsWith(`_${service}`));
     const isOfOtherStack = !meant && ![...models.keys()].some((stack) => service.startsWith(`${stack}_`));
     const hint = meant ? `did you mean "${meant}"?` : hintAt(service, names);
-    const fix = isOfOtherStack ? '; a stack with a site has to be under `stacks` of the environment' : '';
+    const fix = isOfOtherStack ? '; a site and its stack have to be in the same environment or Application' : '';
     return { problem: `there is no service ${service} (${hint})${fix}` };
   }
   const { stack, model, key } = found;

@@ -18,12 +18,15 @@ const RATE_LIMITS = { eachName: 5, eachDomain: 50 };
 /** The rest of a password is ignored by bcrypt, or refused. */
 const LONGEST_PASSWORD_BYTES = 72;
 
+/** The sites of an environment or an application, and the settings of the proxies that decide on their certificates. */
+type Served = Pick<Proxies, 'sites' | 'http' | 'acme'>;
+
 export function sitePath({ names: [key] }: Pick<Site, 'names'>): string {
   return `https.sites["${key}"]`;
 }
 
 /** Reports names that are doubled, or that their issuer can't certify. */
-export function nameProblems(proxies: Proxies): Problem[] {
+export function nameProblems(proxies: Served): Problem[] {
   const all = proxies.sites.flatMap((site) => site.names.map((name) => ({ name, site })));
   const address = all.find(({ name }) => isIPv4(name));
   return all.flatMap((entry) => {
@@ -42,7 +45,7 @@ export function nameProblems(proxies: Proxies): Problem[] {
   });
 }
 
-function acmeRefusal(name: string, { http, acme }: Proxies): string | undefined {
+function acmeRefusal(name: string, { http, acme }: Served): string | undefined {
   if (!http) return `ACME needs port ${HTTP_PORT} for ${name}, but https.http is false`;
   if (isWildcard(name)) return `ACME only certifies ${name} by a challenge in DNS, which the proxies can’t answer`;
   if (isIPv4(name)) return `${name} is an address, but the proxies only order certificates for domains`;
@@ -51,12 +54,12 @@ function acmeRefusal(name: string, { http, acme }: Proxies): string | undefined 
 }
 
 /** True if a site gets its certificates from Let's Encrypt or its staging server. */
-export function usesLetsEncrypt({ sites, acme }: Proxies): boolean {
+export function usesLetsEncrypt({ sites, acme }: Served): boolean {
   return /^https:\/\/[\w-]+\.api\.letsencrypt\.org\//.test(acme.directory) && namesIssuedBy('acme', sites).length > 0;
 }
 
 /** Reports a contact for which Let's Encrypt opens no account. Source: letsencrypt/boulder, policy/pa.go, ValidEmail. */
-export function emailProblems(proxies: Proxies): Problem[] {
+export function emailProblems(proxies: Served): Problem[] {
   const domain = proxies.acme.email?.split('@')[1]?.toLowerCase();
   if (domain === undefined || !usesLetsEncrypt(proxies)) return [];
   // Unlike the other private endings, arpa is a top-level domain.
@@ -68,7 +71,7 @@ export function emailProblems(proxies: Proxies): Problem[] {
 /** Warns if the addresses that DNS is to point at are of no use to Let's Encrypt. @param proxyNodes names of nodes */
 export function privateAddressWarnings(
   file: EnvironmentFile,
-  proxies: Proxies,
+  proxies: Served,
   proxyNodes: readonly string[],
 ): Problem[] {
   const unreachable = usesLetsEncrypt(proxies) ? privateAddresses(file, proxyNodes) : [];
@@ -113,7 +116,7 @@ export function userProblems({ users }: SiteEntry, at: string): Problem[] {
 }
 
 /** Reports services that publish a port of the proxies. */
-export function takenPorts(proxies: Proxies, models: Models): Problem[] {
+export function takenPorts(proxies: Served, models: Models): Problem[] {
   const needed = publishedPorts(proxies);
   const canDoWithoutHttp = namesIssuedBy('acme', proxies.sites).length === 0;
   return [...models].flatMap(([stack, model]) =>
@@ -131,7 +134,7 @@ export function takenPorts(proxies: Proxies, models: Models): Problem[] {
 }
 
 /** Warns if the proxies, which each order their own certificates, would pass a limit of Let's Encrypt at their start. */
-export function rateLimitWarnings({ sites, acme }: Proxies, proxyCount: number): Problem[] {
+export function rateLimitWarnings({ sites, acme }: Served, proxyCount: number): Problem[] {
   const names = acme.directory === LETS_ENCRYPT ? namesIssuedBy('acme', sites) : [];
   const counts = [
     ...(names.length > 0 ? [{ what: 'each name', count: proxyCount, limit: RATE_LIMITS.eachName }] : []),

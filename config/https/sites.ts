@@ -16,12 +16,12 @@ export interface Sites {
   warnings: Problem[];
 }
 
-export function readSites(https: HttpsEntry, models: Models): Sites {
+export function readSites(https: Pick<HttpsEntry, 'sites' | 'issuer'>, models: Models): Sites {
   const problems: Problem[] = [];
   const warnings: Problem[] = [];
   const secrets: Sites['secrets'] = {};
   const passwords = new Map<Site, SiteEntry['users']>();
-  const sites = sorted(https.sites).map(([name, written]): Site => {
+  const sites = sorted(https.sites ?? {}).map(([name, written]): Site => {
     const entry: SiteEntry = typeof written === 'string' ? { service: written, names: [], paths: {} } : written;
     const redirects = entry.redirects?.toSorted() ?? [];
     const names = [name, ...entry.names.toSorted(), ...redirects] as const;

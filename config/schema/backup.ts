@@ -25,6 +25,17 @@ const folder = z.strictObject({
   after: text.optional().meta(about(folderBackup.properties.after)),
 });
 
+const volumes = z
+  .record(
+    textLike(volumeName),
+    z.union([z.literal(false), volume], { error: 'must be a mapping, such as {}, or false' }),
+  )
+  .default({})
+  .meta({ description: `${inputs.volumes.description} \`false\` leaves a volume out.` });
+
+/** An application's volumes go into the backups of its target. */
+export const applicationBackup = z.strictObject({ volumes });
+
 export const backup = z.strictObject({
   repository: input(text).meta(about(inputs.repository)),
   password: input(text).meta(about(inputs.password)),
@@ -42,13 +53,7 @@ export const backup = z.strictObject({
     .meta(about(inputs.keep)),
   pauseSeconds: seconds.meta(about(inputs.pauseSeconds)),
   hookSeconds: seconds.meta(about(inputs.hookSeconds)),
-  volumes: z
-    .record(
-      textLike(volumeName),
-      z.union([z.literal(false), volume], { error: 'must be a mapping, such as {}, or false' }),
-    )
-    .default({})
-    .meta({ description: `${inputs.volumes.description} \`false\` leaves a volume out.` }),
+  volumes,
   folders: z.record(textLike(folderRule), folder).default({}).meta(about(inputs.folders)),
   onFailure: input(text).optional().meta(about(inputs.onFailure)),
   onSuccess: input(text).optional().meta(about(inputs.onSuccess)),

@@ -126,10 +126,17 @@ const acme = z.strictObject({
     .meta({ description: 'Certificate of the authority that signed the ACME server’s own certificate, PEM.' }),
 });
 
+const sites = z.record(name, z.union([service, site], { error: `${SERVICE}; or a mapping with the key service` }));
+const SITES = 'The sites, by domain. `shop_web:8080` is short for `{ service: shop_web:8080 }`.';
+
+/** An application has no proxies of its own. */
+export const applicationHttps = z.strictObject({
+  sites: sites.meta({ description: SITES }),
+  issuer: issuer.optional().meta({ description: 'Who issues certificates. Default: `https.issuer` of the target.' }),
+});
+
 export const https = z.strictObject({
-  sites: z.record(name, z.union([service, site], { error: `${SERVICE}; or a mapping with the key service` })).meta({
-    description: 'The sites, by domain. `shop_web:8080` is short for `{ service: shop_web:8080 }`.',
-  }),
+  sites: sites.optional().meta({ description: `${SITES} Default: the proxies serve only the sites of applications.` }),
   email: z
     .string()
     .regex(/^[\w.+'-]+@[\w-]+(\.[\w-]+)+$/, { error: 'must be a mail address' })

@@ -69,6 +69,15 @@ export const environmentSchema = z.strictObject({
         'Scripts agree with `--yes`. Default: true.',
       examples: [false],
     }),
+  guests: z
+    .boolean()
+    .optional()
+    .meta({
+      description:
+        'Whether other Pulumi projects and stacks may deploy to this swarm, by the output `target`. Each of them logs in to ' +
+        'all machines as root, or with sudo. Default: false.',
+      examples: [true],
+    }),
   startFirst: z.boolean().optional().meta(about(startFirst)),
   cluster: cluster.default({}).meta({ description: 'Settings of the swarm.' }),
   membership: membership.default({}).meta({ description: 'Settings for all nodes.' }),

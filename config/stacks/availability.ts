@@ -1,9 +1,10 @@
-import type { EnvironmentFile, NodeEntry } from '../schema';
+import type { NodeEntry } from '../schema';
+import type { SwarmSettings } from '../swarm-settings';
 
 /** Returns a node's availability: its own setting, else `drain` for managers if `drainManagers` is set. */
 export function availabilityOf(
-  { membership, nodes }: Pick<EnvironmentFile, 'membership' | 'nodes'>,
-  { availability, role }: NodeEntry,
+  { membership, nodes }: Pick<SwarmSettings, 'membership' | 'nodes'>,
+  { availability, role }: Pick<NodeEntry, 'availability' | 'role'>,
 ): NonNullable<NodeEntry['availability']> {
   if (availability !== undefined) return availability;
   if (role !== 'manager' || membership.drainManagers !== true) return 'active';

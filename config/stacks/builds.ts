@@ -38,11 +38,13 @@ type DeclaredImage = EnvironmentFile['images'][string] & {
 
 type BuildSettings = Partial<NonNullable<EnvironmentFile['build']>>;
 
-/** An environment file in which every service with `build` refers to an entry of `images`. */
-export type BuiltEnvironment = Omit<EnvironmentFile, 'images'> & { images: Record<string, DeclaredImage> };
+type Declared = Pick<EnvironmentFile, 'stacks' | 'images' | 'build'>;
 
-export interface Builds {
-  environment: BuiltEnvironment;
+/** An environment file in which every service with `build` refers to an entry of `images`. */
+export type BuiltEnvironment = Declared & { images: Record<string, DeclaredImage> };
+
+export interface Builds<File extends Declared> {
+  environment: File & BuiltEnvironment;
   /** Problems of compose files, one line each with file and line number. */
   problems: string[];
   /** Build settings without effect, one line each with file and line number. */
@@ -54,11 +56,11 @@ export interface Builds {
  * problems.
  * @param encrypted paths of encrypted values in the file
  */
-export function declareBuilds(
-  written: EnvironmentFile,
+export function declareBuilds<File extends Declared>(
+  written: File,
   encrypted: readonly (readonly (string | number)[])[] = [],
   load: LoadCompose = composeLoader(),
-): Builds {
+): Builds<File> {
   const file = withOriginSettings(written);
   const { build, stacks } = file;
   const found = Object.entries(stacks).flatMap(([stack, entry]) => {
@@ -132,7 +134,7 @@ interface FoundBuild extends StackBuild {
 function stackBuilds(
   stack: string,
   entry: EnvironmentFile['stacks'][string],
-  { file, load, secrets }: { file: EnvironmentFile; load: LoadCompose; secrets: readonly string[] },
+  { file, load, secrets }: { file: Declared; load: LoadCompose; secrets: readonly string[] },
 ): FoundBuild[] {
   const read = composeOf(stack, entry, { load, images: file.images });
   if ('failure' in read) return [];

@@ -25,8 +25,20 @@ interface SecretFiles {
   keys: ReadonlySet<string>;
 }
 
+interface WithKeyFile {
+  privateKeyFile?: string;
+  jumpHost?: WithKeyFile;
+}
+
+/** The settings that may name the file of a private key. */
+export interface KeySettings {
+  ssh: WithKeyFile;
+  nodes: readonly (WithKeyFile & { name: string })[];
+  https?: { sites?: Record<string, string | WithKeyFile> };
+}
+
 /** Returns one problem for each ignore file that lacks lines, however many images it is for. */
-export function contextProblems(environment: BuiltEnvironment, load: LoadCompose): string[] {
+export function contextProblems(environment: BuiltEnvironment & KeySettings, load: LoadCompose): string[] {
   const images = Object.entries(environment.images);
   if (images.length === 0) return [];
   const secrets = { ofStacks: realPaths(filesOfStacks(environment, load)), keys: realPaths(keyFiles(environment)) };
@@ -93,7 +105,7 @@ function filesOfStacks({ stacks, images }: BuiltEnvironment, load: LoadCompose):
 }
 
 /** Lists the private keys of logins and sites, and the passphrase of the state, which may be a link out of `.state`. */
-function keyFiles({ ssh, nodes, https }: BuiltEnvironment): string[] {
+function keyFiles({ ssh, nodes, https }: KeySettings): string[] {
   const logins = [ssh, ...nodes].flatMap((login) => [login, login.jumpHost]);
   const named = [...logins, ...Object.values(https?.sites ?? {})].map((owner) =>
     typeof owner === 'object' ? owner.privateKeyFile : undefined,

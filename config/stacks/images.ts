@@ -6,11 +6,16 @@ import { readText } from '../../core/read-text';
 import { hasRegistry } from '../../core/registries';
 import { usesOpenSsh } from '../../core/ssh/connection';
 import { suggest } from '../../core/text/suggest';
-import type { NodeSettings } from '../environment';
 import type { EnvironmentFile } from '../schema';
 import { originProblems } from './origin';
 
 type ImageEntry = EnvironmentFile['images'][string];
+
+/** A node that may build. The login of a machine that the program creates always works for that. */
+export interface BuilderNode {
+  name: string;
+  connection?: ConnectionArgs;
+}
 
 export const NO_SECRETS = 'the plugin that pushes images to a registry has no build secrets; build without a registry';
 
@@ -20,7 +25,7 @@ export const NO_SECRETS = 'the plugin that pushes images to a registry has no bu
  */
 export function imageProblems(
   { images, stacks, build }: Pick<EnvironmentFile, 'images' | 'stacks' | 'build'>,
-  nodes: readonly NodeSettings[],
+  nodes: readonly BuilderNode[],
   isArguments = false,
 ): Problem[] {
   const from = build?.from;
@@ -83,7 +88,7 @@ function onNodesProblems(name: string, { dependsOn }: ImageEntry): Problem[] {
   return rules.filter(([isBroken]) => isBroken).map(([, key, message]) => ({ path: `images.${name}${key}`, message }));
 }
 
-function buildProblems(build: NonNullable<EnvironmentFile['build']>, nodes: readonly NodeSettings[]): Problem[] {
+function buildProblems(build: NonNullable<EnvironmentFile['build']>, nodes: readonly BuilderNode[]): Problem[] {
   const { registry, dependsOn } = build;
   if (registry !== undefined)
     return [...registryProblems(registry), ...builderProblems(build, nodes, 'build.platforms')];
@@ -94,7 +99,7 @@ function buildProblems(build: NonNullable<EnvironmentFile['build']>, nodes: read
 
 function unknownNodes(
   { platforms }: Pick<ImageEntry, 'platforms'>,
-  nodes: readonly NodeSettings[],
+  nodes: readonly BuilderNode[],
   at: string,
 ): Problem[] {
   return Object.entries(platforms)
@@ -119,13 +124,13 @@ function repositoryProblems(repository: string, at: string): Problem[] {
 
 function builderProblems(
   { platforms }: Pick<ImageEntry, 'platforms'>,
-  nodes: readonly NodeSettings[],
+  nodes: readonly BuilderNode[],
   at: string,
 ): Problem[] {
   if (Object.keys(platforms).length === 0) return [{ path: at, message: 'must not be empty' }];
   const logins = Object.entries(platforms).flatMap(([platform, name]) => {
-    const machine = nodes.find((node) => node.name === name)?.machine;
-    return machine?.kind === 'existing' ? loginProblems(name, machine.connection, `${at}.${platform}`) : [];
+    const connection = nodes.find((node) => node.name === name)?.connection;
+    return connection ? loginProblems(name, connection, `${at}.${platform}`) : [];
   });
   return [...unknownNodes({ platforms }, nodes, at), ...logins];
 }

@@ -9,9 +9,10 @@ import { type ComposeProblem, formatProblem } from '../../core/compose/yaml/sour
 import type { Problem } from '../../core/problem';
 import { readSource } from '../../core/read-text';
 import { cluster } from '../../core/settings/cluster';
-import type { HttpsSettings } from '../https';
+import type { SiteSettings } from '../https/site-settings';
 import type { DeclaredPort } from '../ports';
 import type { EnvironmentFile } from '../schema';
+import { type SwarmSettings } from '../swarm-settings';
 import { availabilityOf } from './availability';
 import {
   engineProblems,
@@ -38,6 +39,8 @@ import { startFirstWarnings, unknownVolumes, type VolumeSettings } from './volum
 export interface ComposeFindings {
   /** By name, the stacks that use no outputs of other resources. */
   models: Record<string, ParsedStack['model']>;
+  /** The stacks whose compose files are valid, as far as they are known. */
+  parsed: ParsedStack[];
   /** Published TCP ports, ascending. */
   ports: number[];
   /** Ports published through the routing mesh, on which every node answers, as `tcp/80`. */
@@ -68,11 +71,7 @@ export interface ComposeFindings {
   warnings: string[];
 }
 
-type Declared = Pick<
-  EnvironmentFile,
-  'stacks' | 'images' | 'build' | 'nodes' | 'membership' | 'engine' | 'cluster' | 'startFirst'
-> &
-  VolumeSettings;
+type Declared = Pick<EnvironmentFile, 'stacks' | 'images' | 'build' | 'startFirst'> & SwarmSettings & VolumeSettings;
 
 /**
  * Checks all compose files of an environment.
@@ -81,7 +80,7 @@ type Declared = Pick<
 export function inspectStacks(
   environment: Declared,
   load: LoadCompose,
-  https?: HttpsSettings,
+  https?: SiteSettings,
   environmentName?: string,
 ): ComposeFindings {
   const { nodes, membership } = environment;
@@ -171,6 +170,7 @@ export function inspectStacks(
   const known = read.filter(({ name }) => !withOutputs.has(name));
   return {
     models: Object.fromEntries(known.map(({ name, model }) => [name, model])),
+    parsed: read,
     ports: [...new Set(published)].sort((one, other) => one - other),
     meshPorts: [...new Set(inMesh)].sort(),
     published: declaredPorts(read, declared),

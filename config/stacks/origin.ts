@@ -24,7 +24,7 @@ type Builder =
  * Returns the environment with the build settings of the environment that builds its images, as they count for the tags.
  * Without `from`, or if no file has those settings, the environment keeps its own.
  */
-export function withOriginSettings(file: EnvironmentFile): EnvironmentFile {
+export function withOriginSettings<File extends Pick<EnvironmentFile, 'build' | 'images'>>(file: File): File {
   const from = file.build?.from;
   const builder = from === undefined ? undefined : findBuilder(from);
   if (builder?.kind !== 'found') return file;

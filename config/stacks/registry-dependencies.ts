@@ -1,6 +1,7 @@
 /** Finds registries that are stacks of the environment, and makes the users of their images wait for them. */
 import { registryOf } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';
+import { type SwarmSettings } from '../swarm-settings';
 import { portsOf, type ParsedStack } from './checks';
 
 type Entries = Record<string, { dependsOn: string[] }>;
@@ -19,7 +20,7 @@ export interface RegistryDependency {
  * publishes the port, as every node answers on it.
  */
 export function findRegistryDependencies(
-  { nodes, images }: Pick<EnvironmentFile, 'nodes' | 'images'>,
+  { nodes, images }: Pick<SwarmSettings, 'nodes'> & Pick<EnvironmentFile, 'images'>,
   stacks: readonly ParsedStack[],
 ): RegistryDependency[] {
   const hosts = new Set(nodes.flatMap(({ name, address, host }) => [name, address, host]));

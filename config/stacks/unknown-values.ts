@@ -5,6 +5,8 @@ import type { Reference } from '../file/references';
 import type { EnvironmentFile } from '../schema';
 import { composeOf, type LoadCompose } from './files';
 
+type Declared = Pick<EnvironmentFile, 'stacks' | 'images'>;
+
 /** The keys of a service with `build` that decide which image it gets. */
 const BUILD_KEYS = ['build', 'image', 'platform'];
 
@@ -12,21 +14,21 @@ const BUILD_KEYS = ['build', 'image', 'platform'];
  * Replaces the stand-ins of variables and images by unknown outputs. Builds keep their stand-ins, as the program computes
  * their tags; so do secrets, as one unknown secret would hide the changes of all others.
  */
-export function withUnknownValues(
-  file: EnvironmentFile,
+export function withUnknownValues<File extends Declared>(
+  file: File,
   unknown: readonly Reference[],
   load: LoadCompose,
-): EnvironmentFile {
+): File {
   let changed: unknown = file;
   for (const { kind, keys } of unknown) {
     const [, stack = '', , name = ''] = keys;
     if (kind === 'image' || (kind === 'variable' && !variablesOfBuilds(file, stack, load).includes(name)))
       changed = changedAt(changed, keys, pulumi.output(pulumi.unknown));
   }
-  return changed as EnvironmentFile;
+  return changed as File;
 }
 
-function variablesOfBuilds({ stacks, images }: EnvironmentFile, stack: string, load: LoadCompose): string[] {
+function variablesOfBuilds({ stacks, images }: Declared, stack: string, load: LoadCompose): string[] {
   const entry = stacks[stack];
   const read = entry && composeOf(stack, entry, { load, images });
   if (!read || 'failure' in read) return [];

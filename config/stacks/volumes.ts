@@ -7,9 +7,10 @@ import { declaredMounts, DEFAULT_KEY, isFolder, type VolumePolicies } from '../.
 import { nearest } from '../../core/text/suggest';
 import { listedVolumes } from '../backup';
 import type { EnvironmentFile } from '../schema';
+import { type ApplicationEntry } from '../schema/application';
 import type { ParsedStack } from './checks';
 
-export type VolumeSettings = Pick<EnvironmentFile, 'volumes' | 'backup' | 'stacks'>;
+export type VolumeSettings = Pick<EnvironmentFile, 'volumes' | 'stacks'> & Pick<ApplicationEntry, 'backup'>;
 
 /** Returns the policies of the file. A volume that is backed up, or that stands for a folder with data, stays pinned under `default: disposable`. */
 export function volumePolicies({ volumes, backup, stacks }: VolumeSettings): VolumePolicies | undefined {

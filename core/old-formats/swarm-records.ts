@@ -9,6 +9,7 @@ export const RECORD_FORMATS = {
   'pulumi-swarm.data': 1,
   'pulumi-swarm.set-ups': 2,
   'pulumi-swarm.unfinished': 2,
+  'pulumi-swarm.application': 1,
 };
 
 export type RecordLabel = keyof typeof RECORD_FORMATS;

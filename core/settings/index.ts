@@ -7,6 +7,7 @@ import { cluster, clusterSpec } from './cluster';
 import { connection, firstContact, loginType, managerEndpoint, sshClient } from './connection';
 import { type NamedType, type ResourceDefinition } from './definition';
 import { engine, engineSource } from './engine';
+import { guest, guestMachine } from './guest';
 import * as host from './host';
 import { limitsType } from './limits';
 import { addressToCome, hostKey, keyPair, portCheck, preflight, preflightMachine, staticAddress } from './machines';
@@ -42,6 +43,7 @@ export const resources: Readonly<Record<string, ResourceDefinition>> = {
   NodeImage: nodeImage,
   Cluster: cluster,
   Node: node,
+  Guest: guest,
   Claim: claim,
   Stack: stack,
   Scheduler: scheduler,
@@ -75,6 +77,7 @@ export const types: readonly NamedType[] = [
   portCheck,
   preflightMachine,
   addressToCome,
+  guestMachine,
   limitsType,
   engineSource,
   composeLayer,

@@ -275,6 +275,20 @@ export interface AddressToCome {
   foundAt?: string;
 }
 
+/** A node of the swarm, as its owner has exported it, with the guest’s own login. */
+export interface GuestMachine {
+  /** Name of the machine. */
+  name: string;
+  /** Role in the swarm: `manager` or `worker`. */
+  role: NodeRole;
+  /** Advertise address. */
+  address: string;
+  /** Version of its Linux kernel. */
+  kernelVersion: string;
+  /** How to reach the machine. */
+  connection: Connection;
+}
+
 /** How long to wait for machines and for the swarm, in seconds. A change of limits alone changes nothing else. */
 export interface Limits {
   /** Seconds to wait for tasks to leave a drained node. Docker gives a task 10 seconds to stop, unless its service asks for more. Tasks with a `stop_grace_period` over 50 s are waited for in addition. Default: 180. */
@@ -689,6 +703,30 @@ export interface NodeInputs {
   otherLabels?: OtherLabels;
   /** Whether the program creates the machine, and so replaces it when its address changes. Default: false. */
   isMade?: boolean;
+}
+
+/** Inputs of the resource `Guest`. */
+export interface GuestInputs {
+  /** Name of the application. */
+  name: string;
+  /** Project and Pulumi stack that own the swarm, such as `infra/staging`. */
+  owner: string;
+  /** Docker’s id of the swarm. */
+  clusterId: string;
+  /** All nodes of the swarm. */
+  machines: GuestMachine[];
+  /** Names of its stacks. */
+  stacks: string[];
+  /** Names of its sites. */
+  hostNames?: string[];
+  /** Repositories of its images that are built on the nodes. */
+  repositories?: string[];
+  /** Keys that the owner must keep for it. */
+  needs?: ('https' | 'backup')[];
+  /** Whether deleting it also deletes the volumes and images of its stacks. Default: false. */
+  temporary?: boolean;
+  /** How long to wait, in seconds. Only `quorumSeconds` is used. */
+  limits?: Limits;
 }
 
 /** Inputs of the resource `Claim`. */

@@ -19,6 +19,7 @@ const KINDS = {
   'swarm:index:Claim': 'record',
   'swarm:index:Cluster': 'swarm',
   'swarm:index:Engine': 'engine',
+  'swarm:index:Guest': 'guest',
   'swarm:index:Host': 'host',
   'swarm:index:HostKey': 'host key',
   'swarm:index:KeyPair': 'record',

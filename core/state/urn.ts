@@ -26,9 +26,9 @@ export function nameOf(urn: string): string {
   return urn.split('::').slice(3).join('::');
 }
 
-/** True for the resources of a stack under `stacks` of an environment. */
+/** True for the resources of a stack under `stacks` of an environment or an application. */
 export function isOfEnvironment(urn: string): boolean {
-  return /swarm:index:(Named)?Environment\$swarm:stacks:ComposeStack\$/.test(urn);
+  return /swarm:index:((Named)?Environment|Application)\$swarm:stacks:ComposeStack\$/.test(urn);
 }
 
 /** True for the resources of a ComposeStack that a program declares itself. */

@@ -14,6 +14,9 @@ export const RENEWAL_SECONDS = 10;
 /** A lock is free after this time without a renewal. An election of a leader, which delays renewals, takes up to 20 s. */
 export const LEASE_SECONDS = 60;
 
+/** A run waits this long for the runs of other environments. A build of a large image on a small node takes ten minutes. */
+export const MAX_WAIT_SECONDS = 900;
+
 /** The process whose end frees the lock: a command, or Pulumi. */
 export interface Holder {
   /** The same in all processes that share the lock. */
@@ -32,6 +35,8 @@ export interface LockContent {
   holder: Holder;
   /** The work, such as `a rollback of shop`. */
   what: string;
+  /** The owner or guest whose run it is, as `project/environment`. Absent up to 0.5.0. */
+  environment?: string;
   /** Random. By this, a process recognises the lock that it has created, even if the manager's answer was lost. */
   token: string;
 }
@@ -69,8 +74,14 @@ export function lockAmong(configs: readonly ApiSwarmFile[]): Lock | undefined {
   if (!config) return undefined;
   try {
     const content = JSON.parse(Buffer.from(config.Spec.Data ?? '', 'base64').toString()) as Partial<LockContent>;
-    const { what, token, holder } = { ...UNREADABLE, ...content };
-    return { what: printable(what), token, holder: { ...UNREADABLE.holder, ...holder }, config };
+    const { what, environment, token, holder } = { ...UNREADABLE, ...content };
+    return {
+      what: printable(what),
+      ...(environment !== undefined && { environment: printable(environment) }),
+      token,
+      holder: { ...UNREADABLE.holder, ...holder },
+      config,
+    };
   } catch {
     return { ...UNREADABLE, config };
   }
@@ -89,6 +100,11 @@ export function describeTime(time: string): string {
 /** Returns `a rollback of shop, by ann on laptop (process 17781) since 2026-12-30 13:21 UTC`. */
 export function describeWork({ what, holder, config }: Lock): string {
   return `${what}, by ${describeHolder(holder)} since ${describeTime(config.CreatedAt)}`;
+}
+
+/** A second run of the same environment doesn't wait: it was planned against a state that the first run is changing. */
+export function mayWaitFor({ environment }: Lock, waiting: LockContent): boolean {
+  return environment !== undefined && environment !== waiting.environment;
 }
 
 export function lockTaken(lock: Lock): Failure {

@@ -29,7 +29,7 @@ export function withMark(spec: SwarmSpec, owner: Owner | undefined): SwarmSpec {
 /** Returns the message for a stack on another program's swarm. Taking the swarm over is no fix: it would lock the owner out. */
 export function guestStackRefusal(stack: string, owner: string): string {
   return withFix(
-    `stack ${stack}: its swarm belongs to ${owner}, and no other Pulumi project or stack can deploy to it`,
-    `declare the stack in the program of ${owner}: under \`stacks\` of its environment, or as a ComposeStack`,
+    `stack ${stack}: its swarm belongs to ${owner}, and a ComposeStack can't deploy to another Pulumi project's or stack's`,
+    `declare the stack in an Application, with the output \`target\` that ${owner} has with \`guests: true\``,
   );
 }

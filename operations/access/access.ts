@@ -7,6 +7,7 @@ import { type HostKey } from '../../core/ssh/keys/host-key';
 import { ConnectionPool, type GetOptions } from '../../core/ssh/pool';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
+import { ownerName } from '../../core/swarm/owner';
 import { within } from '../../core/time-limit';
 import { type StepContext } from '../context';
 import { SwarmLock } from '../lock';
@@ -66,6 +67,8 @@ export interface SwarmAccess {
   /** Tries only once, as more tries for a machine that is off would only take time. */
   logIn: (machine: MachineEndpoint) => Promise<SshConnection>;
   signal: AbortSignal;
+  /** The caller's name, if it is a guest of the swarm. */
+  guest?: string;
 }
 
 export interface AccessContext extends Pick<StepContext, 'signal' | 'status' | 'waitsForElectionsOnly'> {
@@ -78,12 +81,14 @@ export class Access {
   /** For changes of which a swarm allows only one at a time. */
   readonly mutexes = new Mutexes();
   readonly knownManagers = new KnownManagers();
-  readonly lock = new SwarmLock((managers, clusterId, signal) =>
-    this.firstToAnswer(this.allManagersOf({ managers, clusterId }), clusterId, {
-      signal,
-      status: () => undefined,
-      mayBeDown: true,
-    }),
+  readonly lock = new SwarmLock(
+    (managers, clusterId, signal) =>
+      this.firstToAnswer(this.allManagersOf({ managers, clusterId }), clusterId, {
+        signal,
+        status: () => undefined,
+        mayBeDown: true,
+      }),
+    () => this.caller && ownerName(this.caller.owner),
   );
   private readonly pool = new ConnectionPool();
   /** The manager that answered last, and when. */
@@ -93,6 +98,11 @@ export class Access {
 
   /** @param caller if set, a manager of another environment's swarm is refused with {@link ForeignSwarm} */
   constructor(public caller?: Caller) {}
+
+  /** The caller's name, if it is a guest of the swarm. */
+  get guest(): string | undefined {
+    return this.caller?.guestOf === undefined ? undefined : ownerName(this.caller.owner);
+  }
 
   async ssh({ name, connection }: MachineEndpoint, context: AccessContext): Promise<SshConnection> {
     const logIn = (signal: AbortSignal): Promise<SshConnection> =>
@@ -248,7 +258,9 @@ export class Access {
     const swarm = await reached.api.swarmInspect({ signal: context.signal }).catch(async (error: unknown) => {
       throw await withEngineError(error, reached.api, context.signal);
     });
-    if (clusterId !== undefined && swarm.ID !== clusterId) throw foreignManager(manager.name, swarm.ID, clusterId);
+    // A guest knows its swarm by the owner's mark, as the owner may have restored it under a new id.
+    if (clusterId !== undefined && swarm.ID !== clusterId && this.guest === undefined)
+      throw foreignManager(manager.name, swarm.ID, clusterId);
     return { ...reached, swarm };
   }
 

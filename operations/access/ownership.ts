@@ -9,6 +9,8 @@ import { markOf, ownerName, type Owner } from '../../core/swarm/owner';
 export interface Caller {
   owner: Owner;
   agreements: Agreements;
+  /** For a guest, the name of the swarm's owner. */
+  guestOf?: string;
 }
 
 /** A swarm has the mark of another environment. */
@@ -16,31 +18,37 @@ export class ForeignSwarm extends Error {
   constructor(
     machine: string,
     readonly mark: string,
-    owner: Owner,
-    agreements: Agreements,
+    caller: Caller,
   ) {
-    const { environment } = owner;
-    const [project, other] = mark.split('/');
-    const take = agreements.commandWith({ takeFrom: mark });
+    const { owner, guestOf } = caller;
+    const [project = '', other = ''] = mark.split('/');
+    const cause =
+      `${machine} is in the swarm of the environment ${other} of the project ${project}, ` +
+      `not of ${guestOf ?? ownerName(owner)}; nothing was changed`;
+    const forget = `To forget ${owner.environment} and change nothing on the machines: ${leaveCommand(owner.environment)}`;
     super(
-      withFix(
-        `${machine} is in the swarm of the environment ${other ?? ''} of the project ${project ?? ''}, ` +
-          `not of ${ownerName(owner)}; nothing was changed`,
-        `give ${environment} machines of its own. A second copy of an application on the same swarm is a second ` +
-          `stack in the file of ${other ?? ''}.`,
-        `To hand the swarm over, run \`down --leave\` for ${mark}; if that environment was renamed or is gone: ${take}`,
-        `To forget ${environment} and change nothing on the machines: ${leaveCommand(environment)}`,
-      ),
+      guestOf === undefined
+        ? withFix(cause, ...ownerFixes(mark, caller), forget)
+        : withFix(cause, `if ${guestOf} was renamed, make ${mark} the target`, forget),
     );
     this.name = 'ForeignSwarm';
   }
 }
 
+function ownerFixes(mark: string, { owner, agreements }: Caller): [string, string] {
+  const take = agreements.commandWith({ takeFrom: mark });
+  return [
+    `give ${owner.environment} machines of its own, or make it a guest of that swarm with \`target: ${mark}\``,
+    `To hand the swarm over, run \`down --leave\` for ${mark}; if that environment was renamed or is gone: ${take}`,
+  ];
+}
+
 /** @param machine a manager of the swarm @throws ForeignSwarm */
-export function assertOwnedBy({ owner, agreements }: Caller, machine: string, { Spec }: Pick<ApiSwarm, 'Spec'>): void {
+export function assertOwnedBy(caller: Caller, machine: string, { Spec }: Pick<ApiSwarm, 'Spec'>): void {
+  const { owner, agreements, guestOf } = caller;
   const mark = markOf(Spec);
-  if (mark === undefined || mark === ownerName(owner) || mark === agreements.takeFrom) return;
-  throw new ForeignSwarm(machine, mark, owner, agreements);
+  const accepted = guestOf === undefined ? [ownerName(owner), agreements.takeFrom] : [guestOf];
+  if (mark !== undefined && !accepted.includes(mark)) throw new ForeignSwarm(machine, mark, caller);
 }
 
 /**

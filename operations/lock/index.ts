@@ -38,7 +38,11 @@ export class SwarmLock {
   /** Id of the swarm whose manager has answered last. */
   private answering?: string;
 
-  constructor(private readonly askManagers: AskManagers) {}
+  /** @param environment returns the name of the owner or guest whose run this is */
+  constructor(
+    private readonly askManagers: AskManagers,
+    private readonly environment: () => string | undefined = () => undefined,
+  ) {}
 
   get isHeld(): boolean {
     return this.answering !== undefined && this.acquired?.has(this.answering) === true;
@@ -74,7 +78,7 @@ export class SwarmLock {
     this.users++;
     await this.unlocking;
     const acquired = (this.acquired ??= new AcquiredLocks(
-      { holder: this.holder, what, token: randomUUID() },
+      { holder: this.holder, what, environment: this.environment(), token: randomUUID() },
       this.findManager,
     ));
     acquired.signal.throwIfAborted();

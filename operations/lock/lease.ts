@@ -10,12 +10,16 @@ import {
   type LockContent,
   lockLost,
   lockTaken,
+  MAX_WAIT_SECONDS,
+  mayWaitFor,
 } from '../../core/swarm/lock';
 import { pause } from '../../core/time-limit';
 import { type StepContext } from '../context';
 import { stateOf } from './holder';
 
 export type LockContext = Pick<StepContext, 'signal' | 'status'>;
+
+const RETRY_SECONDS = 0.5;
 
 /** A lock that this run has. */
 export interface Lease {
@@ -30,9 +34,11 @@ export async function readLock(api: EngineApi, signal: AbortSignal): Promise<Loc
   return lockAmong(await api.configs({ name: [LOCK_NAME] }, { signal }));
 }
 
-/** @throws Failure (`lock-taken`) */
+/** Waits while the run of another environment has the lock. @throws Failure (`lock-taken`) */
 export async function takeLease(api: EngineApi, content: LockContent, context: LockContext): Promise<Lease> {
   const { signal } = context;
+  const deadline = Date.now() + MAX_WAIT_SECONDS * 1000;
+  let awaited: string | undefined;
   for (;;) {
     signal.throwIfAborted();
     const renewedAt = Date.now();
@@ -47,7 +53,14 @@ export async function takeLease(api: EngineApi, content: LockContent, context: L
     if (!lock) continue;
     if (lock.holder.run === content.holder.run)
       return { configId: lock.config.ID, isBorrowed: lock.token !== content.token, renewedAt: 0 };
-    if (await isInUse(api, lock, context)) throw lockTaken(lock);
+    if (mayWaitFor(lock, content) && Date.now() < deadline) {
+      if (awaited !== lock.config.ID) context.status(`waiting for ${lock.environment}: ${describeWork(lock)}`);
+      awaited = lock.config.ID;
+      if (await isInUse(api, lock, { signal, status: () => undefined })) {
+        await pause(RETRY_SECONDS, signal);
+        continue;
+      }
+    } else if (await isInUse(api, lock, context)) throw lockTaken(lock);
     // By its id, so that the new lock of a quicker run stays.
     await api.configRemove(lock.config.ID, { signal }).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;

@@ -1,4 +1,7 @@
 /** Reads and writes the record of a deployment that has left something unfinished (core/swarm/releases/unfinished.ts). */
+import { type EngineApi } from '../../core/docker/engine-api';
+import { type ApiSwarmFile } from '../../core/docker/types';
+import { GUEST_LABEL, guestOf } from '../../core/swarm/guests';
 import {
   UNFINISHED_LABEL,
   unfinishedAmong,
@@ -9,28 +12,37 @@ import {
 import { type SwarmAccess } from '../access/access';
 import { ignoreNotFound } from '../access/services';
 
-export type RecordAccess = Pick<SwarmAccess, 'onManager' | 'signal'>;
+export type RecordAccess = Pick<SwarmAccess, 'onManager' | 'signal' | 'guest'>;
 
-export async function readUnfinishedDeployment({
-  onManager,
-  signal,
-}: RecordAccess): Promise<UnfinishedDeployment | undefined> {
-  return unfinishedAmong(await onManager(({ api }) => api.configs({ label: [UNFINISHED_LABEL] }, { signal })));
+export async function readUnfinishedDeployment(access: RecordAccess): Promise<UnfinishedDeployment | undefined> {
+  return unfinishedAmong(await access.onManager(({ api }) => ownConfigs(api, access)));
+}
+
+/** The owner and each guest have a record of their own. */
+async function ownConfigs(api: EngineApi, { guest, signal }: RecordAccess): Promise<ApiSwarmFile[]> {
+  const configs = await api.configs({ label: [UNFINISHED_LABEL] }, { signal });
+  return configs.filter(({ Spec }) => guestOf(Spec) === guest);
 }
 
 /** @param change gets the stored record, and returns the new one; undefined stands for no record */
 export function changeUnfinishedDeployment(
-  { onManager, signal }: RecordAccess,
+  access: RecordAccess,
   change: (stored: UnfinishedDeployment | undefined) => UnfinishedDeployment | undefined,
 ): Promise<void> {
+  const { onManager, signal, guest } = access;
   return onManager(async ({ api }) => {
-    const configs = await api.configs({ label: [UNFINISHED_LABEL] }, { signal });
+    const configs = await ownConfigs(api, access);
     const stored = unfinishedAmong(configs);
     const changed = change(stored);
     if (changed === stored) return;
     if (changed) {
       const { name, data, labels } = unfinishedConfig(changed);
-      await api.configCreate(name, data, labels, { signal });
+      await api.configCreate(
+        name,
+        data,
+        { ...labels, ...(guest !== undefined && { [GUEST_LABEL]: guest }) },
+        { signal },
+      );
     }
     await Promise.all(configs.map(({ ID }) => api.configRemove(ID, { signal }).catch(ignoreNotFound)));
   });

@@ -5,15 +5,19 @@
 import { type ApiSwarm } from '../../core/docker/types';
 import { CONTINUED } from '../../core/failure-notes';
 import { activeRoutes, declaredLabels, type LabelledRoute } from '../../core/https/route-labels';
-import { HTTPS_STACK } from '../../core/https/sites';
+import { isHttpsStack } from '../../core/https/sites';
 import { environmentOf, ownerOf } from '../../core/state/urn';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { markOf, ownerName } from '../../core/swarm/owner';
 import { type Intent } from '../../core/swarm/takeover/intent';
 
+type Stacks = Intent['stacks'];
+
 export class FirstContact {
   /** Undefined if the program doesn't use the component Environment. */
   intent: Intent | undefined;
+  /** The stacks of each Application of the program, as far as they depend on no output. */
+  readonly applications: Stacks[] = [];
   /** The managers that Preflight is given, for resources that know only their own machine. */
   managers: readonly MachineEndpoint[] = [];
   /** Host and port of Preflight's machines, which a preview knows before their host keys. */
@@ -30,9 +34,25 @@ export class FirstContact {
   isSwarmGone = false;
   private wasUnmarked = false;
 
-  /** The routes of all sites that the program declares. The running proxies get them only after the stacks behind them. */
-  get declaredRoutes(): LabelledRoute[] {
-    return activeRoutes(declaredLabels(this.intent?.stacks[HTTPS_STACK]));
+  /** The stacks of the environment and of all applications, as far as the program has sent them. */
+  get declaredStacks(): Stacks {
+    return Object.assign({}, this.intent?.stacks, ...this.applications) as Stacks;
+  }
+
+  /**
+   * The routes of all sites that the program declares; undefined if it doesn't say. The running proxies get them only
+   * after the stacks behind them.
+   */
+  get declaredRoutes(): LabelledRoute[] | undefined {
+    if (!this.intent && this.applications.length === 0) return undefined;
+    const generated = Object.entries(this.declaredStacks).filter(([name]) => isHttpsStack(name));
+    return generated.flatMap(([, model]) => activeRoutes(declaredLabels(model)));
+  }
+
+  /** True if another application of the program than that of `stack` declares `other`. */
+  isOfOtherApplication(other: string, stack: string): boolean {
+    const all = [this.intent?.stacks ?? {}, ...this.applications];
+    return all.some((stacks) => Object.hasOwn(stacks, other) && !Object.hasOwn(stacks, stack));
   }
 
   /** Records the swarm as it was before this run marked it. */

@@ -1,4 +1,5 @@
 /** Checks who owns the swarm before the first change of a run, whichever resource makes that change. */
+import { type GuestMachine } from '../../core/settings/values';
 import { isOfEnvironment, ownerOf, typeOf } from '../../core/state/urn';
 import { type PropertyMap } from '../../core/state/values';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
@@ -6,6 +7,7 @@ import { guestStackRefusal } from '../../core/swarm/owner';
 import { type Caller, ForeignSwarm } from '../../operations/access/ownership';
 import { type AnyResource, type OperationContext } from '../protocol/resource';
 import { aroundChanges } from './changes/wrap';
+import { type FirstContact } from './first-contact';
 import { withLogins } from './inputs';
 import { type RunParts } from './run';
 
@@ -15,13 +17,13 @@ import { type RunParts } from './run';
  */
 export function withOwnerCheck(
   resource: AnyResource,
-  run: RunParts<'access' | 'checked' | 'firstContact'>,
+  run: RunParts<'access' | 'checked' | 'firstContact' | 'guests'>,
 ): AnyResource {
   const guarded = aroundChanges(resource, async ({ inputs, context, changesMachines }, work) => {
-    run.access.caller = callerOf(context);
+    run.access.caller = { ...callerOf(context), guestOf: run.guests.guestOf };
     if (changesMachines) {
       await checkOnce(run, inputs, context).catch((error: unknown) => {
-        if (!(error instanceof ForeignSwarm) || !isGuest(run, inputs, context)) throw error;
+        if (!(error instanceof ForeignSwarm) || !isStrayStack(run, inputs, context)) throw error;
         throw new Error(guestStackRefusal((inputs.stack ?? inputs.name) as string, error.mark));
       });
     }
@@ -29,7 +31,7 @@ export function withOwnerCheck(
   });
   return Object.assign(guarded, {
     read: (old, context) => {
-      run.access.caller = callerOf(context);
+      run.access.caller = { ...callerOf(context), guestOf: run.guests.guestOf };
       return resource.read(old, context);
     },
   } satisfies Partial<AnyResource>);
@@ -39,8 +41,8 @@ export function callerOf({ urn, agreements }: OperationContext): Caller {
   return { owner: ownerOf(urn), agreements };
 }
 
-/** True for a stack, or one of its timers, in a program that doesn't declare the swarm. */
-function isGuest({ checked }: RunParts<'checked'>, { round }: PropertyMap, { urn }: OperationContext): boolean {
+/** True for a stack, or one of its timers, in a program that neither declares the swarm nor is its guest. */
+function isStrayStack({ checked }: RunParts<'checked'>, { round }: PropertyMap, { urn }: OperationContext): boolean {
   return /:(Stack|Scheduler)$/.test(typeOf(urn)) && !isOfEnvironment(urn) && round === undefined && !checked.isUpdate;
 }
 
@@ -55,9 +57,21 @@ async function checkOnce(
     const manager = await run.access.checkOwner(machines, context);
     if (manager) firstContact.noteSwarm(manager.swarm, context.urn);
   };
-  const { managers = firstContact.managers } = withLogins(inputs as { managers?: ManagerEndpoint[] });
+  const managers = knownManagers(inputs, firstContact);
   if (managers.length > 0) firstContact.ownerCheck ??= ask(managers);
   // If no managers are known, each resource asks its own machine. The answer isn't shared, as that machine may be a
   // worker.
   await (firstContact.ownerCheck ?? ask([inputs as unknown as MachineEndpoint]));
+}
+
+/** Returns the managers to ask before a change of a resource; if none are known, the resource's own machine. */
+export function managersFor(inputs: PropertyMap, firstContact: FirstContact): readonly MachineEndpoint[] {
+  const managers = knownManagers(inputs, firstContact);
+  return managers.length > 0 ? managers : [inputs as unknown as MachineEndpoint];
+}
+
+/** A destroy checks no resource, so only the inputs of the deleted resource name the managers. */
+function knownManagers(inputs: PropertyMap, firstContact: FirstContact): readonly MachineEndpoint[] {
+  const { managers, machines } = withLogins(inputs as { managers?: ManagerEndpoint[]; machines?: GuestMachine[] });
+  return managers ?? machines?.filter(({ role }) => role === 'manager') ?? firstContact.managers;
 }

@@ -12,6 +12,7 @@ import { DeclaredEnvironment, type ReadonlyEnvironment } from './declared-enviro
 import { DeclaredStacks } from './declared-stacks';
 import { EngineLogs } from './engine-logs';
 import { FirstContact } from './first-contact';
+import { GuestRun } from './guests';
 import { HandOver } from './hand-over';
 import { ManagedObjects } from './managed-objects';
 import { Membership } from './membership';
@@ -27,6 +28,7 @@ export class Run {
   readonly handOver = new HandOver(this.stacks, this.failures);
   readonly membership = new Membership();
   readonly firstContact = new FirstContact();
+  readonly guests = new GuestRun();
   readonly notices = new Notices();
   readonly engineLogs = new EngineLogs();
   /** In a restore, the backups that each machine has got. Complete before the swarm is formed. */

@@ -2,7 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import { withFix } from '../../../core/errors';
+import { withFix, type FailureCode } from '../../../core/errors';
 import { SCREEN_VARIABLE } from '../../../core/progress';
 import { type Screen } from '../../screen/screen';
 import type { Target } from '../../target';
@@ -25,8 +25,10 @@ interface Extras {
   env?: Record<string, string>;
 }
 
+const REFUSALS: readonly (FailureCode | undefined)[] = ['lock-taken', 'held'];
+
 export interface OperationExit extends Exit {
-  /** True if another run has the swarm's lock. */
+  /** True if another run has the swarm's lock, or another environment holds what this run needs. */
   isRefused: boolean;
 }
 
@@ -46,7 +48,7 @@ export async function runOperation(
   const listen: EventListener = (raw) => {
     for (const event of eventsIn(raw)) {
       if (event.type === 'cancelling') signals.isCancelling = true;
-      if (event.type === 'message' && event.message.facts?.code === 'lock-taken') isRefused = true;
+      if (event.type === 'message' && REFUSALS.includes(event.message.facts?.code)) isRefused = true;
       screen.follow(event);
       onEvent?.(event);
     }

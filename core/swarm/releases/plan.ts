@@ -1,7 +1,7 @@
 /** Decides all that a release does, from one observation: it is refused, or gets a plan that is plain data. */
 import type { ServiceSpec } from '../../docker/types';
 import type { FailureParts } from '../../errors';
-import { HTTPS_STACK } from '../../https/sites';
+import { isHttpsStack } from '../../https/sites';
 import { optOutHint, placeText } from '../data/describe';
 import { describeHalfSetUp, findHalfSetUp, HALF_SET_UP_FIX } from '../data/half-set-up';
 import { placeOfMount } from '../data/image-volumes';
@@ -146,7 +146,7 @@ function planRollout(
 ): Omit<ReleasePlan, 'images' | 'placement'> {
   const forced = new Map(restarted.map((name) => [name, forceUpdateOf(serviceNamed(name, swarm)) + 1]));
   // A service that was deployed by hand keeps its health check. That of the proxies waits by itself.
-  if (!data || stack === HTTPS_STACK) return { waves: [...waves], forced, slowStarts: [], newDatabases: [] };
+  if (!data || isHttpsStack(stack)) return { waves: [...waves], forced, slowStarts: [], newDatabases: [] };
   const firstStarts = purpose.kind === 'deployment' ? findFirstStarts(data, history, time) : undefined;
   const first = specs.filter(({ Name }) => firstStarts?.includes(Name));
   const starting = specs.filter(({ Name }) => touched.has(Name));

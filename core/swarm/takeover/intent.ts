@@ -3,6 +3,7 @@ import type { StackModel } from '../../compose/model';
 import type { ConfigDigests } from '../../compose/objects/kept';
 import type { PortRules } from '../../hosts/published-ports';
 import type { EngineInputs } from '../../settings/values';
+import { type OwnerKey } from '../guests';
 import type { DeclaredNode } from './nodes';
 
 export type DeclaredEngine = Pick<EngineInputs, 'source' | 'version' | 'packages' | 'daemon'>;
@@ -24,7 +25,12 @@ export interface Intent {
   configDigests: Readonly<Record<string, ConfigDigests>>;
   /** Repositories of the images that the run builds. */
   built: readonly string[];
+  /** Those of the environment's keys that guests may depend on. */
+  offered: readonly OwnerKey[];
 }
 
 /** The provider's function that takes the intent, as JSON in its argument `intent`. */
 export const DECLARE_INTENT = 'swarm:index:declareIntent';
+
+/** The provider's function that takes the `stacks` of an Application, as JSON in its argument `stacks`. */
+export const DECLARE_APPLICATION = 'swarm:index:declareApplication';

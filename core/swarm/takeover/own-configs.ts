@@ -1,6 +1,7 @@
 /** Tells the configs in which pulumi-swarm keeps its records from those of the user. */
 import type { ApiSwarmFile } from '../../docker/types';
 import { recordIn } from '../data/record';
+import { guestRecordIn } from '../guests';
 import { isLockConfig } from '../lock';
 import { handedOverIn } from '../releases/data-images';
 import { isOfHistory } from '../releases/history';
@@ -12,6 +13,7 @@ export function isOwnConfig(config: Pick<ApiSwarmFile, 'Spec'>): boolean {
     isOfHistory(config) ||
     isUnfinishedConfig(config) ||
     recordIn(config) !== undefined ||
+    guestRecordIn(config) !== undefined ||
     handedOverIn(config).length > 0
   );
 }

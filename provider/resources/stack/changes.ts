@@ -11,7 +11,7 @@ import {
 import { networkName } from '../../../core/compose/swarm-spec';
 import { overlap, startsWith } from '../../../core/compose/yaml/paths';
 import { newRouteLines, followsFromRoutes } from '../../../core/https/route-labels';
-import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
+import { isHttpsStack, ROUTES_SERVICE } from '../../../core/https/sites';
 import { secretPlaces, placeInState } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/values';
 import { declaredMounts, localNames, policyOf } from '../../../core/swarm/data/volumes/local';
@@ -93,7 +93,7 @@ export function describeStack(
   const telling: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
   const changes = collapseBelow(modelChanges(old, model), secret);
   const hasFailed = Object.keys(outputs.deployed).length === 0;
-  const isProxies = outputs.name === HTTPS_STACK && model.services !== UNKNOWN && PROXY_SERVICE in model.services;
+  const isProxies = isHttpsStack(outputs.name) && model.services !== UNKNOWN && ROUTES_SERVICE in model.services;
   const { rolledBackTo } = outputs;
   // The state doesn't know which values of an earlier release were secret.
   const wholeServices = Object.keys(outputs.deployed).map((name) => ['services', name]);
@@ -106,7 +106,9 @@ export function describeStack(
     ...downtimeLines(news, old, changes, isSecret),
     ...changeLines(isProxies ? changes.filter((change) => !followsFromRoutes(change)) : changes, telling),
     ...upgradeLines(news, old, changes),
-    ...(outputs.isLost ? ['its swarm is gone; its services only start again where their data is'] : []),
+    ...(outputs.isLost || isOnNewSwarm(old, news)
+      ? ['its swarm is gone; its services only start again where their data is']
+      : []),
     ...(hasFailed || outputs.isLost
       ? []
       : driftLines(
@@ -209,4 +211,12 @@ function volumeLines(stack: ExistingStack, news: PreviewInputs<StackInputs>): st
   );
   const hasOthers = changesOtherPolicies(stack, { volumes: wanted, mounts });
   return [...declared, ...(hasOthers ? ['the setting of a folder or an image’s volume changes'] : [])];
+}
+
+/** True for the stack of a guest whose owner has restored the swarm. The stack keeps its record of data. */
+export function isOnNewSwarm(
+  { outputs }: Existing<StackInputs, StackOutputs>,
+  { guest, clusterId }: PreviewInputs<StackInputs>,
+): boolean {
+  return guest !== undefined && clusterId !== outputs.clusterId;
 }

@@ -4,7 +4,7 @@ import type { ServiceSpec } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
 import { isOpenToAll, portName, servicePorts } from '../../../core/hosts/published-ports';
 import { isInterimService, withoutInterimPorts } from '../../../core/https/interim';
-import { HTTPS_STACK } from '../../../core/https/sites';
+import { isHttpsStack } from '../../../core/https/sites';
 import { lostVolumeFix } from '../../../core/swarm/data/volumes/advice';
 import { hasNodeLeft, reasonToWait } from '../../../core/swarm/data/volumes/location';
 import type { Fingerprint } from '../../../core/swarm/releases/fingerprint';
@@ -52,10 +52,13 @@ export async function deploy(
     });
     return record(deployment, request, passed, run, access, context);
   });
-  if (deployment.name === HTTPS_STACK) {
-    // The ports of a stack that is changing now end with their claims.
-    const isDue = (spec: ServiceSpec): boolean =>
-      isInterimService(spec) || !run.handOver.isChanging(stackOf(spec) ?? '');
+  if (isHttpsStack(deployment.name)) {
+    const isDue = (spec: ServiceSpec): boolean => {
+      const stack = stackOf(spec) ?? '';
+      if (run.firstContact.isOfOtherApplication(stack, deployment.name)) return false;
+      // The ports of a stack that is changing now end with their claims.
+      return isInterimService(spec) || !run.handOver.isChanging(stack);
+    };
     await new Interims(run, access, context).end(isDue);
   }
   return deployed;

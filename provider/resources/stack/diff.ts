@@ -3,7 +3,7 @@ import { type PropertyPath, UNKNOWN } from '../../../core/state/values';
 import type { Diff, Existing, PreviewInputs } from '../../protocol/resource';
 import { getResolved, valueDiff } from '../../run/inputs';
 import { uncheckedDiff } from '../../run/outages/unchecked';
-import { hostnameChanges, stackChanges, volumeChanges } from './changes';
+import { hostnameChanges, isOnNewSwarm, stackChanges, volumeChanges } from './changes';
 import { rebalanceChanges } from './rebalance';
 import type { StackInputs, StackOutputs } from './state/properties';
 import { withReplicaDrift } from './state/replicas';
@@ -15,7 +15,10 @@ export function ownChanges(
   secretPaths: ReadonlySet<PropertyPath>,
 ): Diff['changes'] {
   return {
-    ...valueDiff('clusterId', old.outputs.clusterId, news.clusterId, { replace: !old.outputs.isLost }),
+    ...valueDiff('clusterId', old.outputs.clusterId, news.clusterId, {
+      replace: !old.outputs.isLost && !isOnNewSwarm(old, news),
+    }),
+    ...valueDiff('guest', old.inputs.guest, news.guest),
     ...valueDiff('name', old.outputs.name, news.name, { replace: true }),
     // If a port or volume moves to another stack, Pulumi has to check whether this stack is replaced.
     ...(news.claims === UNKNOWN && valueDiff('claims', old.inputs.claims, UNKNOWN, { replace: true })),

@@ -12,7 +12,7 @@ import {
 } from '../../../core/compose/start-first';
 import { parseDuration } from '../../../core/compose/units';
 import { NANOSECONDS_PER_SECOND } from '../../../core/docker/types';
-import { HTTPS_STACK, PROXY_SERVICE, ROUTES_SERVICE } from '../../../core/https/sites';
+import { HTTPS_STACK, PROXY_SERVICE, ROUTES_SERVICE, isHttpsStack } from '../../../core/https/sites';
 import { ownValue } from '../../../core/records';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { UNKNOWN } from '../../../core/state/values';
@@ -43,7 +43,7 @@ export function downtimeLines(
     return [
       'sites pause for some seconds on each proxy in turn; clients that know only one address are refused meanwhile',
     ];
-  if (old.outputs.name === HTTPS_STACK && restarted.has(ROUTES_SERVICE))
+  if (isHttpsStack(old.outputs.name) && restarted.has(ROUTES_SERVICE))
     return ['the proxies reload without a restart, and other sites go on answering'];
   const startFirst = getResolved(news.startFirst) === true;
   const sites = getResolved(news.sites) ?? {};
@@ -93,7 +93,7 @@ export function downtimeLines(
 /** Returns a line for each service with data whose image changes. The base of a built image is only known later. */
 export function upgradeLines(news: PreviewInputs<StackInputs>, old: Before, changes: readonly StackChange[]): string[] {
   const model = knownModel(news, old);
-  if (!model || old.outputs.name === HTTPS_STACK) return [];
+  if (!model || isHttpsStack(old.outputs.name)) return [];
   const lines: string[] = [];
   for (const [name, service] of Object.entries(model.services)) {
     const isChanged = changes.some(({ keys }) => isDeepStrictEqual(keys, ['services', name, 'image']));

@@ -2,7 +2,7 @@
 import { type ApiNetwork, type ApiService } from '../../../core/docker/types';
 import { messageOf } from '../../../core/errors';
 import { isInterimService } from '../../../core/https/interim';
-import { HTTPS_STACK } from '../../../core/https/sites';
+import { isHttpsStack } from '../../../core/https/sites';
 import { FRESH_LABEL } from '../../../core/swarm/exec/fresh';
 import { nameOf } from '../../../core/swarm/nodes';
 import { unfinished } from '../../../core/swarm/services/tasks';
@@ -38,13 +38,13 @@ export async function removeStack(
   context: OperationContext,
 ): Promise<void> {
   const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
-  if (stack === HTTPS_STACK && run.checked.isUpdate)
+  if (isHttpsStack(stack) && run.checked.isUpdate)
     await new Interims(run, dataAccess(run, swarm, context), context).end(isInterimService);
   const { tasks } = await onManager(({ api }) => viewStack(api, stack, context.signal));
   const dropped = await onManager(async (manager) => {
     // Records which images wrote the stack's data, for later services. A destroy must leave no such record, and the
     // proxies need none: any version can read their certificates.
-    if (run.checked.isUpdate && stack !== HTTPS_STACK) await leaveDataImages(manager, stack, run, context);
+    if (run.checked.isUpdate && !isHttpsStack(stack)) await leaveDataImages(manager, stack, run, context);
     await removeFresh(manager.api, ({ Spec }) => Spec.Labels?.[FRESH_LABEL] === stack, context.signal);
     await pruneServices(manager, stack, () => true, context);
     await removeUnused(manager, { name: stack, model: swarm.model }, [], context);
@@ -66,7 +66,7 @@ export async function removeStack(
     );
     const held = found.held.filter((one) => !later.includes(one));
     const needed = later.filter(
-      ({ holder, network }) => holder === HTTPS_STACK && isClaimed(network, run.stacks.claimsSoFar),
+      ({ holder, network }) => isHttpsStack(holder) && isClaimed(network, run.stacks.claimsSoFar),
     );
     for (const one of needed) await disconnect(one, onManager, context);
     const left = [...found.left, ...needed.map(({ network }) => network.Name)];
@@ -138,7 +138,7 @@ export async function removeAbandonedNetworks(
   onManager: RunOnManager,
   context: OperationContext,
 ): Promise<void> {
-  if (before.length === 0 || (stack !== HTTPS_STACK && run.handOver.removedSoFar.size === 0)) return;
+  if (before.length === 0 || (!isHttpsStack(stack) && run.handOver.removedSoFar.size === 0)) return;
   const { signal } = context;
   const wait = {
     machine: `stack ${stack}`,
@@ -149,7 +149,7 @@ export async function removeAbandonedNetworks(
   const check = async ({ api }: ConnectedMachine): Promise<Observation<true>> => {
     const [networks, services] = await Promise.all([api.networks({}, { signal }), api.services({}, { signal })]);
     const isGone = (owner: string): boolean =>
-      (run.handOver.removedSoFar.has(owner) || stack === HTTPS_STACK) &&
+      (run.handOver.removedSoFar.has(owner) || isHttpsStack(stack)) &&
       !run.stacks.has(owner) &&
       !services.some(({ Spec }) => stackOf(Spec) === owner);
     const abandoned = networks.filter((network) => {

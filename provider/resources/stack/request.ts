@@ -6,10 +6,11 @@ import { networksOf, serviceSpecs } from '../../../core/compose/swarm-spec';
 import type { ApiNetwork, ServiceSpec } from '../../../core/docker/types';
 import { servicePorts } from '../../../core/hosts/published-ports';
 import type { InterimPlan } from '../../../core/https/interim';
-import { HTTPS_STACK } from '../../../core/https/sites';
+import { isHttpsStack } from '../../../core/https/sites';
 import { recordsAmong } from '../../../core/swarm/data/record';
 import { pinOf } from '../../../core/swarm/data/volumes/marks';
 import { outlineOf, volumesIn } from '../../../core/swarm/data/volumes/outline';
+import { withGuestLabel } from '../../../core/swarm/guests';
 import { fingerprintNetwork, isSame } from '../../../core/swarm/releases/fingerprint';
 import { currentRelease, historyOfStack } from '../../../core/swarm/releases/history';
 import { servicesToRebalance, servicesWithData } from '../../../core/swarm/releases/rebalance';
@@ -71,7 +72,7 @@ export async function requestOf(
   const resolved = Object.entries(serviceSpecs(model, name, ids)).map(([service, declared]) => {
     const spec = run.environment.allowsKeepalive ? withKeepalive(declared) : declared;
     const complete = withImage(runningOnce(limitLogs(spec, found)), images.get(service));
-    return withHostname(complete, deployment.stableHostnames, swarm);
+    return withHostname(withGuestLabel(complete, run.access.guest), deployment.stableHostnames, swarm);
   });
   const interim = interimPlanOf(resolved, { found, current }, swarm, run);
   const mounts = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
@@ -107,8 +108,8 @@ export async function requestOf(
     newObjects,
     networks: { ...networksOf(model, name), limitSeconds },
     spared: interim.services,
-    upgradable: name === HTTPS_STACK ? [] : staying.map(([service]) => inSwarm(service)),
-    routes: run.firstContact.intent && run.firstContact.declaredRoutes,
+    upgradable: isHttpsStack(name) ? [] : staying.map(([service]) => inSwarm(service)),
+    routes: run.firstContact.declaredRoutes,
     optionalPorts: optionalPorts(servicePorts(name, model), deployment.portRules, current),
     interim,
     objects,

@@ -75,7 +75,7 @@ import { takeOverStack } from './takeover';
 /** A stack. The id of the resource is the name of the stack. */
 export class StackResource implements Resource<StackInputs, StackOutputs> {
   readonly token = 'swarm:index:Stack';
-  readonly derived = ['model', 'hiddenValues', 'replicas'];
+  readonly derived = ['model', 'hiddenValues', 'replicas', 'guest', 'application'];
   readonly stateEncoding = stackEncoding;
   readonly mayTakeOver = true;
   /** The stacks that this run has deleted. In a replacement, Pulumi shows the new stack nothing of the old one. */
@@ -89,6 +89,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       | 'environment'
       | 'failures'
       | 'firstContact'
+      | 'guests'
       | 'handOver'
       | 'images'
       | 'notices'
@@ -132,6 +133,8 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
       model: model as unknown as PropertyMap,
       replicas: declaredReplicas(model, read.secretPaths),
       outlines: undefined,
+      guest: this.run.guests.nameIn(urn),
+      application: this.run.guests.declared?.application,
       ...(hiddenValues.length > 0 && { hiddenValues }),
     };
     const hiddenPaths = hiddenValues.map((_, index) => childPath('hiddenValues', index));

@@ -10,6 +10,7 @@ import { environmentOf } from '../../../core/state/urn';
 import { assertNotStopped } from '../../../core/swarm/data/volumes/handover';
 import { mounts } from '../../../core/swarm/data/volumes/local';
 import { outlineOf, volumesIn } from '../../../core/swarm/data/volumes/outline';
+import { guestOf } from '../../../core/swarm/guests';
 import { refusalsOf, type StackRefusal } from '../../../core/swarm/releases/refusals';
 import { nameInStack, stackOf } from '../../../core/swarm/specs';
 import type { SwarmTarget } from '../../../operations/access/access';
@@ -34,7 +35,9 @@ export interface Surveyed {
 }
 
 interface Target {
-  run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'notices' | 'stacks' | 'state'>;
+  run: RunParts<
+    'access' | 'checked' | 'environment' | 'failures' | 'guests' | 'handOver' | 'notices' | 'stacks' | 'state'
+  >;
   swarm: SwarmTarget & Pick<Successor, 'claims' | 'round'>;
 }
 
@@ -59,8 +62,9 @@ export async function assertDeployable(
   const isStarted = ({ Spec }: ApiService): boolean =>
     Object.hasOwn(model.services, nameInStack(name, Spec)) || volumes.some((volume) => mounts(Spec, volume));
   const predecessors = new Predecessors({ ...swarm, name }, run, context);
-  // The release takes interim ports, but not from under another release.
-  const isSettled = ({ Spec }: ApiService): boolean => !run.handOver.isChanging(stackOf(Spec) ?? '');
+  // The release takes interim ports, but not from under another release, nor from another holder.
+  const isSettled = ({ Spec }: ApiService): boolean =>
+    guestOf(Spec) === run.access.guest && !run.handOver.isChanging(stackOf(Spec) ?? '');
   let leaving: ApiService[] = [];
   const refusals = await waitUntil(wait, context, async (): Promise<Observation<StackRefusal[]>> => {
     const contents = await run.access.onManager(swarm, context, (manager) => readContents(manager, context));

@@ -73,7 +73,7 @@ export class FailureRecord {
     const swarm = { managers, limits: { quorumSeconds: 0 } };
     return within({ seconds: ASKING_SECONDS, signal: context.signal }, (signal) =>
       this.mutex.run(signal, () =>
-        work({ signal, onManager: (ask) => access.onManager(swarm, { ...context, signal }, ask) }),
+        work({ signal, guest: access.guest, onManager: (ask) => access.onManager(swarm, { ...context, signal }, ask) }),
       ),
     );
   }

@@ -2,7 +2,7 @@
 import { type StackModel } from '../../../compose/model';
 import { type Healthcheck } from '../../../docker/machine-types';
 import { type ServiceSpec } from '../../../docker/types';
-import { HTTPS_STACK } from '../../../https/sites';
+import { isHttpsStack } from '../../../https/sites';
 import { timesOf } from '../../services/health-checks';
 import { isAnyJob } from '../../services/mode';
 import type { SwarmSnapshot } from '../../snapshot';
@@ -22,7 +22,7 @@ export function dependentsOf(
 ): ServiceSpec[] {
   const found = new Set(used);
   // The proxies name every service with a site, and work without them.
-  const candidates = specs.filter((spec) => !isAnyJob(spec) && stackOf(spec) !== HTTPS_STACK);
+  const candidates = specs.filter((spec) => !isAnyJob(spec) && !isHttpsStack(stackOf(spec)));
   for (const needed of found) for (const spec of candidates) if (uses(spec, needed, stacks)) found.add(spec);
   return [...found].filter((spec) => !used.includes(spec));
 }

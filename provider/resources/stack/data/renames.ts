@@ -70,8 +70,8 @@ interface Change {
 /** Compares the swarm with all declared stacks, so that the old and the new stack of a service come to the same result. */
 export class RenameGuard {
   constructor(
-    private readonly run: RunParts<'access' | 'checked' | 'environment' | 'stacks' | 'state'>,
-    private readonly stored = new StoredStacks(run.state),
+    private readonly run: RunParts<'guests' | 'access' | 'checked' | 'environment' | 'stacks' | 'state'>,
+    private readonly stored = new StoredStacks(run.state, run.guests),
   ) {}
 
   /** Warns in a preview if a new volume replaces an old volume. A preview can't ask the machines which volumes have data. */

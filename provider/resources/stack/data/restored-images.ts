@@ -1,7 +1,7 @@
 /** Gives the services of a restore the images that wrote their backups (core/swarm/data/restore/images.ts). */
 import { normalImage } from '../../../../core/compose/image';
 import { StepError } from '../../../../core/errors';
-import { HTTPS_STACK } from '../../../../core/https/sites';
+import { isHttpsStack } from '../../../../core/https/sites';
 import { restoreRequest } from '../../../../core/restore-request';
 import { environmentOf } from '../../../../core/state/urn';
 import { type Cause } from '../../../../core/swarm/cause';
@@ -26,7 +26,7 @@ export async function restoredImages(
 ): Promise<Map<string, string>> {
   const images = new Map<string, string>();
   // Any version of the proxy can read its certificates.
-  if (restored.length === 0 || stack === HTTPS_STACK) return images;
+  if (restored.length === 0 || isHttpsStack(stack)) return images;
   const { digests } = restoreRequest(environmentOf(context.urn)) ?? {};
   const refusals: Cause[] = [];
   for (const [key, service] of Object.entries(model.services).filter(([name]) => services.includes(name))) {

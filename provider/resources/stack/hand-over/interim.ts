@@ -13,8 +13,9 @@ import {
 } from '../../../../core/https/interim';
 import { routesAmong } from '../../../../core/https/route-labels';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../../core/https/sites';
+import { guestOf } from '../../../../core/swarm/guests';
 import { type Release } from '../../../../core/swarm/releases/history';
-import { serviceNamed, stackIn, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
+import { serviceNamed, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
 import { stackOf } from '../../../../core/swarm/specs';
 import { type RunOnManager } from '../../../../operations/access/access';
 import { changeService, type StackView } from '../../../../operations/access/services';
@@ -32,18 +33,17 @@ export function interimPlanOf(
   specs: ServiceSpec[],
   { found, current }: { found: StackView; current?: Release },
   swarm: SwarmSnapshot,
-  { firstContact: { intent, declaredRoutes: declared } }: RunParts<'firstContact'>,
+  { firstContact: { declaredStacks: stacks, declaredRoutes: declared = [] } }: RunParts<'firstContact'>,
 ): InterimPlan {
-  if (!intent || declared.length === 0) return { specs, services: [] };
-  const { services, tasks } = stackIn(swarm, HTTPS_STACK);
+  if (declared.length === 0) return { specs, services: [] };
   // Proxies whose first release has failed stay for their logs.
   const proxy = serviceNamed(`${HTTPS_STACK}_${PROXY_SERVICE}`, swarm);
-  const isServing = tasks.some(({ ServiceID, Status }) => ServiceID === proxy?.ID && Status.State === 'running');
-  const served = isServing ? routesAmong(services) : [];
+  const isServing = swarm.tasks.some(({ ServiceID, Status }) => ServiceID === proxy?.ID && Status.State === 'running');
+  const served = isServing ? routesAmong(swarm.services) : [];
   return planInterim(
     specs,
     found.services.map(({ Spec }) => Spec),
-    { served, declared, stacks: intent.stacks, privatePorts: current?.privatePorts },
+    { served, declared, stacks, privatePorts: current?.privatePorts },
   );
 }
 
@@ -105,13 +105,14 @@ export class Interims implements PortLender {
     return lines;
   }
 
-  /** Removes the chosen interim services, and the interim ports of the other chosen services. */
+  /** Removes the chosen interim services, and the interim ports of the other chosen services. Leaves those of other holders. */
   async end(isChosen: (spec: ServiceSpec) => boolean, onEnd?: (spec: ServiceSpec) => void): Promise<void> {
     const { access, context } = this;
     // Pulumi deletes the claims of a service's ports at the same time.
     await this.run.access.mutexes.get('interim ports').run(context.signal, async () => {
       const services = await access.onManager(({ api }) => api.services({}, context));
-      for (const service of services.filter(({ Spec }) => isChosen(Spec))) {
+      const own = services.filter(({ Spec }) => guestOf(Spec) === this.run.access.guest);
+      for (const service of own.filter(({ Spec }) => isChosen(Spec))) {
         if (isInterimService(service.Spec)) await this.remove(service);
         else if (interimPorts(service.Spec).length > 0) await this.change(service.Spec, withoutInterimPorts);
         onEnd?.(service.Spec);

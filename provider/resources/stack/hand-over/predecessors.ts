@@ -5,6 +5,7 @@
 import { type ApiService, type ServiceSpec } from '../../../../core/docker/types';
 import { messageOf, StepError } from '../../../../core/errors';
 import { isInterimService } from '../../../../core/https/interim';
+import { guestOf } from '../../../../core/swarm/guests';
 import { stackOf, storageOf } from '../../../../core/swarm/specs';
 import { type OperationContext } from '../../../protocol/resource';
 import { type RunParts } from '../../../run/run';
@@ -18,10 +19,10 @@ export class Predecessors {
 
   constructor(
     private readonly successor: Successor,
-    private readonly run: RunParts<'handOver' | 'stacks' | 'state'>,
+    private readonly run: RunParts<'access' | 'guests' | 'handOver' | 'stacks' | 'state'>,
     private readonly context: OperationContext,
   ) {
-    this.stored = new StoredStacks(run.state);
+    this.stored = new StoredStacks(run.state, run.guests);
   }
 
   /** Returns the services that have a port or volume of the successor, and have left the program. */
@@ -37,6 +38,7 @@ export class Predecessors {
     const { stacks, handOver } = this.run;
     const { name, clusterId = '', round } = this.successor;
     const { urn } = this.context;
+    if (guestOf(spec) !== this.run.access.guest) return false;
     if (isInterimService(spec) && stack !== name) return true;
     if (stack === undefined || stacks.has(stack) || !stacks.isCompleteFor(urn)) return false;
     if (handOver.replacedBy(name).includes(stack)) return true;

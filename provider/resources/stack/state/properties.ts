@@ -17,6 +17,10 @@ export interface StackInputs extends StackSettings {
   model?: StackModel;
   /** Computed by `check`: secret values of `.env` files, each by itself, so that they are masked in messages and logs. */
   hiddenValues?: string[];
+  /** Computed by `check`: the name of the guest that holds the stack. Absent for the owner's stacks. */
+  guest?: string;
+  /** Computed by `check`: the guest's application that declares the stack. */
+  application?: string;
   /** Computed by `check`, and changed by a refresh. Only for Pulumi's diffs: `model` has the declared counts. */
   replicas?: Replicas;
 }

@@ -6,13 +6,18 @@
 import { stackEncoding } from '../../../../core/state/stack-encoding';
 import { isOfEnvironment, typeOf } from '../../../../core/state/urn';
 import { outlineOf, type StackOutlines } from '../../../../core/swarm/data/volumes/outline';
+import { type GuestRun } from '../../../run/guests';
 import { type ExportedResource, type StoredState } from '../../../run/stored-state';
 
 /** Reads the state at most once in a run. */
 export class StoredStacks {
   private resources?: Promise<ExportedResource[]>;
 
-  constructor(private readonly state: Pick<StoredState, 'read'>) {}
+  /** @param guests default: the run is the owner's */
+  constructor(
+    private readonly state: Pick<StoredState, 'read'>,
+    private readonly guests?: Pick<GuestRun, 'declared'>,
+  ) {}
 
   /**
    * Returns the swarm's stacks that would be among the `outlines` of the stack `urn` if the program still declared them.
@@ -22,6 +27,8 @@ export class StoredStacks {
     const resources = await (this.resources ??= this.state.read(urn));
     const stacks = resources.flatMap(({ urn: other, inputs = {} }) => {
       const { name, clusterId: swarm } = inputs;
+      // Each application of a guest has its own provider, which knows nothing of the others.
+      if (inputs.application !== this.guests?.declared?.application) return [];
       const [own, theirs] = [roundOf(urn, round), roundOf(other, inputs.round)];
       const isListed = own === undefined || theirs === undefined ? typesOf(other) === typesOf(urn) : theirs <= own;
       if (typeOf(other) !== typeOf(urn) || !isListed || swarm !== clusterId || typeof name !== 'string') return [];

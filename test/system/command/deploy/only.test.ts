@@ -152,7 +152,7 @@ describe('the proxies', () => {
     return {
       compose: proxyCompose({
         image: 'caddy:2',
-        areSeveral: false,
+        hasAuthority: false, areSeveral: false,
         http: true,
         trustedProxies: [],
         acme,

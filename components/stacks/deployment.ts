@@ -1,8 +1,7 @@
 import * as pulumi from '@pulumi/pulumi';
-import type { Host } from '../hosts';
 import { mapValues } from '../../core/records';
 import { registryOf } from '../../core/registries';
-import { Image, ImageBuilder, type ImageOrigin, type OnNodesSettings, type Promotion } from '../images';
+import { Image, ImageBuilder, type ImageOrigin, type OnNodesSettings, type Promotion, type ImageHost } from '../images';
 import type { ComponentOptions } from '../options';
 import { ComposeStack, type ComposeStackArgs } from './stack';
 
@@ -65,7 +64,7 @@ export function imagesRunBy({ images, serviceImages }: Pick<StackDeclaration, 'i
   return [...Object.values(images), ...Object.values(serviceImages)];
 }
 
-export interface ApplicationsArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>, 'stacks' | 'outlines'> {
+export interface DeploymentArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>, 'stacks' | 'outlines'> {
   stacks: readonly StackDeclaration[];
   images: readonly ImageDeclaration[];
   /** References of the images that the nodes have without a registry, by name. Default: none. */
@@ -75,13 +74,15 @@ export interface ApplicationsArgs extends Omit<Pick<ComposeStackArgs, SharedArgs
   /** Ids of the active nodes, by name. */
   nodes: Readonly<Record<string, pulumi.Input<string>>>;
   /** All hosts that build images. */
-  hosts: readonly Host[];
+  hosts: readonly ImageHost[];
   /** Folder for the builders' temporary files; see {@link ImageBuilder}. */
   buildersFolder: string;
+  /** The stack with an application's routes, and the proxies that it waits for. Default: none. */
+  routes?: { stack: string; after: readonly pulumi.Resource[] };
 }
 
-/** Deploys the stacks of a swarm and builds their images, each after its dependencies. */
-export class Applications {
+/** Deploys the stacks of an environment or an application, and builds their images, each after its dependencies. */
+export class Deployment {
   private readonly stacks = new Map<string, ComposeStack>();
   private readonly images = new Map<string, Image>();
   private readonly builders = new Map<string, ImageBuilder>();
@@ -92,8 +93,10 @@ export class Applications {
 
   /** @param options of every stack and image; only stacks wait for `dependsOn` */
   constructor(
-    private readonly args: ApplicationsArgs,
-    private readonly options: ComponentOptions & { dependsOn: pulumi.Resource },
+    private readonly args: DeploymentArgs,
+    private readonly options: Omit<ComponentOptions, 'dependsOn'> & {
+      dependsOn: readonly pulumi.Input<pulumi.Resource>[];
+    },
   ) {
     for (const { name, from } of args.images) if (!from) this.reference(name);
     for (const { name } of args.stacks) this.stack(name);
@@ -108,9 +111,10 @@ export class Applications {
     return pulumi.all(Object.fromEntries([...this.stacks].map(([name, { endpoints }]) => [name, endpoints])));
   }
 
-  private stack(name: string): ComposeStack {
+  /** Returns the component of a declared stack. */
+  stack(name: string): ComposeStack {
     return once(this.stacks, name, () => {
-      const { clusterId, registries, managers, endpoints, limits, volumes, portRules, startFirst, hosts } = this.args;
+      const { clusterId, registries, managers, endpoints, limits, volumes, portRules, startFirst } = this.args;
       const { images, serviceImages, dependsOn, variables, overrides, rebalance, ...declared } = find(
         this.args.stacks,
         name,
@@ -145,8 +149,8 @@ export class Applications {
         {
           ...this.options,
           dependsOn: [
-            this.options.dependsOn,
-            ...hosts.flatMap(({ portFilter }) => portFilter ?? []),
+            ...this.options.dependsOn,
+            ...(name === this.args.routes?.stack ? this.args.routes.after : []),
             ...dependsOn.map((other) => this.stack(other)),
             ...needed,
           ],

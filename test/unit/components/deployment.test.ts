@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import * as pulumi from '@pulumi/pulumi';
 import { parse } from 'yaml';
-import { Applications, type ApplicationsArgs } from '../../../components/stacks';
+import { Deployment, type DeploymentArgs } from '../../../components/stacks';
 import { Host } from '../../../components/hosts';
 import { Stack } from '../../../components/resources';
 import { readEnvironment } from '../../../config/read';
@@ -24,7 +24,7 @@ afterAll(() => {
   removeHome(home);
 });
 
-type Declared = Pick<ApplicationsArgs, 'stacks' | 'images' | 'registries'>;
+type Declared = Pick<DeploymentArgs, 'stacks' | 'images' | 'registries'>;
 
 /** The environment odroid, with what the guide puts in place of its stacks. */
 function declaredByGuide(): Declared {
@@ -47,13 +47,13 @@ const deployed: RecordOptions['outputs'] = ({ type, name }) => {
 function run(
   options: RecordOptions,
   change: (declared: Declared) => Declared = (same) => same,
-): Promise<Recording<Applications>> {
-  const make = (): Applications => {
+): Promise<Recording<Deployment>> {
+  const make = (): Deployment => {
     const machine = existingMachine(BOARD, '192.168.1.100');
     const host = new Host(BOARD, { machine, preflight: preflightOf(machine), managers });
     const declared = change(declaredByGuide());
     const swarm = new Stack('swarm', { clusterId: 'c', name: 'swarm', compose: '', file: '', managers });
-    return new Applications(
+    return new Deployment(
       {
         ...declared,
         ...{
@@ -65,7 +65,7 @@ function run(
         },
         buildersFolder: path.join(home, 'ssh'),
       },
-      { dependsOn: swarm },
+      { dependsOn: [swarm] },
     );
   };
   return record(make, { outputs: deployed, ...options });

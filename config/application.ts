@@ -1,0 +1,43 @@
+/** Reads an application, and checks it against the environment on whose swarm it runs. */
+import { routesStackName } from '../core/https/sites';
+import type { Problem } from '../core/problem';
+import type { ApplicationSettings } from './environment';
+import { declareSites } from './https/application';
+import { pluginProblems } from './plugins';
+import type { ApplicationEntry } from './schema/application';
+import type { ValidSettings } from './source';
+import type { ComposeFindings } from './stacks';
+import { declareStacks } from './stacks/declared';
+import type { BuilderNode } from './stacks/images';
+import { swarmSettingsOf, type TargetSettings } from './swarm-settings';
+
+/** Where an application runs. This differs between an application in the environment's own program and a guest. */
+export interface Surroundings {
+  target: TargetSettings;
+  /** Unique among the applications of the swarm. */
+  uniqueName: string;
+  nodes: readonly BuilderNode[];
+  check: (found: ComposeFindings, hostNames: readonly string[]) => { problems: Problem[]; warnings: Problem[] };
+}
+
+/** @throws EnvironmentError with every problem found, one a line */
+export function readApplication(
+  valid: ValidSettings<ApplicationEntry>,
+  { target, uniqueName, nodes, check }: Surroundings,
+): ApplicationSettings {
+  const { startFirst = target.startFirst, backup, registries } = valid.written;
+  const written = { ...valid.written, ...swarmSettingsOf(target), startFirst };
+  const { found, https, complete } = declareStacks({ ...valid, written }, (file, load) =>
+    declareSites(file, load, routesStackName(uniqueName), target),
+  );
+  const { problems, warnings } = check(found, https?.names ?? []);
+  if (backup && !target.hasBackups)
+    problems.push({ path: 'backup', message: `${target.name} makes no backups; add \`backup\` to its settings` });
+  for (const [host, { certificateAuthority }] of Object.entries(registries)) {
+    const message = `only ${target.name} sets up the nodes; move this key to its settings`;
+    if (certificateAuthority !== undefined) problems.push({ path: `registries.${host}.certificateAuthority`, message });
+  }
+  const application = complete({ nodes, problems, warnings });
+  valid.source.refuse(pluginProblems(application));
+  return application;
+}

@@ -1,0 +1,76 @@
+/** Reads an application that runs on the swarm of another Pulumi project or stack. */
+import * as pulumi from '@pulumi/pulumi';
+import type { ConnectionArgs, ProviderArgs } from '../../components/resources';
+import { isUnderMocks } from '../../components/under-mocks';
+import { readApplication } from '../application';
+import type { ApplicationSettings } from '../environment';
+import type { ApplicationEntry } from '../schema/application';
+import type { ValidSettings } from '../source';
+import { Connections } from '../ssh';
+import { LoginSecrets } from '../ssh/secrets';
+import type { Target, TargetMachine } from '../target';
+import { guestPortProblems, temporaryProblems } from './rules';
+
+export interface GuestSettings extends ApplicationSettings {
+  /** The nodes of the target, with the guest's own login. */
+  machines: (TargetMachine & { connection: ConnectionArgs })[];
+  /** The key that the machines share, if it is known before any resource exists. */
+  login?: ProviderArgs['login'];
+  isTemporary: boolean;
+  /** True if it has settings for the target's backups. */
+  needsBackups: boolean;
+}
+
+/** @throws EnvironmentError with every problem found, one a line */
+export function readGuest(valid: ValidSettings<ApplicationEntry>, target: Target): GuestSettings {
+  const { source, written } = valid;
+  const { ssh, temporary = false, backup, stacks } = written;
+  const client = ssh.client ?? target.machines[0]?.ssh.client;
+  const connections = new Connections({ ...ssh, client }, pulumi.runtime.isDryRun(), isUnderMocks());
+  const secrets = new LoginSecrets();
+  const machines = target.machines.map((machine) => ({
+    ...machine,
+    connection: secrets.markAll(connectionTo(machine, ssh, connections)),
+  }));
+  const environment = pulumi.getStack();
+  const application = readApplication(valid, {
+    target: { ...target.settings, name: target.owner },
+    uniqueName: [...new Set([pulumi.getProject(), environment, source.name])].join('-'),
+    nodes: machines,
+    check: (found) => ({
+      problems: [
+        ...connections.problems,
+        ...guestPortProblems(found.published, target),
+        ...(temporary
+          ? temporaryProblems(
+              environment,
+              written,
+              found.parsed.filter(({ name }) => name in stacks),
+            )
+          : []),
+      ],
+      warnings: connections.warnings,
+    }),
+  });
+  const [first] = machines;
+  return {
+    ...application,
+    machines,
+    login: first && secrets.knownKeyOf(first.connection),
+    isTemporary: temporary,
+    needsBackups: backup !== undefined,
+  };
+}
+
+function connectionTo(
+  { name, role, ssh: { instanceId, client: _client, ...place } }: TargetMachine,
+  own: ApplicationEntry['ssh'],
+  connections: Connections,
+): ConnectionArgs {
+  const { user = place.user, sudoPassword, sudo = sudoPassword === undefined ? place.sudo : true } = own;
+  const { connection, jumpHost } = connections.forExisting(
+    { ...place, name, role, labels: {}, user, sudo, sudoPassword },
+    'ssh',
+  );
+  return { ...connection, ...(instanceId && { instanceId }), ...(jumpHost && { proxy: jumpHost.connection }) };
+}

@@ -1,0 +1,180 @@
+/** Reads the stacks, images and sites of an environment or an application. */
+import * as pulumi from '@pulumi/pulumi';
+import { namesFiles } from '../../components/deferred';
+import type { RegistryLoginArgs } from '../../components/resources';
+import type { StackDeclaration } from '../../components/stacks';
+import { formatProblem, type Path } from '../../core/compose/yaml/source';
+import type { Problem } from '../../core/problem';
+import { pickUnchanged } from '../../core/settings/stack';
+import type { ApplicationSettings } from '../environment';
+import { missingSecret } from '../file/encrypted';
+import type { MergedSettings } from '../file/shared';
+import { withMaintenanceFirst } from '../https/maintenance';
+import type { DeclaredSites, SiteSettings } from '../https/site-settings';
+import { EnvironmentError } from '../problems';
+import type { EnvironmentFile } from '../schema';
+import type { ApplicationEntry } from '../schema/application';
+import type { StackEntry } from '../schema/stack';
+import type { ValidSettings } from '../source';
+import type { SwarmSettings } from '../swarm-settings';
+import { type BuiltEnvironment, declareBuilds } from './builds';
+import { contextProblems, type KeySettings } from './context-secrets';
+import { dependencyProblems } from './dependencies';
+import { type LoadCompose, overridesPlaceOf } from './files';
+import { type BuilderNode, imageProblems } from './images';
+import { type ComposeFindings, inspectStacks } from './index';
+import { withNetworkDependencies } from './network-dependencies';
+import { withRegistryDependencies } from './registry-dependencies';
+import { imagesByService, repositoryOf } from './stack-images';
+import { unusedRegistries } from './unused';
+import { volumePolicies } from './volumes';
+
+type ApplicationKey = 'stacks' | 'images' | 'build' | 'registries' | 'volumes' | 'backup' | 'startFirst';
+
+/** The keys of an application, with the settings of its swarm. */
+export type ApplicationFile = Pick<ApplicationEntry, ApplicationKey> & SwarmSettings & KeySettings;
+
+/** What the caller has found in the other keys. */
+interface OtherFindings {
+  nodes: readonly BuilderNode[];
+  problems: readonly Problem[];
+  warnings: readonly Problem[];
+}
+
+export interface DeclaredStacks<File, Sites> {
+  /** The settings with the generated stack, the built images and all dependencies. */
+  entries: File;
+  found: ComposeFindings;
+  https?: Sites;
+  /** @throws EnvironmentError with every problem found, one a line */
+  complete: (others: OtherFindings) => ApplicationSettings;
+}
+
+export function declareStacks<File extends ApplicationFile, Sites extends SiteSettings>(
+  { source, written, load: loadFiles, secretPaths, mask }: ValidSettings<File>,
+  declareSites: (file: File & BuiltEnvironment, load: LoadCompose) => DeclaredSites<File & BuiltEnvironment, Sites>,
+): DeclaredStacks<File, Sites> {
+  const { name, settings, isInFile } = source;
+  const builds = declareBuilds(written, secretPaths, loadFiles);
+  const { load, https, ...sites } = declareSites(builds.environment, loadFiles);
+  const found = inspectStacks(sites.environment, load, https, isInFile ? name : undefined);
+  const { environment: ordered, warnings: cycles } = withNetworkDependencies(
+    withRegistryDependencies(sites.environment, found.registryDependencies),
+    found.networkDependencies,
+  );
+  const entries = withMaintenanceFirst(ordered, https);
+
+  const complete = (others: OtherFindings): ApplicationSettings => {
+    const problems = [
+      ...others.problems,
+      ...dependencyProblems(entries, found.registryDependencies),
+      ...imageProblems(written, others.nodes, source.isArguments),
+      ...found.problems,
+      ...sites.problems,
+    ];
+    // A program's own environment has no file to put them in; the provider reports those.
+    const missing = isInFile ? found.missingSecrets.map((keys) => missingSecret(name, keys)) : [];
+    const lines = [
+      ...problems.map(source.lineOf),
+      ...missing.map(source.secretLine),
+      ...found.composeProblems,
+      ...builds.problems,
+      ...contextProblems(builds.environment, loadFiles),
+    ];
+    if (lines.length > 0) throw new EnvironmentError(lines.map(mask));
+
+    const context = { settings, load, images: entries.images, secretPaths: source.encrypted && secretPaths };
+    const stacks = Object.entries(entries.stacks).map(([stack, entry]) => ({
+      ...stackSettings(stack, entry, context),
+      claims: found.claims[stack],
+      sites: https?.served.get(stack),
+    }));
+    const warnings = [
+      ...found.unused,
+      ...sites.warnings,
+      ...(found.hasUnknownImages ? [] : unusedRegistries(entries, found.images)),
+      ...others.warnings,
+    ];
+    return {
+      name,
+      registries: registryLogins(entries.registries),
+      volumes: volumePolicies(entries),
+      startFirst: entries.startFirst,
+      images: Object.entries<BuiltEnvironment['images'][string]>(entries.images)
+        .map(([image, entry]) => ({ name: image, ...entry, repository: repositoryOf(image, entries.images) }))
+        .sort(byName),
+      stacks: stacks.sort(byName),
+      models: found.models,
+      https,
+      warnings: [
+        ...builds.warnings,
+        ...found.warnings,
+        ...cycles.map(formatProblem),
+        ...warnings.map((problem) => settings.problemLine(problem)),
+      ].map(mask),
+    };
+  };
+  return { entries, found, https, complete };
+}
+
+interface StackContext {
+  settings: MergedSettings;
+  load: LoadCompose;
+  images: BuiltEnvironment['images'];
+  /** Places of the values that are encrypted, or passed as secrets. */
+  secretPaths?: readonly Path[];
+}
+
+/** If the encrypted variables can't be determined (`--config-file` names another file), all variables are kept secret. */
+function stackSettings(
+  name: string,
+  entry: StackEntry,
+  { settings, load, images, secretPaths }: StackContext,
+): StackDeclaration {
+  const secretVariables = secretPaths
+    ?.filter(([room, stack, kind]) => room === 'stacks' && stack === name && kind === 'variables')
+    .map(([, , , variable]) => variable);
+  const known = secretVariables && new Set(secretVariables);
+  const variables = Object.entries(entry.variables).map(([variable, text]) => [
+    variable,
+    (known?.has(variable) ?? true) ? pulumi.secret(text) : text,
+  ]);
+  const serviceImages = imagesByService(entry, images);
+  const compose = namesFiles(entry.compose) ? load(entry.compose) : undefined;
+  const secrets = Object.entries(entry.secrets).map(([key, content]) => [key, pulumi.secret(content)]);
+  return {
+    name,
+    compose: entry.compose,
+    files: compose && 'files' in compose ? compose.files : undefined,
+    variables: Object.fromEntries(variables) as StackDeclaration['variables'],
+    variablesFrom: entry.variablesFrom,
+    secrets: Object.fromEntries(secrets) as StackDeclaration['secrets'],
+    images: entry.images,
+    serviceImages,
+    overrides: overridesOf(entry, serviceImages),
+    overridesPlace: settings.placeOf(overridesPlaceOf(name), { lines: false }),
+    dependsOn: entry.dependsOn,
+    rebalance: entry.rebalance,
+    ...pickUnchanged(entry),
+  };
+}
+
+/** Returns the overrides of services, without images that are still to be built and have no reference yet. */
+function overridesOf({ services }: StackEntry, built: Record<string, string>): StackDeclaration['overrides'] {
+  const overrides = Object.entries(services).map(([service, { image, ...override }]) => {
+    const isGiven = image !== undefined && !Object.hasOwn(built, service);
+    return [service, { ...override, ...(isGiven && { image }) }] as const;
+  });
+  return Object.fromEntries(overrides);
+}
+
+function registryLogins(registries: EnvironmentFile['registries']): Record<string, RegistryLoginArgs> {
+  const logins = Object.entries(registries).flatMap(([host, { username, password }]): [string, RegistryLoginArgs][] =>
+    username === undefined || password === undefined ? [] : [[host, { username, password: pulumi.secret(password) }]],
+  );
+  return Object.fromEntries(logins);
+}
+
+export function byName(one: { name: string }, other: { name: string }): number {
+  return one.name < other.name ? -1 : 1;
+}

@@ -1,0 +1,71 @@
+/** The output `target` of an environment with `guests: true`. It has no secret, as each guest brings its own login. */
+import type * as pulumi from '@pulumi/pulumi';
+import type { Limits } from '../components/resources';
+import { commandLine, PACKAGE } from '../core/command-line';
+import { withFix } from '../core/errors';
+import type { PortRules } from '../core/hosts/published-ports';
+import type { HttpsAccess } from '../core/https/sites';
+import { isRecord } from '../core/records';
+import type { Connection } from '../core/ssh/connection';
+import { type Environment } from './environment';
+import type { TargetSettings } from './swarm-settings';
+
+/** Rises with a change that an older package would misread. */
+export const TARGET_FORMAT = 1;
+
+type Address = Pick<Connection, 'host' | 'port' | 'user' | 'hostKey'>;
+
+export interface TargetMachine {
+  name: string;
+  role: 'manager' | 'worker';
+  /** Advertise address. */
+  address: string;
+  /** Undefined for a node that takes no new tasks. */
+  activeNodeId?: string;
+  architecture: string;
+  kernelVersion: string;
+  ssh: Address & Pick<Connection, 'client' | 'sudo' | 'instanceId'> & { jumpHost?: Address };
+  /** Where its published ports answer. */
+  endpoint: { address: string; openPorts?: number[]; portOffset?: number };
+}
+
+/** What a guest needs to know of a swarm. Only this package reads it. */
+export interface Target {
+  format: number;
+  /** Project and environment, such as `infra/staging`. */
+  owner: string;
+  clusterId: string;
+  machines: TargetMachine[];
+  settings: Omit<pulumi.Unwrap<TargetSettings>, 'name'>;
+  limits?: pulumi.Unwrap<Limits>;
+  /** Who reaches published ports. Default: anybody. */
+  portRules?: PortRules;
+  /** The ports that guests may publish. */
+  guestPortRules: PortRules;
+  https?: Omit<HttpsAccess, 'usesLetsEncrypt'>;
+}
+
+/** Returns the settings of an environment that its applications depend on. */
+export function targetSettingsOf({ swarm, https, backup, startFirst }: Environment): Omit<TargetSettings, 'name'> {
+  const settings = { ...swarm, hasBackups: backup !== undefined, startFirst };
+  if (!https) return settings;
+  const { image, issuer, http, count, directory, hasAuthority, clientPort } = https;
+  return { ...settings, proxies: { image, issuer, http, count, directory, hasAuthority, clientPort } };
+}
+
+/**
+ * Returns why a value can't be used as a target; undefined if it can.
+ * @param owner as the guest names it, if it does
+ */
+export function targetProblem(value: unknown, owner = 'its environment'): string | undefined {
+  if (!isRecord(value) || typeof value.format !== 'number') {
+    const environment = /[^/]+\/([^/]+)$/.exec(owner)?.[1] ?? [];
+    return withFix(
+      `${owner} exports no target for guests`,
+      `in the owner's project, set \`guests: true\`, and run: ${commandLine('up', ...[environment].flat())}`,
+      'a program has to export it: export const { target } = environment.outputs',
+    );
+  }
+  if (value.format <= TARGET_FORMAT) return undefined;
+  return withFix(`${owner} has a later version of ${PACKAGE}`, `install the same version of ${PACKAGE} here`);
+}

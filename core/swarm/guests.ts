@@ -1,0 +1,135 @@
+/**
+ * A guest is a Pulumi stack that deploys to the swarm of another one, its owner. Each stack and each host name has one
+ * holder: the owner, or a guest. Both are named `project/environment`.
+ */
+import type { ApiService, ApiSwarmFile, ServiceSpec } from '../docker/types';
+import { servedNames } from '../https/route-labels';
+import { isHttpsStack } from '../https/sites';
+import { grouped } from '../records';
+import { pack, type RecordConfig, unpack } from './record-configs';
+import { stackOf } from './specs';
+
+/** Label of a guest's services, and of its record of failures. Its value is the guest's name. The owner's have none. */
+export const GUEST_LABEL = 'pulumi-swarm.guest';
+
+/** Label of a config with a {@link GuestRecord}; its value is the version of the format. */
+export const GUEST_RECORD_LABEL = 'pulumi-swarm.application';
+
+/** The keys of the owner's environment that a guest may depend on. */
+export type OwnerKey = 'guests' | 'https' | 'backup';
+
+/** What only one holder can have. */
+export interface HeldNames {
+  stacks: readonly string[];
+  hostNames: readonly string[];
+}
+
+/** An application of a guest, as its last `up` has declared it. */
+export interface GuestRecord extends HeldNames {
+  guest: string;
+  /** Name of the application in the guest's program. */
+  application: string;
+  /** True if its volumes and images are deleted with it. */
+  isTemporary: boolean;
+  needs: readonly OwnerKey[];
+  /** The stacks that it has declared earlier, whose volumes may still be there. */
+  formerStacks: readonly string[];
+  /** Repositories of the images that it has ever had built on the nodes. */
+  repositories: readonly string[];
+}
+
+export function guestOf({ Labels }: Pick<ServiceSpec, 'Labels'>): string | undefined {
+  return Labels?.[GUEST_LABEL];
+}
+
+/** @param guest undefined for the owner */
+export function withGuestLabel(spec: ServiceSpec, guest: string | undefined): ServiceSpec {
+  return guest === undefined ? spec : { ...spec, Labels: { ...spec.Labels, [GUEST_LABEL]: guest } };
+}
+
+/** @param id makes the name unique, as a config can't be changed */
+export function guestConfig(record: GuestRecord, id: string): RecordConfig {
+  return { name: `${GUEST_RECORD_LABEL}.${id}`, ...pack(GUEST_RECORD_LABEL, record) };
+}
+
+/** Returns undefined for another config, and for a later format. */
+export function guestRecordIn(config: Pick<ApiSwarmFile, 'Spec'>): GuestRecord | undefined {
+  return unpack(GUEST_RECORD_LABEL, config) as GuestRecord | undefined;
+}
+
+type Identity = Pick<GuestRecord, 'guest' | 'application'>;
+
+export function isSameApplication(one: Identity, other: Identity): boolean {
+  return one.guest === other.guest && one.application === other.application;
+}
+
+/** Returns the newest record of each application. */
+export function guestRecordsAmong(configs: readonly ApiSwarmFile[]): GuestRecord[] {
+  const newestFirst = configs.toSorted((one, other) => other.Version.Index - one.Version.Index);
+  const records = newestFirst.flatMap((config) => guestRecordIn(config) ?? []);
+  return [...grouped(records, ({ guest, application }) => `${guest} ${application}`).values()].map(([first]) => first);
+}
+
+/** Lists the names of the guests, each once. */
+export function guestNames(records: readonly GuestRecord[]): string[] {
+  return [...new Set(records.map(({ guest }) => guest))].sort();
+}
+
+/** Returns the record of a declaration, which remembers what the earlier record has left on the nodes. */
+export function nextGuestRecord(declared: Omit<GuestRecord, 'formerStacks'>, earlier?: GuestRecord): GuestRecord {
+  const had = new Set([...(earlier?.stacks ?? []), ...(earlier?.formerStacks ?? [])]);
+  return {
+    ...declared,
+    formerStacks: [...had].filter((stack) => !declared.stacks.includes(stack)).sort(),
+    repositories: [...new Set([...declared.repositories, ...(earlier?.repositories ?? [])])].sort(),
+  };
+}
+
+/**
+ * Who holds the stacks and host names of a swarm. A name belongs to those whose services have it. If no service has it,
+ * it belongs to the guest that has declared it, whose first release may have failed.
+ */
+export class Holders {
+  private readonly running = { stacks: new Map<string, string[]>(), hostNames: new Map<string, string[]>() };
+
+  constructor(
+    readonly owner: string,
+    readonly records: readonly GuestRecord[],
+    services: readonly Pick<ApiService, 'Spec'>[],
+  ) {
+    const add = (kind: keyof HeldNames, name: string, holder: string): void => {
+      this.running[kind].set(name, [...(this.running[kind].get(name) ?? []), holder]);
+    };
+    for (const { Spec } of services) {
+      const [stack, holder] = [stackOf(Spec), guestOf(Spec) ?? owner];
+      if (stack !== undefined) add('stacks', stack, holder);
+      if (!isHttpsStack(stack)) continue;
+      for (const { name } of servedNames(Spec.TaskTemplate.ContainerSpec?.Labels ?? {})) add('hostNames', name, holder);
+    }
+  }
+
+  /** Returns the holder of a name; undefined if it is free, or if one of `allowed` holds it. */
+  otherHolder(kind: keyof HeldNames, name: string, allowed: readonly string[]): string | undefined {
+    const declaring = this.records.filter((record) => record[kind].includes(name)).map(({ guest }) => guest);
+    const holders = this.running[kind].get(name) ?? declaring;
+    return holders.some((holder) => allowed.includes(holder)) ? undefined : holders[0];
+  }
+
+  /** Lists the names among `wanted` that somebody else holds. */
+  conflicts(wanted: HeldNames, allowed: readonly string[]): HolderConflict[] {
+    const conflicts: HolderConflict[] = [];
+    for (const kind of ['stacks', 'hostNames'] as const) {
+      for (const name of wanted[kind]) {
+        const holder = this.otherHolder(kind, name, allowed);
+        if (holder !== undefined) conflicts.push({ kind, name, holder });
+      }
+    }
+    return conflicts;
+  }
+}
+
+export interface HolderConflict {
+  kind: keyof HeldNames;
+  name: string;
+  holder: string;
+}

@@ -1,0 +1,38 @@
+/** Declares the images and stacks of an application, on a swarm of the same program or as a guest. */
+import type * as pulumi from '@pulumi/pulumi';
+import type { ComponentOptions } from '../components/options';
+import type { Deployment } from '../components/stacks';
+import { warn } from '../components/under-mocks';
+import type { ApplicationSettings } from '../config';
+import { declareApplication } from './intent';
+import { ImagesAndStacks, type SwarmParts } from './stacks';
+
+/** A swarm that the application doesn't declare itself. */
+export interface DeclaredSwarm extends Omit<SwarmParts, 'ready'> {
+  provider: pulumi.ProviderResource;
+  /** The Swarm, or the Guest that stands in for it. */
+  resource: pulumi.Resource;
+  portFilters: readonly pulumi.Resource[];
+  /** The stack `https`, if the same program has it. */
+  proxies: readonly pulumi.Resource[];
+  /** Those of the nodes, such as `amd64`. */
+  architectures: pulumi.Input<string[]>;
+}
+
+/** The options of an application's resources. */
+export type ChildOptions = Pick<ComponentOptions, 'namePrefix'> & { parent: pulumi.Resource };
+
+export function deployApplication(
+  settings: ApplicationSettings,
+  swarm: DeclaredSwarm,
+  options: ChildOptions,
+): Deployment {
+  const { target, hosts, provider, resource, portFilters, proxies, architectures } = swarm;
+  for (const warning of settings.warnings) warn(warning);
+  const steps = new ImagesAndStacks(settings, architectures, target.limits, { ...options, provider });
+  const images = steps.bringImages(hosts, target.managers, () => options.parent);
+  const afterIntent = declareApplication(settings, provider).then(() => resource);
+  const ready = [afterIntent, ...portFilters, ...[...images.values()].flat()];
+  const routes = settings.https && { stack: settings.https.stack, after: proxies };
+  return steps.deploy({ ...swarm, ready }, { routes });
+}

@@ -1,0 +1,104 @@
+/** Deploys an application to the swarm of another Pulumi project or stack. */
+import * as pulumi from '@pulumi/pulumi';
+import { resourceName } from '../components/options';
+import { Guest, Provider } from '../components/resources';
+import { programAsOwner } from '../components/swarm/owner';
+import { type GuestSettings, readGuest } from '../config/guest';
+import { type ApplicationEntry, guestSchema } from '../config/schema/application';
+import type { OpenedSource, ValidSettings } from '../config/source';
+import { type Target, targetProblem } from '../config/target';
+import { type HttpsAccess } from '../core/https/sites';
+import { isBuiltOnNodes } from '../core/registries';
+import type { EnvironmentAccess } from './access';
+import { type ChildOptions, deployApplication } from './deploy-application';
+import { type EnvironmentOutputs } from './outputs';
+
+interface GuestOutputs {
+  endpoints: EnvironmentOutputs['endpoints'];
+  https?: HttpsAccess;
+}
+
+/** Deploys the application of an environment file with `target`. @throws EnvironmentError */
+export function deployGuestFile(source: OpenedSource, options: ChildOptions): EnvironmentOutputs {
+  const valid = source.validate(guestSchema);
+  const { target } = valid.written;
+  const name = target.split('/').length === 3 ? target : `${pulumi.getOrganization()}/${target}`;
+  const owner = new pulumi.StackReference(resourceName('target', options), { name }, { parent: options.parent });
+  const outputs = deployAsGuest(valid, owner.getOutput('target'), options, target);
+  // An output of an object has its properties as outputs too, so it can stand for the object.
+  const https = outputs.apply((guest) => guest.https) as unknown as EnvironmentAccess['https'];
+  return {
+    nodes: [],
+    managers: [],
+    endpoints: outputs.apply(({ endpoints }) => endpoints),
+    dockerHosts: [],
+    access: valid.written.https ? { https } : {},
+  };
+}
+
+/**
+ * Only the target says which nodes get images and timers, so the resources are declared once it is known. That of a
+ * StackReference is known in every preview.
+ * @param owner as the settings name it, for messages
+ */
+export function deployAsGuest(
+  valid: ValidSettings<ApplicationEntry>,
+  given: pulumi.Input<unknown>,
+  options: ChildOptions,
+  owner?: string,
+): pulumi.Output<GuestOutputs> {
+  return pulumi.all([given]).apply(([value]) => {
+    const problem = targetProblem(value, owner);
+    if (problem !== undefined) valid.source.refuse([{ path: 'target', message: problem }]);
+    const target = value as Target;
+    if (target.owner === programAsOwner())
+      valid.source.refuse([{ path: 'target', message: 'is this very Pulumi stack; pass `environment.target`' }]);
+    return declareGuest(readGuest(valid, target), target, options);
+  });
+}
+
+function declareGuest(settings: GuestSettings, target: Target, options: ChildOptions): GuestOutputs {
+  const { name, login, machines, stacks, images, https } = settings;
+  const { owner, clusterId, limits, portRules } = target;
+  const { parent } = options;
+  const provider = new Provider(resourceName('swarm', options), { login, guestOf: owner }, { parent });
+  const guest = new Guest(
+    name,
+    {
+      name,
+      owner,
+      clusterId,
+      machines: machines.map(({ name: node, role, address, kernelVersion, connection }) => {
+        return { name: node, role, address, kernelVersion, connection };
+      }),
+      stacks: stacks.map((stack) => stack.name),
+      hostNames: https?.names.toSorted(),
+      repositories: images.map(({ repository }) => repository).filter(isBuiltOnNodes),
+      needs: [...(https ? (['https'] as const) : []), ...(settings.needsBackups ? (['backup'] as const) : [])],
+      temporary: settings.isTemporary,
+      limits,
+    },
+    { parent, provider },
+  );
+  const managers = machines
+    .filter(({ role }) => role === 'manager')
+    .map(({ name: node, address, connection }) => ({ name: node, address, connection }));
+  const active = machines.flatMap(({ name: node, activeNodeId }) => (activeNodeId ? [[node, activeNodeId]] : []));
+  const { endpoints } = deployApplication(
+    settings,
+    {
+      target: { clusterId, managers, endpoints: machines.map(({ endpoint }) => endpoint), limits, portRules, provider },
+      hosts: machines.map((machine) => ({ machine, engine: guest })),
+      activeNodeIds: Object.fromEntries(active) as Record<string, string>,
+      architectures: [...new Set(machines.map(({ architecture }) => architecture))].sort(),
+      provider,
+      resource: guest,
+      portFilters: [],
+      proxies: [],
+    },
+    options,
+  );
+  const access = https &&
+    target.https && { ...target.https, ...(https.usesLetsEncrypt && { usesLetsEncrypt: true as const }) };
+  return { endpoints, https: access };
+}

@@ -1,0 +1,67 @@
+/** Lets the applications of a program find the environment whose `target` they are given. */
+import type { ApplicationSettings, Environment } from '../config';
+import { readApplication } from '../config/application';
+import type { ApplicationEntry } from '../config/schema/application';
+import type { ValidSettings } from '../config/source';
+import { targetSettingsOf } from '../config/target';
+import type { Problem } from '../core/problem';
+import type { DeclaredSwarm } from './deploy-application';
+
+const LOCAL = Symbol('the environment of this target');
+
+/** An environment as the applications of its own program see it. */
+export class LocalTarget {
+  /** Who has each host name, such as `the application shop`. */
+  private readonly hostNames: Map<string, string>;
+
+  constructor(
+    private readonly environment: Environment,
+    readonly swarm: DeclaredSwarm,
+  ) {
+    this.hostNames = new Map(environment.https?.names.map((name) => [name, `the environment ${environment.name}`]));
+  }
+
+  /** Returns undefined for a target that doesn't come from an Environment of this program. */
+  static of(target: unknown): LocalTarget | undefined {
+    return (target as { [LOCAL]?: LocalTarget } | undefined)?.[LOCAL];
+  }
+
+  /** The property is enumerable, so a copy of the target has it too. */
+  attachTo(target: object): void {
+    Object.defineProperty(target, LOCAL, { value: this, enumerable: true });
+  }
+
+  /** Reads an application, which gets the environment's logins for registries and its policies of volumes. @throws EnvironmentError */
+  admit(valid: ValidSettings<ApplicationEntry>): ApplicationSettings {
+    const { environment } = this;
+    const { name } = valid.source;
+    const application = readApplication(valid, {
+      target: { ...targetSettingsOf(environment), name: `the environment ${environment.name}` },
+      uniqueName: name,
+      nodes: environment.nodes,
+      check: (_found, hostNames) => ({
+        problems: [...this.takenNames(hostNames), ...(valid.written.temporary ? [NOT_A_GUEST] : [])],
+        warnings: [],
+      }),
+    });
+    for (const hostName of application.https?.names ?? []) this.hostNames.set(hostName, `the application ${name}`);
+    const volumes = { ...environment.volumes, ...application.volumes };
+    return {
+      ...application,
+      registries: { ...environment.registries, ...application.registries },
+      volumes: Object.keys(volumes).length > 0 ? volumes : undefined,
+    };
+  }
+
+  private takenNames(names: readonly string[]): Problem[] {
+    return names.flatMap((name) => {
+      const holder = this.hostNames.get(name);
+      return holder ? [{ path: 'https.sites', message: `${name} belongs to ${holder}; choose another name` }] : [];
+    });
+  }
+}
+
+const NOT_A_GUEST: Problem = {
+  path: 'temporary',
+  message: 'is only for a guest, which has a Pulumi stack of its own; remove it',
+};

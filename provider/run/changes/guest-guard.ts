@@ -1,0 +1,99 @@
+/**
+ * Keeps the owner of a swarm and its guests from each other's stacks and host names (core/swarm/guests.ts). It reads the
+ * holders once, before the first change of a run: they can't change while the run has the lock.
+ */
+import { type StackModel } from '../../../core/compose/model';
+import { hasCode } from '../../../core/errors';
+import { declaredLabels, servedNames } from '../../../core/https/route-labels';
+import { isHttpsStack } from '../../../core/https/sites';
+import { ownerOf } from '../../../core/state/urn';
+import { guestsRemain, heldByOthers, missingOwnerKey } from '../../../core/swarm/guest-refusals';
+import { type HeldNames, Holders, isSameApplication, nextGuestRecord } from '../../../core/swarm/guests';
+import { ownerName } from '../../../core/swarm/owner';
+import { type RunOnManager } from '../../../operations/access/access';
+import { readGuestRecords, storeGuestRecord } from '../../../operations/guests/records';
+import { type AnyResource, type OperationContext } from '../../protocol/resource';
+import { type StackInputs } from '../../resources/stack/state/properties';
+import { managersFor } from '../owner-check';
+import { type RunParts } from '../run';
+import { aroundChanges, type Change } from './wrap';
+
+const STACK = 'swarm:index:Stack';
+
+export class GuestGuard {
+  private holders?: Promise<Holders>;
+
+  constructor(private readonly run: RunParts<'access' | 'checked' | 'failures' | 'firstContact' | 'guests'>) {}
+
+  /** Wraps a resource. It has to follow the lock. */
+  wrap(resource: AnyResource): AnyResource {
+    return aroundChanges(resource, async (change, work) => {
+      const isAllowed = await this.admit(resource, change).catch((error: unknown) => {
+        if (!hasCode(error, 'held')) throw error;
+        this.run.failures.isRunEnding = true;
+        // The resource hasn't failed itself, so the command neither records it nor goes on without it.
+        this.run.failures.record('wait', change.context.urn);
+        throw error;
+      });
+      // Only a deletion, which has no result, is left out.
+      return isAllowed ? work(change.context) : (undefined as never);
+    });
+  }
+
+  /** @returns false for the deletion of a stack, or of its timer, that somebody else holds by now @throws Failure (`held`) */
+  private async admit({ token }: AnyResource, change: Change): Promise<boolean> {
+    const { inputs, context, isDeletion, changesMachines } = change;
+    // Without the lock, no manager has answered. The owner's run may be the one that forms or repairs the swarm.
+    const mayLackSwarm = this.run.guests.guestOf === undefined || isDeletion;
+    if (!changesMachines || (mayLackSwarm && !this.run.access.lock.isHeld)) return true;
+    const holders = await (this.holders ??= this.admitRun(change));
+    const stack = token === STACK ? inputs.name : inputs.stack;
+    if (typeof stack !== 'string') return true;
+    if (!isDeletion) {
+      const { model } = inputs as Partial<StackInputs>;
+      assertFree(namesOf({ [stack]: model }), holders, context);
+      return true;
+    }
+    const holder = holders.otherHolder('stacks', stack, [ownerName(ownerOf(context.urn))]);
+    if (holder !== undefined) context.info(`the stack ${stack} belongs to ${holder} by now, so it keeps running`);
+    return holder === undefined;
+  }
+
+  /** Checks all that the run declares, and records a guest. */
+  private async admitRun({ inputs, context, isDeletion }: Change): Promise<Holders> {
+    const { access, checked, firstContact, guests } = this.run;
+    const { agreements, signal, urn } = context;
+    const managers = managersFor(inputs, firstContact);
+    const onManager: RunOnManager = (work) => access.onManager({ managers }, context, work);
+    const records = await readGuestRecords({ onManager, signal });
+    const isOwner = guests.guestOf === undefined;
+    const owner = guests.guestOf ?? ownerName(ownerOf(urn));
+    if (isOwner && records.length === 0) return new Holders(owner, [], []);
+    if (isOwner && isDeletion && !checked.isUpdate && !agreements.has('SWARM_ALLOW_SERVICE_LOSS'))
+      throw guestsRemain(records, agreements);
+
+    const holders = new Holders(owner, records, await onManager(({ api }) => api.services({}, { signal })));
+    const { intent } = firstContact;
+    const refusal = intent && missingOwnerKey(records, intent.offered, agreements);
+    if (refusal) throw refusal;
+    const { declared } = guests;
+    assertFree(declared ?? namesOf(firstContact.declaredStacks), holders, context);
+    if (declared) {
+      const earlier = records.find((record) => isSameApplication(record, declared));
+      await storeGuestRecord(declared, nextGuestRecord(declared, earlier), { onManager, signal });
+    }
+    return holders;
+  }
+}
+
+function namesOf(stacks: Readonly<Record<string, StackModel | undefined>>): HeldNames {
+  const withRoutes = Object.entries(stacks).filter(([stack]) => isHttpsStack(stack));
+  const sites = withRoutes.flatMap(([, model]) => servedNames(declaredLabels(model)));
+  return { stacks: Object.keys(stacks), hostNames: sites.map(({ name }) => name) };
+}
+
+function assertFree(wanted: HeldNames, holders: Holders, { urn, agreements }: OperationContext): void {
+  const allowed = [ownerName(ownerOf(urn)), agreements.takeFrom ?? []].flat();
+  const conflicts = holders.conflicts(wanted, allowed);
+  if (conflicts.length > 0) throw heldByOthers(conflicts, agreements);
+}
