@@ -1,25 +1,13 @@
 /**
- * Generates the proxies' configuration. It is JSON, so no text of a user is syntax; braces, which Caddy would read as
- * placeholders, are refused by the schema or escaped. routes.sh fills in `{folder}`, `{authority}` and `{password-1}`.
- * Works with Caddy 2.6 and later. Source: https://caddyserver.com/docs/json/
+ * Generates the templates of the proxies' configuration: the environment's settings, with slots for all sites (part.ts). routes.sh
+ * fills in `{folder}` and `{authority}`. Works with Caddy 2.6 and later. Source: https://caddyserver.com/docs/json/
  */
-import { isIPv4 } from 'node:net';
-import { toGateway } from './gateway';
-import { maintenanceHandler } from './maintenance';
-import {
-  FILES,
-  HTTP_PORT,
-  HTTPS_PORT,
-  HTTPS_STACK,
-  isWildcard,
-  loginsOf,
-  namesIssuedBy,
-  PROXY_SERVICE,
-  type Proxies,
-  type Route,
-  type Site,
-} from './sites';
+import { redirect, SLOTS } from './part';
+import { FILES, HTTP_PORT, HTTPS_PORT, HTTPS_STACK, PROXY_SERVICE, type Proxies } from './sites';
+import { type Slot, templateText } from './slots';
 import { PROXY_STOP } from './stopping';
+
+type Settings = Omit<Proxies, 'sites'>;
 
 /** Port on which the proxies ask each other for the answer to a challenge. It isn't published. */
 const PEER_PORT = 8079;
@@ -29,29 +17,25 @@ const CHALLENGE_PATH = '^/\\.well-known/acme-challenge/[\\w-]{22,}$';
 
 const NOT_FOUND = { handle: [{ handler: 'static_response', status_code: 404 }] };
 
-/** Caddy would hold back the headers of an event stream until its first event, and give a compressed part the plain file's range. */
-const COMPRESSIBLE = [{ not: [{ header: { Accept: ['*text/event-stream*'] } }, { header: { Range: ['*'] } }] }];
-
 const STORAGE = { module: 'file_system', root: '/data/caddy' };
 
 /**
- * Tells serve.sh that a configuration has started. As each has another folder, a reload also closes an address, and only
+ * Tells serve.sh that a configuration has started. It numbers the socket, so a reload also closes an address, and only
  * then does Caddy apply `shutdown_delay`.
  */
-const STARTED = { listen: ['unix/{folder}/started'] };
+const STARTED = { listen: ['unix//dev/shm/started'] };
 
-/** Returns the configuration with which a new proxy waits for the others, see serve.sh. */
-export function relayConfiguration(proxies: Proxies): object {
-  return {
+/** Returns the template with which a new proxy waits for the others, see serve.sh. */
+export function relayTemplate(settings: Settings): string {
+  return templateText({
     admin: { disabled: true, config: { persist: false } },
     storage: STORAGE,
-    apps: { http: { ...PROXY_STOP, servers: { http: httpServer(proxies) } } },
-  };
+    apps: { http: { ...PROXY_STOP, servers: { http: httpServer(settings) } } },
+  });
 }
 
-export function caddyConfiguration(proxies: Proxies): object {
-  const { sites, http } = proxies;
-  return {
+export function caddyTemplate(settings: Settings): string {
+  return templateText({
     // The API has no login, so only the proxy's own container may reach it.
     admin: { listen: 'unix//dev/shm/admin', config: { persist: false } },
     storage: STORAGE,
@@ -59,109 +43,48 @@ export function caddyConfiguration(proxies: Proxies): object {
       http: {
         ...PROXY_STOP,
         servers: {
-          https: httpsServer(proxies),
-          ...(http && { http: httpServer(proxies), peers: peerServer() }),
+          https: httpsServer(settings),
+          ...(settings.http && { http: httpServer(settings), peers: peerServer() }),
           started: STARTED,
         },
       },
-      tls: tls(proxies),
-      ...(namesIssuedBy('internal', sites).length > 0 && { pki: internalAuthority() }),
+      tls: tls(settings),
+      ...(settings.hasAuthority && { pki: internalAuthority() }),
     },
-  };
+  });
 }
 
-function httpsServer({ sites, trustedProxies }: Proxies): object {
+function httpsServer({ trustedProxies, hasAuthority }: Settings): object {
   const isBehindProxy = trustedProxies.length > 0;
-  const ordered = namesIssuedBy('acme', sites);
-  const logins = loginsOf(sites);
-  const routesFor = (isWanted: (name: string) => boolean): object[] =>
-    sites.flatMap((site) => {
-      const host = site.names.filter(isWanted);
-      const accounts = logins
-        .filter((login) => login.site === site)
-        .map(({ user, number }) => ({ username: user, password: `{${FILES.password(number)}}` }));
-      const handle = [{ handler: 'subroute', routes: siteRoutes(site, accounts, isBehindProxy) }];
-      return host.length === 0 ? [] : [{ match: [{ host }], handle, terminal: true }];
-    });
   return {
     listen: [`:${HTTPS_PORT}`],
     // HTTP/3 would advertise a UDP port that isn't published.
     protocols: ['h1', 'h2'],
     automatic_https: {
       disable_redirects: true,
-      skip_certificates: namesIssuedBy('own', sites),
+      // An application may still name an authority that is gone. Caddy would ask its default issuers instead.
+      skip_certificates: hasAuthority ? [SLOTS.ownNames] : [SLOTS.ownNames, SLOTS.internalNames],
       ignore_loaded_certificates: true,
     },
-    // A client that asks for an address sends no name.
-    tls_connection_policies: [{ default_sni: sites.flatMap(({ names }) => names).find((name) => isIPv4(name)) }],
+    tls_connection_policies: [SLOTS.connectionPolicies, {}],
     // Strict: the last address in X-Forwarded-For that isn't trusted counts, as a client can write those before it.
     ...(isBehindProxy && { trusted_proxies: { source: 'static', ranges: trustedProxies }, trusted_proxies_strict: 1 }),
     // The first match counts, and a wildcard must not take the name of another site.
     routes: [
       // A CDN may redirect challenges to HTTPS.
-      ...(isBehindProxy && ordered.length > 0 ? [challengeRelay(ordered)] : []),
-      ...routesFor((name) => !isWildcard(name)),
-      ...routesFor(isWildcard),
+      ...(isBehindProxy ? [challengeRelay([SLOTS.acmeNames])] : []),
+      SLOTS.exactRoutes,
+      SLOTS.wildcardRoutes,
       NOT_FOUND,
     ],
   };
 }
 
-function siteRoutes(site: Site, accounts: readonly object[], isBehindProxy: boolean): object[] {
-  const { allow, routes, names, redirects, maintenance } = site;
-  const refusal = {
-    match: [{ not: [{ [isBehindProxy ? 'client_ip' : 'remote_ip']: { ranges: allow } }] }],
-    handle: [{ handler: 'static_response', status_code: 403 }],
-  };
-  const basic = { accounts, hash: { algorithm: 'bcrypt' }, hash_cache: {} };
-  const login = { handle: [{ handler: 'authentication', providers: { http_basic: basic } }] };
-  const longestFirst = routes.toSorted((one, other) => other.path.length - one.path.length);
-  const client = isBehindProxy ? '{http.vars.client_ip}' : '{http.request.remote.host}';
-  return [
-    ...responseChanges(site),
-    ...(allow.length > 0 ? [refusal] : []),
-    ...(redirects.length > 0 ? [redirect(redirects, names[0])] : []),
-    ...(accounts.length > 0 ? [login] : []),
-    ...(maintenance === undefined
-      ? longestFirst.map((route) => proxy(route, client))
-      : [{ handle: [maintenanceHandler(maintenance)] }]),
-  ];
-}
-
-function responseChanges({ headers, compress }: Site): object[] {
-  const given = Object.entries(headers);
-  const set = given.flatMap(([name, value]) => (value === '' ? [] : [[name, [value.replaceAll('{', '\\{')]] as const]));
-  const removed = given.flatMap(([name, value]) => (value === '' ? name : []));
-  // Deferred: after the service has set its own.
-  const response = { set: Object.fromEntries(set), delete: removed, deferred: true };
-  const encode = { handler: 'encode', encodings: { zstd: {}, gzip: {} }, prefer: ['zstd', 'gzip'] };
-  return [
-    ...(given.length > 0 ? [{ handle: [{ handler: 'headers', response }] }] : []),
-    ...(compress ? [{ match: COMPRESSIBLE, handle: [encode] }] : []),
-  ];
-}
-
-function redirect(host: readonly string[], to: string): object {
-  const headers = { Location: [`https://${to}{http.request.uri}`] };
-  return { match: [{ host }], handle: [{ handler: 'static_response', status_code: 308, headers }] };
-}
-
-/** @param client the placeholder for the client's address */
-function proxy(route: Route, client: string): object {
-  const { path } = route;
-  return { ...(path !== '/' && { match: [{ path: [path, `${path}/*`] }] }), handle: [toGateway(route, client)] };
-}
-
-function httpServer({ sites, areSeveral }: Proxies): object {
-  const ordered = namesIssuedBy('acme', sites);
-  const toHttps = redirect(
-    sites.flatMap(({ names }) => names),
-    '{http.request.host}',
-  );
+function httpServer({ areSeveral }: Settings): object {
   const routes = [
-    ...(ordered.length > 0 ? [challengeRelay(ordered)] : []),
+    challengeRelay([SLOTS.acmeNames]),
     // Challenges for sites with other issuers are redirected: their services may answer them.
-    toHttps,
+    redirect([SLOTS.names], '{http.request.host}'),
     // The proxy that reloads first orders a new name while the others don't know it yet.
     ...(areSeveral ? [challengeRelay()] : []),
     NOT_FOUND,
@@ -176,7 +99,7 @@ function httpServer({ sites, areSeveral }: Proxies): object {
  *
  * @param host the names that it is for; by default, all
  */
-function challengeRelay(host?: readonly string[]): object {
+function challengeRelay(host?: readonly Slot[]): object {
   const peers = `tasks.${HTTPS_STACK}_${PROXY_SERVICE}.${HTTPS_STACK}_default`;
   const handler = {
     handler: 'reverse_proxy',
@@ -193,7 +116,7 @@ function peerServer(): object {
   return { listen: [`:${PEER_PORT}`], routes: [{ handle: [{ handler: 'static_response', abort: true }] }] };
 }
 
-function tls({ sites, acme }: Proxies): object {
+function tls({ acme, hasAuthority }: Settings): object {
   const issuers = {
     acme: {
       module: 'acme',
@@ -209,17 +132,15 @@ function tls({ sites, acme }: Proxies): object {
     },
     internal: { module: 'internal', ca: '{authority}' },
   };
-  const policies = (['acme', 'internal'] as const)
-    .map((issuer) => ({ subjects: namesIssuedBy(issuer, sites), issuers: [issuers[issuer]] }))
-    .filter(({ subjects }) => subjects.length > 0);
-  const own = sites
-    .filter(({ issuer }) => issuer === 'own')
-    .map((site) => ({ certificate: `{folder}/${FILES.chain(site)}`, key: `{folder}/${FILES.key(site)}` }));
+  // A policy without subjects would be for all names, so each has one that no site can have.
+  const policies = [
+    { subjects: ['_acme.invalid', SLOTS.acmeNames], issuers: [issuers.acme] },
+    ...(hasAuthority ? [{ subjects: ['_internal.invalid', SLOTS.internalNames], issuers: [issuers.internal] }] : []),
+  ];
   // Since 2.10, Caddy would serve a name with the certificate of a wildcard that has another issuer.
-  const wildcards = namesIssuedBy('internal', sites).filter(isWildcard);
-  const automate = namesIssuedBy('acme', sites).filter((name) => wildcards.includes(name.replace(/^[^.]+/, '*')));
+  const certificates = { load_files: [SLOTS.ownCertificates], automate: [SLOTS.coveredNames] };
   // Looking for certificates to renew costs nothing. Caddy's ten minutes are too long for short-lived ones.
-  return { certificates: { load_files: own, automate }, automation: { policies, renew_interval: '20s' } };
+  return { certificates, automation: { policies, renew_interval: '20s' } };
 }
 
 /** All proxies get the same root, so that clients have to trust only one. */

@@ -1,24 +1,30 @@
-/** Generates the compose file of the stack `https`. Each of its services has one task on each proxy's node. */
+/**
+ * Generates the compose files of the stack `https`, and of the stacks with the routes of applications. Each of their services
+ * has one task on each proxy's node.
+ */
 import { mapValues } from '../records';
-import { caddyConfiguration, relayConfiguration } from './caddy';
+import { caddyTemplate, relayTemplate } from './caddy';
 import { gatewayConfiguration, gatewayName, gatewayNetworks, gatewaySocket, SOCKETS_FOLDER } from './gateway';
 import gatewayScript from './gateway.sh';
+import { partOf } from './part';
+import partsScript from './parts.sh';
 import readyScript from './ready.sh';
 import { routeLabels } from './route-labels';
 import routesScript from './routes.sh';
 import serveScript from './serve.sh';
 import {
   FILES,
+  HTTPS_STACK,
   loginsOf,
-  namesIssuedBy,
   PROXY_LABEL,
   PROXY_SERVICE,
   PROXY_VOLUMES,
   type Proxies,
   publishedPorts,
   ROUTES_SERVICE,
+  type Site,
 } from './sites';
-import { STOP_GRACE_PERIOD } from './stopping';
+import { STOP_GRACE_PERIOD, WITHDRAWAL_SECONDS } from './stopping';
 
 /**
  * Seconds from when a proxy serves until the next one stops. It gets its missing certificates in this time: a challenge
@@ -43,48 +49,86 @@ const NEEDED_BY_CADDY = 'NET_BIND_SERVICE';
 
 const HEALTHY = { condition: 'service_healthy' };
 
-/** Returns the text of the compose file. The contents of its secrets have to be given with it. */
+type Routing = Pick<Proxies, 'image' | 'sites'>;
+
+/** What `routes` puts into the folder of its part. */
+interface Delivery {
+  /** Contents by name. */
+  files: Record<string, string>;
+  /** Names of secrets. */
+  keys: string[];
+}
+
+/** A compose file, with the contents of its configs by name. */
+interface Compose {
+  services: Record<string, object>;
+  networks: Record<string, object>;
+  volumes: Record<string, object>;
+  configs: Record<string, string>;
+  secrets: Record<string, object>;
+}
+
+/** Returns the text of the compose file of the stack `https`. The contents of its secrets have to be given with it. */
 export function proxyCompose(proxies: Proxies): string {
-  const networks = gatewayNetworks(proxies.sites);
-  const gateways = networks.map((network) => [gatewayName(network), gatewayService(proxies, network)] as const);
-  const files = filesOf(proxies);
-  const configs = {
-    [FILES.serve]: serveScript,
-    [FILES.routes]: routesScript,
-    [FILES.ready]: readyScript,
-    ...(networks.length > 0 && {
-      [FILES.gateway]: gatewayScript,
-      [FILES.gatewayConfiguration]: JSON.stringify(gatewayConfiguration()),
-    }),
-    ...files,
-  };
-  const compose = {
-    services: {
-      ...Object.fromEntries(gateways),
-      [ROUTES_SERVICE]: routesService(proxies, Object.keys(files)),
-      [PROXY_SERVICE]: proxyService(proxies),
-    },
-    networks: Object.fromEntries(networks.map((name) => [networkKey(name), { name, external: true }])),
+  const routing = routingOf(HTTPS_STACK, proxies, templateOf(proxies));
+  return textOf({
+    ...routing,
+    services: { ...routing.services, [PROXY_SERVICE]: proxyService(proxies) },
     volumes: {
       [PROXY_VOLUMES.certificates]: {},
       [PROXY_VOLUMES.routes]: IN_MEMORY,
       [PROXY_VOLUMES.gateways]: IN_MEMORY,
     },
-    configs: mapValues(configs, (content) => ({ content })),
-    secrets: Object.fromEntries([...keysOf(proxies), ...passwordsOf(proxies)].map((name) => [name, {}])),
-  };
-  // In a compose file, a single dollar sign starts a variable.
-  return JSON.stringify(compose, undefined, 1).replaceAll('$', '$$$$');
+    configs: { [FILES.serve]: serveScript, ...routing.configs },
+  });
 }
 
 /** Returns the compose file of an application's routes and gateways, which use the proxies of the environment. */
-export function routesCompose(stack: string, { image, sites }: Pick<Proxies, 'image' | 'sites'>): string {
-  const routes = { image, labels: routeLabels(sites), environment: { STACK: stack } };
-  return JSON.stringify({ services: { [ROUTES_SERVICE]: routes } });
+export function routesCompose(stack: string, routing: Routing): string {
+  // Not external: on a new node, this stack's containers may be the first, and have to create the same volumes.
+  const shared = [PROXY_VOLUMES.routes, PROXY_VOLUMES.gateways].map(
+    (key) => [key, { name: `${HTTPS_STACK}_${key}`, ...IN_MEMORY }] as const,
+  );
+  return textOf({ ...routingOf(stack, routing), volumes: Object.fromEntries(shared) });
+}
+
+function textOf(compose: Compose): string {
+  const configs = mapValues(compose.configs, (content) => ({ content }));
+  // In a compose file, a single dollar sign starts a variable.
+  return JSON.stringify({ ...compose, configs }, undefined, 1).replaceAll('$', '$$$$');
+}
+
+/** Returns the services that bring a stack's sites to the proxies. @param template only the stack `https` has one */
+function routingOf(stack: string, routing: Routing, template?: Delivery): Omit<Compose, 'volumes'> {
+  const { image, sites } = routing;
+  const networks = gatewayNetworks(sites);
+  const gateways = networks.map(
+    (network) => [gatewayName(stack, network), gatewayService(stack, image, network)] as const,
+  );
+  const chains = sites.flatMap((site) => (site.chain === undefined ? [] : [[FILES.chain(site), site.chain] as const]));
+  const delivery: Delivery = {
+    files: { ...template?.files, [FILES.part]: partOf(stack, sites), ...Object.fromEntries(chains) },
+    keys: [...(template?.keys ?? []), ...sites.filter(({ issuer }) => issuer === 'own').map(FILES.key)],
+  };
+  return {
+    services: { ...Object.fromEntries(gateways), [ROUTES_SERVICE]: routesService(stack, routing, delivery) },
+    networks: Object.fromEntries(networks.map((name) => [networkKey(name), { name, external: true }])),
+    configs: {
+      [FILES.routes]: routesScript,
+      [FILES.parts]: partsScript,
+      [FILES.ready]: readyScript,
+      ...(networks.length > 0 && {
+        [FILES.gateway]: gatewayScript,
+        [FILES.gatewayConfiguration]: JSON.stringify(gatewayConfiguration()),
+      }),
+      ...delivery.files,
+    },
+    secrets: Object.fromEntries([...delivery.keys, ...passwordsOf(sites)].map((name) => [name, {}])),
+  };
 }
 
 /** Returns what all three kinds of service have. @param update how their tasks are replaced */
-function serviceRunning(script: string, { image }: Proxies, update: object): object {
+function serviceRunning(script: string, image: string, update: object): object {
   return {
     image,
     entrypoint: ['sh', `/${script}`],
@@ -102,27 +146,28 @@ function serviceRunning(script: string, { image }: Proxies, update: object): obj
   };
 }
 
-function gatewayService(proxies: Proxies, network: string): object {
+function gatewayService(stack: string, image: string, network: string): object {
   return {
-    ...serviceRunning(FILES.gateway, proxies, { parallelism: 0, order: 'start-first' }),
-    command: [gatewaySocket(network)],
+    ...serviceRunning(FILES.gateway, image, { parallelism: 0, order: 'start-first' }),
+    command: [gatewaySocket(stack, network)],
     configs: [FILES.gateway, FILES.gatewayConfiguration, FILES.ready],
     networks: [networkKey(network)],
     volumes: [MOUNTS.gateways, SCRATCH],
   };
 }
 
-/** @param files names of the configs that belong to Caddy's configuration */
-function routesService(proxies: Proxies, files: readonly string[]): object {
+function routesService(stack: string, { image, sites }: Routing, { files, keys }: Delivery): object {
   const inFolder = (source: string): object => ({ source, target: `/files/${source}`, mode: 0o400 });
-  const gateways = gatewayNetworks(proxies.sites).map((network) => [gatewayName(network), HEALTHY] as const);
+  const gateways = gatewayNetworks(sites).map((network) => [gatewayName(stack, network), HEALTHY] as const);
   return {
-    // One proxy reloads at a time, so that clients with several addresses find another that takes connections.
-    ...serviceRunning(FILES.routes, proxies, { parallelism: 1, order: 'stop-first' }),
+    // One proxy reloads at a time, so that clients with several addresses find another that takes connections. A container
+    // takes its sites with it, so its successor has to come first.
+    ...serviceRunning(FILES.routes, image, { parallelism: 1, order: 'start-first' }),
+    command: [stack, String(WITHDRAWAL_SECONDS)],
     depends_on: Object.fromEntries(gateways),
-    labels: routeLabels(proxies.sites),
-    configs: [FILES.routes, FILES.ready, ...files.map(inFolder)],
-    secrets: [...keysOf(proxies).map(inFolder), ...passwordsOf(proxies).map((source) => ({ source, mode: 0o400 }))],
+    labels: routeLabels(sites),
+    configs: [FILES.routes, FILES.parts, FILES.ready, ...Object.keys(files).map(inFolder)],
+    secrets: [...keys.map(inFolder), ...passwordsOf(sites).map((source) => ({ source, mode: 0o400 }))],
     volumes: [MOUNTS.routes, SCRATCH],
   };
 }
@@ -131,14 +176,14 @@ function routesService(proxies: Proxies, files: readonly string[]): object {
 function proxyService(proxies: Proxies): object {
   const update = { parallelism: 1, order: 'stop-first', delay: `${PAUSE_SECONDS}s` };
   return {
-    ...serviceRunning(FILES.serve, proxies, update),
+    ...serviceRunning(FILES.serve, proxies.image, update),
     // A proxy has to stop before its successor can have its ports. So a new image is pulled and tried there first.
     depends_on: { [ROUTES_SERVICE]: HEALTHY },
     // After a reload, Caddy would go on serving the certificates of the former server, such as a staging server.
     environment: { ACME_DIRECTORY: proxies.acme.directory },
     // For a route in the container, see serve.sh. The image's documentation grants it too.
     cap_add: [NEEDED_BY_CADDY, 'NET_ADMIN'],
-    configs: [FILES.serve, FILES.ready],
+    configs: [FILES.serve, FILES.parts, FILES.ready],
     // The routing mesh would replace the client's address.
     ports: publishedPorts(proxies).map((port) => ({ target: port, published: port, mode: 'host' })),
     volumes: [MOUNTS.certificates, MOUNTS.routes, MOUNTS.gateways],
@@ -150,27 +195,19 @@ function networkKey(name: string): string {
   return `to-${name}`;
 }
 
-/** Returns Caddy's configuration and the public files that it names. */
-function filesOf(proxies: Proxies): Record<string, string> {
-  const { sites, areSeveral, acme } = proxies;
-  const chains = sites.flatMap((site) => (site.chain === undefined ? [] : [[FILES.chain(site), site.chain] as const]));
-  const sharesChallenges = areSeveral && namesIssuedBy('acme', sites).length > 0;
+/** Returns the templates of Caddy's configuration, and the files that they name. */
+function templateOf(proxies: Proxies): Delivery {
+  const { areSeveral, http, acme, hasAuthority } = proxies;
   return {
-    [FILES.configuration]: JSON.stringify(caddyConfiguration(proxies)),
-    ...(sharesChallenges && { [FILES.relay]: JSON.stringify(relayConfiguration(proxies)) }),
-    ...(acme.certificateAuthority !== undefined && { [FILES.acmeAuthority]: acme.certificateAuthority }),
-    ...Object.fromEntries(chains),
+    files: {
+      [FILES.configuration]: caddyTemplate(proxies),
+      ...(areSeveral && http && { [FILES.relay]: relayTemplate(proxies) }),
+      ...(acme.certificateAuthority !== undefined && { [FILES.acmeAuthority]: acme.certificateAuthority }),
+    },
+    keys: hasAuthority ? [FILES.rootCertificate, FILES.rootKey] : [],
   };
 }
 
-/** Lists the secrets that Caddy's configuration names as files. */
-function keysOf({ sites }: Proxies): string[] {
-  return [
-    ...(namesIssuedBy('internal', sites).length > 0 ? [FILES.rootCertificate, FILES.rootKey] : []),
-    ...sites.filter(({ issuer }) => issuer === 'own').map(FILES.key),
-  ];
-}
-
-function passwordsOf({ sites }: Proxies): string[] {
+function passwordsOf(sites: readonly Site[]): string[] {
   return loginsOf(sites).map(({ number }) => FILES.password(number));
 }

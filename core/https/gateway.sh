@@ -3,7 +3,8 @@
 set -eu
 
 # A new gateway starts beside the old one, and takes the name over once it listens.
-NEW_SOCKET=$(mktemp -u "$1.XXXXXX")
+socket=$1
+NEW_SOCKET=$(mktemp -u "$socket.XXXXXX")
 export NEW_SOCKET
 
 # shellcheck disable=SC2317 # the trap calls it
@@ -11,6 +12,8 @@ stop() {
   [ -e /dev/shm/serving ] || exit 0
   kill "$(cat /dev/shm/caddy.pid)"
   wait $!
+  # Unless a successor has taken the name.
+  [ "$(ls -i "$socket")" != "$(cat /dev/shm/inode)" ] || rm "$socket"
   exit 0
 }
 trap stop TERM INT
@@ -18,7 +21,8 @@ trap stop TERM INT
 # Caddy detaches itself but keeps the pipe, so cat ends when Caddy does.
 {
   caddy start --config /gateway.json --pidfile /dev/shm/caddy.pid
-  mv "$NEW_SOCKET" "$1"
+  mv "$NEW_SOCKET" "$socket"
+  ls -i "$socket" >/dev/shm/inode
   : >/dev/shm/serving
 } | cat &
 wait $!

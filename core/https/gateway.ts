@@ -13,7 +13,7 @@ export const SOCKETS_FOLDER = '/gateways';
 const TARGET_HEADER = 'Pulumi-Swarm-Target';
 
 /** Swarm allows 63 letters, digits, `-` and `_` for the name of a service (swarmkit, controlapi/common.go). */
-const USABLE_NAME = /^(?=.{1,48}$)[a-z\d]+([_-]+[a-z\d]+)*$/;
+const USABLE_NAME = /^(?=.{1,62}$)[a-z\d]+([_-]+[a-z\d]+)*$/;
 
 /**
  * Bridges the restart of a single replica, and the time until swarm notices a dead node. No method matches, so only a
@@ -28,24 +28,25 @@ export function gatewayNetworks(sites: readonly Site[]): string[] {
 }
 
 /** Returns the name of a network's gateway in the compose file, such as `gateway-shop_default`. */
-export function gatewayName(network: string): string {
-  if (USABLE_NAME.test(network)) return `gateway-${network}`;
+export function gatewayName(stack: string, network: string): string {
+  if (USABLE_NAME.test(`${stack}_gateway-${network}`)) return `gateway-${network}`;
   return `gateway-${createHash('sha256').update(network).digest('hex').slice(0, 12)}`;
 }
 
-export function gatewaySocket(network: string): string {
-  return `${SOCKETS_FOLDER}/${gatewayName(network)}`;
+/** It is named after the gateway's service, as two stacks may have gateways on one network. */
+export function gatewaySocket(stack: string, network: string): string {
+  return `${SOCKETS_FOLDER}/${stack}_${gatewayName(stack, network)}`;
 }
 
-/** Returns a proxy's handler for a route. @param client the placeholder for the client's address */
-export function toGateway({ service, port, network }: Route, client: string): object {
+/** Returns a proxy's handler for a route. @param stack the generated stack that has the gateway */
+export function toGateway(stack: string, { service, port, network }: Route): object {
   // With the network's name, an alias in another stack can't be mistaken for the service.
-  const set = { [TARGET_HEADER]: [`${service}.${network}:${port}`], 'X-Real-Ip': [client] };
+  const set = { [TARGET_HEADER]: [`${service}.${network}:${port}`], 'X-Real-Ip': ['{http.vars.client_ip}'] };
   return {
     handler: 'reverse_proxy',
     // By default, a reload closes all WebSockets. This is a year.
     stream_close_delay: '8760h',
-    upstreams: [{ dial: `unix/${gatewaySocket(network)}` }],
+    upstreams: [{ dial: `unix/${gatewaySocket(stack, network)}` }],
     // Caddy replaces X-Forwarded-For by itself, but would pass on what a client claims here.
     headers: { request: { set, delete: ['Forwarded', 'X-Forwarded-Port'] } },
     load_balancing: RETRIES,

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The health check of the services of the stack `https`: ends as soon as the container's script says that it serves.
+# The health check of the generated services: ends as soon as the container's script says that it serves.
 set -eu
 
 # Docker before 25 has one interval for the first check and all later ones. A check every second would wear a small

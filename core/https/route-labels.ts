@@ -1,7 +1,7 @@
 /** The routes as labels of the service that delivers them, from which a preview names each one that changes, and `status` the sites. */
 import type { ApiService } from '../docker/types';
 import { grouped, isRecord } from '../records';
-import { HTTPS_STACK, type Issuer, PROXY_SERVICE, type Route, ROUTES_SERVICE, type Site } from './sites';
+import { isHttpsStack, type Issuer, PROXY_SERVICE, type Route, ROUTES_SERVICE, type Site } from './sites';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -104,24 +104,36 @@ export function routesIn(labels: Labels): LabelledRoute[] {
 
 /**
  * Returns the labels with the routes. Up to 0.5.0, the proxies had them, and these serve their own until they are replaced.
- * @param labelsOf returns the labels of a service of the stack `https`, by its name in the compose file
+ * @param labelsOf returns the labels of a service of a generated stack, by its name in the compose file
  */
 function routeLabelsIn(labelsOf: (service: string) => Labels | undefined): Labels {
   const hasRoutes = (labels: Labels = {}): boolean => Object.keys(labels).some((label) => label.startsWith(PREFIX));
   return [PROXY_SERVICE, ROUTES_SERVICE].map(labelsOf).find(hasRoutes) ?? {};
 }
 
-/** Returns the labels with the routes in the model or the compose file of the stack `https`. */
+/** Returns the labels with the routes in the model or the compose file of a generated stack. */
 export function declaredLabels(stack?: { services: Record<string, { labels?: Labels } | undefined> }): Labels {
   return routeLabelsIn((service) => stack?.services[service]?.labels);
 }
 
-/** Returns the labels with the routes of the proxies among a swarm's services. */
+/** Returns the labels with the routes among a swarm's services, by the generated stack that has them. */
+export function labelsByStack(services: readonly Pick<ApiService, 'Spec'>[]): Map<string, Labels> {
+  const labels = new Map(services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Labels]));
+  // The name of a generated stack has no underscore.
+  const stacks = new Set([...labels.keys()].map((name) => name.replace(/_.*/, '')).filter(isHttpsStack));
+  return new Map(
+    [...stacks].sort().map((stack) => [stack, routeLabelsIn((service) => labels.get(`${stack}_${service}`))]),
+  );
+}
+
+/** Returns the labels with the routes of the environment and all applications among a swarm's services. */
 export function labelsAmong(services: readonly Pick<ApiService, 'Spec'>[]): Labels {
-  return routeLabelsIn((service) => {
-    const found = services.find(({ Spec }) => Spec.Name === `${HTTPS_STACK}_${service}`);
-    return found?.Spec.TaskTemplate.ContainerSpec?.Labels;
-  });
+  const all: Record<string, string> = {};
+  for (const labels of labelsByStack(services).values()) {
+    // While two stacks have a name, the proxies take the first.
+    for (const [label, description] of Object.entries(labels)) all[label] ??= description;
+  }
+  return all;
 }
 
 /** Returns the routes on which the proxies among a swarm's services pass requests on. */
@@ -142,7 +154,7 @@ export function routeLine(change: { keys: readonly string[]; old?: unknown; new?
   return `route https://${label.slice(PREFIX.length)}: ${old} => ${next}`;
 }
 
-/** True for a change of the stack `https` that only follows from its routes, and says nothing to a user. */
+/** True for a change of a generated stack that only follows from its routes, and says nothing to a user. */
 export function followsFromRoutes({ keys: [section, name = '', part] }: { keys: readonly string[] }): boolean {
   if (section === 'services') return name !== PROXY_SERVICE && part !== 'labels';
   return section === 'networks' || (section === 'configs' && !name.endsWith('.crt'));

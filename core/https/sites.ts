@@ -26,14 +26,14 @@ export function isHttpsStack(stack: string | undefined): boolean {
 /** The proxies' service. It has the ports and the certificates, and no change of a site changes it. */
 export const PROXY_SERVICE = 'tls-proxy';
 
-/** The service that hands the configuration to the proxy on its node. */
+/** The service that hands the sites of its stack to the proxy on its node. */
 export const ROUTES_SERVICE = 'routes';
 
 /** The volumes of the stack, by their names in its compose file. */
 export const PROXY_VOLUMES = {
   /** A proxy's certificates and ACME account. */
   certificates: 'data',
-  /** See routes.sh. */
+  /** See parts.sh. */
   routes: 'routes',
   /** The sockets of the gateways. */
   gateways: 'gateways',
@@ -130,13 +130,15 @@ export function hostFor(name: string): string {
   return name.replace('*', 'any-name');
 }
 
-/** Names of the configs and secrets of the proxies' stack. */
+/** Names of the configs and secrets of the generated stacks. */
 export const FILES = {
   serve: 'serve.sh',
   routes: 'routes.sh',
+  parts: 'parts.sh',
   gateway: 'gateway.sh',
   gatewayConfiguration: 'gateway.json',
   ready: 'ready.sh',
+  part: 'part.txt',
   configuration: 'caddy.json',
   relay: 'relay.json',
   acmeAuthority: 'acme-authority.crt',

@@ -1,4 +1,4 @@
-/** How long a proxy and its gateways take to stop. A drain or a shutdown of their node stops them at the same time. */
+/** How long a proxy, its gateways and its routes take to stop. A drain or a shutdown of their node stops them at the same time. */
 
 /**
  * Seconds from when a proxy is told to stop, or has started a new configuration, until it closes the old listeners. It takes no
@@ -16,5 +16,11 @@ export const PROXY_STOP = { shutdown_delay: `${HANDSHAKE_SECONDS}s`, grace_perio
 /** A gateway still has to take the proxy's last requests. */
 export const GATEWAY_STOP = { ...PROXY_STOP, shutdown_delay: `${HANDSHAKE_SECONDS + 1}s` };
 
-/** When swarm kills either. */
+/**
+ * Seconds that `routes` keeps its sites after it is told to stop. If its node is stopping, the proxy has been told by then, and
+ * finishes its requests without a reload.
+ */
+export const WITHDRAWAL_SECONDS = HANDSHAKE_SECONDS + 1;
+
+/** When swarm kills any of them. */
 export const STOP_GRACE_PERIOD = `${HANDSHAKE_SECONDS + GRACE_SECONDS + 2}s`;

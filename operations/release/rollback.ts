@@ -2,7 +2,6 @@
 import { commandLine } from '../../core/command-line';
 import type { ApiNode } from '../../core/docker/types';
 import { routesAmong } from '../../core/https/route-labels';
-import { HTTPS_STACK } from '../../core/https/sites';
 import { recordsAmong } from '../../core/swarm/data/record';
 import { rollbackWork } from '../../core/swarm/lock';
 import { withoutMissingImageConstraint } from '../../core/swarm/missing-images';
@@ -44,7 +43,7 @@ function runningStackIn(swarm: SwarmState, stack: string): RunningStack {
     Spec: withoutMissingImageConstraint(service.Spec),
   }));
   const released = historyOfStack(stack, configs).releases[0]?.services ?? [];
-  const routes = routesAmong(stackIn(swarm, HTTPS_STACK).services);
+  const routes = routesAmong(swarm.services);
   return { services, networkNames, configs, secrets, released, routes };
 }
 

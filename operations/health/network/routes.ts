@@ -2,7 +2,7 @@
 import { commandLine } from '../../../core/command-line';
 import type { ApiTask, ServiceSpec } from '../../../core/docker/types';
 import { firstLineOf } from '../../../core/errors';
-import { type LabelledRoute, routesAmong, targetOf } from '../../../core/https/route-labels';
+import { activeRoutes, type LabelledRoute, labelsByStack, targetOf } from '../../../core/https/route-labels';
 import { HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
 import { grouped } from '../../../core/records';
 import { scriptCall } from '../../../core/ssh/script';
@@ -49,10 +49,13 @@ export async function readRoutes(
     const own = snapshot.tasks.filter(({ ServiceID, Status }) => ServiceID === id && Status.State === 'running');
     return runningTasks(own, snapshot.nodes);
   };
-  const routes = [...new Map(routesAmong(snapshot.services).map((route) => [targetOf(route), route])).values()];
+  const all = [...labelsByStack(snapshot.services)].flatMap(([stack, labels]) =>
+    activeRoutes(labels).map((route) => ({ ...route, stack })),
+  );
+  const routes = [...new Map(all.map((route) => [targetOf(route), route])).values()];
   const stopped = routes.filter(({ service }) => tasksOf(service).length === 0);
   const running = routes.filter((route) => !stopped.includes(route));
-  const byGateway = grouped(running, ({ service }) => gatewayTo(service, snapshot) ?? '');
+  const byGateway = grouped(running, ({ service, stack }) => gatewayTo(service, stack, snapshot) ?? '');
   const sockets = new Map<string, Promise<TaskSockets | undefined>>();
 
   const tryRoutes = async (from: RunningTask, own: readonly LabelledRoute[]): Promise<RouteHealth[]> => {
@@ -92,11 +95,11 @@ export async function readRoutes(
   return (await Promise.all(byProxy)).flat();
 }
 
-/** Returns the name of the service of the stack `https` that shares a network with a site's service. */
-function gatewayTo(service: string, snapshot: SwarmSnapshot): string | undefined {
+/** Returns the name of the gateway that shares a network with a site's service. @param stack the one with the site's route */
+function gatewayTo(service: string, stack: string, snapshot: SwarmSnapshot): string | undefined {
   const networksOf = (spec?: ServiceSpec): string[] => spec?.TaskTemplate.Networks?.map(({ Target }) => Target) ?? [];
   const networks = networksOf(serviceNamed(service, snapshot)?.Spec);
-  const candidates = snapshot.services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) === HTTPS_STACK);
+  const candidates = snapshot.services.map(({ Spec }) => Spec).filter((spec) => stackOf(spec) === stack);
   return candidates.find((spec) => networksOf(spec).some((network) => networks.includes(network)))?.Name;
 }
 

@@ -1,21 +1,29 @@
 /**
- * Runs the services of the generated stack `https` without Docker: each in its own root folder, all in one network namespace.
+ * Runs the services of the generated stacks without Docker: each in its own root folder, all in one network namespace.
  * The browser has another namespace, as the proxy only holds back connections that come from outside.
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { proxyCompose } from '../../../core/https/compose';
-import { FILES, PROXY_SERVICE, ROUTES_SERVICE, type Site } from '../../../core/https/sites';
+import { proxyCompose, routesCompose } from '../../../core/https/compose';
+import {
+  FILES,
+  HTTPS_STACK,
+  PROXY_SERVICE,
+  type Proxies,
+  ROUTES_SERVICE,
+  routesStackName,
+  type Site,
+} from '../../../core/https/sites';
 import { needs } from '../needs';
 import { providedBy } from '../tools';
 import { Browser } from './browser';
 import { selfSigned } from './certificates';
 
-needs('namespaces', 'ip', 'chroot', 'setpriv', 'openssl');
+needs('namespaces', 'ip', 'chroot', 'setpriv', 'openssl', 'awk');
 
 export const PROXY = '10.0.2.2';
 export const CLIENT = '10.0.2.1';
@@ -26,6 +34,8 @@ const CONTAINER = `set -e; root=$1; shift
   for link in bin sbin lib lib64; do ln -s "usr/$link" "$root/$link"; done
   for device in null urandom; do touch "$root/dev/$device" && mount --bind "/dev/$device" "$root/dev/$device"; done
   mount --rbind -o ro /usr "$root/usr" && mount -t proc proc "$root/proc"
+  # On Debian, awk is a link to there.
+  [ ! -d /etc/alternatives ] || { mkdir -p "$root/etc" && cp -a /etc/alternatives "$root/etc"; }
   while [ "$1" != -- ]; do mkdir -p "$root$2" && mount --bind "$1" "$root$2" && shift 2; done
   shift && exec chroot "$root" "$@"`;
 
@@ -37,6 +47,42 @@ interface Service {
   configs?: File[];
   secrets?: File[];
   volumes: unknown[];
+}
+
+interface Compose {
+  services: Record<string, Service>;
+  volumes: Record<string, { name?: string }>;
+  configs: Record<string, { content: string }>;
+}
+
+/** A generated stack, with the contents of its secrets. */
+interface Stack extends Compose {
+  name: string;
+  secrets: Record<string, string>;
+}
+
+interface Container {
+  stack: Stack;
+  service: string;
+  child: ChildProcess;
+  log: string;
+}
+
+function stackOf(name: string, compose: string, secrets: Record<string, string>): Stack {
+  return { ...(JSON.parse(compose.replaceAll('$$', '$')) as Compose), name, secrets: { ...secrets } };
+}
+
+function isRunning({ child }: Container): boolean {
+  return child.exitCode === null && child.signalCode === null;
+}
+
+/** Sends a signal to a container's first process, and waits for its end. */
+async function signal(container: Container, name: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+  if (!isRunning(container)) return;
+  const { pid } = container.child;
+  const first = Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
+  process.kill(first, name);
+  await once(container.child, 'close');
 }
 
 /** Returns a site whose server listens on 10.0.1.2, as a gateway dials `<service>.<network>`. */
@@ -54,8 +100,7 @@ export class ProxyNode {
   readonly secrets: Record<string, string> = {};
   private readonly namespaces: [string, string];
   private readonly children: ChildProcess[] = [];
-  private readonly containers = new Map<string, ChildProcess>();
-  private readonly starters = new Map<string, () => Promise<void>>();
+  private readonly containers: Container[] = [];
 
   constructor(name: string) {
     const [client, node] = (this.namespaces = [`lab-${name}`, `lab-${name}-node`]);
@@ -91,30 +136,70 @@ export class ProxyNode {
     return child;
   }
 
-  /** Replaces the container of `routes`, and starts those that don't run. @throws Error with the log of one that ends */
-  async deploy(sites: readonly Site[]): Promise<void> {
-    const proxies = { sites, image: '', areSeveral: false, http: true, trustedProxies: [], acme: { directory: '' } };
-    const { services, configs } = JSON.parse(proxyCompose(proxies).replaceAll('$$', '$')) as {
-      services: Record<string, Service>;
-      configs: Record<string, { content: string }>;
-    };
-    await this.kill(ROUTES_SERVICE);
-    for (const [name, service] of Object.entries(services)) {
-      if (!this.containers.has(name)) await this.run(name, service, (source) => configs[source]?.content);
-    }
+  /** Deploys the stack `https`. @throws Error with the log of a container that ends */
+  deploy(sites: readonly Site[], more: Partial<Proxies> = {}): Promise<void> {
+    const settings = { image: '', hasAuthority: true, areSeveral: false, http: true, trustedProxies: [] };
+    const compose = proxyCompose({ ...settings, sites, acme: { directory: '' }, ...more });
+    return this.release(stackOf(HTTPS_STACK, compose, this.secrets));
   }
 
-  private async kill(service: string): Promise<void> {
-    const child = this.containers.get(service);
-    this.containers.delete(service);
-    if (child?.exitCode === null && child.kill('SIGKILL')) await once(child, 'close');
+  /** Deploys the routes of an application. @throws Error with the log of a container that ends */
+  deployApplication(application: string, sites: readonly Site[], secrets: Record<string, string> = {}): Promise<void> {
+    const name = routesStackName(application);
+    return this.release(stackOf(name, routesCompose(name, { image: '', sites }), secrets));
+  }
+
+  /** Stops the containers of these applications at the same time. */
+  async remove(...applications: string[]): Promise<void> {
+    const containers = applications.flatMap((application) => this.running(routesStackName(application)));
+    await Promise.all(containers.map((container) => signal(container, 'SIGTERM')));
+  }
+
+  /** Ends an application's `routes` as a crash would. */
+  async crashRoutes(application: string): Promise<void> {
+    for (const container of this.running(routesStackName(application), ROUTES_SERVICE))
+      await signal(container, 'SIGKILL');
+  }
+
+  /** Starts other routes for an application, and stops them again before its old ones, as a cancelled update does. */
+  async cancelUpdate(application: string, sites: readonly Site[], meanwhile: () => Promise<void>): Promise<void> {
+    const name = routesStackName(application);
+    const container = await this.run(stackOf(name, routesCompose(name, { image: '', sites }), {}), ROUTES_SERVICE);
+    await meanwhile();
+    await signal(container, 'SIGTERM');
   }
 
   /** Ends the proxy as a crash would, and starts it again. */
-  async restartProxy(): Promise<void> {
-    const begin = this.starters.get(PROXY_SERVICE);
-    await this.kill(PROXY_SERVICE);
-    await begin?.();
+  async restartProxy(meanwhile?: () => Promise<void>): Promise<void> {
+    for (const proxy of this.running(HTTPS_STACK, PROXY_SERVICE)) {
+      await signal(proxy, 'SIGKILL');
+      await meanwhile?.();
+      await this.run(proxy.stack, PROXY_SERVICE);
+    }
+  }
+
+  /** Stops all containers at the same time, as a drain or a shutdown does. @returns a function that starts them at the same time */
+  async shutDown(): Promise<() => Promise<unknown>> {
+    const all = this.containers.filter(isRunning);
+    await Promise.all(all.map((container) => signal(container, 'SIGTERM')));
+    return () => Promise.all(all.map(({ stack, service }) => this.run(stack, service)));
+  }
+
+  /** How often the proxies have been given another configuration while they ran. */
+  get reloads(): number {
+    const proxies = this.containers.filter(({ service }) => service === PROXY_SERVICE);
+    return proxies.flatMap(({ log }) => log.match(/"uri":"\/load"/g) ?? []).length;
+  }
+
+  /** Lists the names in the two volumes that all stacks share. */
+  sharedFiles(): string[] {
+    return ['https_routes', 'https_gateways'].flatMap((volume) => readdirSync(path.join(this.folder, volume)));
+  }
+
+  /** True if an application has offered a part to the proxy. */
+  isRegistered(application: string): boolean {
+    const parts = this.sharedFiles().filter((name) => name.startsWith(`part.${routesStackName(application)}+`));
+    return parts.some((part) => existsSync(path.join(this.folder, 'https_routes', part, 'registered')));
   }
 
   end(): void {
@@ -124,10 +209,25 @@ export class ProxyNode {
     rmSync(this.folder, { recursive: true, maxRetries: 5 });
   }
 
-  private async run(name: string, service: Service, configOf: (source: string) => string | undefined): Promise<void> {
-    this.starters.set(name, () => this.run(name, service, configOf));
+  private running(stack: string, service?: string): Container[] {
+    const own = this.containers.filter((container) => container.stack.name === stack && isRunning(container));
+    return own.filter((container) => service === undefined || container.service === service);
+  }
+
+  /** Starts the services that don't run, and replaces `routes` as swarm does with start-first. */
+  private async release(stack: Stack): Promise<void> {
+    for (const service of Object.keys(stack.services)) {
+      const old = this.running(stack.name, service);
+      if (old.length > 0 && service !== ROUTES_SERVICE) continue;
+      await this.run(stack, service);
+      for (const container of old) await signal(container, 'SIGTERM');
+    }
+  }
+
+  private async run(stack: Stack, name: string): Promise<Container> {
+    const service = stack.services[name] as Service;
     const root = mkdtempSync(path.join(this.folder, 'root-'));
-    const put = (file: File, folder: string, contentOf: typeof configOf): void => {
+    const put = (file: File, folder: string, contentOf: (source: string) => string | undefined): void => {
       const {
         source,
         target = `${folder}/${source}`,
@@ -136,11 +236,12 @@ export class ProxyNode {
       mkdirSync(path.dirname(root + target), { recursive: true });
       writeFileSync(root + target, contentOf(source) ?? '', { mode });
     };
-    for (const file of service.configs ?? []) put(file, '', configOf);
-    for (const file of service.secrets ?? []) put(file, '/run/secrets', (source) => this.secrets[source]);
+    for (const file of service.configs ?? []) put(file, '', (source) => stack.configs[source]?.content);
+    for (const file of service.secrets ?? []) put(file, '/run/secrets', (source) => stack.secrets[source]);
     const mounts = service.volumes.flatMap((mount) => {
       if (typeof mount !== 'string') return [];
-      const [volume = '', target = ''] = mount.split(':');
+      const [key = '', target = ''] = mount.split(':');
+      const volume = stack.volumes[key]?.name ?? `${stack.name}_${key}`;
       mkdirSync(path.join(this.folder, volume), { recursive: true });
       return [path.join(this.folder, volume), target];
     });
@@ -148,12 +249,13 @@ export class ProxyNode {
     const command = ['setpriv', `--bounding-set=${capabilities}`, ...service.entrypoint, ...(service.command ?? [])];
     const isolated = ['unshare', '--mount', '--pid', '--kill-child', 'sh', '-c', CONTAINER, name, root];
     const child = this.start(...isolated, this.programs, this.programs, ...mounts, '--', ...command);
-    this.containers.set(name, child);
-    let log = '';
-    child.stderr.on('data', (chunk) => (log += String(chunk)));
+    const container = { stack, service: name, child, log: '' };
+    this.containers.push(container);
+    child.stderr.on('data', (chunk) => (container.log += String(chunk)));
     while (!existsSync(`${root}/dev/shm/serving`)) {
-      if (child.exitCode !== null) throw new Error(`${name} has ended: ${log}`);
+      if (child.exitCode !== null) throw new Error(`${name} has ended: ${container.log}`);
       await sleep(50);
     }
+    return container;
   }
 }

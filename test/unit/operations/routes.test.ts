@@ -1,6 +1,9 @@
 /** Whether the proxies, as they are deployed, reach the services of their sites. */
+import type { StackModel } from '../../../core/compose/model';
+import { parseCompose } from '../../../core/compose/parse';
 import { serviceSpecs } from '../../../core/compose/swarm-spec';
 import type { ApiService, ApiTask } from '../../../core/docker/types';
+import { routesCompose } from '../../../core/https/compose';
 import { mapValues } from '../../../core/records';
 import type { ConnectedMachine } from '../../../operations/access/access';
 import { findingText } from '../../../operations/health/findings';
@@ -12,9 +15,12 @@ import { aNode, aService, aTask } from '../core/swarm/builders';
 const LISTENS_ON_3000 = '   0: 00000000:0BB8 00000000:0000 0A 00000000:00000000\n';
 
 function deployed(https: object): Record<string, ApiService> {
-  const model = modelOf(read(https));
+  return servicesOf(modelOf(read(https)), 'https');
+}
+
+function servicesOf(model: StackModel, stack: string): Record<string, ApiService> {
   const ids = { configs: mapValues(model.configs, () => ({ id: 'c', name: 'c' })), secrets: {} };
-  return mapValues(serviceSpecs(model, 'https', ids), (Spec, name) => ({ ...aService({ name }), Spec }));
+  return mapValues(serviceSpecs(model, stack, ids), (Spec) => ({ ...aService({ name: Spec.Name }), Spec }));
 }
 
 const https = deployed({});
@@ -112,5 +118,24 @@ it('a site in maintenance is on purpose', () => {
   expect(findingsOf({})).toEqual([]);
   expect(findingsOf(shopWith({ maintenance: 'Back soon' }))).toEqual([
     expect.stringMatching(/^on purpose: shop\.example\.org: in maintenance; visitors get status 503/),
+  ]);
+});
+
+it('an application’s site is tried from its own gateway, although another is on the same network', async () => {
+  const routes = [{ path: '/', service: 'blog_web', port: 80, network: 'shop_front' }];
+  const options = { compress: false, headers: {}, redirects: [], users: [], allow: [] };
+  const text = routesCompose('https--blog', {
+    image: 'caddy',
+    sites: [{ names: ['blog.org'], issuer: 'acme', routes, ...options }],
+  });
+  const application = servicesOf(parseCompose({ text, file: '' }).model as StackModel, 'https--blog');
+  const blog = aService({ name: 'blog_web' });
+  blog.Spec.TaskTemplate.Networks = [{ Target: 'shop_front' }];
+  const services = [...Object.values(https), ...Object.values(application), blog];
+  const tasks = [proxy, gateway, blog].map((service) => taskOn(service, 'node1'));
+  const access = { signal: new AbortController().signal, machineOf: () => Promise.resolve(undefined) };
+  expect(await readRoutes({ nodes: [aNode({ name: 'node1' })], services, tasks }, access)).toMatchObject([
+    { target: 'blog_web:80', state: 'broken', cause: 'https--blog_gateway-shop_front has no running task there' },
+    { target: 'shop_web:8080', state: 'stopped' },
   ]);
 });

@@ -152,6 +152,7 @@ describe('the proxies', () => {
     return {
       compose: proxyCompose({
         image: 'caddy:2',
+        hasAuthority: false,
         areSeveral: false,
         http: true,
         trustedProxies: [],

@@ -2,7 +2,6 @@
 import { writeFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import type { Environment } from '../../../../config';
-import { gatewayName } from '../../../../core/https/gateway';
 import { activeRoutes, declaredLabels, routesIn, servedNames } from '../../../../core/https/route-labels';
 import type { Intent } from '../../../../core/swarm/takeover/intent';
 import { FirstContact } from '../../../../provider/run/first-contact';
@@ -77,13 +76,6 @@ describe('the proxies', () => {
       shop: ['https'],
     });
     expect(order({ ...closed, 'api.example.org': 'shop_api:80' })).toEqual({ blog: [], https: ['shop'], shop: [] });
-  });
-
-  it('have a name that swarm takes for the gateway of any network', () => {
-    const property = fc.property(fc.stringMatching(/^[a-zA-Z\d][\w.-]{0,80}$/, { size: 'max' }), (network) => {
-      expect(`https_${gatewayName(network)}`).toMatch(/^(?=.{1,63}$)[a-z\d]+([_-]+[a-z\d]+)*$/);
-    });
-    fc.assert(property, { seed: 46 });
   });
 
   it('tell the provider their routes through the intent, before any stack is deployed', () => {
@@ -179,19 +171,6 @@ describe('the proxies', () => {
     expect(configuration).toMatch(/"ca":("[^"]+"),"test_ca":\1/);
   });
 
-  it('pass on challenges for names that they don’t know yet, but not for sites with another issuer', () => {
-    const sites = { ...SHOP, 'blog.lan': { service: 'blog_web:80', issuer: 'internal' } };
-    const configuration: unknown = JSON.parse(modelOf(read({ sites })).configs['caddy.json']?.content ?? '');
-    const challenge = { method: ['GET'], path_regexp: { pattern: '^/\\.well-known/acme-challenge/[\\w-]{22,}$' } };
-    const relay = [expect.objectContaining({ handler: 'reverse_proxy' })];
-    expect(configuration).toHaveProperty('apps.http.servers.http.routes', [
-      { match: [{ host: ['shop.example.org'], ...challenge }], handle: relay },
-      { match: [{ host: ['blog.lan', 'shop.example.org'] }], handle: [expect.objectContaining({ status_code: 308 })] },
-      { match: [challenge], handle: relay },
-      { handle: [{ handler: 'static_response', status_code: 404 }] },
-    ]);
-  });
-
   it('leave port 80 to a stack with http: false', () => {
     const { services } = modelOf(read({ http: false, issuer: 'internal' }, { stacks: stacksOf('shop', 'old') }));
     expect(services['tls-proxy']?.ports).toEqual([{ target: 443, published: 443, protocol: 'tcp', mode: 'host' }]);
@@ -221,7 +200,8 @@ describe('the proxies', () => {
       const [written, https] = place(text);
       fc.pre(problemsOf(https) === '');
       expect(written).not.toMatch(/[{}\\]/);
-      expect(modelOf(read(https)).configs['caddy.json']?.content).toContain(JSON.stringify(written));
+      const { configs } = modelOf(read(https));
+      expect(`${configs['caddy.json']?.content}${configs['part.txt']?.content}`).toContain(JSON.stringify(written));
     });
     fc.assert(property, { seed: 32, numRuns: 20 });
   });
