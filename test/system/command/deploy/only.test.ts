@@ -152,7 +152,8 @@ describe('the proxies', () => {
     return {
       compose: proxyCompose({
         image: 'caddy:2',
-        hasAuthority: false, areSeveral: false,
+        hasAuthority: false,
+        areSeveral: false,
         http: true,
         trustedProxies: [],
         acme,
