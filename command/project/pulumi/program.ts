@@ -16,7 +16,7 @@ export const PROGRAMS = {
 /** The statements in index.ts of a clone. */
 const CLONE_PROGRAM = `import { Environment } from './environment/environment';
 
-export const { nodes, managers, endpoints, dockerHost, dockerHosts, access, target } = new Environment().outputs;
+export = new Environment().outputs;
 `;
 
 /** Other keys may give Pulumi options or further settings, as `options`, `config` and `environment` do. */

@@ -237,6 +237,6 @@ describe('a separate stack', () => {
   });
 
   it('is told where to go for a site', () => {
-    expect(() => read({ https })).toThrow('a stack with a site has to be under `stacks` of the environment');
+    expect(() => read({ https })).toThrow('a site and its stack have to be in the same environment or Application');
   });
 });

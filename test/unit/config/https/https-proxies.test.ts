@@ -80,7 +80,7 @@ describe('the proxies', () => {
 
   it('tell the provider their routes through the intent, before any stack is deployed', () => {
     const contact = new FirstContact();
-    expect(contact.declaredRoutes).toEqual([]);
+    expect(contact.declaredRoutes).toBeUndefined();
     const { models: stacks } = read({ sites: { 'blog.example.org': 'blog_web:80' } });
     contact.intent = JSON.parse(JSON.stringify({ stacks })) as Intent;
     expect(contact.declaredRoutes).toMatchObject([

@@ -1,0 +1,6 @@
+name: infra
+runtime: nodejs
+plugins:
+  providers:
+    - name: swarm
+      path: .

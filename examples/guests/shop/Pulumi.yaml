@@ -1,0 +1,6 @@
+name: shop
+runtime: nodejs
+plugins:
+  providers:
+    - name: swarm
+      path: .

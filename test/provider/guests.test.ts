@@ -1,0 +1,172 @@
+/**
+ * The owner of a swarm and two guests, in three folders, with the packed package under plain Pulumi. Each test goes on from
+ * where the one before has left the swarm.
+ * @steps
+ */
+import * as path from 'node:path';
+import { GUEST_LABEL, guestRecordsAmong } from '../../core/swarm/guests';
+import { Installation } from '../support/installation';
+import { failing, ProjectFolder, succeeding } from '../support/projects';
+import { machinesForPulumi } from '../support/simulation/for-pulumi';
+
+const installation = new Installation();
+const variables = {
+  PULUMI_HOME: path.join(installation.folder, 'home'),
+  PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: 'true',
+  PULUMI_SKIP_UPDATE_CHECK: 'true',
+};
+const [infra, shop, blog] = ['infra', 'shop', 'blog'].map((name) => new ProjectFolder(installation, name, variables)) as [
+  ProjectFolder,
+  ProjectFolder,
+  ProjectFolder,
+];
+const { simulation, lan, key } = machinesForPulumi();
+const UP = 'up --yes --skip-preview';
+const DESTROY = 'destroy --yes --skip-preview';
+
+const compose = (image: string, more = ''): string => `services:\n  web:\n    image: ${image}\n${more}`;
+const holders = (): Record<string, string> =>
+  Object.fromEntries(
+    [...simulation.swarm.workload.services.values()]
+      .filter(({ Spec }) => !Spec.Name.includes('gateway'))
+      .map(({ Spec }) => [Spec.Name, Spec.Labels?.[GUEST_LABEL] ?? 'owner']),
+  );
+const imageOf = (service: string): string | undefined =>
+  [...simulation.swarm.workload.services.values()].find(({ Spec }) => Spec.Name === service)?.Spec.TaskTemplate
+    .ContainerSpec?.Image;
+const guests = (): string[] => guestRecordsAmong([...simulation.swarm.objects.configs.values()]).map(({ guest }) => guest);
+
+function configureOwner(more: object = {}): void {
+  infra.configure('staging', {
+    machines: { kind: 'existing' },
+    ssh: { privateKeyFile: key.path },
+    nodes: lan.machines.map((machine, index) => ({ ...machine, role: index === 0 ? 'manager' : 'worker' })),
+    stacks: { tools: { compose: 'compose.yaml' } },
+    https: { issuer: 'internal' },
+    guests: true,
+    ...more,
+  });
+}
+
+function configureBlog(more: object = {}): void {
+  blog.configure('live', {
+    target: 'infra/staging',
+    ssh: { privateKeyFile: key.path },
+    stacks: { 'blog-{environment}': { compose: 'compose.yaml' } },
+    https: { sites: { 'blog.test': 'blog-{environment}_web:80' } },
+    ...more,
+  });
+}
+
+beforeAll(async () => {
+  simulation.addMachines(2);
+  await Promise.all([lan.connect(), installation.installWorkingTree()]);
+  for (const project of [infra, shop, blog]) project.create().write('compose.yaml', compose(`${project.name}:1`));
+  shop.write(
+    'index.js',
+    `const { StackReference } = require('@pulumi/pulumi');
+    const { Application } = require('pulumi-swarm');
+    exports.endpoints = new Application('shop', {
+      target: new StackReference('organization/infra/staging').requireOutput('target'),
+      ssh: { privateKeyFile: ${JSON.stringify(key.path)} },
+      stacks: { shop: { compose: 'compose.yaml' } },
+      https: { sites: { 'shop.test': 'shop_web:80' } },
+    }).endpoints;`,
+  );
+  configureOwner({ guests: false });
+  configureBlog();
+  await succeeding(infra.pulumi('stack init staging'));
+  await Promise.all([shop, blog].map((project) => succeeding(project.pulumi('stack init live'))));
+});
+afterAll(() => {
+  installation.remove();
+});
+
+it('refuses a guest until the owner allows guests', async () => {
+  await succeeding(infra.pulumi(UP));
+  const text = await failing(blog.pulumi('preview'));
+  expect(text).toMatch(/target: infra\/staging exports no target for guests\s+fix: .* set `guests: true`/);
+  expect(text).not.toMatch(/^\s+at /m);
+});
+
+it('exports a target without secrets', async () => {
+  configureOwner();
+  await succeeding(infra.pulumi(UP));
+  const { stdout } = await infra.pulumi('stack output target --json');
+  expect(JSON.parse(stdout)).toMatchObject({ owner: 'infra/staging', machines: [{ name: 'n1' }, { name: 'n2' }] });
+  expect(stdout).not.toMatch(/PRIVATE KEY|\[secret\]|privateKey/);
+});
+
+it('previews all of a guest without contacting a machine', async () => {
+  const before = lan.accepted;
+  const planned = (await succeeding(shop.pulumi('preview'))).match(/swarm:index:(Guest|Stack) \S+(?= create)/g);
+  expect([...new Set(planned)].sort()).toEqual([
+    'swarm:index:Guest shop',
+    'swarm:index:Stack shop-https--shop-live',
+    'swarm:index:Stack shop-shop',
+  ]);
+  expect(lan.accepted).toBe(before);
+});
+
+it('lets two guests release at the same time, one after the other', async () => {
+  await Promise.all([shop, blog].map((project) => succeeding(project.pulumi(UP))));
+  expect(holders()).toEqual({
+    tools_web: 'owner',
+    https_routes: 'owner',
+    'https_tls-proxy': 'owner',
+    shop_web: 'shop/live',
+    'https--shop-live_routes': 'shop/live',
+    'blog-live_web': 'blog/live',
+    'https--blog-live_routes': 'blog/live',
+  });
+  expect(JSON.parse((await blog.pulumi('stack output endpoints --json')).stdout)).toMatchObject({
+    'blog-live': { web: ['https://blog.test/'] },
+  });
+  await succeeding(blog.pulumi('preview --refresh --expect-no-changes'));
+});
+
+it('refuses a guest that claims the stack and the host name of others, before its first change', async () => {
+  blog.write('compose.yaml', compose('blog:2'));
+  configureBlog({
+    stacks: { 'blog-live': { compose: 'compose.yaml' }, tools: { compose: 'compose.yaml' } },
+    https: { sites: { 'shop.test': 'blog-live_web:80' } },
+  });
+  expect(await failing(blog.pulumi(UP))).toContain(
+    'the stack tools belongs to infra/staging; the host name shop.test belongs to shop/live; nothing was changed',
+  );
+  expect([imageOf('blog-live_web'), imageOf('tools_web')]).toEqual(['blog:1', 'infra:1']);
+  configureBlog();
+});
+
+it('refuses the owner too', async () => {
+  configureOwner({ stacks: { shop: { compose: 'compose.yaml' } } });
+  expect(await failing(infra.pulumi(UP))).toContain('the stack shop belongs to shop/live; nothing was changed');
+  configureOwner({ https: undefined });
+  expect(await failing(infra.pulumi(UP))).toContain('no longer has `https`, which its guests need: blog/live, shop/live');
+  expect(Object.keys(holders())).toEqual(expect.arrayContaining(['tools_web', 'https_tls-proxy']));
+});
+
+it('lets a guest release after the owner’s release has failed', async () => {
+  configureOwner();
+  simulation.swarm.workload.brokenImages.add('infra:2');
+  infra.write('compose.yaml', compose('infra:2'));
+  await failing(infra.pulumi(UP));
+  await succeeding(blog.pulumi(UP));
+  expect(imageOf('blog-live_web')).toBe('blog:2');
+});
+
+it('refuses the owner’s destroy before its first deletion', async () => {
+  const before = holders();
+  expect(await failing(infra.pulumi(DESTROY))).toContain('staging has guests, which would end with it: blog/live, shop/live');
+  expect(holders()).toEqual(before);
+  await succeeding(blog.pulumi('preview --expect-no-changes'));
+});
+
+it('destroys a guest without touching the others, and the owner after the last one', async () => {
+  await succeeding(shop.pulumi(DESTROY));
+  expect([...new Set(Object.values(holders()))].sort()).toEqual(['blog/live', 'owner']);
+  expect(guests()).toEqual(['blog/live']);
+  await succeeding(blog.pulumi(DESTROY));
+  await succeeding(infra.pulumi(DESTROY));
+  expect(simulation.machines.filter(({ membership }) => membership)).toEqual([]);
+});
