@@ -13,6 +13,9 @@ import type { TargetSettings } from './swarm-settings';
 /** Rises with a change that an older package would misread. */
 export const TARGET_FORMAT = 1;
 
+/** Stands for the owner if only the program knows its name. */
+const SOME_OWNER = 'the other Pulumi stack';
+
 type Address = Pick<Connection, 'host' | 'port' | 'user' | 'hostKey'>;
 
 export interface TargetMachine {
@@ -20,8 +23,9 @@ export interface TargetMachine {
   role: 'manager' | 'worker';
   /** Advertise address. */
   address: string;
-  /** Undefined for a node that takes no new tasks. */
-  activeNodeId?: string;
+  nodeId: string;
+  /** True if it takes new tasks. */
+  isActive: boolean;
   architecture: string;
   kernelVersion: string;
   ssh: Address & Pick<Connection, 'client' | 'sudo' | 'instanceId'> & { jumpHost?: Address };
@@ -57,7 +61,7 @@ export function targetSettingsOf({ swarm, https, backup, startFirst }: Environme
  * Returns why a value can't be used as a target; undefined if it can.
  * @param owner as the guest names it, if it does
  */
-export function targetProblem(value: unknown, owner = 'its environment'): string | undefined {
+export function targetProblem(value: unknown, owner = SOME_OWNER): string | undefined {
   if (!isRecord(value) || typeof value.format !== 'number') {
     const environment = /[^/]+\/([^/]+)$/.exec(owner)?.[1] ?? [];
     return withFix(
@@ -66,6 +70,13 @@ export function targetProblem(value: unknown, owner = 'its environment'): string
       'a program has to export it: export const { target } = environment.outputs',
     );
   }
-  if (value.format <= TARGET_FORMAT) return undefined;
-  return withFix(`${owner} has a later version of ${PACKAGE}`, `install the same version of ${PACKAGE} here`);
+  if (value.format > TARGET_FORMAT)
+    return withFix(`${owner} has a later version of ${PACKAGE}`, `install the same version of ${PACKAGE} here`);
+  const hasManager = (value as unknown as Target).machines.some(({ role }) => role === 'manager');
+  return hasManager ? undefined : unfinishedOwner(owner);
+}
+
+/** Returns the problem of a target that is unknown, or has no swarm. */
+export function unfinishedOwner(owner = SOME_OWNER): string {
+  return withFix(`the last run of ${owner} has failed before its outputs were known`, 'run `up` there until it succeeds');
 }

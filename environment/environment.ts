@@ -63,13 +63,14 @@ export class Environment extends pulumi.ComponentResource {
       const aliases = !isNamed && environment.login ? [...FORMER_PROVIDERS] : [];
       this.own = declareEnvironment(environment, this, { namePrefix, aliases });
     }
-    this.outputs = this.own?.outputs ?? deployGuestFile(source, { parent: this, namePrefix });
-    this.nodes = this.outputs.nodes;
-    this.managers = pulumi.all([...this.outputs.managers]);
-    this.endpoints = this.outputs.endpoints;
-    this.dockerHosts = pulumi.all([...this.outputs.dockerHosts]);
-    this.dockerHost = this.outputs.dockerHost ?? pulumi.output('');
-    this.access = this.outputs.access;
+    const outputs = this.own?.outputs ?? deployGuestFile(source, { parent: this, namePrefix });
+    this.nodes = outputs.nodes;
+    this.managers = pulumi.all([...outputs.managers]);
+    this.endpoints = outputs.endpoints;
+    this.dockerHosts = pulumi.all([...outputs.dockerHosts]);
+    this.dockerHost = outputs.dockerHost ?? pulumi.output('');
+    this.access = outputs.access;
+    this.outputs = this.own?.exported ?? outputs;
     this.registerOutputs({ ...this.outputs });
   }
 

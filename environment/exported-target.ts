@@ -7,6 +7,7 @@ import { programAsOwner } from '../components/swarm/owner';
 import type { Environment } from '../config';
 import { type Target, TARGET_FORMAT, targetSettingsOf } from '../config/target';
 import type { EnvironmentAccess } from './access';
+import { withoutUnknowns } from './known-outputs';
 
 interface Parts {
   swarm: Swarm;
@@ -16,7 +17,7 @@ interface Parts {
 }
 
 /**
- * It depends on no stack, so a failed release of the owner leaves it as it is.
+ * It depends on no stack, and leaves out a node that has failed to join. So guests go on after a failure of the owner.
  * @returns undefined if the environment takes no guests
  */
 export function exportTarget(environment: Environment, parts: Parts): pulumi.Output<Target> | undefined {
@@ -27,7 +28,7 @@ export function exportTarget(environment: Environment, parts: Parts): pulumi.Out
     format: TARGET_FORMAT,
     owner: programAsOwner(),
     clusterId: swarm.clusterId,
-    machines: machines.map(({ role, machine }) => {
+    machines: machines.map(({ role, machine }, index) => {
       const { name, address, endpoint, openPorts, portOffset } = machine;
       // Mocks may leave out all outputs.
       const found = preflight.found.apply((all?: Record<string, FoundMachine>) => all?.[name]);
@@ -35,7 +36,8 @@ export function exportTarget(environment: Environment, parts: Parts): pulumi.Out
         name,
         role,
         address,
-        activeNodeId: swarm.activeNodeIds[name],
+        nodeId: swarm.nodes[index]?.nodeId,
+        isActive: Object.hasOwn(swarm.activeNodeIds, name),
         architecture: found.apply((one) => one?.architecture ?? ''),
         kernelVersion: found.apply((one) => one?.kernelVersion ?? ''),
         ssh: withoutLogin(machine),
@@ -48,7 +50,10 @@ export function exportTarget(environment: Environment, parts: Parts): pulumi.Out
     guestPortRules: guests.portRules,
     https: https && { addresses: https.addresses, port: https.port, rootCertificate: https.rootCertificate },
   };
-  return pulumi.output(target) as pulumi.Output<Target>;
+  return (pulumi.output(withoutUnknowns(target)) as pulumi.Output<Target>).apply((known) => ({
+    ...known,
+    machines: known.machines.filter(({ nodeId, ssh }) => nodeId && ssh.hostKey),
+  }));
 }
 
 /** Names each field that is exported, so that a new kind of credential can't slip in. */

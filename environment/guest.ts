@@ -6,11 +6,12 @@ import { programAsOwner } from '../components/swarm/owner';
 import { type GuestSettings, readGuest } from '../config/guest';
 import { type ApplicationEntry, guestSchema } from '../config/schema/application';
 import type { OpenedSource, ValidSettings } from '../config/source';
-import { type Target, targetProblem } from '../config/target';
+import { type Target, targetProblem, unfinishedOwner } from '../config/target';
 import { type HttpsAccess } from '../core/https/sites';
 import { isBuiltOnNodes } from '../core/registries';
 import type { EnvironmentAccess } from './access';
 import { type ChildOptions, deployApplication } from './deploy-application';
+import { isKnown } from './known-outputs';
 import { type EnvironmentOutputs } from './outputs';
 
 interface GuestOutputs {
@@ -47,7 +48,12 @@ export function deployAsGuest(
   options: ChildOptions,
   owner?: string,
 ): pulumi.Output<GuestOutputs> {
-  return pulumi.all([given]).apply(([value]) => {
+  const known = isKnown(pulumi.all([given])).then((hasValue) => {
+    // Otherwise the program would declare nothing, and Pulumi would plan to delete all stacks.
+    if (!hasValue) valid.source.refuse([{ path: 'target', message: unfinishedOwner(owner) }]);
+    return given;
+  });
+  return pulumi.all([known]).apply(([value]) => {
     const problem = targetProblem(value, owner);
     if (problem !== undefined) valid.source.refuse([{ path: 'target', message: problem }]);
     const target = value as Target;
@@ -83,13 +89,13 @@ function declareGuest(settings: GuestSettings, target: Target, options: ChildOpt
   const managers = machines
     .filter(({ role }) => role === 'manager')
     .map(({ name: node, address, connection }) => ({ name: node, address, connection }));
-  const active = machines.flatMap(({ name: node, activeNodeId }) => (activeNodeId ? [[node, activeNodeId]] : []));
+  const active = machines.filter(({ isActive }) => isActive).map(({ name: node, nodeId }) => [node, nodeId] as const);
   const { endpoints } = deployApplication(
     settings,
     {
       target: { clusterId, managers, endpoints: machines.map(({ endpoint }) => endpoint), limits, portRules, provider },
       hosts: machines.map((machine) => ({ machine, engine: guest })),
-      activeNodeIds: Object.fromEntries(active) as Record<string, string>,
+      activeNodeIds: Object.fromEntries(active),
       architectures: [...new Set(machines.map(({ architecture }) => architecture))].sort(),
       provider,
       resource: guest,

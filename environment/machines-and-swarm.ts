@@ -14,6 +14,7 @@ import { exportTarget } from './exported-target';
 import { withFormerNames } from './former-names';
 import { serveHttps } from './https';
 import { declareIntent } from './intent';
+import { withoutUnknowns } from './known-outputs';
 import { LocalTarget } from './local-target';
 import type { EnvironmentOutputs } from './outputs';
 import { ImagesAndStacks } from './stacks';
@@ -26,6 +27,8 @@ export interface OwnSwarm {
   swarm: Swarm;
   target: EnvironmentTarget;
   outputs: EnvironmentOutputs;
+  /** The outputs for the program to export, which guests have to be able to read. */
+  exported: EnvironmentOutputs;
 }
 
 /** @param options `aliases` are those of the provider */
@@ -93,7 +96,6 @@ export function declareEnvironment(
     dockerHost: pulumi.all(dockerHosts).apply((all) => all.find(Boolean) ?? ''),
     dockerHosts,
     access: { ...factory.access, ...(unlockKey && { unlockKey }), ...(https && { https }) },
-    ...(exported && { target: exported }),
   };
-  return { swarm, target, outputs };
+  return { swarm, target, outputs, exported: exported ? { ...withoutUnknowns(outputs), target: exported } : outputs };
 }

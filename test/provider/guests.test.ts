@@ -7,6 +7,7 @@ import * as path from 'node:path';
 import { GUEST_LABEL, guestRecordsAmong } from '../../core/swarm/guests';
 import { Installation } from '../support/installation';
 import { failing, ProjectFolder, succeeding } from '../support/projects';
+import { Refusal } from '../support/simulation/docker/refusal';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 
 const installation = new Installation();
@@ -153,6 +154,24 @@ it('lets a guest release after the owner’s release has failed', async () => {
   await failing(infra.pulumi(UP));
   await succeeding(blog.pulumi(UP));
   expect(imageOf('blog-live_web')).toBe('blog:2');
+});
+
+describe('after the owner has failed to add a node', () => {
+  beforeAll(async () => {
+    simulation.addMachines(1);
+    await lan.connect();
+    simulation.faults.add({ request: 'POST /swarm/join', times: Infinity, refusal: new Refusal(400, 'no way') });
+    configureOwner();
+  });
+
+  it.each([
+    ['plain Pulumi', () => infra.pulumi(UP)],
+    ['--continue-on-error', () => infra.pulumi(`${UP} --continue-on-error`)],
+    ['the command', () => infra.command('up staging --yes')],
+  ])('with %s, guests still have their target', async (_, up) => {
+    await failing(up());
+    await succeeding(shop.pulumi('preview --expect-no-changes'));
+  });
 });
 
 it('refuses the owner’s destroy before its first deletion', async () => {

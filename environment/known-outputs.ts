@@ -1,0 +1,23 @@
+/**
+ * Deals with outputs that stay unknown. A run that goes on after a failure has them for the resources that it skips, and
+ * Pulumi stores them that way. One of them makes all outputs of that stack unknown to a StackReference.
+ */
+import * as pulumi from '@pulumi/pulumi';
+import { isRecord, mapValues } from '../core/records';
+
+/** Resolves to false if `apply` skips its function, as it does for an unknown value. */
+export async function isKnown(output: pulumi.Output<unknown>): Promise<boolean> {
+  let hasValue = false;
+  // The answer to this question comes only after the function has run, or was skipped.
+  await pulumi.isSecret(output.apply(() => (hasValue = true)));
+  return hasValue;
+}
+
+/** Returns a value whose outputs are undefined where they would be unknown. A preview stores nothing, and keeps them. */
+export function withoutUnknowns<Value>(value: Value): Value {
+  if (pulumi.runtime.isDryRun()) return value;
+  if (pulumi.Output.isInstance(value))
+    return pulumi.output(isKnown(value).then((hasValue) => (hasValue ? value : undefined))) as Value;
+  if (Array.isArray(value)) return value.map(withoutUnknowns) as Value;
+  return isRecord(value) && !(value instanceof Promise) ? (mapValues(value, withoutUnknowns) as Value) : value;
+}
