@@ -6,7 +6,15 @@ import type { RunningEnvironment } from './open';
 import { encryptedResourcesOf } from './project/pulumi/state';
 import { hasSucceededSince } from './project/state/history';
 import { hasPendingRun, runningDeployment, unfinishedKind } from './project/state/unfinished';
-import { exposuresOf, filteringNodesAmong, httpsAmong, localPortsAmong, pendingAmong, stacksAmong } from './stored';
+import {
+  exposuresOf,
+  filteringNodesAmong,
+  guestAmong,
+  httpsAmong,
+  localPortsAmong,
+  pendingAmong,
+  stacksAmong,
+} from './stored';
 
 /** @param isPendingInState true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
 export function declaredIn(running: RunningEnvironment, isPendingInState = false): DeclaredEnvironment {
@@ -17,6 +25,8 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
   let hasOldFilters: boolean | undefined;
   return {
     name: environment,
+    guest: running.guest,
+    guestOf: guestAmong(resources)?.owner,
     nodes,
     stacks: stacks.map((stack) => ({ ...stack, readDeployed: () => copies.deployedOf(stack.name) })),
     recordCopies: copies.recordOf,

@@ -9,7 +9,7 @@ import { type Access, type AccessContext } from '../operations/access/access';
 import { findLoss } from '../operations/data/loss';
 import { NoManager } from '../operations/no-manager';
 import { readRestoreRecord } from './data/restore-record';
-import { machinesAmong, type StoredNode } from './stored';
+import { guestAmong, machinesAmong, type StoredNode } from './stored';
 import { agreementsOf, type NamedEnvironment } from './target';
 
 /** A machine of the state, with the address and the host key that the user has declared since. */
@@ -64,6 +64,8 @@ export async function explainLoss(
   running: NamedEnvironment & { access: Access; quietly: AccessContext; resources: readonly StoredResource[] },
 ): Promise<unknown> {
   const { environment, access, quietly, resources } = running;
+  // Only the owner can restore a swarm.
+  if (guestAmong(resources)) return error;
   if (hasCode(error, 'no-nodes') && readRestoreRecord(running)) {
     const { cause, fix } = unfinishedRestore(environment);
     return new Failure({ cause, fix }, { cause: error });

@@ -10,6 +10,8 @@ import { addDown } from './deploy/down';
 import { addPreview } from './deploy/preview';
 import { addRollback } from './deploy/rollback';
 import { addUp } from './deploy/up';
+import { reserveForOwners } from './guests/refusals';
+import { addGuests } from './guests/subcommands';
 import { addDocker } from './nodes/docker';
 import { addOff } from './nodes/off';
 import { addOn } from './nodes/on';
@@ -65,7 +67,7 @@ const GROUPS = [
   },
   { title: 'Volumes', page: 'volumes.md', subcommands: [addVolumes] },
   { title: 'Backups', page: 'backups.md', subcommands: [addBackup, addRestore] },
-  { title: 'State, staging and CI', page: 'teams.md', subcommands: [addState, addOutputs, addReview] },
+  { title: 'State, staging and CI', page: 'teams.md', subcommands: [addState, addOutputs, addReview, addGuests] },
   { title: 'This computer', page: 'command.md', subcommands: [addEnv, addSetup, addCompletion] },
 ];
 
@@ -80,6 +82,7 @@ export function createProgram(): Command {
     program.commandsGroup(`${title} (${name}):`);
     for (const add of subcommands) add(program);
   }
+  reserveForOwners(program);
   return program.helpCommand(true);
 }
 

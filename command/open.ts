@@ -28,7 +28,7 @@ import { type Project } from './project/project';
 import { readProjectFile } from './project/pulumi/settings';
 import { resourcesOf } from './project/pulumi/state';
 import { StackCopies } from './stack-copies';
-import { type StoredNode, nodesAmong, stacksAmong } from './stored';
+import { guestAmong, type StoredNode, stacksAmong, swarmNodesAmong } from './stored';
 import { agreementsOf, type NamedEnvironment } from './target';
 import { printError } from './terminal/print';
 
@@ -83,12 +83,12 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
     readonly resources: readonly StoredResource[],
     signal: AbortSignal,
     /** Refuses managers of another environment's swarm. */
-    readonly access = new Access(callerOf(target)),
+    readonly access = new Access(callerOf(target, resources)),
   ) {
     this.project = target.project;
     this.environment = target.environment;
     this.agreements = agreementsOf(target);
-    this.storedNodes = nodesAmong(resources);
+    this.storedNodes = swarmNodesAmong(resources);
     this.copies = new StackCopies(this);
     this.quietly = { signal: this.signal, status: () => undefined };
     this.stopWith(signal);
@@ -103,6 +103,11 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
       cause: `${this.environment} ${isDeployed ? 'has no nodes' : 'is not deployed yet'}`,
       fix: commandLine('up', this.environment),
     });
+  }
+
+  /** The environment's name in the swarm, such as `shop/pr-12`, if it is a guest there. */
+  get guest(): string | undefined {
+    return this.access.guest;
   }
 
   get mutexes(): Mutexes {
@@ -178,8 +183,8 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   }
 }
 
-function callerOf(target: NamedEnvironment): Caller {
-  return { owner: ownerNamed(target), agreements: agreementsOf(target) };
+function callerOf(target: NamedEnvironment, resources: readonly StoredResource[]): Caller {
+  return { owner: ownerNamed(target), agreements: agreementsOf(target), guestOf: guestAmong(resources)?.owner };
 }
 
 /** Returns an environment as the mark of its swarm names it. */

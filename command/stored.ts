@@ -3,12 +3,12 @@ import type { StackModel } from '../core/compose/model';
 import { wavesOf } from '../core/compose/order';
 import { type Exposure, type PortRules, servicePorts } from '../core/hosts/published-ports';
 import { declaredLabels, servedNames } from '../core/https/route-labels';
-import { HTTPS_STACK, PROXY_LABEL } from '../core/https/sites';
+import { isHttpsStack, PROXY_LABEL } from '../core/https/sites';
 import { grouped } from '../core/records';
 import { type Connection } from '../core/ssh/connection';
 import { type StoredResource } from '../core/state/exported';
 import { stackEncoding } from '../core/state/stack-encoding';
-import { withConnections } from '../core/state/stored-machines';
+import { guestAmong, targetNodesAmong, withConnections } from '../core/state/stored-machines';
 import { type PropertyMap } from '../core/state/values';
 import { compareNames } from '../core/swarm/nodes';
 import type { Limits } from '../operations/access/limits';
@@ -18,7 +18,7 @@ import { type DeployedHttps } from '../operations/health/network/read-certificat
 import { describeImage, type PendingChange } from '../operations/health/workloads/pending';
 import type { StackOrder } from '../operations/power/stop-order';
 
-export { ofOneSwarm } from '../core/state/stored-machines';
+export { guestAmong, ofOneSwarm } from '../core/state/stored-machines';
 
 /** A node as recorded in the state. */
 export interface StoredNode {
@@ -35,8 +35,15 @@ export interface StoredNode {
   limits?: Partial<Limits>;
 }
 
+/** Returns the environment's own nodes. A guest has none. */
 export function nodesAmong(resources: readonly StoredResource[]): StoredNode[] {
   return withConnections<StoredNode>(resources, 'swarm:index:Node');
+}
+
+/** Returns the nodes that the environment's stacks run on: its own, or for a guest those of its target. */
+export function swarmNodesAmong(resources: readonly StoredResource[]): StoredNode[] {
+  const guest = guestAmong(resources);
+  return guest ? targetNodesAmong(resources).map((node) => ({ ...node, limits: guest.limits })) : nodesAmong(resources);
 }
 
 /** Returns the nodes. After a refresh has found their swarm gone, returns their machines, each as a possible manager. */
@@ -116,8 +123,8 @@ function nameIn(inputs: object | undefined): string {
 
 /** Returns undefined if the environment has no sites. Doesn't use its outputs, which a failed run removes. */
 export function httpsAmong(resources: readonly StoredResource[]): DeployedHttps | undefined {
-  const stack = stacksAmong(resources).find(({ name }) => name === HTTPS_STACK);
-  const sites = servedNames(declaredLabels(stack?.model));
+  const stacks = stacksAmong(resources).filter(({ name }) => isHttpsStack(name));
+  const sites = stacks.flatMap(({ model }) => servedNames(declaredLabels(model)));
   const proxies = nodesAmong(resources).filter(({ labels }) => labels?.[PROXY_LABEL.key] === PROXY_LABEL.value);
   return sites.length > 0
     ? { sites: sites.sort((one, other) => compareNames(one.name, other.name)), proxies }

@@ -46,6 +46,7 @@ function hasNeededSecret({ type, inputs, outputs }: StoredResource, withLogins: 
   const read: Record<string, unknown> = {
     'pulumi:providers:swarm': inputs,
     'swarm:index:Node': inputs,
+    'swarm:index:Guest': inputs,
     'swarm:index:Stack': { name, model, portRules, ...limitsOf({ ...inputs }), ...(withLogins && { registries }) },
     // Only the names of the volumes are read.
     'swarm:index:Backup': isRecord(volumes) && SIGNATURE_KEY in volumes ? volumes : undefined,

@@ -4,6 +4,7 @@ import { type Snapshot } from '../../operations/backup/snapshots';
 import { loggingContext } from '../../operations/context';
 import { listVolumes, type VolumeList } from '../../operations/volumes/list';
 import { VolumeSwarm } from '../../operations/volumes/swarm';
+import { readOwnVolumes, requireOwnVolume } from '../guests/volumes';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { stacksAmong } from '../stored';
 import { type Target } from '../target';
@@ -21,7 +22,10 @@ export async function changeVolume(
     console.log(`${volume}  ${message}`);
   };
   await withVolumes(target, print, (swarm, running) =>
-    running.withLock(`a ${change} of the volume ${volume}`, () => work(swarm, running)),
+    running.withLock(`a ${change} of the volume ${volume}`, async () => {
+      await requireOwnVolume(swarm, running, volume);
+      await work(swarm, running);
+    }),
   );
 }
 
@@ -54,11 +58,18 @@ export async function listWithBackups(
   running: RunningEnvironment,
   only?: string,
 ): Promise<VolumeList> {
+  if (only !== undefined) await requireOwnVolume(swarm, running, only);
   const backingUp = backupNodesAmong(running.resources);
-  let withoutBackup = 'never';
+  // Only the owner can read the backups of a guest.
+  let withoutBackup = running.guest === undefined ? 'never' : 'unknown';
   const read = async (): Promise<Snapshot[]> =>
     backingUp.length > 0 ? readSnapshots(backingUp, running, () => (withoutBackup = 'unknown')) : [];
   const list = await listVolumes(swarm, read, only);
   for (const copy of list.copies) if (copy.lastBackup === 'never') copy.lastBackup = withoutBackup;
-  return list;
+  const isOwn = await readOwnVolumes(swarm, running);
+  return {
+    ...list,
+    copies: list.copies.filter(({ volume }) => isOwn(volume)),
+    kept: list.kept.filter(({ volume }) => isOwn(volume)),
+  };
 }

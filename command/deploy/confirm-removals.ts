@@ -8,6 +8,7 @@ import { runsOnlyItsFile } from '../project/pulumi/program';
 import { allResourcesOf, encryptedResourcesOf } from '../project/pulumi/state';
 import { type Planned } from '../project/pulumi/steps';
 import { type Screen } from '../screen/screen';
+import { guestAmong } from '../stored';
 import type { Target } from '../target';
 import { ProgramFailure } from '../terminal/process';
 import { AGREE_FIX, confirm } from '../terminal/question';
@@ -88,8 +89,10 @@ async function removalLines(
 
 /** @param resources the whole state @throws Error unless the user agrees */
 export async function confirmDeletion(target: Target, resources: readonly StoredResource[]): Promise<void> {
+  const owner = guestAmong(resources)?.owner;
+  const extent = owner === undefined ? 'with its swarm and its state' : `from the swarm of ${owner}, with its state`;
   const lines = [
-    `This deletes the environment ${target.environment} with its swarm and its state:`,
+    `This deletes the environment ${target.environment} ${extent}:`,
     describeRemovals(resources, new Map(resources.map(({ urn }) => [urn, 'remove']))) ?? '  it has no nodes or stacks',
     'The environment file stays, and so does the passphrase while an encrypted value or another environment needs it.',
   ];

@@ -1,9 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
+import { type ApiService } from '../../core/docker/types';
 import { Failure, usageError } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
 import { isSharedFiles, withDeletableFiles } from '../../core/state/shared-files';
+import { guestOf } from '../../core/swarm/guests';
 import { REMOVAL_WORK } from '../../core/swarm/lock';
 import { stackOf } from '../../core/swarm/specs';
 import { foreignContents } from '../../core/swarm/takeover/stacks';
@@ -14,6 +16,7 @@ import { readContents } from '../../operations/access/services';
 import { loggingContext } from '../../operations/context';
 import { guardServices } from '../../operations/data/guard';
 import { RUN_VARIABLE } from '../../operations/lock/holder';
+import { requireNoGuests } from '../guests/refusals';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { type CommandSettings } from '../project/settings-file';
 import { labSharer, removeLab } from '../project/lab';
@@ -80,6 +83,7 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
   const screen = await openScreen(target, { verbose }, isPreview ? undefined : 'deleting');
   const deletesMachines = settings.machines.isCreated;
   if (options.length === 0) {
+    await requireNoGuests(target);
     // Machines that are deleted aren't asked, so only a question needs the state.
     const all = deletesMachines && !asks ? [] : allResourcesOf(target);
     const resources = deletesMachines ? [] : (ofOneSwarm(all, environment) ?? []);
@@ -93,6 +97,7 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
         await deleteEnvironment(target, screen, settings, ownsLab);
       });
       if (deletesMachines) print(MACHINES_DELETED);
+      else if (running.guest !== undefined) print(whatStays(all, all).join('\n'));
       else await reportExistingMachines(running, all);
       print(`${environment}: deleted (${screen.elapsed})`);
     });
@@ -116,7 +121,7 @@ async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions
  */
 async function requireOnlyOwnWork(running: RunningEnvironment, all: readonly StoredResource[]): Promise<void> {
   const { agreements, storedNodes, quietly } = running;
-  if (storedNodes.every(({ isMade }) => isMade)) return;
+  if (running.guest !== undefined || storedNodes.every(({ isMade }) => isMade)) return;
   const manager = await running.requireOwnSwarm();
   if (!manager || agreements.has('SWARM_ALLOW_SERVICE_LOSS')) return;
   const stacks = stacksAmong(all).map(({ name }) => name);
@@ -130,7 +135,9 @@ async function secureData(running: RunningEnvironment): Promise<void> {
   if (storedNodes.every(({ role }) => role === 'manager') || !(await running.requireOwnSwarm())) return;
   const stacks = stacksAmong(resources).map(({ name }) => name);
   const context = { signal, status: () => undefined, info: print, warn: printError };
-  await guardServices(({ Spec }) => stacks.includes(stackOf(Spec) ?? ''), running, context);
+  const isOwn = ({ Spec }: ApiService): boolean =>
+    guestOf(Spec) === running.guest && stacks.includes(stackOf(Spec) ?? '');
+  await guardServices(isOwn, running, context);
 }
 
 /** Lets Pulumi delete the shared files on AWS, which it retains in every other run. */

@@ -10,7 +10,7 @@ import { changeVersioned } from '../../operations/access/services';
 import { withEnvironment, type RunningEnvironment, ownerNamed } from '../open';
 import { allResourcesOf } from '../project/pulumi/state';
 import { removeState } from '../project/state/stack';
-import { stacksAmong, nodesAmong, ofOneSwarm } from '../stored';
+import { guestAmong, stacksAmong, nodesAmong, ofOneSwarm } from '../stored';
 import type { Target } from '../target';
 import { print } from '../terminal/print';
 import { confirm } from '../terminal/question';
@@ -22,7 +22,9 @@ export async function leave(target: Target, { asks }: { asks: boolean }): Promis
   assertOnlySwarm(environment, resources);
   const stays = whatStaysRunning(resources);
   if (asks) await confirm(environment, [`This deletes the state of ${environment}.`, ...stays].join('\n'));
-  const mark = await withEnvironment(target, { resources }, removeMark);
+  const owner = guestAmong(resources)?.owner;
+  const mark =
+    owner === undefined ? await withEnvironment(target, { resources }, removeMark) : [stillGuest(target, owner)];
   removeState(target, { force: true });
   print([`${environment} is forgotten; nothing was stopped or removed.`, ...stays, ...mark].join('\n'));
 }
@@ -39,6 +41,11 @@ function assertOnlySwarm(environment: string, resources: readonly StoredResource
       'and these resources would no longer be tracked',
     fix: `to delete all of it: ${commandLine('down', environment)}; to forget it anyway, see ${page('import.md')}`,
   });
+}
+
+function stillGuest(target: Target, owner: string): string {
+  const remove = commandLine('guests remove', owner.replace(/.*\//, ''), ownerName(ownerNamed(target)));
+  return `It stays a guest of ${owner}. To remove it, run in that project: ${remove}`;
 }
 
 /** Frees the swarm for another environment. @returns lines about its mark */

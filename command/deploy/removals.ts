@@ -1,4 +1,5 @@
 /** Finds the stacks, nodes and machines that a run of Pulumi removes, and describes what happens to their data. */
+import { isHttpsStack } from '../../core/https/sites';
 import { type StoredResource, HIDDEN } from '../../core/state/exported';
 import { isSharedFiles } from '../../core/state/shared-files';
 import { subjectOf } from '../../core/state/subject';
@@ -8,7 +9,7 @@ import { describeSwitch, keepingLine } from '../../core/swarm/data/volumes/switc
 import { compareNames } from '../../core/swarm/nodes';
 import { align } from '../../core/text/columns';
 import { type Planned, isChanged, type StepState } from '../project/pulumi/steps';
-import { stacksAmong, nodesAmong } from '../stored';
+import { guestAmong, stacksAmong, nodesAmong } from '../stored';
 import { switchesBetween } from './volume-switches';
 
 /** What a run does to resources, by URN. */
@@ -102,10 +103,16 @@ function machineOf({ urn, type, inputs = {} }: StoredResource): string | undefin
 
 /** Returns a line each about volumes and backups that outlast the resources in `going`. */
 export function whatStays(resources: readonly StoredResource[], going: readonly StoredResource[]): string[] {
-  const volumes = stacksAmong(going).flatMap(({ name, model }) =>
+  const guest = guestAmong(resources);
+  // The routes of a guest only use the volumes of the owner's proxies.
+  const stacks = stacksAmong(going).filter(({ name }) => !(guest && isHttpsStack(name)));
+  const volumes = stacks.flatMap(({ name, model }) =>
     Object.entries(model?.volumes ?? {}).map(([key, one]) => one.name ?? (one.external ? key : `${name}_${key}`)),
   );
   const named = volumes.length > 0 ? `: ${[...new Set(volumes)].join(', ')}` : '.';
+  if (guestAmong(going)?.temporary)
+    return [`It is temporary, so its built images and its volumes are deleted too${named}`];
+  if (guest) return [`Volumes stay in the swarm of ${guest.owner}${named}`];
   const deletesMachines = going.some((resource) => machineOf(resource) !== undefined);
   const hasBackups = resources.some(({ type }) => type === 'swarm:index:Backup');
   const backups = `Backups stay in their repository${deletesMachines ? ', unless it is on a deleted machine' : ''}.`;

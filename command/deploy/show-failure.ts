@@ -1,6 +1,6 @@
 /** Ends a failed run with its errors, and with what runs now. */
 import { commandLine } from '../../core/command-line';
-import { HTTPS_STACK } from '../../core/https/sites';
+import { isHttpsStack } from '../../core/https/sites';
 import { resourcesIn } from '../../core/state/exported';
 import { subjectOf } from '../../core/state/subject';
 import { currentRelease } from '../../core/swarm/releases/history';
@@ -82,7 +82,7 @@ async function readStacks(
 ): Promise<StackNow[]> {
   const stored = new Map(stacksAmong(running.resources).map((stack) => [stack.urn, stack]));
   const left = unfinishedSteps.map(({ urn }) => urn).filter((urn) => subjectOf(urn).kind === 'stack');
-  const released = [...stored.values()].filter(({ urn, name }) => changed.has(urn) && !(sites && name === HTTPS_STACK));
+  const released = [...stored.values()].filter(({ urn, name }) => changed.has(urn) && !(sites && isHttpsStack(name)));
   const read = (urn: string): Promise<StackNow> =>
     running.onManager(async (manager) => {
       const stack = stored.get(urn);

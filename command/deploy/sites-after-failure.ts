@@ -1,6 +1,5 @@
 /** Decides whether the HTTPS proxies can be updated although a stack has failed. */
 import { hasCode } from '../../core/errors';
-import { HTTPS_STACK } from '../../core/https/sites';
 import { isChanged, type Planned } from '../project/pulumi/steps';
 import { select } from './only/select';
 import { stacksOf } from './only/parts';
@@ -14,9 +13,11 @@ import { isProxies, keepsAllUrls, ownersOfSiteChanges } from './only/shared';
 export function exclusionsForSites(resources: readonly Planned[]): string[] | undefined {
   const stacks = resources.filter(({ kind }) => kind === 'stack');
   const released = stacks.filter((stack) => !isChanged(stack)).flatMap(stacksOf);
+  const waiting = stacks.filter(isProxies).filter(isChanged);
+  const following = waiting.filter((proxies) => onlyFollowRenames(proxies, stacks, released));
   try {
-    const { excluded } = select(onlyFollowRenames(stacks, released) ? [...released, HTTPS_STACK] : released, resources);
-    return resources.some((one) => isProxies(one) && excluded.includes(one.urn)) ? undefined : excluded;
+    const { excluded } = select([...released, ...following.flatMap(stacksOf)], resources);
+    return waiting.some(({ urn }) => excluded.includes(urn)) ? undefined : excluded;
   } catch (error) {
     if (hasCode(error, 'inseparable')) return undefined;
     throw error;
@@ -24,9 +25,8 @@ export function exclusionsForSites(resources: readonly Planned[]): string[] | un
 }
 
 /** True if the proxies only change for released stacks, and for stacks that have left their sites to those. */
-function onlyFollowRenames(stacks: readonly Planned[], released: readonly string[]): boolean {
-  const proxies = stacks.find(isProxies);
-  if (!proxies || !keepsAllUrls(proxies)) return false;
+function onlyFollowRenames(proxies: Planned, stacks: readonly Planned[], released: readonly string[]): boolean {
+  if (!keepsAllUrls(proxies)) return false;
   const left = stacks.filter(({ action }) => action === 'delete').flatMap(stacksOf);
   const others = [...ownersOfSiteChanges(proxies, stacks)].filter((owner) => !released.includes(owner));
   return others.length > 0 && others.every((owner) => left.includes(owner));

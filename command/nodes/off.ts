@@ -18,6 +18,7 @@ import { pinTemporarily } from '../../operations/data/temporary-pins';
 import { LIST_HARDWARE_ADDRESSES, type PowerRecord, readRecord, writeRecord } from '../../operations/power/record';
 import { shutDown, shutDownGroups, unreachableError } from '../../operations/power/shut-down';
 import { stopOrder } from '../../operations/power/stop-order';
+import { allowsGuests } from '../guests/refusals';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { resourcesOf } from '../project/pulumi/state';
 import { stackOrders, nodesAmong } from '../stored';
@@ -69,6 +70,7 @@ function consequences(target: Target, resources: StoredResource[]): string {
   return [
     `This shuts ${target.environment} down:`,
     ...(services.length > 0 ? [`  stop        ${services.join(', ')}`] : []),
+    ...(allowsGuests(target) ? ['  stop        the services of all guests, which start again with the machines'] : []),
     `  switch off  ${machines.join(', ')}`,
     "Volumes stay. Machines that can't be woken have to be switched on by hand.",
     '`on` will deploy what the files say, also after an edit or a rollback.',

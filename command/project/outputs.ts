@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { allowsGuests } from '../guests/refusals';
 import { environmentCommand, targetOf, withPulumiOptions } from '../target';
 import { requireState } from './state/presence';
 import { describeUnfinished } from './state/unfinished';
@@ -15,8 +16,16 @@ export function addOutputs(program: Command): void {
       if (unfinished) console.error(`warning: ${unfinished}, so the outputs may be outdated`);
       const chosen = [...(json ? ['--json'] : []), ...(showSecrets ? ['--show-secrets'] : [])];
       const args = ['stack', 'output', ...chosen, '--stack', environment, ...options];
-      process.exitCode = await project.showPulumi(args);
+      const isForPeople = !json && options.length === 0;
+      if (isForPeople && allowsGuests({ project, environment }))
+        process.stdout.write(withoutTarget(project.pulumi(args)));
+      else process.exitCode = await project.showPulumi(args);
     });
+}
+
+/** Only the programs of guests read the output `target`, which would fill the screen. */
+function withoutTarget(table: string): string {
+  return table.replace(/^( +target +)\{.*$/m, '$1(for guests; --json shows it)');
 }
 
 interface OutputsOptions {

@@ -36,12 +36,20 @@ export function addExec(program: Command): void {
 }
 
 async function execInTask(
-  { environment, nodes, onManager, connect, signal }: RunningEnvironment,
+  { environment, guest, nodes, onManager, connect, signal }: RunningEnvironment,
   service: string,
   words: readonly string[],
   options: ExecOptions,
 ): Promise<void> {
-  const search = { environment, service, nodes, node: options.node, replica: options.replica, offersFresh: true };
+  const search = {
+    environment,
+    guest,
+    service,
+    nodes,
+    node: options.node,
+    replica: options.replica,
+    offersFresh: true,
+  };
   const reached = await reachTask(search, onManager, connect);
   if (needsShell(words) && (await lacksShell(reached, signal))) throw noShell(service);
   await execIn(reached, service, words, options, signal);

@@ -13,7 +13,7 @@ import type { RunningEnvironment } from '../open';
 import { stacksAmong } from '../stored';
 import { ProgramFailure } from '../terminal/process';
 import type { ReachedTask } from './reach-task';
-import { noSuchService } from './services';
+import { noSuchService, reachableBy } from './services';
 
 export interface ReachedFresh extends ReachedTask {
   entrypoint: string[];
@@ -29,8 +29,9 @@ export async function inFreshContainer(
 ): Promise<void> {
   const { signal } = running;
   const snapshot = await readSwarm(running.onManager, running);
-  const service = snapshot.services.find(({ Spec }) => Spec.Name === name);
-  if (!service) throw noSuchService(`service '${name}'`, snapshot.services.map(({ Spec }) => Spec.Name).sort());
+  const services = reachableBy(snapshot.services, running.guest);
+  const service = services.find(({ Spec }) => Spec.Name === name);
+  if (!service) throw noSuchService(`service '${name}'`, services.map(({ Spec }) => Spec.Name).sort());
   const original = service.Spec;
   const named = choice.node === undefined ? undefined : nodeNamed(running, choice.node, snapshot.nodes);
   const { nodes, unlocated } = freshPlaces(service, snapshot, named);

@@ -26,7 +26,7 @@ export function addJob(program: Command): void {
     .action(async (environment: string, name: string, { stop }: { stop?: true }) => {
       await withEnvironment(targetOf(environment), { signal: interruption() }, async (running) => {
         const { onManager, signal } = running;
-        const job = await onManager((manager) => serviceNamed(manager, name));
+        const job = await onManager((manager) => serviceNamed(manager, name, running.guest));
         if (!isScheduled(job.Spec)) {
           throw usageError(`${name} has no schedule`, `add a schedule to the service, see ${page('schedules.md')}`);
         }

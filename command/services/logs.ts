@@ -13,12 +13,13 @@ import { firstToEnd, pause } from '../../core/time-limit';
 import type { ConnectedMachine } from '../../operations/access/access';
 import { askInTime, patienceFor } from '../../operations/examination/with-managers';
 import { type RunningEnvironment, withEnvironment } from '../open';
+import { stackOrders } from '../stored';
 import { targetOf } from '../target';
 import { quietlyInterruptible } from '../terminal/process';
 import { tellingOfWait } from '../terminal/waiting';
 import { type LogOptions, type LogSource, printSources } from './log-sources';
 import { printMachineLogs } from './machine-logs';
-import { noSuchService, serviceCommand } from './services';
+import { noSuchService, reachableBy, serviceCommand } from './services';
 
 /** One node whose runtime hangs keeps the swarm from sending any line. With --follow, silence is normal. */
 const SILENT_SECONDS = 8;
@@ -49,10 +50,15 @@ async function showLog(running: RunningEnvironment, name: string, options: LogOp
   const patience = await patienceFor(running.managers, running);
   const search = askInTime(() => onManager(({ api }) => api.swarmInspect({ signal })), signal, patience);
   const found = await tellingOfWait(search, () => ['a manager with quorum']);
-  if ('error' in found) return printMachineLogs(nodes, name, options, running, 'no manager answers for the swarm');
+  if ('error' in found) {
+    requireDeclaredByGuest(running, name);
+    return printMachineLogs(nodes, name, options, running, 'no manager answers for the swarm');
+  }
   let hasLines = false;
   const read = async (own: AbortSignal): Promise<boolean> => {
-    await onManager((manager) => printLog(manager, name, options, own, () => (hasLines = true)));
+    await onManager((manager) =>
+      printLog({ ...manager, guest: running.guest }, name, options, own, () => (hasLines = true)),
+    );
     return true;
   };
   const giveUp = async (own: AbortSignal): Promise<boolean> => {
@@ -63,6 +69,13 @@ async function showLog(running: RunningEnvironment, name: string, options: LogOp
   await printMachineLogs(nodes, name, options, running, `the swarm has sent no line within ${SILENT_SECONDS} s`);
 }
 
+/** Without a manager, only the state tells which services are a guest's own. @throws Failure (`usage`) */
+function requireDeclaredByGuest({ guest, resources }: RunningEnvironment, name: string): void {
+  if (guest === undefined) return;
+  const known = stackOrders(resources).flatMap((stack) => [stack.name, ...stack.startGroups.flat()]);
+  if (!known.includes(name)) throw noSuchService(`service or stack '${name}'`, known);
+}
+
 function parseLines(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
   throw usageError(`'${text}' is not a number of lines`);
@@ -70,13 +83,13 @@ function parseLines(text: string): number {
 
 /** @param name of a service, or of a stack: then each line also has its service */
 export async function printLog(
-  { api }: Pick<ConnectedMachine, 'api'>,
+  { api, guest }: Pick<ConnectedMachine, 'api'> & { guest?: string },
   name: string,
   options: LogOptions,
   signal: AbortSignal,
   onLine?: () => void,
 ): Promise<void> {
-  const services = servicesNamed(await api.services(), name);
+  const services = servicesNamed(reachableBy(await api.services(), guest), name);
   const [nodes, tasks, configs] = await Promise.all([
     api.nodes(),
     api.tasks({ service: services.map(({ ID }) => ID) }),

@@ -26,6 +26,8 @@ function parseReplica(text: string): number {
 
 export interface TaskSearch extends TaskChoice {
   environment: string;
+  /** The environment's name in the swarm, if it is a guest there. */
+  guest?: string;
   service: string;
   /** The nodes of the environment. */
   nodes: readonly StoredNode[];
@@ -48,7 +50,7 @@ export async function reachTask(
 ): Promise<ReachedTask> {
   const { environment, service, nodes, node, replica } = search;
   const running = await onManager(async (manager) => {
-    const { ID: id } = await serviceNamed(manager, service);
+    const { ID: id } = await serviceNamed(manager, service, search.guest);
     return runningTasks(...(await Promise.all([manager.api.tasks({ service: [id] }), manager.api.nodes()])));
   });
   if (running.length === 0) {

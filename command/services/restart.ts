@@ -29,7 +29,7 @@ export function addRestart(program: Command): void {
     const restart = async (running: RunningEnvironment): Promise<void> => {
       const { onManager, resources } = running;
       const screen = await createScreen(target, `restarting ${name}`);
-      const service = await onManager((manager) => serviceNamed(manager, name));
+      const service = await onManager((manager) => serviceNamed(manager, name, running.guest));
       assertRestartable(environment, service);
       const stack = stackOf(service.Spec);
       const stored = stacksAmong(resources).find((one) => one.name === stack);

@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import type { ApiService } from '../../core/docker/types';
 import { type Failure, usageError } from '../../core/errors';
+import { guestOf } from '../../core/swarm/guests';
 import type { ConnectedMachine } from '../../operations/access/access';
 import { ENVIRONMENT_HELP } from '../target';
 
@@ -14,9 +15,18 @@ export function serviceCommand(program: Command, name: string, description: stri
     .argument('<service>', `name of the service, including its stack, as in home_httpd${alternative}`);
 }
 
+/** Returns the services that a command may name: a guest its own, the owner all. @param guest undefined for the owner */
+export function reachableBy(services: readonly ApiService[], guest: string | undefined): ApiService[] {
+  return services.filter(({ Spec }) => guest === undefined || guestOf(Spec) === guest);
+}
+
 /** @param name as shown by `docker service ls`, such as home_httpd @throws Failure (`usage`) with the existing names */
-export async function serviceNamed({ api }: ConnectedMachine, name: string): Promise<ApiService> {
-  const services = await api.services();
+export async function serviceNamed(
+  { api }: ConnectedMachine,
+  name: string,
+  guest: string | undefined,
+): Promise<ApiService> {
+  const services = reachableBy(await api.services(), guest);
   const found = services.find(({ Spec }) => Spec.Name === name);
   if (found) return found;
   throw noSuchService(`service '${name}'`, services.map(({ Spec }) => Spec.Name).sort());

@@ -24,7 +24,7 @@ export function addTasks(program: Command): void {
   ).action(async (environment: string, service: string) => {
     await withEnvironment(targetOf(environment), { signal: interruption() }, async (running) => {
       const snapshot = await running.onManager(async (manager) => {
-        const found = await serviceNamed(manager, service);
+        const found = await serviceNamed(manager, service, running.guest);
         const [tasks, nodes] = await Promise.all([manager.api.tasks({ service: [found.ID] }), manager.api.nodes()]);
         return { services: [found], tasks, nodes };
       });

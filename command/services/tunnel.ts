@@ -30,8 +30,8 @@ export function addTunnel(program: Command): void {
       await withEnvironment(
         targetOf(environment),
         { signal: interruption() },
-        ({ nodes, onManager, connect, signal }) => {
-          const search = { environment, service: wanted.service, nodes, node, replica };
+        ({ guest, nodes, onManager, connect, signal }) => {
+          const search = { environment, guest, service: wanted.service, nodes, node, replica };
           return serveTunnel(wanted, port, () => reachTask(search, onManager, connect), signal);
         },
       );

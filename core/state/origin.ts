@@ -6,7 +6,7 @@ import { withoutLogin } from '../ssh/login';
 import { type ManagerEndpoint } from '../swarm/endpoints';
 import { type OriginImage } from '../swarm/releases/promotion';
 import { HIDDEN, type StoredResource } from './exported';
-import { ofOneSwarm, withConnections } from './stored-machines';
+import { guestAmong, ofOneSwarm, targetNodesAmong, withConnections } from './stored-machines';
 
 interface OriginNode extends ManagerEndpoint {
   role: string;
@@ -34,8 +34,9 @@ export function originIn(
 ): StoredOrigin | undefined {
   const resources = ofOneSwarm(state, name) ?? [];
   const cluster = resources.find(({ type }) => type === 'swarm:index:Cluster');
-  const stored = withConnections<OriginNode>(resources, 'swarm:index:Node');
-  if (!cluster || stored.length === 0) return undefined;
+  const swarm = guestAmong(resources) ?? (cluster?.outputs as { clusterId: string } | undefined);
+  const stored = [...withConnections<OriginNode>(resources, 'swarm:index:Node'), ...targetNodesAmong(resources)];
+  if (!swarm || stored.length === 0) return undefined;
   const nodes = stored.map(({ name: node, role, address, connection }) => ({
     // Both environments may have a node1.
     name: `${node} of ${name}`,
@@ -46,7 +47,7 @@ export function originIn(
   }));
   return {
     name,
-    clusterId: (cluster.outputs as { clusterId: string }).clusterId,
+    clusterId: swarm.clusterId,
     nodes,
     images: resources.flatMap((resource) => imageIn(resource) ?? []),
     usesOwnKey: stored.some(({ connection }) => isHidden(connection)),

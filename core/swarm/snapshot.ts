@@ -1,4 +1,4 @@
-import type { ApiNode, ApiService, ApiTask } from '../docker/types';
+import type { ApiNode, ApiService, ApiTask, ServiceSpec } from '../docker/types';
 import { stackOf } from './specs';
 
 /** The state of a swarm at one time. */
@@ -13,13 +13,13 @@ export function serviceNamed(name: string, { services }: SwarmSnapshot): ApiServ
 }
 
 /** Returns the services and tasks of a stack, and all nodes. @param stack undefined for the whole swarm */
-
 export function stackIn(swarm: SwarmSnapshot, stack: string | undefined): SwarmSnapshot {
-  if (stack === undefined) return swarm;
+  return stack === undefined ? swarm : partOf(swarm, (spec) => stackOf(spec) === stack);
+}
 
-  const services = swarm.services.filter(({ Spec }) => stackOf(Spec) === stack);
-
+/** Returns the chosen services with their tasks, and all nodes. */
+export function partOf(swarm: SwarmSnapshot, isChosen: (spec: ServiceSpec) => boolean): SwarmSnapshot {
+  const services = swarm.services.filter(({ Spec }) => isChosen(Spec));
   const ids = new Set(services.map(({ ID }) => ID));
-
   return { services, tasks: swarm.tasks.filter(({ ServiceID }) => ids.has(ServiceID)), nodes: swarm.nodes };
 }

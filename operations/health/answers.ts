@@ -1,20 +1,23 @@
 /** Runs the scripts of a verdict on the machines. They take seconds, so `up` starts them while Pulumi still runs. */
+import { HTTPS_STACK, PROXY_SERVICE } from '../../core/https/sites';
 import { ANSWER_SECONDS } from '../../core/swarm/causes/route';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
+import { guestOf } from '../../core/swarm/guests';
 import { isAt, isReady } from '../../core/swarm/nodes';
 import { currentRelease, type History } from '../../core/swarm/releases/history';
 import { canonical, isWanted } from '../../core/swarm/services/tasks';
-import type { SwarmSnapshot } from '../../core/swarm/snapshot';
+import { partOf, type SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { SwarmAccess } from '../access/access';
 import type { Investigation } from '../access/on-node';
 import { Examination, PATIENT } from '../examination';
 import { patienceFor } from '../examination/with-managers';
 import { Deadline } from './deadline';
 import type { DeclaredEnvironment, DeclaredNode } from './declared';
+import { heldBy } from './guests';
 import { sparingSilent, withMachines } from './machines';
 import { type FilterProblem, undeclaredNodeProblems } from './network/ports';
 import { readReachability } from './network/reachability';
-import { readCertificates } from './network/read-certificates';
+import { proxiesAmong, readCertificates } from './network/read-certificates';
 import { readRoutes } from './network/routes';
 import { readSiteErrors } from './network/site-errors';
 import { judgeNodes } from './nodes';
@@ -28,7 +31,7 @@ export type HealthAccess = SwarmAccess & Investigation;
 export interface Questions {
   declared: Pick<
     DeclaredEnvironment,
-    'nodes' | 'exposures' | 'filteringNodes' | 'isReplacingFilters' | 'backupNodes' | 'https'
+    'guest' | 'nodes' | 'exposures' | 'filteringNodes' | 'isReplacingFilters' | 'backupNodes' | 'https'
   >;
   /** By stack. */
   histories: ReadonlyMap<string, History>;
@@ -46,11 +49,22 @@ export type AskMachines = (questions: Questions, access: HealthAccess) => Promis
 
 /** Asks all machines at the same time. @param begun an examination of them that is under way. Default: none is */
 export async function askMachines(
-  { declared, histories, snapshot }: Questions,
+  { declared, histories, snapshot: whole }: Questions,
   given: HealthAccess,
   begun?: Examination,
   deadline = new Deadline(),
 ): Promise<Answers> {
+  const { guest } = declared;
+  const snapshot = heldBy(whole, guest);
+  // The sites of a guest are served by the owner's proxies.
+  const withProxies = partOf(
+    whole,
+    (spec) => guestOf(spec) === guest || spec.Name === `${HTTPS_STACK}_${PROXY_SERVICE}`,
+  );
+  const https =
+    declared.https && guest !== undefined
+      ? { ...declared.https, proxies: proxiesAmong(declared.nodes, whole.nodes) }
+      : declared.https;
   const listed = judgeNodes(snapshot.nodes, declared.nodes);
   const isDown = (name: string): boolean => listed.some((node) => node.name === name && node.state !== 'ready');
   const examination = begun ?? (await beginExamination(declared.nodes, snapshot, given));
@@ -70,8 +84,8 @@ export async function askMachines(
     ),
     deadline.meet('the rules for ports', Promise.all(filtering.map(readFilter)), []),
     deadline.meet('the backups', Promise.all(declared.backupNodes.map((node) => readBackupHealth(node, access))), []),
-    deadline.meet('the certificates', readCertificates(declared.https, access), []),
-    deadline.meet('the sites', readRoutes(snapshot, access, answerSeconds), []),
+    deadline.meet('the certificates', readCertificates(https, access), []),
+    deadline.meet('the sites', readRoutes(withProxies, access, answerSeconds), []),
     deadline.meet('the sites’ pages', readSiteErrors(snapshot, histories, access, answerSeconds), []),
   ]);
   const nodes = withMachines(listed, machines);

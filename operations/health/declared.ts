@@ -43,6 +43,10 @@ export interface BackupPauses {
 
 export interface DeclaredEnvironment {
   name: string;
+  /** For a guest, its name in the swarm, such as `shop/pr-12`. */
+  guest?: string;
+  /** For a guest, the name of the swarm's owner. */
+  guestOf?: string;
   nodes: readonly DeclaredNode[];
   stacks: readonly DeclaredStack[];
   recordCopies: RecordCopies;

@@ -45,6 +45,7 @@ export const FINDING_KINDS = {
   'backup-warning': 'backup',
   'no-backup': 'backup',
   'restore-unfinished': 'backup',
+  'guest-unhealthy': 'guest',
   'logs-unlimited': 'logs',
   'no-alarms': 'alarms',
 } as const;

@@ -4,6 +4,7 @@ import { historiesAmong, type History } from '../../core/swarm/releases/history'
 import { type UnfinishedDeployment, stillUnfinished } from '../../core/swarm/releases/unfinished';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { SwarmAccess } from '../access/access';
+import { readGuestRecords } from '../guests/records';
 import { readUnfinishedDeployment } from '../release/unfinished';
 import { viewServices } from '../services/view';
 import { adviceOn } from './advice';
@@ -13,6 +14,7 @@ import { currentReleasesOf } from './current-releases';
 import { Deadline } from './deadline';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices, type RunningChange } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
+import { guestFindings, heldBy, type ListedGuest, listGuests } from './guests';
 import { maintenanceFindings } from './network/maintenance';
 import { portStatuses } from './network/ports';
 import { readSplitFindings } from './network/split-encryption';
@@ -34,6 +36,8 @@ export interface Deployments {
   /** By stack. */
   histories: ReadonlyMap<string, History>;
   unfinished?: UnfinishedDeployment;
+  /** Default: none. A guest isn't told of the others. */
+  guests?: ListedGuest[];
   /** Absent in the verdict on a command's own work, which must excuse nothing. */
   running?: RunningChange;
 }
@@ -53,7 +57,8 @@ export async function readHealth(declared: DeclaredEnvironment, access: HealthAc
 /** @throws NoManager */
 export async function askManagers(declared: DeclaredEnvironment, access: HealthAccess): Promise<SwarmReading> {
   const [snapshot, deployments] = await Promise.all([readSnapshot(access), readDeployments(declared, access)]);
-  const running = (await readRunningChange(snapshot, deployments.services, access)) ?? declared.runningHere;
+  const own = heldBy(snapshot, declared.guest);
+  const running = (await readRunningChange(own, deployments.services, access)) ?? declared.runningHere;
   return {
     snapshot,
     deployments: { ...deployments, services: declaredDuring(running, deployments.services), running },
@@ -61,10 +66,11 @@ export async function askManagers(declared: DeclaredEnvironment, access: HealthA
 }
 
 export async function readDeployments(declared: DeclaredEnvironment, access: SwarmAccess): Promise<Deployments> {
-  const [configs, recorded, { networkNames }] = await Promise.all([
+  const [configs, recorded, { networkNames }, guests] = await Promise.all([
     access.onManager(({ api }) => api.configs({ label: [STACK_LABEL] })),
     readUnfinishedDeployment(access),
     access.onManager(({ api }) => viewServices(api, undefined, access.signal)),
+    declared.guest === undefined ? readGuestRecords(access) : [],
   ]);
   const unfinished = stillUnfinished(recorded, declared.wasDeployedSince);
   const histories = historiesAmong(configs);
@@ -75,6 +81,7 @@ export async function readDeployments(declared: DeclaredEnvironment, access: Swa
     releases: releaseNotices(declared.stacks, histories, unfinished?.steps),
     histories,
     unfinished,
+    guests: listGuests(guests, histories),
   };
 }
 
@@ -98,16 +105,17 @@ export function judgeSnapshot(
 /** Asks all machines at the same time for what a snapshot of the swarm doesn't show, and returns the verdict. */
 export async function examine(
   declared: DeclaredEnvironment,
-  { services: wanted, histories, releases, unfinished, running }: Deployments,
-  snapshot: SwarmSnapshot,
+  { services: wanted, histories, releases, unfinished, running, guests = [] }: Deployments,
+  whole: SwarmSnapshot,
   access: HealthAccess,
   ask: AskMachines = askMachines,
   deadline = new Deadline(),
 ): Promise<Health> {
+  const snapshot = heldBy(whole, declared.guest);
   const swarm = judgeSnapshot(snapshot, { nodes: declared.nodes, services: wanted });
   const names = new Set(wanted.map(({ name }) => name));
   const [{ nodes, ...answers }, services, missingImages, jobs, data, pauses, splits] = await Promise.all([
-    ask({ declared, histories, snapshot }, access),
+    ask({ declared, histories, snapshot: whole }, access),
     deadline.meet('the causes of failed tasks', withDiagnoses(swarm.services, snapshot, access), swarm.services),
     deadline.meet(
       'the images',
@@ -115,7 +123,7 @@ export async function examine(
       [],
     ),
     deadline.meet('the jobs', readJobHealth(snapshot, access), []),
-    deadline.meet('the volumes', readDataFindings(declared, snapshot, access), []),
+    deadline.meet('the volumes', readDataFindings(declared, whole, access), []),
     deadline.meet('the backups', readPauseFindings(declared, snapshot, access), []),
     deadline.meet('the encrypted networks', readSplitFindings(snapshot, access), []),
   ]);
@@ -133,6 +141,7 @@ export async function examine(
     certificates: answers.certificates,
     routes: answers.routes,
     siteErrors: answers.siteErrors,
+    guests,
   } satisfies Partial<Observations>;
   const present = Object.fromEntries(Object.entries(parts).filter(([, list]) => list.length > 0));
   const specs = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));
@@ -143,6 +152,7 @@ export async function examine(
     ...data,
     ...pauses,
     ...maintenanceFindings(snapshot),
+    ...(declared.guest === undefined ? guestFindings(declared.name, whole, nodes) : []),
     ...advice,
     ...deadline.findings(),
   ]);

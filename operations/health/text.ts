@@ -1,5 +1,6 @@
 /** Formats a verdict as `status` prints it. */
 import { backupsTable } from './backups';
+import { guestsTable } from './guests';
 import { certificatesTable } from './network/certificates';
 import { releasesTable } from './current-releases';
 import { findingText } from './findings';
@@ -23,6 +24,7 @@ export function healthText(environment: string, health: Health, moreTables: read
     jobs && jobsTable(jobs),
     backups && backupsTable(backups),
     certificates && certificatesTable(certificates),
+    health.guests && guestsTable(health.guests),
     ...moreTables,
     ...findings.filter(({ severity }) => severity !== 'advice').map(findingText),
     findings.flatMap((finding) => (finding.severity === 'advice' ? findingText(finding) : [])).join('\n'),

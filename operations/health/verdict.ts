@@ -2,6 +2,7 @@
 import { commandLine } from '../../core/command-line';
 import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { backupFindings, type BackupHealth } from './backups';
+import { findingsOfGuest, type ListedGuest } from './guests';
 import { certificateFindings, type CertificateHealth } from './network/certificates';
 import type { CurrentRelease } from './current-releases';
 import type { DeclaredEnvironment, RunningChange } from './declared';
@@ -43,6 +44,7 @@ export interface Observations {
   certificates?: CertificateHealth[];
   routes?: RouteHealth[];
   siteErrors?: SiteError[];
+  guests?: ListedGuest[];
 }
 
 /** As `status --json` prints it, with `findingJson` for the findings. */
@@ -55,12 +57,15 @@ export interface Health extends Observations {
 
 /** @param more findings from elsewhere, such as advice @param now milliseconds since 1970 */
 export function verdictOn(
-  declared: Pick<DeclaredEnvironment, 'name' | 'stacks' | 'isOff' | 'hasPendingRun' | 'hasUnrecordedFailure'>,
+  declared: Pick<
+    DeclaredEnvironment,
+    'name' | 'guestOf' | 'stacks' | 'isOff' | 'hasPendingRun' | 'hasUnrecordedFailure'
+  >,
   { splits = [], ...observed }: Observations & { splits?: readonly Finding[] },
   more: readonly Finding[] = [],
   now = Date.now(),
 ): Health {
-  const { name } = declared;
+  const { name, guestOf } = declared;
   const { nodes, services, releases = [], unfinished, pending = [], missingImages = [], reachability = [] } = observed;
   const { paused = [], filterProblems = [], jobs = [], backups = [], certificates = [], routes = [] } = observed;
   const rolledBack = releases.filter(({ state }) => state === 'rolled back').map(({ stack }) => stack);
@@ -92,7 +97,8 @@ export function verdictOn(
     ...backupFindings(name, backups.filter(needsFinding)),
     ...more,
   ];
-  const findings = bySeverity(findingsDuring(observed.running, withSplit(all, splits))).map((finding) =>
+  const found = findingsDuring(observed.running, withSplit(all, splits));
+  const findings = bySeverity(guestOf === undefined ? found : findingsOfGuest(found, guestOf)).map((finding) =>
     withRollbackCaution(finding, commandLine('up', name), rolledBack),
   );
   return { isHealthy: !findings.some(isProblem), ...observed, findings };

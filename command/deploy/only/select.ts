@@ -28,11 +28,13 @@ export function select(names: readonly string[], resources: readonly Planned[]):
   const stacks = resources.filter(({ kind }) => kind === 'stack');
   requireKnown(names, stacks);
   requireSameNodes(resources);
-  const chosen = [...names, ...(includesProxies(names, stacks) ? [HTTPS_STACK] : [])];
+  const withSites = stacks.filter((stack) => isProxies(stack) && includesProxies(names, stack, stacks));
+  const chosen = [...names, ...withSites.flatMap(stacksOf)];
   const parts = resources.filter((resource) => stacksOf(resource).some((name) => chosen.includes(name)));
   for (const part of parts) requireNoHandover(part, chosen);
-  // Preflight only inspects the machines, and tells the provider what it needs to know about them.
-  const checks = resources.filter(({ kind }) => kind === 'check');
+  // Preflight only inspects the machines, and tells the provider what it needs to know about them. A guest's
+  // resource stands in for it.
+  const checks = resources.filter(({ kind }) => kind === 'check' || kind === 'guest');
   const own = new Set([...parts, ...imagesOf(parts, resources), ...filtersFor(chosen, resources, stacks), ...checks]);
   // Components and providers change nothing on a machine.
   const others = resources.filter((resource) => !own.has(resource) && isReal(resource));
@@ -99,17 +101,17 @@ function requireNoHandover(part: Planned, chosen: readonly string[]): void {
 }
 
 /** True if sites of these stacks change. @throws Error if other changes of the proxies would go out with them */
-function includesProxies(names: readonly string[], stacks: readonly Planned[]): boolean {
-  const proxies = stacks.find(isProxies);
-  if (!proxies || !isChanged(proxies)) return false;
+function includesProxies(names: readonly string[], proxies: Planned, stacks: readonly Planned[]): boolean {
+  if (!isChanged(proxies)) return false;
+  const [name = HTTPS_STACK] = stacksOf(proxies);
   const owners = [...ownersOfSiteChanges(proxies, stacks)];
-  const isNamed = names.includes(HTTPS_STACK);
+  const isNamed = names.includes(name);
   if (!isNamed && !owners.some((owner) => names.includes(owner))) return false;
-  if (!proxies.before) throw refusal('the first site needs proxies on the nodes', WHOLE_RUN);
+  if (!proxies.before && name === HTTPS_STACK) throw refusal('the first site needs proxies on the nodes', WHOLE_RUN);
   const others = owners.filter((owner) => !names.includes(owner));
   if (isNamed || others.length === 0) return true;
   const what = others.map((owner) => (owner === SETTINGS ? 'their own settings' : `sites of ${owner}`));
-  const fix = including(others.includes(SETTINGS) ? [HTTPS_STACK] : others);
+  const fix = including(others.includes(SETTINGS) ? [name] : others);
   throw refusal(`all sites share the proxies, where ${what.join(' and ')} change too`, fix);
 }
 

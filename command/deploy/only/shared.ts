@@ -4,7 +4,7 @@ import type { StackModel } from '../../../core/compose/model';
 import { networkName } from '../../../core/compose/swarm-spec';
 import { portName, type RuledPort, servicePorts } from '../../../core/hosts/published-ports';
 import { declaredLabels, type LabelledRoute, routesIn } from '../../../core/https/route-labels';
-import { FILES, HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
+import { FILES, isHttpsStack, PROXY_SERVICE, ROUTES_SERVICE } from '../../../core/https/sites';
 import { stackEncoding } from '../../../core/state/stack-encoding';
 import type { PropertyMap } from '../../../core/state/values';
 import { urlOf } from '../../../core/swarm/releases/servers';
@@ -24,10 +24,13 @@ interface ProxyCompose {
 /** Returns undefined for any other stack, also one of the user's with that name. */
 function proxyComposeOf(state: StepState | undefined): ProxyCompose | undefined {
   const { name, compose } = state?.inputs ?? {};
-  if (name !== HTTPS_STACK || typeof compose !== 'string' || !compose.startsWith('{')) return undefined;
-  return compose.includes(`"${PROXY_SERVICE}"`) ? (JSON.parse(compose) as ProxyCompose) : undefined;
+  if (typeof name !== 'string' || !isHttpsStack(name) || typeof compose !== 'string' || !compose.startsWith('{'))
+    return undefined;
+  const isGenerated = [PROXY_SERVICE, ROUTES_SERVICE].some((service) => compose.includes(`"${service}"`));
+  return isGenerated ? (JSON.parse(compose) as ProxyCompose) : undefined;
 }
 
+/** True for the stack of the proxies, and for the stack with the routes of an application. */
 export function isProxies({ kind, before, after }: Planned): boolean {
   return kind === 'stack' && proxyComposeOf(after ?? before) !== undefined;
 }

@@ -1,5 +1,5 @@
 /** Prints the tables of nodes, ports and sites after a run that has changed them. `status` always has them. */
-import { HTTPS_STACK, originOf } from '../../../core/https/sites';
+import { isHttpsStack, originOf } from '../../../core/https/sites';
 import { portsText } from '../../../operations/health/network/ports';
 import { serviceOf } from '../../../operations/health/network/routes';
 import { type Health } from '../../../operations/health/verdict';
@@ -35,7 +35,7 @@ export function printChangedTables(
   );
   if (changesPorts && health.ports) tables.push(portsText(health.ports));
   const https = sites && summarizeHttps(running, sites, health);
-  const changesSites = stacks.some(({ name }) => name === HTTPS_STACK);
+  const changesSites = stacks.some(({ name }) => isHttpsStack(name));
   if (https && changesSites) tables.push(https.text.trimEnd());
   for (const table of tables) print(`${table}\n`);
   // A site isn't live for its visitors until DNS leads to it.

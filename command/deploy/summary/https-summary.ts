@@ -5,7 +5,7 @@ import { align } from '../../../core/text/columns';
 import { type HttpsAccess, hostFor, originOf } from '../../../core/https/sites';
 import { type StoredResource } from '../../../core/state/exported';
 import { type CertificateHealth } from '../../../operations/health/network/certificates';
-import { type DeployedHttps } from '../../../operations/health/network/read-certificates';
+import { type DeployedHttps, proxiesAmong } from '../../../operations/health/network/read-certificates';
 import { type RouteHealth, routeState } from '../../../operations/health/network/routes';
 import { type Health } from '../../../operations/health/verdict';
 import { type RunningEnvironment } from '../../open';
@@ -35,7 +35,8 @@ export async function checkSites(
   const https = httpsAmong(resources);
   if (!https) return undefined;
   const access = accessAmong(resources);
-  const connections = https.proxies.map(({ connection }) => connection);
+  const proxies = running.guest === undefined ? https.proxies : await readProxies(running);
+  const connections = proxies.map(({ connection }) => connection);
   const aliases = await hostNamesOf(connections);
   const addresses = (access?.addresses ?? connections.map(({ host }) => host)).map((host) => aliases.get(host) ?? host);
   const dns = await checkDns(
@@ -48,7 +49,12 @@ export async function checkSites(
     const isReachable = issuer !== 'acme' || !dns.some((finding) => finding.name === name && finding.warning);
     return state === 'missing' && reason === undefined && isReachable;
   };
-  return { ...https, port: access?.port, dns, isBeingIssued };
+  return { ...https, proxies, port: access?.port, dns, isBeingIssued };
+}
+
+/** Returns none if no manager answers, which the verdict explains. */
+async function readProxies({ nodes, onManager, signal }: RunningEnvironment): Promise<DeployedHttps['proxies']> {
+  return proxiesAmong(nodes, await onManager(({ api }) => api.nodes({}, { signal })).catch(() => []));
 }
 
 /** Saves the certificate of the internal authority. @param health undefined if it is unknown */

@@ -1,4 +1,4 @@
-import { HTTPS_STACK } from '../../../core/https/sites';
+import { isHttpsStack } from '../../../core/https/sites';
 import { usesOpenSsh } from '../../../core/ssh/connection';
 import { outputsIn, resourcesIn } from '../../../core/state/exported';
 import { currentRelease } from '../../../core/swarm/releases/history';
@@ -132,7 +132,7 @@ async function releaseLines(
 ): Promise<string[]> {
   const failing = health.services.filter(({ name }) => failures.some(({ services }) => services?.includes(name)));
   const stacks = changedStacks(running, screen).filter(
-    ({ name }) => !(sites && name === HTTPS_STACK) && !failing.some(({ stack }) => stack === name),
+    ({ name }) => !(sites && isHttpsStack(name)) && !failing.some(({ stack }) => stack === name),
   );
   if (stacks.length === 0) return [];
   const endpoints = await withoutAliases(
@@ -179,7 +179,7 @@ async function printTables(
   ]);
   const isShown = (stack: string): boolean => {
     // The proxies have a section of their own.
-    if (sites && stack === HTTPS_STACK) return false;
+    if (sites && isHttpsStack(stack)) return false;
     return only === undefined || only.includes(stack);
   };
   const details = { services: serviceRows(running, health, isShown), ports: health?.ports };

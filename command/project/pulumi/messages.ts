@@ -1,5 +1,7 @@
 /** Pulumi's messages, without the words that Pulumi puts around those of providers and programs. */
 import { stripVTControlCharacters } from 'node:util';
+import { commandLine } from '../../../core/command-line';
+import { withFix } from '../../../core/errors';
 import { type FailureFacts } from '../../../core/failure-facts';
 import { describeResource, subjectOf } from '../../../core/state/subject';
 
@@ -17,7 +19,7 @@ const SUMMARY = /^((update|preview|destroy|refresh) (failed|cancell?ed))?$/;
 
 /** Returns no message for an empty diagnostic, one for debugging, or a mere `update failed`. */
 export function messagesIn({ urn = '', severity, message }: Diagnostic): Message[] {
-  const text = unwrapped(urn, stripVTControlCharacters(message).trimEnd());
+  const text = explainUnknownStack(unwrapped(urn, stripVTControlCharacters(message).trimEnd()));
   if (severity === 'debug' || SUMMARY.test(text)) return [];
   return [{ urn, severity: severity === 'error' || severity === 'warning' ? severity : 'info', text }];
 }
@@ -35,6 +37,17 @@ function unwrapped(urn: string, message: string): string {
     .replace(/^(Preview failed: |diffing urn:pulumi:\S+: )/, '')
     .replace(/^1 error occurred:\n\t\* /, '')
     .replace(/^swarm:index:\w+ resource '.*?' has a problem: /, () => subject);
+}
+
+/** Pulumi says no more than `unknown stack "organization/infra/staging"` if a guest's target isn't in its backend. */
+function explainUnknownStack(text: string): string {
+  const [, name] = /^unknown stack "(?:organization\/)?(.+)"$/.exec(text) ?? [];
+  if (name === undefined) return text;
+  return withFix(
+    `the target ${name} is not in the backend of this project; a guest and its owner need the same backend`,
+    `check the name, and that ${name} is deployed`,
+    `to share a backend, run in both projects, with the same URL: ${commandLine('state move')} <url>`,
+  );
 }
 
 /** The S3 library prints this line for each file from a server that sends no checksum, and has no setting against that. */

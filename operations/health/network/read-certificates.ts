@@ -2,14 +2,14 @@
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
-import type { ApiTask } from '../../../core/docker/types';
+import type { ApiNode, ApiTask } from '../../../core/docker/types';
 import { firstLineOf } from '../../../core/errors';
 import { type ServedName } from '../../../core/https/route-labels';
-import { hostFor, HTTPS_PORT, HTTPS_STACK, PROXY_SERVICE } from '../../../core/https/sites';
+import { hostFor, HTTPS_PORT, HTTPS_STACK, PROXY_LABEL, PROXY_SERVICE } from '../../../core/https/sites';
 import { forward, isConnectFailure, isProhibited } from '../../../core/ssh/link';
 import type { SshConnection } from '../../../core/ssh/session';
 import { type NodeEndpoint } from '../../../core/swarm/endpoints';
-import { nameOf } from '../../../core/swarm/nodes';
+import { isAt, nameOf } from '../../../core/swarm/nodes';
 import { TimeLimitError, within } from '../../../core/time-limit';
 import { type SwarmAccess } from '../../access/access';
 import { type CertificateHealth, judgeCertificate, lastOrderError, type Served } from './certificates';
@@ -24,7 +24,14 @@ const LOG_LINES = 2000;
 /** The names that an environment serves, and the nodes of its proxies. */
 export interface DeployedHttps {
   sites: ServedName[];
+  /** Empty in the state of a guest: see {@link proxiesAmong}. */
   proxies: NodeEndpoint[];
+}
+
+/** Lists the machines whose nodes have the label of a proxy. */
+export function proxiesAmong(machines: readonly NodeEndpoint[], nodes: readonly ApiNode[]): NodeEndpoint[] {
+  const labelled = nodes.filter(({ Spec }) => Spec.Labels?.[PROXY_LABEL.key] === PROXY_LABEL.value);
+  return machines.filter((machine) => labelled.some((node) => isAt(node, machine)));
 }
 
 /** Returns the state of each name on each proxy, sorted like the sites. Never throws: what fails is `unknown`. */

@@ -2,6 +2,7 @@
 import { Failure } from '../../../core/errors';
 import { canonicalAddress } from '../../../core/ip-addresses';
 import { type GuestInputs } from '../../../core/settings/values';
+import { machineEncoding } from '../../../core/state/machine-encoding';
 import { ownerOf } from '../../../core/state/urn';
 import { type PropertyPath } from '../../../core/state/values';
 import { type GuestRecord, isSameApplication } from '../../../core/swarm/guests';
@@ -31,7 +32,6 @@ import {
 } from '../../run/inputs';
 import { dataAccess } from '../../run/node-access';
 import { type Run } from '../../run/run';
-import { machineEncoding } from '../preflight/state-encoding';
 
 export interface GuestOutputs extends Pick<GuestInputs, 'name' | 'owner' | 'clusterId'> {
   guest: string;

@@ -6,6 +6,7 @@ import { isIPv4 } from 'node:net';
 import { dockerArchitecture } from '../../../core/docker/architectures';
 import { Failure, isConnectionFailure, withFix } from '../../../core/errors';
 import { isPublicAddress } from '../../../core/ip-addresses';
+import { machineEncoding } from '../../../core/state/machine-encoding';
 import { UNKNOWN } from '../../../core/state/values';
 import { checkAddress } from '../../../core/swarm/membership/rules';
 import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
@@ -44,7 +45,6 @@ import {
   type PreflightMachine,
   type PreflightOutputs,
 } from './properties';
-import { machineEncoding } from './state-encoding';
 import { assertCarefulTakeover, meetMachines } from './takeover';
 
 /** Machines that have passed preflight. The id of the resource is fixed, as an environment has only one. */

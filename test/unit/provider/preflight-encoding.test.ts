@@ -1,6 +1,6 @@
 import fc from 'fast-check';
+import { machineEncoding } from '../../../core/state/machine-encoding';
 import { UNKNOWN, type PropertyMap } from '../../../core/state/values';
-import { machineEncoding } from '../../../provider/resources/preflight/state-encoding';
 
 const text = fc.constantFrom('one', 'two', UNKNOWN);
 const connection = fc.record({ host: text, privateKey: text, sudoPassword: text }, { requiredKeys: ['host'] });

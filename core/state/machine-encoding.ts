@@ -1,7 +1,7 @@
 /** The state encoding of machines: a login that several machines share is only stored for the first of them. */
-import { isRecord } from '../../../core/records';
-import { isSameLogin, withLoginOf, withoutLogin } from '../../../core/ssh/login';
-import { type PropertyMap, type Value, type StateEncoding } from '../../../core/state/values';
+import { isRecord } from '../records';
+import { isSameLogin, withLoginOf, withoutLogin } from '../ssh/login';
+import { type PropertyMap, type Value, type StateEncoding } from './values';
 
 /** Exists in the state only: name of the machine with the same login. */
 const LOGIN_OF = 'loginOf';

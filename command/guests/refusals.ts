@@ -1,0 +1,61 @@
+/** Refuses the commands by which a guest would change its owner's machines, or an owner would end its guests. */
+import type { Command } from 'commander';
+import { commandLine } from '../../core/command-line';
+import { Failure } from '../../core/errors';
+import { outputsIn } from '../../core/state/exported';
+import { guestsRemain } from '../../core/swarm/guest-refusals';
+import type { GuestRecord } from '../../core/swarm/guests';
+import { readGuestRecords } from '../../operations/guests/records';
+import { declaredSettings } from '../loss';
+import { withEnvironment } from '../open';
+import { encryptedResourcesOf, stateInFile } from '../project/pulumi/state';
+import { guestAmong } from '../stored';
+import { agreementsOf, type NamedEnvironment, targetOf } from '../target';
+
+/** The subcommands that act on machines, or on the whole swarm. */
+const FOR_OWNERS = ['off', 'on', 'update', 'repair', 'backup', 'restore', 'guests'];
+
+/** Makes these subcommands of the program fail in a guest, before they do anything. */
+export function reserveForOwners(program: Command): void {
+  for (const command of program.commands.filter((one) => FOR_OWNERS.includes(one.name()))) {
+    command.hook('preAction', (_, { processedArgs }) => {
+      const target = targetOf(processedArgs[0] as string | undefined);
+      const owner = ownerOf(target);
+      if (owner === undefined) return;
+      throw new Failure({
+        cause: `${target.environment} is a guest of ${owner}, and \`${command.name()}\` acts on the whole swarm; nothing was changed`,
+        fix: `run it in the owner’s project: ${commandLine(command.name(), owner.replace(/.*\//, ''))}`,
+      });
+    });
+  }
+}
+
+/** Returns undefined unless the environment is a guest. Only the state tells that of a program. */
+function ownerOf(target: NamedEnvironment): string | undefined {
+  const declared: { target?: unknown; nodes?: unknown } = declaredSettings(target);
+  if (typeof declared.target === 'string') return declared.target;
+  // An environment with nodes in its file needn't wait for a remote backend.
+  const resources = declared.nodes ? stateInFile(target)?.deployment?.resources : encryptedResourcesOf(target);
+  return guestAmong(resources ?? [])?.owner;
+}
+
+/** True if the file allows guests, or the last `up` has. */
+export function allowsGuests(target: NamedEnvironment): boolean {
+  if (declaredSettings(target).guests === true) return true;
+  return 'target' in outputsIn({ deployment: { resources: encryptedResourcesOf(target) } });
+}
+
+/** The provider refuses the same, but only after the question, and not for deleted machines. @throws Failure (`held`) */
+export async function requireNoGuests(target: NamedEnvironment): Promise<void> {
+  const agreements = agreementsOf(target);
+  if (agreements.has('SWARM_ALLOW_SERVICE_LOSS') || !allowsGuests(target)) return;
+  // A swarm that doesn't answer must not keep anybody from deleting its machines.
+  const records = await readRecords(target).catch(() => []);
+  if (records.length > 0) throw guestsRemain(records, agreements);
+}
+
+async function readRecords(target: NamedEnvironment): Promise<GuestRecord[]> {
+  return withEnvironment(target, {}, async (running) =>
+    (await running.requireOwnSwarm()) ? readGuestRecords(running) : [],
+  );
+}

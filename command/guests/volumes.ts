@@ -1,0 +1,44 @@
+/** Limits the commands for volumes to those of a guest's own stacks. */
+import { commandLine } from '../../core/command-line';
+import { usageError } from '../../core/errors';
+import { isHttpsStack } from '../../core/https/sites';
+import { mounts } from '../../core/swarm/data/volumes/local';
+import { guestOf, Holders } from '../../core/swarm/guests';
+import { stackOf } from '../../core/swarm/specs';
+import { readGuestRecords } from '../../operations/guests/records';
+import type { VolumeSwarm } from '../../operations/volumes/swarm';
+import type { RunningEnvironment } from '../open';
+import { guestAmong } from '../stored';
+
+/**
+ * Returns a test for the name of a volume. The owner may act on all. A guest has the volumes that only its services mount,
+ * and the unused volumes that are named after one of its stacks, also a former one.
+ */
+export async function readOwnVolumes(
+  swarm: VolumeSwarm,
+  running: RunningEnvironment,
+): Promise<(volume: string) => boolean> {
+  const { guest, resources } = running;
+  if (guest === undefined) return () => true;
+  const [{ services }, records] = await Promise.all([swarm.snapshot(), readGuestRecords(running)]);
+  const holders = new Holders(guestAmong(resources)?.owner ?? '', records, services);
+  const stacks = records
+    .filter((record) => record.guest === guest)
+    .flatMap((record) => [...record.stacks, ...record.formerStacks])
+    .filter((stack) => holders.otherHolder('stacks', stack, [guest]) === undefined);
+  return (volume) => {
+    const users = services.map(({ Spec }) => Spec).filter((spec) => mounts(spec, volume));
+    if (users.length === 0) return stacks.some((stack) => volume.startsWith(`${stack}_`));
+    return users.every((spec) => guestOf(spec) === guest && !isHttpsStack(stackOf(spec)));
+  };
+}
+
+/** @throws Failure (`usage`) for a guest that names somebody else's volume */
+export async function requireOwnVolume(swarm: VolumeSwarm, running: RunningEnvironment, volume: string): Promise<void> {
+  const isOwn = await readOwnVolumes(swarm, running);
+  if (isOwn(volume)) return;
+  throw usageError(
+    `${volume} is no volume that only ${running.environment} uses; nothing was changed`,
+    `to list its volumes: ${commandLine('volumes', running.environment)}`,
+  );
+}
