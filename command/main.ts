@@ -82,7 +82,6 @@ export function createProgram(): Command {
     program.commandsGroup(`${title} (${name}):`);
     for (const add of subcommands) add(program);
   }
-  reserveForOwners(program);
   return program.helpCommand(true);
 }
 
@@ -90,6 +89,7 @@ export function createProgram(): Command {
 export async function main(words: readonly string[]): Promise<void> {
   try {
     const program = createProgram();
+    reserveForOwners(program);
     await program.parseAsync(separateRemoteCommand(withEnvironmentName(program, words)), { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) {

@@ -1,6 +1,5 @@
 /** Refuses the commands by which a guest would change its owner's machines, or an owner would end its guests. */
 import type { Command } from 'commander';
-import { commandLine } from '../../core/command-line';
 import { Failure } from '../../core/errors';
 import { outputsIn } from '../../core/state/exported';
 import { guestsRemain } from '../../core/swarm/guest-refusals';
@@ -24,7 +23,7 @@ export function reserveForOwners(program: Command): void {
       if (owner === undefined) return;
       throw new Failure({
         cause: `${target.environment} is a guest of ${owner}, and \`${command.name()}\` acts on the whole swarm; nothing was changed`,
-        fix: `run it in the owner’s project: ${commandLine(command.name(), owner.replace(/.*\//, ''))}`,
+        fix: `run it in the project of ${owner}`,
       });
     });
   }

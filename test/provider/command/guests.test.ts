@@ -3,53 +3,23 @@
  * Each test starts where the previous test ended.
  * @steps
  */
-import { mkdirSync, symlinkSync } from 'node:fs';
-import * as path from 'node:path';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { GUEST_LABEL } from '../../../core/swarm/guests';
-import { Installation, type Result } from '../../support/installation';
+import { Installation } from '../../support/installation';
+import { failing, ProjectFolder, succeeding } from '../../support/projects';
 import { simulatedEnvironment, type SimulatedNode } from '../../support/simulation/environment';
 import { machinesForPulumi } from '../../support/simulation/for-pulumi';
 
 const { simulation, lan, key } = machinesForPulumi();
 const installation = new Installation();
-const backend = `file://${encodeURI(path.join(installation.folder, '../shared'))}`;
+const infra = new ProjectFolder(installation, 'infra');
+const shop = new ProjectFolder(installation, 'shop');
 
-/** Runs the command in the folder of a project. */
-function run(project: string, words: string, variables: Record<string, string> = {}): Promise<Result> {
-  const SWARM_PROJECT = path.join(installation.folder, project);
-  return installation.command(words.split(' '), { SWARM_PROJECT, PULUMI_CONFIG_PASSPHRASE: project, ...variables });
-}
-
-async function succeeding(project: string, words: string): Promise<string> {
-  const { status, text } = await run(project, words);
-  if (status !== 0) throw new Error(text);
-  return text;
-}
-
-async function failing(project: string, words: string): Promise<string> {
-  const { status, text } = await run(project, words);
-  if (status === 0) throw new Error(`${words} has succeeded: ${text}`);
-  return text;
-}
-
-function createProject(name: string, url = backend): void {
-  const project = parse(installation.read('Pulumi.yaml')) as object;
-  installation.write(`${name}/Pulumi.yaml`, stringify({ ...project, name, backend: { url } }));
-  for (const file of ['package.json', 'index.js']) installation.write(`${name}/${file}`, installation.read(file));
-  symlinkSync(path.join(installation.folder, 'node_modules'), path.join(installation.folder, name, 'node_modules'));
-}
-
-function configure(project: string, environment: string, settings: object): void {
-  const file = `${project}/Pulumi.${environment}.yaml`;
-  installation.write(file, stringify({ config: { 'swarm:environment': settings } }));
-}
-
-function writeCompose(project: string, version: string): void {
+function writeCompose(project: ProjectFolder, version: string): void {
   // By default, each new task is monitored for five seconds.
   const deploy = { update_config: { monitor: '100ms' } };
   const web = { image: `web:${version}`, volumes: ['files:/files'], deploy };
-  installation.write(`${project}/compose.yaml`, stringify({ services: { web }, volumes: { files: {} } }));
+  project.write('compose.yaml', stringify({ services: { web }, volumes: { files: {} } }));
 }
 
 function guestSettings(more: object = {}): object {
@@ -68,110 +38,103 @@ beforeAll(async () => {
   simulation.addMachines(2);
   await lan.connect();
   await installation.installWorkingTree();
-  mkdirSync(path.join(installation.folder, '../shared'));
-  await succeeding('.', `init home --state ${backend}`);
   const nodes = new Map<string, SimulatedNode>([
     ['n1', { role: 'manager' }],
     ['n2', { role: 'worker' }],
   ]);
-  for (const project of ['infra', 'shop']) {
-    createProject(project);
-    writeCompose(project, '1');
-  }
-  configure('infra', 'staging', {
+  for (const project of [infra, shop]) writeCompose(project.create(), '1');
+  infra.configure('staging', {
     ...simulatedEnvironment(lan.machines, key.path, nodes),
     guests: true,
     limits: { downSeconds: 2 },
     https: { issuer: 'internal', nodes: ['n1'] },
     stacks: { wiki: { compose: 'compose.yaml' } },
   });
-  configure('shop', 'main', guestSettings());
-  configure('shop', 'pr-12', guestSettings({ temporary: true }));
+  shop.configure('main', guestSettings());
+  shop.configure('pr-12', guestSettings({ temporary: true }));
 });
 afterAll(() => {
   installation.remove();
 });
 
 it('says that a guest needs the backend of its owner', async () => {
-  expect(await failing('shop', 'up main')).toMatch(/target infra\/staging is not in the backend[^]*state move/);
+  expect(await failing(shop.command('up main'))).toMatch(/target infra\/staging is not in the backend[^]*state move/);
 });
 
 it('deploys two guests, and names the site of each', async () => {
-  await succeeding('infra', 'up');
-  expect(await succeeding('infra', 'outputs')).toMatch(/target +\(for guests/);
+  await succeeding(infra.command('up'));
+  expect(await succeeding(infra.command('outputs'))).toMatch(/target +\(for guests/);
   for (const environment of ['main', 'pr-12']) {
-    const text = await succeeding('shop', `up ${environment}`);
+    const text = await succeeding(shop.command(`up ${environment}`));
     expect(text).toContain(`shop-${environment}: release 1 is live at https://${environment}.localhost/`);
     expect(text).toContain('HTTPS, through n1:');
   }
 });
 
 it('shows a guest only its own services and volumes', async () => {
-  const status = await succeeding('shop', 'status pr-12');
+  const status = await succeeding(shop.command('status pr-12'));
   expect(status).toMatch(/pr-12: healthy[^]*shop-pr-12_web +1\/1/);
   expect(status).not.toMatch(/wiki|shop-main|main\.localhost|https_proxy|backup/);
   for (const words of ['logs pr-12 wiki', 'exec pr-12 wiki_web -- true', 'restart pr-12 shop-main_web'])
-    expect(await failing('shop', words)).toMatch(/there is no service[^]*shop-pr-12_web/);
-  const volumes = await succeeding('shop', 'volumes pr-12');
+    expect(await failing(shop.command(words))).toMatch(/there is no service[^]*shop-pr-12_web/);
+  const volumes = await succeeding(shop.command('volumes pr-12'));
   expect(volumes).toContain('shop-pr-12_files');
   expect(volumes).not.toMatch(/wiki|shop-main|https/);
-  expect(await failing('shop', 'volumes empty pr-12 wiki_files --yes')).toContain('no volume that only pr-12 uses');
+  expect(await failing(shop.command('volumes empty pr-12 wiki_files --yes'))).toContain(
+    'no volume that only pr-12 uses',
+  );
 });
 
 it('refuses the commands for the whole swarm in a guest', async () => {
   for (const command of ['off', 'on', 'update', 'repair', 'backup', 'restore', 'guests'])
-    expect(await failing('shop', `${command} main`)).toContain('main is a guest of infra/staging');
+    expect(await failing(shop.command(`${command} main`))).toContain('main is a guest of infra/staging');
 });
 
 it('releases one stack of a guest with its sites, and rolls it back', async () => {
-  writeCompose('shop', '2');
+  writeCompose(shop, '2');
   const sites = { 'main.localhost': 'shop-main_web:80', 'www.localhost': 'shop-main_web:80' };
-  installation.write(
-    'shop/Pulumi.main.yaml',
-    stringify({
-      ...(parse(installation.read('shop/Pulumi.main.yaml')) as object),
-      config: { 'swarm:environment': guestSettings({ https: { sites } }) },
-    }),
-  );
-  expect(await succeeding('shop', 'up main --only shop-main')).toMatch(/release 2 is live at .*www\.localhost/);
-  expect(await succeeding('shop', 'rollback main shop-main')).toContain('main: healthy');
-  expect(await failing('shop', 'drift main')).toContain('web');
+  shop.configure('main', guestSettings({ https: { sites } }));
+  expect(await succeeding(shop.command('up main --only shop-main'))).toMatch(/release 2 is live at .*www\.localhost/);
+  expect(await succeeding(shop.command('rollback main shop-main'))).toContain('main: healthy');
+  expect(await failing(shop.command('drift main'))).toContain('web');
 });
 
 it('leaves no record of a run that is refused', async () => {
-  configure('shop', 'thief', guestSettings({ https: { sites: { 'main.localhost': 'shop-thief_web:80' } } }));
-  expect(await failing('shop', 'up thief')).toContain('main.localhost belongs to shop/main');
+  shop.configure('thief', guestSettings({ https: { sites: { 'main.localhost': 'shop-thief_web:80' } } }));
+  expect(await failing(shop.command('up thief'))).toContain('main.localhost belongs to shop/main');
   const configs = [...simulation.swarm.objects.configs.values()];
   expect(configs.filter(({ Spec }) => Spec.Labels?.[GUEST_LABEL] === 'shop/thief')).toEqual([]);
 });
 
 it('lists the guests for their owner, and refuses its down', async () => {
   const row = /shop\/pr-12 +shop-pr-12 +pr-12\.localhost +yes +\d+ min ago/;
-  expect(await succeeding('infra', 'guests')).toMatch(row);
-  expect(JSON.parse((await run('infra', 'guests --json')).stdout)).toMatchObject([
+  expect(await succeeding(infra.command('guests'))).toMatch(row);
+  expect(JSON.parse((await infra.command('guests --json')).stdout)).toMatchObject([
     { name: 'shop/main', temporary: false },
     { name: 'shop/pr-12', temporary: true },
   ]);
-  const status = await succeeding('infra', 'status');
+  const status = await succeeding(infra.command('status'));
   expect(status).toMatch(row);
   expect(status).not.toContain('shop-main_web');
   const before = services();
-  expect(await failing('infra', 'down --yes')).toContain('has guests, which would end with it: shop/main, shop/pr-12');
+  expect(await failing(infra.command('down --yes'))).toContain(
+    'has guests, which would end with it: shop/main, shop/pr-12',
+  );
   expect(services()).toEqual(before);
 });
 
 it('says what the down of a guest deletes, and deletes only that', async () => {
-  const question = await failing('shop', 'down pr-12');
+  const question = await failing(shop.command('down pr-12'));
   expect(question).toMatch(/from the swarm of infra\/staging[^]*volumes are deleted too: shop-pr-12_files\n/);
   const others = services().filter((name) => !name.includes('pr-12'));
-  expect(await succeeding('shop', 'down pr-12 --yes')).not.toMatch(/machine/);
+  expect(await succeeding(shop.command('down pr-12 --yes'))).not.toMatch(/machine/);
   expect(services()).toEqual(others);
 });
 
 it('lets the owner remove a guest that has forgotten its state', async () => {
-  expect(await succeeding('shop', 'down main --leave --yes')).toContain('guests remove staging shop/main');
-  expect(await failing('infra', 'guests remove shop/main')).toContain('Its volumes stay');
-  await succeeding('infra', 'guests remove shop/main --yes');
-  expect(await succeeding('infra', 'guests')).toContain('staging has no guests');
+  expect(await succeeding(shop.command('down main --leave --yes'))).toContain('guests remove staging shop/main');
+  expect(await failing(infra.command('guests remove shop/main'))).toContain('Its volumes stay');
+  await succeeding(infra.command('guests remove shop/main --yes'));
+  expect(await succeeding(infra.command('guests'))).toContain('staging has no guests');
   expect(services().filter((name) => name.includes('main'))).toEqual([]);
 });
