@@ -10,11 +10,13 @@ import type { Connection } from '../core/ssh/connection';
 import { type Environment } from './environment';
 import type { TargetSettings } from './swarm-settings';
 
-/** Rises with a change that an older package would misread. */
+/** @internal Rises with a change that an older package would misread. */
 export const TARGET_FORMAT = 1;
 
+/** @internal */
 type Address = Pick<Connection, 'host' | 'port' | 'user' | 'hostKey'>;
 
+/** @internal */
 export interface TargetMachine {
   name: string;
   role: 'manager' | 'worker';
@@ -35,17 +37,21 @@ export interface Target {
   /** Project and environment, such as `infra/staging`. */
   owner: string;
   clusterId: string;
+  /** @internal */
   machines: TargetMachine[];
+  /** @internal */
   settings: Omit<pulumi.Unwrap<TargetSettings>, 'name'>;
+  /** @internal */
   limits?: pulumi.Unwrap<Limits>;
-  /** Who reaches published ports. Default: anybody. */
+  /** @internal Who reaches published ports. Default: anybody. */
   portRules?: PortRules;
-  /** The ports that guests may publish. */
+  /** @internal The ports that guests may publish. */
   guestPortRules: PortRules;
+  /** @internal */
   https?: Omit<HttpsAccess, 'usesLetsEncrypt'>;
 }
 
-/** Returns the settings of an environment that its applications depend on. */
+/** @internal Returns the settings of an environment that its applications depend on. */
 export function targetSettingsOf({ swarm, https, backup, startFirst }: Environment): Omit<TargetSettings, 'name'> {
   const settings = { ...swarm, hasBackups: backup !== undefined, startFirst };
   if (!https) return settings;
@@ -54,6 +60,7 @@ export function targetSettingsOf({ swarm, https, backup, startFirst }: Environme
 }
 
 /**
+ * @internal
  * Returns why a value can't be used as a target; undefined if it can.
  * @param owner as the guest names it, if it does
  */

@@ -22,13 +22,14 @@ import { ImagesAndStacks } from './stacks';
 export type EnvironmentTarget = Swarm['target'] &
   Pick<ComposeStackArgs, 'registries' | 'volumes' | 'portRules' | 'startFirst'>;
 
+/** @internal */
 export interface OwnSwarm {
   swarm: Swarm;
   target: EnvironmentTarget;
   outputs: EnvironmentOutputs;
 }
 
-/** @param options `aliases` are those of the provider */
+/** @internal @param options `aliases` are those of the provider */
 export function declareEnvironment(
   environment: Environment,
   parent: pulumi.Resource,

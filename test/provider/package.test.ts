@@ -25,9 +25,10 @@ const TSCONFIG = { compilerOptions: TEMPLATE_OPTIONS, files: ['program.ts', 'rea
 const PROGRAM = `
 import * as pulumi from '@pulumi/pulumi';
 import { ComposeStack, Environment, type HostsFirewallArgs, type NodeArgs, Swarm } from 'pulumi-swarm';
+import { Application, type ApplicationHttpsArgs, type EnvironmentTarget, type Target } from 'pulumi-swarm';
 import 'pulumi-swarm/components/images';
 import 'pulumi-swarm/components/machines';
-import { type NodeRole } from 'pulumi-swarm/components/resources';
+import { Guest, type NodeRole } from 'pulumi-swarm/components/resources';
 import { SwarmMocks } from 'pulumi-swarm/testing';
 
 const role: NodeRole = 'manager';
@@ -40,6 +41,14 @@ const home = new Environment('home', {
   stacks: { web: { compose: 'web.yaml', services: { web: { replicas: 2 } } } },
 });
 const swarm: Swarm = home.swarm;
+const local: EnvironmentTarget = home.target;
+export const target: pulumi.Output<Target> | undefined = home.outputs.target;
+const https: ApplicationHttpsArgs = { sites: { 'shop.example.org': 'shop_web:80' } };
+new Application('shop', { target: local, stacks: { shop: { compose: 'shop.yaml' } }, https });
+new Application('guest', { target: new pulumi.StackReference('o/infra/staging').requireOutput('target'), temporary: true });
+// @ts-expect-error -- only the owner has nodes
+new Application('wrong', { target: local, nodes: [] });
+export const isGuest = (resource: unknown): boolean => resource instanceof Guest;
 const compose = { services: { api: { image: pulumi.output('api:1') } } };
 const api = new ComposeStack('api', { ...home.target, compose }, { dependsOn: swarm });
 // @ts-expect-error -- only an environment gives a stack its sites

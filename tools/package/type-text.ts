@@ -1,4 +1,4 @@
-/** Writes out the arguments of `Environment` in TypeScript, with descriptions as comments. */
+/** Writes out the arguments of `Environment` and `Application` in TypeScript, with descriptions as comments. */
 import { isReferenceSchema, type JsonSchema } from '../reference/schema';
 
 /** The resources have taken `ClusterArgs` and `EngineArgs`. */
@@ -11,12 +11,22 @@ const RENAMED: Readonly<Record<string, string>> = {
 /**
  * Returns the declaration of an interface for each object in the schema, by its name. A name follows the keys, as in
  * Pulumi's own SDKs: `nodes[]` is `NodeArgs`, `hosts.firewall` is `HostsFirewallArgs`, and the kind `aws` of `machines` is
- * `MachinesAwsArgs`.
+ * `MachinesAwsArgs`. An application shares these interfaces, and has its own where it differs, such as `ApplicationHttpsArgs`.
  * @throws Error if two different objects get the same name
  */
-export function interfacesOf(root: JsonSchema): Map<string, string> {
+export function interfacesOf(environment: JsonSchema, application: JsonSchema): Map<string, string> {
   const interfaces = new Map<string, string>();
+  addInterfaces(interfaces, environment, (place) => [environmentName(place)]);
+  addInterfaces(interfaces, application, (place) => [environmentName(place), `Application${place || 'Settings'}Args`]);
+  return interfaces;
+}
 
+function environmentName(place: string): string {
+  return `${RENAMED[place] ?? place}Args`;
+}
+
+/** @param namesAt lists the possible names of an object; it gets the first that no different object has */
+function addInterfaces(interfaces: Map<string, string>, root: JsonSchema, namesAt: (place: string) => string[]): void {
   /** @param place the keys that lead to the schema, such as `HostsFirewall` */
   function typeText(schema: JsonSchema, place: string): string {
     if (schema.const !== undefined) return JSON.stringify(schema.const);
@@ -49,20 +59,21 @@ export function interfacesOf(root: JsonSchema): Map<string, string> {
     const { properties = {}, required = [] } = schema;
     const kind = isReferenceSchema(schema) ? 'fromEnvironment' : properties.kind?.const;
     const own = place + capitalized(kind ?? '');
-    const name = `${RENAMED[own] ?? own}Args`;
     const lines = Object.entries(properties).map(([key, property]) => {
       const member = `${/^\w+$/.test(key) ? key : JSON.stringify(key)}${required.includes(key) ? '' : '?'}`;
       return `${comment(property)}  ${member}: ${typeText(property, own + capitalized(key))};\n`;
     });
-    const text = `export interface ${name} {\n${lines.join('')}}\n`;
-    if ((interfaces.get(name) ?? text) !== text)
-      throw new Error(`two different settings would have the type ${name}; rename one of their keys`);
-    interfaces.set(name, text);
-    return name;
+    const names = namesAt(own);
+    for (const name of names) {
+      const text = `export interface ${name} {\n${lines.join('')}}\n`;
+      if (interfaces.has(name) && interfaces.get(name) !== text) continue;
+      interfaces.set(name, text);
+      return name;
+    }
+    throw new Error(`two different settings would have the type ${names.at(-1)}; rename one of their keys`);
   }
 
   declare(root, '');
-  return interfaces;
 }
 
 function singular(words: string): string {

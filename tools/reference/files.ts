@@ -7,8 +7,8 @@ import * as path from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { withSubcommands } from './command';
 import { renderComposeReference } from './compose';
-import { renderReference } from './markdown';
-import { environmentJsonSchema, fileJsonSchema, sharedJsonSchema } from './schema';
+import { renderGuestReference, renderReference } from './markdown';
+import { environmentJsonSchema, fileJsonSchema, guestJsonSchema, sharedJsonSchema } from './schema';
 import { renderArguments, renderValues } from './settings';
 
 const root = path.resolve(__dirname, '../..');
@@ -44,12 +44,14 @@ export async function referenceFiles(): Promise<Record<string, string>> {
   const command = path.join(docs, 'command.md');
   const values = path.join(root, 'core/settings/values.ts');
   const args = path.join(root, 'components/resources/arguments.ts');
+  const environment = environmentJsonSchema();
+  const sections = [renderReference(environment), renderGuestReference(guestJsonSchema(), environment)];
   return {
     [values]: await styled(values, 'typescript', renderValues()),
     [args]: await styled(args, 'typescript', renderArguments()),
     [command]: await styled(command, 'markdown', withSubcommands(readFileSync(command, 'utf8'))),
     [compose]: await styled(compose, 'markdown', renderComposeReference()),
-    [reference]: await styled(reference, 'markdown', `${HEAD}\n${renderReference(environmentJsonSchema())}\n`),
+    [reference]: await styled(reference, 'markdown', [HEAD, ...sections].join('\n\n')),
     [schema]: await styled(schema, 'json', JSON.stringify(fileJsonSchema())),
     [shared]: await styled(shared, 'json', JSON.stringify(sharedJsonSchema())),
   };

@@ -7,6 +7,11 @@ import { typeOf } from './types';
 const LEGEND =
   'A key is optional unless it is marked as required, and has no default unless one is given. A linked key has its own section.';
 
+const GUESTS = `## Guests and applications
+
+A file with \`target\` has no machines: it deploys to the swarm of another environment. In its keys and texts, \`{environment}\`
+stands for the name of its own environment. An \`Application\` takes the same keys, except \`extends\`, \`without\` and \`confirm\`.`;
+
 /** How the default of a node or a jump host begins if it is the value under `ssh`. */
 const INHERITED = 'as under `ssh`, otherwise ';
 
@@ -14,6 +19,26 @@ const INHERITED = 'as under `ssh`, otherwise ';
 export function renderReference(environment: JsonSchema): string {
   const parts = partsOf({ path: '', schema: environment });
   return parts.map((part, index) => renderPart(part, parts.slice(0, index))).join('\n\n');
+}
+
+/** Returns the section about guests. It describes their own keys, and only names those that environments have too. */
+export function renderGuestReference(guest: JsonSchema, environment: JsonSchema): string {
+  const part = { path: '', schema: guest };
+  const own: string[] = [];
+  const same: string[] = [];
+  const limited: string[] = [];
+  for (const [key, { properties = {} }] of Object.entries(guest.properties ?? {})) {
+    const theirs = environment.properties?.[key];
+    const inner = Object.keys(properties);
+    if (!theirs) own.push(key);
+    else if (inner.length === Object.keys(theirs.properties ?? {}).length) same.push(key);
+    else limited.push(`- \`${key}\`: as above, but only ${codeList(inner)}.\n`);
+  }
+  return `${GUESTS}\n\n${renderItems(part, own)}- ${codeList(same)}: as above.\n${limited.join('')}`;
+}
+
+function codeList(keys: readonly string[]): string {
+  return keys.map((key) => `\`${key}\``).join(', ');
 }
 
 function renderPart(part: Part, earlier: readonly Part[]): string {
@@ -40,7 +65,7 @@ function renderKeys(part: Part, earlier: readonly Part[]): string {
       part,
       keys.filter((key) => !shared.includes(key)),
     );
-    return `${own}- ${shared.map((key) => `\`${key}\``).join(', ')}: as under ${link(other)}${note}.`;
+    return `${own}- ${codeList(shared)}: as under ${link(other)}${note}.`;
   }
   return renderItems(part, keys);
 }

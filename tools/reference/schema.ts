@@ -4,6 +4,7 @@ import { canBeSecret } from '../../config/file/encrypted';
 import { CONFIG_KEY } from '../../config/file/environment-file';
 import { NOT_SHARED } from '../../config/file/shared';
 import { environmentSchema } from '../../config/schema';
+import { guestSchema } from '../../config/schema/application';
 import { mapValues } from '../../core/records';
 
 /** The subset of JSON Schema (draft 2020-12) that zod generates for environment files. */
@@ -35,7 +36,16 @@ export function isReferenceSchema({ properties = {} }: JsonSchema): boolean {
 
 /** Returns the schema of the value of `swarm:environment`. */
 export function environmentJsonSchema(): JsonSchema {
-  return JSON.parse(JSON.stringify(argumentsJsonSchema()), (_, value: JsonSchema | null) => {
+  return withoutProgramTypes(argumentsJsonSchema());
+}
+
+/** Returns the schema of the value of `swarm:environment` in the file of a guest. */
+export function guestJsonSchema(): JsonSchema {
+  return withoutProgramTypes(argumentsJsonSchema(guestSchema));
+}
+
+function withoutProgramTypes(schema: JsonSchema): JsonSchema {
+  return JSON.parse(JSON.stringify(schema), (_, value: JsonSchema | null) => {
     if (!value?.anyOf?.some(({ programType }) => programType)) return value;
     const { anyOf, ...rest } = value;
     const inFiles = anyOf.filter(({ programType }) => !programType);
@@ -43,9 +53,9 @@ export function environmentJsonSchema(): JsonSchema {
   }) as JsonSchema;
 }
 
-/** Returns the schema of the arguments of `Environment`. */
-export function argumentsJsonSchema(): JsonSchema {
-  return z.toJSONSchema(environmentSchema, {
+/** Returns the schema of a component's arguments. @param settings default: those of `Environment` */
+export function argumentsJsonSchema(settings: z.ZodType = environmentSchema): JsonSchema {
+  return z.toJSONSchema(settings, {
     io: 'input',
     unrepresentable: 'any',
     // Zod adds JavaScript's limits for integers, which mean nothing to users.
@@ -59,10 +69,17 @@ export function argumentsJsonSchema(): JsonSchema {
 /** Returns the schema of a whole file, for editors. */
 export function fileJsonSchema(): object {
   const { $schema, $defs, ...environment } = environmentJsonSchema() as JsonSchema & Record<string, unknown>;
+  const guest = guestJsonSchema();
+  const propertyNames = { enum: Object.keys(guest.properties ?? {}) };
   const settings = {
-    ...allowEncrypted(partial(environment), []),
-    required: ['nodes'],
-    anyOf: [requiredKeys(environment), { required: ['extends'] }],
+    // One list of keys serves both kinds of file, so that editors complete them before the kind is clear.
+    ...allowPlaceholder(allowEncrypted(partial({ ...environment, properties: allKeys() }), [])),
+    anyOf: [
+      requiredKeys(environment),
+      { required: ['extends', 'nodes'] },
+      { ...requiredKeys(guest), propertyNames },
+      { required: ['extends'], propertyNames },
+    ],
   };
   return {
     $schema,
@@ -73,10 +90,17 @@ export function fileJsonSchema(): object {
   };
 }
 
+/** Returns the top-level keys of environments and guests. The sections of a guest have a subset of an environment's keys. */
+function allKeys(): Record<string, JsonSchema> {
+  const { properties = {} } = environmentJsonSchema();
+  const ofGuests = Object.entries(guestJsonSchema().properties ?? {}).filter(([key]) => !(key in properties));
+  return { ...properties, ...Object.fromEntries(ofGuests) };
+}
+
 /** Returns the schema of a shared file, for editors. */
 export function sharedJsonSchema(): object {
-  const { $schema, properties = {} } = environmentJsonSchema() as JsonSchema & Record<string, unknown>;
-  const keys = Object.keys(properties).filter((key) => !Object.hasOwn(NOT_SHARED, key));
+  const { $schema } = environmentJsonSchema() as JsonSchema & Record<string, unknown>;
+  const keys = Object.keys(allKeys()).filter((key) => !Object.hasOwn(NOT_SHARED, key));
   const settings = `environment.schema.json#/properties/config/properties/${CONFIG_KEY}/properties`;
   return {
     $schema,
@@ -85,6 +109,13 @@ export function sharedJsonSchema(): object {
     properties: Object.fromEntries(keys.map((key) => [key, { $ref: `${settings}/${key}` }])),
     additionalProperties: false,
   };
+}
+
+/** Lets any text with `{environment}` pass a pattern, as a guest's settings are checked after that is replaced. */
+function allowPlaceholder(schema: JsonSchema): JsonSchema {
+  const widen = (key: string, value: unknown): unknown =>
+    key === 'pattern' && typeof value === 'string' ? `${value}|\\{environment\\}` : value;
+  return JSON.parse(JSON.stringify(schema), widen) as JsonSchema;
 }
 
 /** Lets mappings lack keys, which another file may have. Lists aren't merged, so their items stay complete. */

@@ -1,8 +1,9 @@
-/** The types that the npm package has for the arguments of `Environment`. provider/package.test.ts compiles a program with them. */
+/** The types that the npm package has for the arguments of `Environment` and `Application`. provider/package.test.ts compiles a program with them. */
+import { applicationSchema } from '../../../config/schema/application';
 import { interfacesOf } from '../../../tools/package/type-text';
 import { argumentsJsonSchema, type JsonSchema } from '../../../tools/reference/schema';
 
-const interfaces = interfacesOf(argumentsJsonSchema());
+const interfaces = interfacesOf(argumentsJsonSchema(), argumentsJsonSchema(applicationSchema));
 
 it.each([
   ['EnvironmentArgs', 'nodes: readonly (NodeArgs)[];'],
@@ -11,6 +12,9 @@ it.each([
   ['HostsArgs', 'firewall?: false | HostsFirewallArgs;'],
   ['MachinesAwsArgs', 'vpc?: MachinesAwsVpcArgs;'],
   ['StackServiceArgs', 'image?: string | Input<string> | StackServiceImageFromEnvironmentArgs;'],
+  ['ApplicationSettingsArgs', 'stacks?: Readonly<Record<string, StackArgs>>;'],
+  ['ApplicationSettingsArgs', 'https?: ApplicationHttpsArgs;'],
+  ['ApplicationHttpsArgs', 'HttpsSiteArgs'],
 ])('%s has %s', (name, member) => {
   expect(interfaces.get(name)).toContain(member);
 });
@@ -23,5 +27,5 @@ it('no hover text speaks of the subcommands that write an environment file', () 
 it('two different objects can’t share a name', () => {
   const object = (properties: Record<string, JsonSchema>): JsonSchema => ({ type: 'object', properties });
   const schema = object({ node: object({}), nodes: { type: 'array', items: object({ name: { type: 'string' } }) } });
-  expect(() => interfacesOf(schema)).toThrow('two different settings would have the type NodeArgs');
+  expect(() => interfacesOf(schema, object({}))).toThrow('two different settings would have the type NodeArgs');
 });

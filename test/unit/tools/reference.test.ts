@@ -72,8 +72,22 @@ describe('the reference of environment files', () => {
     // Zod doesn't apply `required` in a schema without a type.
     expect(fileJsonSchema()).toHaveProperty(
       ['properties', 'config', 'properties', CONFIG_KEY, 'anyOf'],
-      [expect.objectContaining({ required: ['machines', 'nodes'] }), { required: ['extends'] }],
+      [
+        expect.objectContaining({ required: ['machines', 'nodes'] }),
+        { required: ['extends', 'nodes'] },
+        expect.objectContaining({ required: ['target'] }),
+        expect.objectContaining({ required: ['extends'] }),
+      ],
     );
+  });
+
+  it('lets editors accept the file of a guest', () => {
+    const stacks = { 'shop-{environment}': { compose: 'compose.yaml', secrets: { key: { secure: 'v1:abc' } } } };
+    const https = { sites: { '{environment}.example.dev': 'shop-{environment}_web:8080' } };
+    const backup = { volumes: { 'shop-{environment}_data': false } };
+    const settings = { target: 'infra/staging', temporary: true, stacks, https, backup };
+    const file = z.fromJSONSchema(fileJsonSchema() as never);
+    expect(file.safeParse({ config: { [CONFIG_KEY]: settings } }).error?.issues).toBeUndefined();
   });
 
   it('has no example of a key that doesn’t exist', () => {
