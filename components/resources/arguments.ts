@@ -136,6 +136,16 @@ export interface VolumeBackup {
   pause?: pulumi.Input<boolean>;
 }
 
+/** How the backups of the swarm’s owner save the volumes of a stack. */
+export interface StackBackup {
+  /** Options of volumes, by name. The owner’s options for a volume take precedence. */
+  volumes?: pulumi.Input<Record<string, pulumi.Input<VolumeBackup>> | undefined>;
+  /** Names of volumes that are not saved, unless the owner lists them. */
+  excludedVolumes?: pulumi.Input<pulumi.Input<string>[]>;
+  /** Whether no volume is saved, unless the owner lists it. Default: false. */
+  excludesAll?: pulumi.Input<boolean>;
+}
+
 /** How a folder of a machine is backed up. Commands run on the machine, as root. */
 export interface FolderBackup {
   /** Command to run before the backup, such as a dump of a database. Runs with `set -e -o pipefail`. */
@@ -772,6 +782,8 @@ export interface StackArgs {
   convergeTimeoutSeconds?: pulumi.Input<number>;
   /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. Default: all are pinned. */
   volumes?: pulumi.Input<Record<string, pulumi.Input<VolumePolicy>> | undefined>;
+  /** How the backups of the swarm’s owner save its volumes. A change restarts no task. Default: all volumes with data, with a pause. */
+  backup?: pulumi.Input<StackBackup>;
   /** All managers of the swarm, in any order. */
   managers: readonly ManagerEndpoint[];
   /** How long to wait, in seconds. Only `quorumSeconds` and `installSeconds` are used. */

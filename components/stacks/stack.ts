@@ -119,6 +119,8 @@ export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volume
   outlines?: Promise<StackOutlines>;
   /** @internal URLs of the sites that each service is behind. Default: none. */
   sites?: StackArgs['sites'];
+  /** @internal The options of an application's `backup` for this stack's volumes. Default: none. */
+  backup?: StackArgs['backup'];
 }
 
 /** A compose application on a swarm. */
@@ -196,6 +198,7 @@ export class ComposeStack extends pulumi.ComponentResource {
         limits: args.limits,
         rebalance: args.rebalance,
         volumes: args.volumes,
+        ...(args.backup && { backup: args.backup }),
         ...((isSeparate || round?.number !== 0) && { round: round?.number }),
         ...(isSeparate && { claims: ifAny(meshPortsOf(model)) }),
         ...(claims.length > 0 && { claims }),

@@ -17,6 +17,7 @@ import type { ApplicationEntry } from '../schema/application';
 import type { StackEntry } from '../schema/stack';
 import type { ValidSettings } from '../source';
 import type { SwarmSettings } from '../swarm-settings';
+import { stackBackup } from './backup';
 import { type BuiltEnvironment, declareBuilds } from './builds';
 import { contextProblems, type KeySettings } from './context-secrets';
 import { dependencyProblems } from './dependencies';
@@ -88,6 +89,7 @@ export function declareStacks<File extends ApplicationFile, Sites extends SiteSe
       ...stackSettings(stack, entry, context),
       claims: found.claims[stack],
       sites: https?.served.get(stack),
+      backup: stackBackup(stack, written, found.models[stack], secretPaths),
     }));
     const warnings = [
       ...found.unused,

@@ -29,6 +29,12 @@ export const volumeBackup = object(
   },
 );
 
+export const stackBackup = object('StackBackup', 'How the backups of the swarm’s owner save the volumes of a stack.', {
+  volumes: setting(map(volumeBackup), 'Options of volumes, by name. The owner’s options for a volume take precedence.'),
+  excludedVolumes: setting(list(text), 'Names of volumes that are not saved, unless the owner lists them.'),
+  excludesAll: setting(boolean, 'Whether no volume is saved, unless the owner lists it.', { default: false }),
+});
+
 export const folderBackup = object(
   'FolderBackup',
   'How a folder of a machine is backed up. Commands run on the machine, as root.',

@@ -2,7 +2,7 @@
  * Every setting of the resources, defined once. From here come the schema that the provider serves, the arguments in
  * components/resources (`make reference`), the provider's types and defaults, and descriptions in environment files.
  */
-import { backup, folderBackup, keep, volumeBackup } from './backup';
+import { backup, folderBackup, keep, stackBackup, volumeBackup } from './backup';
 import { cluster, clusterSpec } from './cluster';
 import { connection, firstContact, loginType, managerEndpoint, sshClient } from './connection';
 import { type NamedType, type ResourceDefinition } from './definition';
@@ -64,6 +64,7 @@ export const types: readonly NamedType[] = [
   portRules,
   filteredPort,
   volumeBackup,
+  stackBackup,
   folderBackup,
   keep,
   nodeRole,

@@ -1,5 +1,6 @@
 /** Compose applications. */
 import { mapValues } from '../records';
+import { stackBackup } from './backup';
 import { managers } from './connection';
 import {
   any,
@@ -239,6 +240,11 @@ export const stack = {
     ),
     ...unchanged,
     volumes,
+    backup: setting(
+      stackBackup,
+      'How the backups of the swarm’s owner save its volumes. A change restarts no task. Default: all volumes with data, ' +
+        'with a pause.',
+    ),
     managers,
     limits: {
       ...limits,

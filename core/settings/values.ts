@@ -135,6 +135,16 @@ export interface VolumeBackup {
   pause?: boolean;
 }
 
+/** How the backups of the swarm’s owner save the volumes of a stack. */
+export interface StackBackup {
+  /** Options of volumes, by name. The owner’s options for a volume take precedence. */
+  volumes?: Record<string, VolumeBackup>;
+  /** Names of volumes that are not saved, unless the owner lists them. */
+  excludedVolumes?: string[];
+  /** Whether no volume is saved, unless the owner lists it. Default: false. */
+  excludesAll?: boolean;
+}
+
 /** How a folder of a machine is backed up. Commands run on the machine, as root. */
 export interface FolderBackup {
   /** Command to run before the backup, such as a dump of a database. Runs with `set -e -o pipefail`. */
@@ -805,6 +815,8 @@ export interface StackInputs {
   convergeTimeoutSeconds?: number;
   /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. Default: all are pinned. */
   volumes?: Record<string, VolumePolicy>;
+  /** How the backups of the swarm’s owner save its volumes. A change restarts no task. Default: all volumes with data, with a pause. */
+  backup?: StackBackup;
   /** All managers of the swarm, in any order. */
   managers: ManagerEndpoint[];
   /** How long to wait, in seconds. Only `quorumSeconds` and `installSeconds` are used. */

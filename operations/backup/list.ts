@@ -3,7 +3,7 @@ import { commandLine } from '../../core/command-line';
 import { type ServiceSpec } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { type RestoredData } from '../../core/swarm/data/restore/restored';
-import { isFolder } from '../../core/swarm/data/volumes/local';
+import { isFolder, volumeMounts, volumesText } from '../../core/swarm/data/volumes/local';
 import { dataVolumes } from '../../core/swarm/data/volumes/location';
 import { align } from '../../core/text/columns';
 import { sizeText } from '../../core/text/sizes';
@@ -49,7 +49,8 @@ export function backupList(snapshots: readonly Snapshot[], declared: readonly st
 }
 
 /**
- * Returns a line for each restored backup, and a warning for each volume that has started empty.
+ * Returns a line for each restored backup, a warning for each volume that has started empty, and a line
+ * about the volumes that wait for their services.
  * @param surviving names of the volumes that the machines still had
  */
 export function restoreResult(
@@ -72,5 +73,16 @@ export function restoreResult(
       const fix = `to restore an earlier backup of it: ${commandLine('restore', environment, '--volume', name)}`;
       return withFix(`${warning}, as it is no longer backed up`, fix);
     });
-  return [...restored.sort(), ...empty.sort()];
+  return [...restored.sort(), ...empty.sort(), ...waitingLines(backups, specs)];
+}
+
+/** The records of guests were lost with the swarm, so it is unknown whose volumes these are. */
+function waitingLines(backups: RestoredData['backups'], specs: readonly ServiceSpec[]): string[] {
+  const mounted = specs.flatMap(volumeMounts).map(({ volume }) => volume.split('{{'));
+  const isMounted = (name: string): boolean =>
+    mounted.some(([start = '', ...template]) => (template.length > 0 ? name.startsWith(start) : name === start));
+  const waiting = backups.filter(({ kind, name }) => kind === 'volume' && !isMounted(name)).map(({ name }) => name);
+  if (waiting.length === 0) return [];
+  const volumes = volumesText([...new Set(waiting)].sort());
+  return [`no service uses the ${volumes} yet; the volumes of a guest wait for the guest’s next \`up\``];
 }

@@ -1,4 +1,5 @@
 /** Leaves the notes on the nodes that say which volumes they back up (core/swarm/data/backup-notes.ts). */
+import type { SshConnection } from '../../core/ssh/session';
 import { backupNote, digestOfNote } from '../../core/swarm/data/backup-notes';
 import type { DataRecord } from '../../core/swarm/data/record';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
@@ -38,7 +39,11 @@ export async function updateBackupNotes(
   return Object.keys(digests).length > 0 ? digests : undefined;
 }
 
-/** Gives each node that answers the notes of all stacks, and removes those of other stacks, whatever it has missed. */
+/**
+ * Gives each node that answers the notes of all stacks, and removes those of other stacks, whatever it has missed. Notes
+ * from before the node has joined stay: a new swarm knows nothing of a guest until its next `up`, and without its note
+ * the next backup would retire the guest's volumes.
+ */
 export async function replaceBackupNotes(
   records: readonly DataRecord[],
   snapshot: SwarmSnapshot,
@@ -47,8 +52,17 @@ export async function replaceBackupNotes(
   const updates = snapshot.nodes.map((node) =>
     reader.ask(node, async ({ ssh }) => {
       const notes = records.flatMap((record) => [record.stack, backupNote(record, node, snapshot)]);
-      await runOnFiles(ssh, 'replace_notes', [FOLDER, ...notes], reader.signal, WRITE_SECONDS);
+      await runOnFiles(ssh, 'replace_notes', [FOLDER, node.CreatedAt, ...notes], reader.signal, WRITE_SECONDS);
     }),
   );
   await Promise.all(updates);
+}
+
+/** Also removes the notes that no record knows of, as those that a node has kept while it was down. */
+export async function removeBackupNotes(
+  ssh: SshConnection,
+  stacks: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  await runOnFiles(ssh, 'write_notes', [FOLDER, ...stacks.flatMap((stack) => [stack, ''])], signal, WRITE_SECONDS);
 }

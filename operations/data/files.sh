@@ -114,7 +114,8 @@ write_notes() {
   while [ $# -gt 0 ]; do
     if [ -n "$2" ]; then
       mkdir --parents -- "$folder"
-      printf '%s\n' "$2" >"$folder/.$1.$$"
+      # The commands in a note may have passwords.
+      (umask 077 && printf '%s\n' "$2" >"$folder/.$1.$$")
       sync -- "$folder/.$1.$$"
       mv -T -- "$folder/.$1.$$" "$folder/$1"
     else
@@ -124,12 +125,12 @@ write_notes() {
   done
 }
 
-# replace_notes FOLDER NAME TEXT ...: as `write_notes`, and removes all other files.
+# replace_notes FOLDER TIME NAME TEXT ...: as `write_notes`, and removes all other files that were written after TIME.
 replace_notes() {
   local index others=()
-  write_notes "$@"
-  for ((index = 2; index < $#; index += 2)); do others+=(! -name "${!index}"); done
-  [ ! -d "$1" ] || find "$1" -type f ! -name '.*' "${others[@]}" -delete
+  write_notes "$1" "${@:3}"
+  for ((index = 3; index < $#; index += 2)); do others+=(! -name "${!index}"); done
+  [ ! -d "$1" ] || find "$1" -type f ! -name '.*' -newermt "$2" "${others[@]}" -delete
 }
 
 # mark_within ROOT FILE: as `mark`, for a file whose folder a container can replace by a link. Enters the folder before

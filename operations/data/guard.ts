@@ -312,6 +312,17 @@ async function secureAll(guards: readonly DataGuard[], attempted: AttemptedChang
   return hasChanged;
 }
 
+/** Moves the files of unnamed volumes to named ones, before all services of `snapshot` are removed. */
+export async function secureForRemoval(
+  change: Pick<GuardedChange, 'record' | 'snapshot' | 'attempted'>,
+  access: DataAccess,
+  context: StepContext,
+): Promise<void> {
+  const touched = new Set(change.snapshot.services.map(({ Spec }) => Spec.Name));
+  const guard = await DataGuard.check({ ...change, specs: [], touched }, access, context);
+  if (await guard.secure({ leavesStopped: true })) await guard.writeRecord();
+}
+
 /** Stops services for a shutdown. A service that has to be secured isn't started in between. */
 export async function secureAndStop(names: readonly string[], access: DataAccess, context: StepContext): Promise<void> {
   const secured: DataGuard[] = [];

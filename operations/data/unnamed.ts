@@ -10,7 +10,7 @@ import { type Carry } from '../../core/swarm/data/carry';
 import { ownMount, useOf } from '../../core/swarm/data/image-volumes';
 import { type Inventory, rescuePlace, unnamedOf, workloadOf } from '../../core/swarm/data/inventory';
 import { contentOf, copiesOf, mayHaveFiles } from '../../core/swarm/data/places';
-import { isUnnamed, isUp, unnamedOn, type UnnamedVolume } from '../../core/swarm/data/unnamed';
+import { ANCHOR_LABEL, isUnnamed, isUp, unnamedOn, type UnnamedVolume } from '../../core/swarm/data/unnamed';
 import { mounts } from '../../core/swarm/data/volumes/local';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { type ConnectedMachine } from '../access/access';
@@ -18,9 +18,6 @@ import { ignoreNotFound } from '../access/services';
 import { type StepContext } from '../context';
 import { inspectPaths, keptFolders, runOnFiles } from './files';
 import { type NodeReader } from './reader';
-
-/** Label of a container that never runs, and only keeps a volume in use; its value is the stack. */
-const ANCHOR_LABEL = 'pulumi-swarm.anchor';
 
 /** Gives each unnamed volume in the record a second container, as Docker deletes no volume that a container has. */
 export async function anchorUnnamed({ record, nodes, disks }: Inventory, reader: NodeReader): Promise<void> {

@@ -1,11 +1,64 @@
 /** Removes a guest from its owner's swarm, without the guest's state. */
+import { isHttpsStack } from '../../core/https/sites';
+import { stacksEverOf } from '../../core/swarm/data/guest-leftovers';
+import { guestOf, type GuestRecord } from '../../core/swarm/guests';
+import { stackOf } from '../../core/swarm/specs';
+import { readSwarm, viewStack } from '../access/services';
 import type { StepContext } from '../context';
+import { secureForRemoval } from '../data/guard';
 import type { DataAccess } from '../data/reader';
+import { blankRecord, readRecords } from '../data/record';
+import { handOverDataImages } from '../release/data-images';
+import { pruneServices } from '../release/services';
 import { removeLeftovers } from './leftovers';
-import { readGuestRecords } from './records';
+import { readGuestRecords, storeGuestRecord } from './records';
 
-/** The caller holds the lock. */
+/** Only a temporary guest loses its volumes. Can be interrupted and repeated. The caller holds the lock. */
 export async function removeGuest(guest: string, access: DataAccess, context: StepContext): Promise<void> {
-  const records = await readGuestRecords({ onManager: access.onManager, signal: context.signal });
-  for (const record of records.filter((each) => each.guest === guest)) await removeLeftovers(record, access, context);
+  const recordAccess = { onManager: access.onManager, signal: context.signal };
+  const [{ services }, all] = await Promise.all([readSwarm(access.onManager, context), readGuestRecords(recordAccess)]);
+  const records = all.filter((record) => record.guest === guest);
+  const stacks = [...new Set(services.flatMap(({ Spec }) => (guestOf(Spec) === guest ? (stackOf(Spec) ?? []) : [])))];
+  const unlisted = stacks.filter((stack) => !records.flatMap(stacksEverOf).includes(stack));
+  if (unlisted.length > 0) {
+    // Once their services are gone, only a record tells a repeated removal of these stacks.
+    const record = recordOfUnlisted(guest, unlisted);
+    await storeGuestRecord(record, record, recordAccess);
+    records.push(record);
+  }
+  const temporary = records.filter(({ isTemporary }) => isTemporary).flatMap(stacksEverOf);
+  // The routes go first, so that the proxies don't answer with errors for the guest's sites.
+  for (const stack of [...stacks.filter(isHttpsStack), ...stacks.filter((name) => !isHttpsStack(name))]) {
+    context.status(`removing the stack ${stack}`);
+    if (!temporary.includes(stack) && !isHttpsStack(stack)) await keepData(guest, stack, access, context);
+    await access.onManager((manager) => pruneServices(manager, stack, ({ Spec }) => guestOf(Spec) === guest, context));
+  }
+  for (const record of records) await removeLeftovers(record, access, context);
+}
+
+/** Isn't temporary, as nothing says that the volumes may be deleted. */
+function recordOfUnlisted(guest: string, stacks: readonly string[]): GuestRecord {
+  return {
+    guest,
+    application: stacks.join(', '),
+    isTemporary: false,
+    needs: ['guests'],
+    stacks,
+    formerStacks: [],
+    hostNames: [],
+    repositories: [],
+  };
+}
+
+/** Saves the files of unnamed volumes, and records which images have written the data, for a later stack. */
+async function keepData(guest: string, stack: string, access: DataAccess, context: StepContext): Promise<void> {
+  const { onManager } = access;
+  const { signal } = context;
+  const [records, found] = await Promise.all([
+    readRecords(onManager, signal),
+    onManager(({ api }) => viewStack(api, stack, signal)),
+  ]);
+  const snapshot = { ...found, services: found.services.filter(({ Spec }) => guestOf(Spec) === guest) };
+  await secureForRemoval({ record: records.get(stack) ?? blankRecord(stack, snapshot), snapshot }, access, context);
+  await onManager(({ api }) => handOverDataImages(api, stack, signal));
 }

@@ -10,8 +10,10 @@ import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
 import { quote } from '../../core/ssh/shell';
 import { listOf, tarCall } from '../../core/tar';
+import folderScript from './contexts.sh';
 import listScript from './list-context.sh';
 import { contextChanges } from './plan';
+import removeScript from './remove-contexts.sh';
 import { pipe } from './streams';
 
 /** Enough for the list of a million files. */
@@ -45,8 +47,8 @@ export async function sendContext(
 ): Promise<{ folder: string; bytes: number }> {
   const step = `receiving ${context}`;
   const options = { signal: limits.signal, timeoutSeconds: limits.seconds };
-  const NAME = createHash('sha256').update(`${repository}\0${context}`).digest('hex').slice(0, 16);
-  const { command, stdin } = scriptCall({ shell: 'sh', text: listScript, variables: { NAME } });
+  const NAME = prefixOf(repository) + shortHash(context);
+  const { command, stdin } = scriptCall({ shell: 'sh', text: folderScript + listScript, variables: { NAME } });
   const { folder, entries, digestCount } = parseCopy(
     await ssh.run(step, command, { ...options, stdin, outputLimit: LIST_BYTES }),
   );
@@ -60,6 +62,26 @@ export async function sendContext(
   if (sent.code === 0) return { folder, bytes: sent.bytes };
   const fix = `make room for ${folder}, or list more files in .dockerignore`;
   throw new StepError({ subject: ssh.machine, step, cause: lastLines(sent.text), fix });
+}
+
+/** Removes the copies from which the images of these repositories were built, whatever computer has sent them. */
+export async function removeContexts(
+  ssh: SshConnection,
+  repositories: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  if (repositories.length === 0) return;
+  const parameters = repositories.map(prefixOf);
+  const { command, stdin } = scriptCall({ shell: 'sh', text: folderScript + removeScript, parameters });
+  await ssh.run('removing the copies of build contexts', command, { stdin, signal });
+}
+
+function prefixOf(repository: string): string {
+  return `${shortHash(repository)}-`;
+}
+
+function shortHash(value: string): string {
+  return createHash('sha256').update(value).digest('hex').slice(0, 12);
 }
 
 function readWanted(context: string, dockerfile: string): Entries {

@@ -1,12 +1,10 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154 # contexts.sh comes first
 # Prints the folder with the copy NAME of a build context, then the digests of its files, then each entry with its type,
 # permissions and path, and the target of a link. Each of these ends with NUL. Copies that no build has used for 30
 # days are removed.
 set -eu
 umask 077
 export LC_ALL=C
-copies=/var/lib/pulumi-swarm/contexts
-[ "$(id -u)" = 0 ] || copies=$HOME/.cache/pulumi-swarm/contexts
 copy=$copies/$NAME
 if [ ! -d "$copy" ]; then
   (umask 022 && mkdir -p "${copies%/*}")

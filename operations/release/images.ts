@@ -91,6 +91,22 @@ async function provideBuilt(
   return obstacles;
 }
 
+/** Copies a built image to a node from another one of its platform. @returns whether the node has it then */
+export async function copyToNode(
+  image: string,
+  target: ApiNode,
+  nodes: readonly ApiNode[],
+  access: DataAccess,
+  context: StepContext,
+): Promise<'present' | 'absent' | 'unreachable'> {
+  const [own] = await stocksOf(image, [target], access, context);
+  if (!own) return 'unreachable';
+  if (own.hasImage) return 'present';
+  const holders = (await stocksOf(image, nodes, access, context)).filter(({ hasImage }) => hasImage);
+  await restock(image, [...holders, own], undefined, context);
+  return holdingsIn([own]).get(target.ID) ?? 'absent';
+}
+
 function describeLost(image: string, { mayLack }: ImageNeeds, environment: string): Cause {
   const origin = originOf(image);
   const [again, doesAgain] =

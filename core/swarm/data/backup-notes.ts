@@ -3,12 +3,14 @@
  * stack, which operations/backup/program/selection.sh reads. A line of it has a word and the name of a volume:
  * - `save`: the node saves the volume if it has it. `*` stands for a template.
  * - `old`: the volume's services are pinned to other nodes, so a copy on this node is an old one.
- * - `skip`: the volume has no data of the stack.
+ * - `skip`: the volume has no data of the stack, or its application leaves it out.
  * - `require`: the volume is known to exist, so a backup fails if no node saves it.
+ * - `before`, `after`: a command of the volume's application follows, in Base64, as it may have any characters.
+ * - `unpaused`: the volume's containers aren't paused.
  */
 import { createHash } from 'node:crypto';
 import type { ApiMount, ApiNode, ApiService } from '../../docker/types';
-import { grouped } from '../../records';
+import { grouped, ownValue } from '../../records';
 import type { SwarmSnapshot } from '../snapshot';
 import { stackOf, isInMemory } from '../specs';
 import { isDisposable } from './inventory';
@@ -32,15 +34,25 @@ export function backupNote(record: DataRecord, node: ApiNode, snapshot: SwarmSna
   const required = requiredVolumes(record, snapshot);
   const lines: string[] = [];
   for (const [name, uses] of grouped(services.flatMap(usesOf), nameOnNodes)) {
-    if (!uses.some((use) => holdsData(use, record))) {
+    if (!uses.some((use) => isSaved(use, record))) {
       lines.push(`skip ${name}`);
       continue;
     }
     const isOld = uses.every(({ service }) => isPinnedElsewhere(service, node, snapshot));
     lines.push(`${isOld ? 'old' : 'save'} ${name}`);
     if (required.includes(name)) lines.push(`require ${name}`);
+    lines.push(...optionLines(name, record));
   }
   return lines.sort().join('\n');
+}
+
+function optionLines(volume: string, { backup }: DataRecord): string[] {
+  const { before, after, pause = true } = ownValue(backup?.volumes ?? {}, volume) ?? {};
+  const lines: string[] = [];
+  if (before) lines.push(`before ${volume} ${Buffer.from(before).toString('base64')}`);
+  if (after) lines.push(`after ${volume} ${Buffer.from(after).toString('base64')}`);
+  if (!pause) lines.push(`unpaused ${volume}`);
+  return lines;
 }
 
 /** Returns a short text that changes with the note; undefined for an empty note, which is no file. */
@@ -50,7 +62,7 @@ export function digestOfNote(note: string): string | undefined {
 
 /** Lists the volumes with data that a stack is known to have. Others may not exist, as that of a job that has never run. */
 export function requiredVolumes(record: DataRecord, snapshot: SwarmSnapshot): string[] {
-  const uses = snapshot.services.flatMap(usesOf).filter((use) => holdsData(use, record));
+  const uses = snapshot.services.flatMap(usesOf).filter((use) => isSaved(use, record));
   const isInUse = (entry: DataEntry): boolean =>
     uses.some(({ service, place }) => service.Spec.Name === entry.service && place.source === entry.source);
   const entries = record.entries.filter((entry) => !isTemplate(entry) && isInUse(entry));
@@ -68,6 +80,11 @@ function usesOf(service: ApiService): Use[] {
 
 function nameOnNodes({ service, place }: Use): string {
   return place.source.replaceAll(/\{\{\s*\.Service\.Name\s*\}\}/g, service.Spec.Name).replaceAll(/\{\{.*?\}\}/g, '*');
+}
+
+function isSaved(use: Use, record: DataRecord): boolean {
+  const { excludesAll = false, excludedVolumes = [] } = record.backup ?? {};
+  return !excludesAll && !excludedVolumes.includes(use.place.source) && holdsData(use, record);
 }
 
 function holdsData({ mount, place }: Use, { policies }: DataRecord): boolean {

@@ -4,6 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { ApiSwarmFile } from '../../docker/types';
+import type { StackBackup } from '../../settings/values';
 import { pack, type RecordConfig, unpack } from '../record-configs';
 import type { Place } from './places';
 import type { VolumePolicies } from './volumes/local';
@@ -31,6 +32,8 @@ export interface DataRecord {
   stack: string;
   /** As of the last deployment. A path that `mounts` calls `source` is here as a disposable volume. */
   policies?: VolumePolicies;
+  /** As of the last deployment. Only the stacks of applications have it. */
+  backup?: StackBackup;
   entries: DataEntry[];
   /** By node id, the digest of the note that the node has got (backup-notes.ts). Only in the swarm's copy. */
   backupNotes?: Readonly<Record<string, string>>;

@@ -4,6 +4,9 @@ import type { ApiListedContainer } from '../../docker/types';
 import { isScratch } from './paths';
 import type { Disk, Place } from './places';
 
+/** Label of a container that never runs, and only keeps a volume in use; its value is the stack. */
+export const ANCHOR_LABEL = 'pulumi-swarm.anchor';
+
 export const SERVICE_LABEL = 'com.docker.swarm.service.name';
 
 /** True for a name that Docker gives to a volume of one container. */

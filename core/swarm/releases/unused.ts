@@ -1,10 +1,12 @@
 /** Decides which images and containers of a node no release needs any more. */
 import { repositoryOf } from '../../compose/image';
 import { STACK_LABEL } from '../../compose/objects';
-import type { ApiListedContainer, ApiListedImage } from '../../docker/types';
+import type { ApiListedContainer, ApiListedImage, ApiService, ApiSwarmFile } from '../../docker/types';
 import { grouped } from '../../records';
 import { isBuiltOnNodes } from '../../registries';
 import { SERVICE_LABEL } from '../data/unnamed';
+import { imageOf } from '../specs';
+import { releaseIn } from './history';
 
 /** Ended containers that stay on a node for each replica, for their logs. */
 const KEPT_CONTAINERS = 2;
@@ -22,6 +24,14 @@ export interface ImageUse {
   built: readonly string[];
   /** Names of the scheduled jobs. Their containers have the logs of their last runs. */
   scheduled: readonly string[];
+}
+
+/** Lists the images of all services, and of the kept releases among `configs`. */
+export function neededImages(services: readonly ApiService[], configs: readonly ApiSwarmFile[]): string[] {
+  const specs = [...services.map(({ Spec }) => Spec), ...configs.flatMap((one) => releaseIn(one)?.services ?? [])];
+  // Keeps previous images for `docker service rollback` only if they were built on the nodes: other images can be pulled.
+  const previous = services.map(({ Spec, PreviousSpec }) => imageOf(PreviousSpec ?? Spec)).filter(isBuiltOnNodes);
+  return [...new Set([...specs.map(imageOf), ...previous])];
 }
 
 export interface NodeContents {

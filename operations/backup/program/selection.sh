@@ -43,10 +43,19 @@ listed_names() {
 
 is_listed() { grep -qxF -- "$1" <<<"$(listed_names)"; }
 
-# read_options NAME: sets `options` to BEFORE AFTER PAUSE.
+# read_options NAME: sets `options` to BEFORE AFTER PAUSE. Those under backup.volumes replace those of an application.
 read_options() {
-  local index
+  local index line word name encoded
   options=('' '' yes)
+  for line in "${notes[@]}"; do
+    IFS=' ' read -r _ word name encoded <<<"$line"
+    [ "$name" = "$1" ] || continue
+    case $word in
+      before) options[0]=$(base64 --decode <<<"$encoded") ;;
+      after) options[1]=$(base64 --decode <<<"$encoded") ;;
+      unpaused) options[2]=no ;;
+    esac
+  done
   for ((index = 0; index < ${#VOLUMES[@]}; index += 4)); do
     if [ "${VOLUMES[index]}" = "$1" ]; then options=("${VOLUMES[@]:index+1:3}"); fi
   done

@@ -10,7 +10,7 @@ import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { guardNode } from '../../../operations/data/guard';
 import { pinForDrain, removeTemporaryPins, withDataOn } from '../../../operations/data/temporary-pins';
-import { restockNodes } from '../../../operations/update/relocation';
+import { stockNode } from '../../../operations/update/activation';
 import { restartStuckEngine, STUCK_AFTER, mayRestart } from '../../../operations/update/stuck';
 import { waitForEngine } from '../../../operations/update/wait-for-engine';
 import { type Existing, type OperationContext } from '../../protocol/resource';
@@ -60,7 +60,7 @@ export async function changeMember(
   const access = accessAround(run, inputs, nodeId, context);
   const attempted = { subject: inputs.name, step: 'changing its availability', command: access.agreements.upCommand };
   if (found?.Spec.Availability !== 'active' && (inputs.availability ?? 'active') === 'active')
-    await restockNodes(access, context);
+    await stockNode(nodeId, access, context);
   if (isDrained === wasDrained) {
     // The list was read before the wait, so it is outdated if there was one.
     await apply(inputs, found && isReady(found) ? before : undefined);

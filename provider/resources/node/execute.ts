@@ -35,6 +35,8 @@ export interface StepTarget extends SwarmTarget, MachineEndpoint {
   limits?: Partial<Limits>;
   /** Is called once the node's tasks have ended, and may stop the further steps. Default: nothing. */
   afterDrain?: () => Promise<void>;
+  /** Is called before the node is allowed to get tasks. Default: nothing. */
+  beforeActivation?: (nodeId: string) => Promise<void>;
 }
 
 /** Describes a step for the status line. */
@@ -110,6 +112,7 @@ async function executeByManager(
       );
       break;
     case 'setSpec': {
+      if (step.availability === 'active') await target.beforeActivation?.(nodeId);
       const change = (): Promise<void> =>
         changeNode(onManager, nodeId, context, (spec) => specAfter(spec, step), target.entry);
       if (step.availability === 'drain')

@@ -13,6 +13,7 @@ import { withDefaultLimits } from '../../../operations/access/limits';
 import { changeManagersAlone } from '../../../operations/access/nodes';
 import { readSwarm } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
+import { stockNode } from '../../../operations/update/activation';
 import { IncompleteError, type OperationContext } from '../../protocol/resource';
 import { assertHarmless } from '../../run/outages/override';
 import type { RunParts } from '../../run/run';
@@ -22,11 +23,11 @@ import { executeSteps } from './execute';
 import { listBeforeJoin, listNodes } from './observe';
 import type { NodeInputs, NodeOutputs } from './properties';
 import { cleanUpAfterFailedJoin, joinAndCleanUp } from './stale-entries';
-import { prepareDeparture, restorePins, storageOn } from './volumes';
+import { accessAround, giveBackupNotes, prepareDeparture, restorePins, storageOn } from './volumes';
 
 /** Makes a machine a node with the wanted settings. Managers join one at a time. @returns the node id */
 export async function joinSwarm(
-  run: RunParts<'access' | 'environment' | 'firstContact' | 'membership' | 'notices'>,
+  run: RunParts<'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices'>,
   inputs: NodeInputs,
   context: OperationContext,
   formerly: readonly string[] = [],
@@ -52,7 +53,14 @@ export async function joinSwarm(
     const nodeIds = steps.flatMap((step) => (step.kind === 'removeEntry' ? [step.nodeId] : []));
     const returns = (volume: string): boolean => volumes.has(volume);
     await prepareDeparture(run, inputs, { nodeIds, step: 'replacing the node by a new machine', returns }, context);
-    const target = { ...inputs, machine, nodeId: own?.ID, entry: own, remotes: reachableManagers(observed) };
+    const target = {
+      ...inputs,
+      machine,
+      nodeId: own?.ID,
+      entry: own,
+      remotes: reachableManagers(observed),
+      beforeActivation: (id: string) => stockNode(id, accessAround(run, inputs, id, context), context),
+    };
     const execute = (): Promise<string | undefined> => executeSteps(run.access, steps, target, context);
     const joins = steps.some(({ kind }) => kind === 'join');
     if (joins) noteBegunResource(context.urn);
@@ -68,6 +76,7 @@ export async function joinSwarm(
   };
   const nodeId = await (inputs.role === 'manager' ? changeManagersAlone(run.access, inputs, context, join) : join());
   await restorePins(run.access, inputs, nodeId, volumes, context);
+  await giveBackupNotes(run, inputs, nodeId, context);
   return nodeId;
 }
 

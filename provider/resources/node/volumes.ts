@@ -10,7 +10,8 @@ import { withDefaultLimits } from '../../../operations/access/limits';
 import { readSwarm } from '../../../operations/access/services';
 import { inspectPaths } from '../../../operations/data/files';
 import { labelNodes, VOLUME_LABELS } from '../../../operations/data/labels';
-import { type DataAccess } from '../../../operations/data/reader';
+import { type DataAccess, NodeReader } from '../../../operations/data/reader';
+import { readRecords, renewBackupNotes } from '../../../operations/data/record';
 import { pinTemporarily, removeTemporaryPins, withDataOn } from '../../../operations/data/temporary-pins';
 import { type OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
@@ -128,4 +129,19 @@ export async function restorePins(
     return returning.filter(({ service }) => pinOf(service.Spec)?.kind === 'pinned').map(({ service }) => service.ID);
   });
   await removeTemporaryPins(onManager, withDataOn(nodeId), context, wait, pinned);
+}
+
+/** Tells a new node which volumes to back up, as the stacks of guests may not be deployed again for long. */
+export async function giveBackupNotes(
+  run: RunParts<'access' | 'checked' | 'environment'>,
+  inputs: NodeInputs,
+  nodeId: string,
+  context: OperationContext,
+): Promise<void> {
+  const { signal } = context;
+  const { onManager, machineOf } = accessAround(run, inputs, nodeId, context);
+  if ((await readRecords(onManager, signal)).size === 0) return;
+  await run.access.mutexes.get(VOLUME_LABELS).run(signal, async () => {
+    await renewBackupNotes(await readSwarm(onManager, context), onManager, new NodeReader(machineOf, signal));
+  });
 }

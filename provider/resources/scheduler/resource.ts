@@ -4,6 +4,7 @@ import { type SchedulerInputs } from '../../../core/settings/values';
 import { type PropertyPath } from '../../../core/state/values';
 import { timeZoneProblem } from '../../../core/swarm/schedules/cron';
 import { withDefaultLimits } from '../../../operations/access/limits';
+import { noTimer } from '../../../operations/schedules/timer';
 import {
   type CheckResult,
   type Diff,
@@ -30,7 +31,7 @@ import { connectForRefresh, isOnlyUnchecked, uncheckedDiff, type Checked } from 
 import { connectForRemoval, connectIfReachable, isUnreachable } from '../../run/outages/unreachable';
 import { readSettings } from '../host/read-settings';
 import { runScripts, setUp } from '../host/set-up';
-import { noTimer, timerPart } from './timer';
+import { timerPart } from './timer';
 
 export interface SchedulerOutputs extends Checked {
   name: string;

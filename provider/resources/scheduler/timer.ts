@@ -1,14 +1,12 @@
 /** The files that make a manager start the scheduled jobs of a stack. */
-import { type HostScript } from '../../../core/hosts/script';
 import { type SchedulerInputs } from '../../../core/settings/values';
 import { DEFAULT_TIME_ZONE } from '../../../core/swarm/schedules/marks';
 import { PROGRAM_TEXT } from '../../../operations/schedules/program';
+import paths from '../../../operations/schedules/timer/paths.sh';
 import { packages } from '../host/packages';
 import { type Part } from '../host/parts';
 import inspectScript from './scripts/inspect.sh';
 import installScript from './scripts/install.sh';
-import paths from './scripts/paths.sh';
-import removeScript from './scripts/remove.sh';
 
 /** The levels keep systemd's own lines about each start out of the journal. */
 const service = (stack: string): string => `# Written by Pulumi.
@@ -54,8 +52,4 @@ export function timerPart({ stack, timeZones = [] }: Pick<SchedulerInputs, 'stac
       { script: paths + installScript, variables },
     ],
   };
-}
-
-export function noTimer(stack: string): HostScript {
-  return { script: paths + removeScript, variables: { STACK: stack } };
 }

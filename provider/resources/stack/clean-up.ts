@@ -1,21 +1,19 @@
 /** Frees the disks of the nodes after a stack has been deployed or removed. */
-import { ApiError } from '../../../core/docker/engine-api';
 import { type ApiTask } from '../../../core/docker/types';
 import { firstLineOf } from '../../../core/errors';
 import { isBuiltOnNodes } from '../../../core/registries';
 import { useOf } from '../../../core/swarm/data/image-volumes';
 import { type UnnamedVolume } from '../../../core/swarm/data/unnamed';
 import { type VolumePolicies } from '../../../core/swarm/data/volumes/local';
-import { isMissingImageLabel, missingImageLabel } from '../../../core/swarm/missing-images';
 import { isReady, nameOf } from '../../../core/swarm/nodes';
-import { type Release, RELEASE_LABEL, releaseIn } from '../../../core/swarm/releases/history';
-import { type ImageUse, unusedOn } from '../../../core/swarm/releases/unused';
+import { type Release, RELEASE_LABEL } from '../../../core/swarm/releases/history';
+import { type ImageUse, neededImages, unusedOn } from '../../../core/swarm/releases/unused';
 import { isScheduled } from '../../../core/swarm/schedules/marks';
 import { isAnyJob } from '../../../core/swarm/services/mode';
 import { imageOf } from '../../../core/swarm/specs';
 import { type ConnectedMachine, type RunOnManager } from '../../../operations/access/access';
-import { labelNodes } from '../../../operations/data/labels';
 import { writtenVolumes } from '../../../operations/data/unnamed';
+import { ignoreGoneOrInUse, removeOutdatedImageLabels } from '../../../operations/release/clean-up';
 import { type OperationContext } from '../../protocol/resource';
 import { machineOf } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
@@ -50,21 +48,14 @@ export async function cleanUpNodes(
         api.nodes({}, { signal }),
       ]),
     );
-    const specs = [...services.map(({ Spec }) => Spec), ...records.flatMap((one) => releaseIn(one)?.services ?? [])];
-    // Keeps previous images for `docker service rollback` only if they were built on the nodes: other images can be
-    // pulled.
-    const previous = services.map(({ Spec, PreviousSpec }) => imageOf(PreviousSpec ?? Spec)).filter(isBuiltOnNodes);
     const use: ImageUse = {
       stack,
       former: dropped.flatMap((release) => release.services.map(imageOf)),
-      needed: [...new Set([...specs.map(imageOf), ...previous])],
+      needed: neededImages(services, records),
       built: run.images.declaredSoFar,
       scheduled: services.flatMap(({ Spec }) => (isScheduled(Spec) ? [Spec.Name] : [])),
     };
-    const current = new Set([...use.needed, ...use.built].map(missingImageLabel));
-    const labels = nodes.flatMap(({ Spec }) => Object.keys(Spec.Labels ?? {}));
-    const outdated = labels.filter((label) => isMissingImageLabel(label) && !current.has(label));
-    await labelNodes(onManager, new Map(outdated.map((label) => [label, []])), context);
+    await removeOutdatedImageLabels(onManager, nodes, [...use.needed, ...use.built], context);
     // Logs in to all nodes only if any node may have an old image: in a large swarm, a small stack runs on few nodes.
     const isAnywhere =
       use.former.some((image) => !use.needed.includes(image)) ||
@@ -112,9 +103,4 @@ async function removeUnusedOn(
       .map((id) => api.containerRemove(id, options).catch(ignoreGoneOrInUse)),
   );
   for (const image of unused.images) await api.imageRemove(image, { signal }).catch(ignoreGoneOrInUse);
-}
-
-/** Swarm and other stacks remove and start containers at the same time. */
-function ignoreGoneOrInUse(error: unknown): void {
-  if (!(error instanceof ApiError && [404, 409].includes(error.status))) throw error;
 }

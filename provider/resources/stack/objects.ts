@@ -1,15 +1,11 @@
-/** Plans and removes the configs and secrets of a stack. Swarm can't change them, so new contents get new names. */
-import { type StackModel } from '../../../core/compose/model';
-import { isVersionOf, type SwarmObject, swarmObjects } from '../../../core/compose/objects';
+/** Plans the configs and secrets of a stack. Swarm can't change them, so new contents get new names. */
+import { type SwarmObject, swarmObjects } from '../../../core/compose/objects';
 import { digestOf, keptConfigs } from '../../../core/compose/objects/kept';
 import { type FileIds } from '../../../core/compose/swarm-spec/service';
-import { isNotFound } from '../../../core/docker/engine-api';
 import { mapValues } from '../../../core/records';
 import { idOf } from '../../../core/swarm/releases/file-ids';
 import { stackIn } from '../../../core/swarm/snapshot';
-import { type ConnectedMachine } from '../../../operations/access/access';
-import { stackFilter, type SwarmState } from '../../../operations/access/services';
-import { type OperationContext } from '../../protocol/resource';
+import { type SwarmState } from '../../../operations/access/services';
 import { type Deployment } from './deployment';
 
 interface PlannedObjects {
@@ -43,39 +39,4 @@ export function planObjects(deployment: Deployment, swarm: SwarmState): PlannedO
     newObjects: [...named.values()].filter((object) => idOf(swarm[`${object.kind}s`], object.name) === undefined),
     ids: { configs: idsOf('configs'), secrets: idsOf('secrets') },
   };
-}
-
-/**
- * Removes old versions of configs and secrets, except for versions that a task still uses. External objects and objects
- * made by `docker stack deploy` stay even if they have the stack's label, as they couldn't be created again.
- * @param objects the versions that stay
- */
-export async function removeUnused(
-  { api }: ConnectedMachine,
-  { name: stack, model }: { name: string; model?: StackModel },
-  objects: readonly Pick<SwarmObject, 'kind' | 'name'>[],
-  context: OperationContext,
-): Promise<void> {
-  const { signal } = context;
-  const externals = (['config', 'secret'] as const).flatMap((kind) =>
-    Object.entries(model?.[`${kind}s`] ?? {}).flatMap(([key, { external, name = key }]) =>
-      external ? { kind, name } : [],
-    ),
-  );
-  const wanted = new Set([...objects, ...externals].map(({ kind, name }) => `${kind} ${name}`));
-  const isOld = (kind: SwarmObject['kind'], name: string): boolean =>
-    isVersionOf(name) && !wanted.has(`${kind} ${name}`);
-  const [configs, secrets] = await Promise.all([
-    api.configs(stackFilter(stack), { signal }),
-    api.secrets(stackFilter(stack), { signal }),
-  ]);
-  const inUse = (error: unknown): void => {
-    if (!isNotFound(error) && !String(error).includes('is in use')) throw error;
-  };
-  for (const { ID, Spec } of configs) {
-    if (isOld('config', Spec.Name)) await api.configRemove(ID, { signal }).catch(inUse);
-  }
-  for (const { ID, Spec } of secrets) {
-    if (isOld('secret', Spec.Name)) await api.secretRemove(ID, { signal }).catch(inUse);
-  }
 }

@@ -3,25 +3,19 @@ import { type ApiNetwork, type ApiService } from '../../../core/docker/types';
 import { messageOf } from '../../../core/errors';
 import { isInterimService } from '../../../core/https/interim';
 import { isHttpsStack } from '../../../core/https/sites';
-import { FRESH_LABEL } from '../../../core/swarm/exec/fresh';
-import { nameOf } from '../../../core/swarm/nodes';
-import { unfinished } from '../../../core/swarm/services/tasks';
 import { isConnected, stackOf, storageOf } from '../../../core/swarm/specs';
 import { type ConnectedMachine, type RunOnManager, type SwarmTarget } from '../../../operations/access/access';
 import { DEFAULT_CONVERGE_SECONDS } from '../../../operations/access/limits';
-import { changeService, stackFilter, viewStack } from '../../../operations/access/services';
+import { changeService, viewStack } from '../../../operations/access/services';
 import { waitUntil, type Observation } from '../../../operations/access/wait';
 import { endHandovers, handOverDataImages } from '../../../operations/release/data-images';
-import { removeHistory } from '../../../operations/release/history';
 import { removeIfFree } from '../../../operations/release/networks';
-import { pruneServices } from '../../../operations/release/services';
-import { removeFresh } from '../../../operations/services/fresh';
+import { describeHeld, type Held, removeNetworks, removeStackObjects } from '../../../operations/release/removal';
 import { type OperationContext } from '../../protocol/resource';
 import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 import { cleanUpNodes } from './clean-up';
 import { Interims } from './hand-over/interim';
-import { removeUnused } from './objects';
 import { type StackInputs } from './state/properties';
 
 /** Seconds to wait for a network that services of other stacks use: the same run may remove them too. */
@@ -45,10 +39,7 @@ export async function removeStack(
     // Records which images wrote the stack's data, for later services. A destroy must leave no such record, and the
     // proxies need none: any version can read their certificates.
     if (run.checked.isUpdate && !isHttpsStack(stack)) await leaveDataImages(manager, stack, run, context);
-    await removeFresh(manager.api, ({ Spec }) => Spec.Labels?.[FRESH_LABEL] === stack, context.signal);
-    await pruneServices(manager, stack, () => true, context);
-    await removeUnused(manager, { name: stack, model: swarm.model }, [], context);
-    return removeHistory(manager, stack, context);
+    return removeStackObjects(manager, { name: stack, model: swarm.model }, context);
   });
   run.handOver.markRemoved(stack);
   const wait = {
@@ -77,9 +68,7 @@ export async function removeStack(
     return { pending: [...left, ...held.map(({ network }) => network.Name)].join(', ') };
   };
   try {
-    for (const { network, service } of await waitUntil(wait, context, check)) {
-      context.warn(`the network ${network.Name} is not removed, as the service ${service.Spec.Name} uses it`);
-    }
+    for (const held of await waitUntil(wait, context, check)) context.warn(describeHeld(held));
   } catch (error) {
     context.warn(messageOf(error));
   }
@@ -103,13 +92,6 @@ async function leaveDataImages(
     staying.flatMap(({ Spec }) => storageOf(Spec.TaskTemplate)),
     signal,
   );
-}
-
-/** A network that a service outside of the stack uses. `holder`: the stack of that service. */
-interface Held {
-  network: ApiNetwork;
-  service: ApiService;
-  holder?: string;
 }
 
 /** True if another stack gets the name or a subnet of this network. */
@@ -165,30 +147,4 @@ export async function removeAbandonedNetworks(
     signal.throwIfAborted();
     context.warn(messageOf(error));
   });
-}
-
-/** Removes the free networks. @returns `left`: what still exists; `held`: the networks that others use */
-async function removeNetworks(
-  { api }: ConnectedMachine,
-  stack: string,
-  { signal }: OperationContext,
-): Promise<{ left: string[]; held: Held[] }> {
-  const [{ services, tasks, nodes }, networks, all] = await Promise.all([
-    viewStack(api, stack, signal),
-    api.networks(stackFilter(stack), { signal }),
-    api.services({}, { signal }),
-  ]);
-  const containers = unfinished(tasks, nodes).map(({ ID, NodeID = '' }) => {
-    const node = nodes.find((one) => one.ID === NodeID);
-    return `task ${ID} on ${node ? nameOf(node) : NodeID}`;
-  });
-  const held = networks.flatMap((network): Held[] => {
-    const other = all.find((service) => stackOf(service.Spec) !== stack && isConnected(service, network));
-    return other ? [{ network, service: other, holder: stackOf(other.Spec) }] : [];
-  });
-  const own = networks.filter(({ Name }) => !held.some(({ network }) => network.Name === Name));
-  if (services.length + containers.length === 0) {
-    for (const { Id } of own) await removeIfFree(api, Id, signal);
-  }
-  return { left: [...services.map(({ Spec }) => Spec.Name), ...containers, ...own.map(({ Name }) => Name)], held };
 }

@@ -149,7 +149,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     // Here and not in `describe`, as rules may change while the stack doesn't.
     const exposure = exposureLines(old.inputs, news, secretPaths);
     if (exposure.length > 0) warn(exposure.join('\n'));
-    const changes = { ...this.changesToDeploy(old, news, secretPaths), ...recordChanges(old, agreements) };
+    const changes = { ...this.changesToDeploy(old, news, secretPaths), ...recordChanges(old, news, agreements) };
     if (news.claims === UNKNOWN) this.run.handOver.markLeaving(old.outputs.name);
     // Unknown values may turn out to be changes.
     if (isResolved(news) && Object.keys(changes).length === 0) this.run.handOver.markFinished(old.outputs.name);
@@ -212,7 +212,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   ): Promise<StackOutputs> {
     const isEmpty = (changes: Diff['changes']): boolean => Object.keys(changes).length === 0;
     const isOnlyRecord =
-      !isEmpty(recordChanges(old, context.agreements)) && isEmpty(this.changesToDeploy(old, inputs, new Set()));
+      !isEmpty(recordChanges(old, inputs, context.agreements)) && isEmpty(this.changesToDeploy(old, inputs, new Set()));
     return this.run.handOver.track(inputs.name, async () => {
       if (!isOnlyRecord) return this.converge(inputs, old.outputs.nameKey ?? newNameKey(), context, old);
       // A deployment would also end a rollback, and undo changes made by hand.

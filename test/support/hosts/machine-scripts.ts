@@ -16,9 +16,12 @@ import servers from '../../../operations/services/servers.sh';
 import speaksTls from '../../../operations/services/speaks-tls.sh';
 import { provideBuildKit } from '../../../operations/images/build';
 import buildImage from '../../../operations/images/build.sh';
+import contextsFolder from '../../../operations/images/contexts.sh';
 import listContext from '../../../operations/images/list-context.sh';
+import removeContexts from '../../../operations/images/remove-contexts.sh';
 import removeImages from '../../../operations/images/remove.sh';
 import missingPaths from '../../../operations/release/missing-paths.sh';
+import { noTimer } from '../../../operations/schedules/timer';
 import tryLogin from '../../../operations/release/try-login.sh';
 import { PROGRAM_TEXT as scheduler } from '../../../operations/schedules/program';
 import relay from '../../../operations/tunnel/relay.sh';
@@ -35,7 +38,7 @@ import { noFirewall, type Part, partsOf } from '../../../provider/resources/host
 import { type HostParts } from '../../../provider/resources/host/properties';
 import { filterPart, filterRemoval } from '../../../provider/resources/port-filter/part';
 import { readState } from '../../../provider/resources/preflight/machine-state';
-import { noTimer, timerPart } from '../../../provider/resources/scheduler/timer';
+import { timerPart } from '../../../provider/resources/scheduler/timer';
 import { StaticAddressResource } from '../../../provider/resources/static-address/resource';
 import { settings as preflightSettings } from '../../unit/core/swarm/preflight/builders';
 import { recordedMachines } from '../examination/recorded';
@@ -99,7 +102,8 @@ export async function machineScripts(): Promise<Record<string, string>> {
       REPOSITORY_SCRIPT,
     ),
     BuildKit: await sentBy((ssh) => provideBuildKit(ssh, 1, context)),
-    'copy of a build context': withVariables(empty('NAME'), listContext),
+    'copy of a build context': withVariables(empty('NAME'), contextsFolder + listContext),
+    'removing copies of build contexts': withVariables({}, contextsFolder + removeContexts),
     'building an image': withVariables(
       empty('FOLDER', 'DOCKERFILE', 'RULES', 'BUILDKIT', 'BASES', 'PULL', 'LOGINS', 'SECRETS'),
       buildImage,

@@ -37,6 +37,11 @@ export function isLabelOfVolume(key: string, volume: string): boolean {
   return key === liveLabel(volume) || key === pinLabel(service, volume);
 }
 
+/** True for both kinds of node labels, if their service or volume is named after the stack. */
+export function isLabelOfStack(key: string, stack: string): boolean {
+  return [PIN_PREFIX, LIVE_PREFIX].some((prefix) => key.startsWith(`${prefix}${stack}_`));
+}
+
 /** Labels of services. */
 const LABELS = {
   pinned: 'pulumi-swarm.pinned-to',

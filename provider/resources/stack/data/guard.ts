@@ -5,7 +5,7 @@ import type { Inventory } from '../../../../core/swarm/data/inventory';
 import type { DataRecord } from '../../../../core/swarm/data/record';
 import type { AttemptedChange } from '../../../../core/swarm/data/refusals';
 import { viewStack } from '../../../../operations/access/services';
-import { DataGuard } from '../../../../operations/data/guard';
+import { secureForRemoval } from '../../../../operations/data/guard';
 import { type DataAccess, NodeReader } from '../../../../operations/data/reader';
 import { readRecords, removeRecord } from '../../../../operations/data/record';
 import { dataFindings } from '../../../../operations/health/workloads/data';
@@ -59,11 +59,9 @@ export async function secureBeforeRemoval(
     onManager(({ api }) => viewStack(api, stack, signal)),
   ]);
   const record = currentRecord(stored, records);
-  const touched = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
   const attempted = isDestroy
     ? undefined
     : attemptedChange(stack, { step: 'removing it', outcome: 'it keeps running' }, agreements);
-  const guard = await DataGuard.check({ record, snapshot, specs: [], touched, attempted }, access, context);
-  if (await guard.secure({ leavesStopped: true })) await guard.writeRecord();
+  await secureForRemoval({ record, snapshot, attempted }, access, context);
   await removeRecord(stack, snapshot, onManager, new NodeReader(access.machineOf, signal));
 }

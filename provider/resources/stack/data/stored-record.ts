@@ -6,7 +6,8 @@ import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/rec
 import { policiesOf } from '../../../../core/swarm/data/record-copies';
 import { policyOf } from '../../../../core/swarm/data/volumes/local';
 import { outlineOf, sourcesIn } from '../../../../core/swarm/data/volumes/outline';
-import { type Diff, type Existing } from '../../../protocol/resource';
+import { type Diff, type Existing, type PreviewInputs } from '../../../protocol/resource';
+import { valueDiff } from '../../../run/inputs';
 import { type StackInputs, type StackOutputs } from '../state/properties';
 
 type ExistingStack = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
@@ -17,12 +18,13 @@ export function storedRecord(
   old: ExistingStack | undefined,
   deleted: readonly ExistingStack[] = [],
 ): DataRecord {
-  const { name, model } = inputs;
+  const { name, model, backup } = inputs;
   const sources = sourcesIn(outlineOf(name, model));
   const inherited = deleted.flatMap((stack) =>
     storedEntries(stack).filter(({ source }) => stack.inputs.name === name || sources.includes(source)),
   );
-  return { stack: name, policies: policiesOf(inputs), entries: [...(old ? storedEntries(old) : []), ...inherited] };
+  const entries = [...(old ? storedEntries(old) : []), ...inherited];
+  return { stack: name, policies: policiesOf(inputs), ...(backup && { backup }), entries };
 }
 
 export function storedEntries({ outputs }: ExistingStack): DataEntry[] {
@@ -30,13 +32,18 @@ export function storedEntries({ outputs }: ExistingStack): DataEntry[] {
 }
 
 /**
- * A stack is updated for its record alone if that needs a survey or is missing from the swarm, or if the user gives up
- * data that may be missing.
+ * A stack is updated for its record alone if that needs a survey or is missing from the swarm, if the user gives up
+ * data that may be missing, or if the options of its backups change.
  */
-export function recordChanges(old: ExistingStack, agreements: Agreements): Diff['changes'] {
-  if (old.outputs.needsSurvey) return { format: { kind: 'add', input: false } };
+export function recordChanges(
+  old: ExistingStack,
+  news: Pick<PreviewInputs<StackInputs>, 'backup'>,
+  agreements: Agreements,
+): Diff['changes'] {
+  const options = valueDiff('backup', old.inputs.backup, news.backup);
+  if (old.outputs.needsSurvey) return { ...options, format: { kind: 'add', input: false } };
   const isDue = old.outputs.isRecordMissing ?? idleServicesToAccept(old, agreements).length > 0;
-  return isDue ? { data: { kind: 'update', input: false } } : {};
+  return isDue ? { ...options, data: { kind: 'update', input: false } } : options;
 }
 
 /**

@@ -30,7 +30,7 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
     return [];
   },
   write_notes: writeNotes,
-  replace_notes: (files, folder, ...pairs) => {
+  replace_notes: (files, folder, _time, ...pairs) => {
     files.remove(folder);
     return writeNotes(files, folder, ...pairs);
   },

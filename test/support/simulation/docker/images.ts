@@ -54,6 +54,15 @@ export const IMAGE_SCRIPTS: Script[] = [
   },
   { name: 'BuildKit', matches: (_command, stdin) => stdin.includes('\nhas_buildkit() '), run: () => '' },
   {
+    name: 'remove contexts',
+    matches: (_command, stdin) => stdin.includes('/pulumi-swarm/contexts\n') && stdin.includes('\nfor prefix; do '),
+    run: ({ contexts }, stdin) => {
+      for (const folder of contexts.keys())
+        if (stdin.includes(`'${/\w+-/.exec(folder)?.[0]}'`)) contexts.delete(folder);
+      return '';
+    },
+  },
+  {
     name: 'list context',
     matches: (_command, stdin) => stdin.includes('/pulumi-swarm/contexts\n'),
     run: (_machine, stdin) => `/copy/${variableIn(stdin, 'NAME') ?? ''}\0`,

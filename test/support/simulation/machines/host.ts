@@ -57,8 +57,8 @@ export function setUpHost(machine: SimulatedMachine, stdin: string): string {
   const { hostname = machine.hostname, ...others } = wanted;
   machine.hostname = hostname;
   changeFilters(machine, stdin);
-  const stack = variableIn(stdin, 'STACK');
-  if (stack !== undefined) machine.timers[variableIn(stdin, 'TIMER') === undefined ? 'delete' : 'add'](stack);
+  for (const [, stack = ''] of stdin.matchAll(/^STACK='(.*)'$/gm))
+    machine.timers[variableIn(stdin, 'TIMER') === undefined ? 'delete' : 'add'](stack);
   machine.partsSetUp.push(...parts);
   const kept = Object.entries(machine.settings).filter(([place]) => !isConcerned(place, parts, wanted));
   machine.settings = { ...Object.fromEntries(kept), ...others };

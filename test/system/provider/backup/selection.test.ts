@@ -101,7 +101,12 @@ it('a full restore brings back what was saved, but not what is left out or what 
   expect(saved()).toHaveLength(5);
   const earlier = root.snapshots();
   root.shell(`rm -r ${VOLUMES}/shop_vanished`);
-  await onNotes('replace_notes', 'shop', 'save shop_big\nskip shop_cache\nsave shop_database\nsave shop_vanished');
+  await onNotes(
+    'replace_notes',
+    '2020-01-01T00:00:00.123456789Z',
+    'shop',
+    'save shop_big\nskip shop_cache\nsave shop_database\nsave shop_vanished',
+  );
   expect(saved()).toEqual(['shop_big', 'shop_database']);
   root.shell(`rm -r ${VOLUMES}/*`);
   const settings = root.settings({ volumes: {}, excludedVolumes: ['shop_big'] });
@@ -111,4 +116,30 @@ it('a full restore brings back what was saved, but not what is left out or what 
   expect(unlisted).toEqual(['blog_data', 'shop_big', 'shop_cache']);
   expect(currentVolumes(earlier)).toContain('blog_data');
   expect(backupList(root.snapshots(), [], new Date())).not.toMatch(/^home/m);
+});
+
+it("an application's options are used as they were written, unless the owner has options for the volume", async () => {
+  const encoded = (command: string): string => Buffer.from(command).toString('base64');
+  const before = `echo 'a  "b" $HOME *' >>$LOG/pauses\necho second >>$LOG/pauses`;
+  await note(
+    `after shop_database ${encoded('echo after >>$LOG/pauses')}`,
+    `before shop_database ${encoded(before)}`,
+    'save shop_database',
+    'unpaused shop_database',
+  );
+  expect(root.shell(`stat --format=%a ${NOTES}/shop`)).toBe('600');
+  saved();
+  expect(root.log('pauses')).toEqual(['a  "b" $HOME *', 'second', 'after']);
+  root.shell('rm $LOG/pauses');
+  root.setUp({ volumes: { shop_database: {} } });
+  saved();
+  expect(root.log('pauses')).toEqual(['pause', 'unpause']);
+});
+
+it("a new swarm that doesn't know a guest yet doesn't retire the guest's volumes", async () => {
+  await note('save shop_database');
+  saved();
+  await onNotes('replace_notes', new Date(Date.now() + 1000).toISOString(), 'blog', 'skip blog_cache');
+  expect(saved()).toEqual(['shop_database']);
+  expect(currentVolumes(root.snapshots())).toEqual(['shop_database']);
 });

@@ -88,6 +88,15 @@ it('the result of a restore has the age of each backup, and the volumes that sta
   expect(result(['app_logs', 'app_old'])).toHaveLength(1);
 });
 
+it('the result of a restore names the volumes that wait for a guest', async () => {
+  await deploy({ db: database() });
+  const backups = [backup({}), { ...backup({}), name: 'shop_db' }];
+  const specs = scene.services.map(({ Spec }) => Spec);
+  expect(restoreResult('home', [{ backups, unlisted: [] }], specs, [], new Date()).at(-1)).toBe(
+    'no service uses the volume shop_db yet; the volumes of a guest wait for the guest’s next `up`',
+  );
+});
+
 it('the restore of a volume answers for the services beside its own, but not for other stacks', async () => {
   await deploy({ db: database(), web: { image: 'web:1' }, idle: { image: 'web:1', deploy: { replicas: 0 } } });
   await scene.deploy('services: { web: { image: "web:1", environment: { HOST: db } } }', { name: 'other' });

@@ -1,9 +1,0 @@
-# shellcheck shell=bash
-begin 'remove the timer of schedules'
-if [ -e "$units/$unit.timer" ]; then
-  systemctl disable --quiet --now "$unit.timer"
-  systemctl kill --quiet "$unit.service" 2>/dev/null || true
-fi
-rm -f "$units/$unit".{timer,service} "$program"
-systemctl daemon-reload
-systemctl reset-failed "$unit.service" 2>/dev/null || true
