@@ -76,12 +76,18 @@ export function undeclaredManager({ nodes }: Files, view: View): string | undefi
   return nodes.some(({ name, role }) => role === 'manager' && managers.includes(name)) ? undefined : managers[0];
 }
 
+/** Lists the nodes with rows that the files no longer have. */
+export function removedDataNodes({ nodes }: Files, { dataNode, guestDataNode }: View): string[] {
+  const holding = new Set([dataNode, guestDataNode].flatMap((node) => node ?? []));
+  return [...holding].filter((node) => !nodes.some(({ name }) => name === node));
+}
+
 /** Mistakes in the files, for which `up` has to fail. */
 export const MISTAKES: Record<string, (attempt: Attempt) => boolean> = {
   'the release is broken': ({ stacks }) => stacks.some(isBroken),
   'volumes.md: no edit starts a service without its data': ({ stacks }) => stacks.some(leavesRows),
-  'volumes.md: no node leaves with the only copy of a volume': ({ now, before: { dataNode } }) =>
-    dataNode !== undefined && !now.files.nodes.some(({ name }) => name === dataNode),
+  'volumes.md: no node leaves with the only copy of a volume': ({ now, before }) =>
+    removedDataNodes(now.files, before).length > 0,
 };
 
 /** Rule 5: the reasons for which a valid release may fail. */

@@ -53,13 +53,20 @@ export interface Files {
   hasSite?: boolean;
   /** True if the program has the environment under a component, without an alias. */
   hasParent?: true;
+  /** True if the environment takes guests, and opens a port for them. */
+  allowsGuests?: true;
 }
 
 /** The web services of both stacks move among these ports, so that one can get the former port of the other. */
 export const WEB_PORTS = [8000, 8001, 8002];
 export const CACHE_PORT = 6379;
 const DATABASE_PORT = 5432;
-export const PORTS = [...WEB_PORTS, CACHE_PORT, DATABASE_PORT];
+export const GUEST_PORT = 8003;
+export const PORTS = [...WEB_PORTS, CACHE_PORT, DATABASE_PORT, GUEST_PORT];
+
+/** The name of the guest's environment, and of its stack. */
+export const GUEST = 'guest';
+export const isOfGuest = (service: string): boolean => service.startsWith(`${GUEST}_`);
 
 /** `up` looks the name up, which takes no DNS server for this one. */
 export const SITE = 'localhost';

@@ -10,8 +10,8 @@ export interface History extends Start {
 }
 
 /** Edits and faults pile up, so that most commands meet several. A command right after another one finds little to do. */
-function groupWeights(last: Step = 'up'): Record<string, number> {
-  return { edit: 12, world: 4, command: KINDS[last.replace(/ .*/, '')]?.group === 'command' ? 2 : 7 };
+function groupWeights(guest: number, last: Step = 'up'): Record<string, number> {
+  return { edit: 12, world: 4, command: KINDS[last.replace(/ .*/, '')]?.group === 'command' ? 2 : 7, guest };
 }
 
 /**
@@ -22,6 +22,9 @@ const LEFT_OUT = 0.25;
 
 /** The share of the dull steps that stay once they are drawn. */
 const DULL_KEPT = 0.12;
+
+/** Half of all seeds, from this one on, give histories with a guest. */
+export const FIRST_SEED_WITH_GUEST = 2 ** 31;
 
 export function historyOf(seed: number): History {
   let draws = 0;
@@ -35,10 +38,16 @@ export function historyOf(seed: number): History {
   const managers = size >= 3 && random() < 0.6 ? 3 : 1;
   const start = { managers, workers: size - managers, layout: required(pick(Object.keys(LAYOUTS) as Layout[])) };
   const now = new Situation(start);
-  const kinds = Object.entries(KINDS).filter(([, { isRepair }]) => isRepair ?? random() >= LEFT_OUT);
-  const steps: Step[] = [];
+  const kinds = Object.entries(KINDS).filter(
+    ([, { group, isRepair }]) => group === 'guest' || (isRepair ?? random() >= LEFT_OUT),
+  );
+  const hasGuest = seed >= FIRST_SEED_WITH_GUEST;
+  // A guest comes first, so that all other steps meet its rows.
+  const steps = (hasGuest ? ['guest-up'] : []).filter((step) => now.take(step));
   for (const length = between(10, 30); steps.length < length;) {
-    const [group] = required(pick(Object.entries(groupWeights(steps.at(-1))), ([, weight]) => weight));
+    const [group] = required(
+      pick(Object.entries(groupWeights(hasGuest ? 4 : 0, steps.at(-1))), ([, weight]) => weight),
+    );
     const possible = kinds.filter(([name, kind]) => kind.group === group && now.choices(name).length > 0);
     const [kind = ''] = pick(possible, ([, { weight }]) => weight) ?? [];
     const step = kind && pick(now.choices(kind));

@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { Command } from 'commander';
 import { labCache } from '../lab';
-import { formatHistory, type History, historyOf, parseHistory, shrink } from './history';
+import { FIRST_SEED_WITH_GUEST, formatHistory, type History, historyOf, parseHistory, shrink } from './history';
 import { LabWorld } from './lab-world';
 import { type Outcome, play } from './play';
 import { installForHistories } from './project';
@@ -39,7 +39,8 @@ function named(word: string, index: number): Named[] {
 }
 
 function* drawn(): IterableIterator<Named> {
-  for (const end = Date.now() + options.minutes * 60_000; Date.now() < end;) yield ofSeed(randomInt(2 ** 31));
+  for (const end = Date.now() + options.minutes * 60_000; Date.now() < end;)
+    yield ofSeed(randomInt(2 * FIRST_SEED_WITH_GUEST));
 }
 
 async function main(): Promise<void> {

@@ -1,8 +1,16 @@
 /** Plays one history: a first `up`, its steps, and in the end the repair of rule 6. */
 import { type Installation } from '../installation';
 import { nameOf, nodesOf } from './differences';
-import { arePortsSwapped, FIX_TO_START_EMPTY, START_EMPTY, TAKE_OVER, undeclaredManager } from './exceptions';
-import { required } from './files';
+import {
+  arePortsSwapped,
+  FIX_TO_START_EMPTY,
+  removedDataNodes,
+  START_EMPTY,
+  TAKE_OVER,
+  undeclaredManager,
+} from './exceptions';
+import { GUEST, required } from './files';
+import { Guest, partOf } from './guest';
 import { type History } from './history';
 import { type CommandResult, ENVIRONMENT, Project, type RunOptions } from './project';
 import { Rules } from './rules';
@@ -31,11 +39,11 @@ export async function play(
   const outcome: Outcome = { steps: 0, exceptions: [] };
   const project = new Project(installation, world);
   const now = new Situation(history);
-  const rules = new Rules(now, (exception) => {
+  if (history.steps.some((step) => step.startsWith('guest-'))) now.files.allowsGuests = true;
+  const player = new Player(now, project, world, log, (exception) => {
     outcome.exceptions.push(exception);
     log(`-- excused: ${exception}`);
   });
-  const player = new Player(now, rules, project, world, log);
   try {
     await player.begin();
     for (const step of history.steps) {
@@ -56,6 +64,8 @@ export async function play(
 }
 
 class Player {
+  private readonly rules: Rules;
+  private readonly guest: Guest;
   private pushes = 0;
   /** How the last `up` has ended, if the next one has to refresh. The command knows that by itself. */
   private interruption?: 'killed' | 'outage';
@@ -64,11 +74,18 @@ class Player {
 
   constructor(
     private readonly now: Situation,
-    private readonly rules: Rules,
     private readonly project: Project,
     private readonly world: World,
     private readonly log: (text: string) => void,
-  ) {}
+    note: (exception: string) => void,
+  ) {
+    this.rules = new Rules(now, note);
+    this.guest = new Guest(
+      now,
+      (ofGuest, command, options, how) => this.change(command, options, { ...how, ofGuest }),
+      note,
+    );
+  }
 
   async begin(): Promise<void> {
     await this.world.switchOn(this.now.files.nodes.map(({ name }) => name));
@@ -78,24 +95,25 @@ class Player {
 
   async take(step: Step): Promise<void> {
     const [kind = '', ...words] = step.split(' ');
+    const { group } = required(KINDS[kind]);
     this.now.take(step);
     if (kind === 'add-node') await this.world.switchOn([`node${this.now.machines}`]);
     // Only a command reads the files.
-    if (KINDS[kind]?.group === 'edit') return;
-    await (KINDS[kind]?.group === 'world' ? this.changeWorld(kind, words) : this.command(kind, words));
+    if (group === 'edit') return;
+    if (group === 'guest') await this.guest.take(kind, words, `push-${this.pushes}`);
+    else await (group === 'world' ? this.changeWorld(kind, words) : this.command(kind, words));
     await this.status();
   }
 
   /** Ends all faults of the world and the files, and follows the fixes that the product prints. */
   async repair(): Promise<void> {
     const { now, world, rules } = this;
-    const { dataNode } = rules.view;
     now.take('correct');
     if (arePortsSwapped(now.files, rules.view)) now.take('move-port web');
     if (now.take('registry-back')) await world.setRegistry('back');
     if (rules.isMoving) this.keepOneManager();
-    if (dataNode && !now.files.nodes.some(({ name }) => name === dataNode))
-      now.files.nodes.push({ name: dataNode, role: 'worker', availability: 'active' });
+    for (const name of removedDataNodes(now.files, rules.view))
+      now.files.nodes.push({ name, role: 'worker', availability: 'active' });
     const known = [...now.files.nodes.map(({ name }) => name), ...nodesOf(rules.view).map(nameOf)];
     await world.switchOn([...now.off].filter((name) => !rules.view.swarm || known.includes(name)));
     now.off.clear();
@@ -112,6 +130,7 @@ class Player {
       isDeployed ||= command === 'up' && result.status === 0;
       if (result.status === 0) result = await this.status();
     }
+    await this.guest.repair(`push-${this.pushes}`);
   }
 
   /** Follows the refusal of a takeover whose files have none of the swarm's managers. Their number stays odd. */
@@ -151,6 +170,7 @@ class Player {
     const removed = await world.pruneVolumes();
     this.log(`-- pruned: ${JSON.stringify(removed)}`);
     rules.rows.afterPrune(removed);
+    this.guest.afterPrune(removed);
     if (how === 'db-restarted') await this.changeWorld('scale-by-hand', ['db', String(replicas)]);
   }
 
@@ -231,12 +251,16 @@ class Player {
     const result = await this.run(command, options, how);
     await this.endConversions(result);
     await this.observe('command');
+    if (how?.ofGuest) this.rules.afterOtherCommand(result);
+    else this.guest.afterOwnerCommand(result);
     return result;
   }
 
   private async run(command: string, options: readonly string[], how?: RunOptions): Promise<CommandResult> {
-    const [args, begin] = [[command, ...(how?.isPlain ? ['--stack'] : []), ENVIRONMENT, ...options], Date.now()];
-    this.project.write(this.now.files);
+    const environment = how?.ofGuest ? GUEST : ENVIRONMENT;
+    const [args, begin] = [[command, ...(how?.isPlain ? ['--stack'] : []), environment, ...options], Date.now()];
+    if (how?.ofGuest) this.project.writeGuest(how.ofGuest);
+    else this.project.write(this.now.files);
     const result = await this.project.run(args, how);
     const end = result.wasKilled ? 'killed' : `exit status ${result.status}`;
     const variables = Object.entries(how?.variables ?? {}).map((entry) => entry.join('='));
@@ -246,7 +270,7 @@ class Player {
     return result;
   }
 
-  /** Also gives the database a new row, if it runs. */
+  /** Also gives each database a new row, if it runs. */
   private async observe(cause: 'command' | 'world'): Promise<void> {
     const seen = await this.world.observe();
     this.log(
@@ -255,9 +279,12 @@ class Player {
         .sort()
         .join(', ')}`,
     );
-    this.rules.see(seen, cause);
-    const database = seen.containers.find(({ data }) => data);
-    if (database) await this.world.addRow(database, this.rules.rows.add());
+    this.guest.see(seen, cause);
+    this.rules.see(partOf('owner', seen), cause, this.guest.rows.node);
+    for (const { view, rows } of [this.rules, this.guest]) {
+      const database = view.containers.find(({ data }) => data);
+      if (database) await this.world.addRow(database, rows.add());
+    }
   }
 }
 

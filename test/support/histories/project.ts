@@ -10,11 +10,22 @@ import { killWithDescendants } from '../processes';
 import { OnScreen } from '../command/screen';
 import { keeperVariables, SECRETS_PROVIDER } from '../pulumi/secrets-keeper';
 import { imageOf, IMAGES, mountsOf } from './database';
-import { type Files, isBuilt, isJob, required, type Role, type Service, servicesOf, SITE, type Stack } from './files';
+import {
+  type Files,
+  GUEST,
+  GUEST_PORT,
+  isBuilt,
+  isJob,
+  required,
+  type Role,
+  type Service,
+  servicesOf,
+  SITE,
+  type Stack,
+} from './files';
 import { REGISTRY, type World } from './world';
 
 export const ENVIRONMENT = 'production';
-const FILE = `Pulumi.${ENVIRONMENT}.yaml`;
 const PROGRAM = readFileSync(path.join(__dirname, 'program.sh'), 'utf8').replaceAll(/^#.*\n/gm, '');
 
 const WITH_PARENT = `const { ComponentResource } = require('@pulumi/pulumi');
@@ -39,6 +50,8 @@ export interface RunOptions {
   variables?: Record<string, string>;
   /** True to run `pulumi` instead of the package's command. */
   isPlain?: boolean;
+  /** The stacks of the guest, if the command is for its environment. Default: it is for the owner's. */
+  ofGuest?: Stack[];
 }
 
 /** Installs the package once for any number of histories. @param tarball default: this working tree, packed */
@@ -65,18 +78,26 @@ export class Project {
   }
 
   write(files: Files): void {
+    this.writeEnvironment(ENVIRONMENT, environmentOf(files, this.world), files);
+  }
+
+  writeGuest(stacks: Stack[]): void {
+    const { name } = parse(this.installation.read('Pulumi.yaml')) as { name: string };
+    const { ssh } = this.world.settings.environment;
+    const settings = { target: `${name}/${ENVIRONMENT}`, ssh, stacks: stackSettingsOf(stacks, this.world) };
+    this.writeEnvironment(GUEST, settings, { stacks });
+  }
+
+  private writeEnvironment(name: string, settings: object, files: Pick<Files, 'stacks' | 'hasParent'>): void {
     writeFileSync(
       path.join(this.folder, 'index.js'),
       files.hasParent ? WITH_PARENT : this.installation.read('index.js'),
     );
-    const file = path.join(this.folder, FILE);
+    const file = path.join(this.folder, `Pulumi.${name}.yaml`);
     const encryption = existsSync(file)
       ? (parse(readFileSync(file, 'utf8')) as object)
       : { secretsprovider: SECRETS_PROVIDER };
-    writeFileSync(
-      file,
-      stringify({ ...encryption, config: { 'swarm:environment': environmentOf(files, this.world) } }),
-    );
+    writeFileSync(file, stringify({ ...encryption, config: { 'swarm:environment': settings } }));
     for (const stack of files.stacks) {
       const folder = path.join(this.folder, stack.id);
       const failure = stack.source.startsWith('unbuildable') ? 'RUN exit 1\n' : '';
@@ -138,15 +159,7 @@ function environmentOf(files: Files, world: World): object {
     if (!port || port.audience === 'nobody') return [];
     return { port: port.number, ...(port.audience === 'friend' && { from: [world.friend] }) };
   });
-  const stacks = files.stacks.map((stack) => {
-    const report = nameOf(stack, 'report');
-    // No run falls into a test, except on a 29th of February.
-    const services = report === undefined ? undefined : { [report]: { schedule: '0 4 29 2 *' } };
-    return [
-      stack.name,
-      { compose: `${stack.id}/compose.yaml`, pull: stack.pull, services, ...world.settings.stack },
-    ] as const;
-  });
+  if (files.allowsGuests) allow.push({ port: GUEST_PORT });
   const shop = required(files.stacks[0]);
   return {
     machines: { kind: 'existing' },
@@ -161,8 +174,22 @@ function environmentOf(files: Files, world: World): object {
             image: `${REGISTRY}/swarm/caddy:1`,
             sites: { [SITE]: `${shop.name}_${nameOf(shop, 'web')}:80` },
           },
-    stacks: Object.fromEntries(stacks),
+    guests: files.allowsGuests,
+    stacks: stackSettingsOf(files.stacks, world),
   };
+}
+
+function stackSettingsOf(stacks: readonly Stack[], world: World): object {
+  const entries = stacks.map((stack) => {
+    const report = nameOf(stack, 'report');
+    // No run falls into a test, except on a 29th of February.
+    const services = report === undefined ? undefined : { [report]: { schedule: '0 4 29 2 *' } };
+    return [
+      stack.name,
+      { compose: `${stack.id}/compose.yaml`, pull: stack.pull, services, ...world.settings.stack },
+    ] as const;
+  });
+  return Object.fromEntries(entries);
 }
 
 function composeOf(stack: Stack, { settings }: World): object {
@@ -193,7 +220,7 @@ function composeOf(stack: Stack, { settings }: World): object {
   return {
     services: Object.fromEntries(stack.services.map((service) => [service.name, entryOf(service)])),
     ...(mounts[0]?.startsWith('data:') && { volumes: { data: { name: stack.volume } } }),
-    ...(stack.id === 'shop' && { secrets: { token: { file: 'token' } } }),
+    ...(nameOf(stack, 'web') !== undefined && { secrets: { token: { file: 'token' } } }),
   };
 }
 

@@ -73,7 +73,7 @@ export class Rules {
   }
 
   /** Takes the observation after a step, and checks rule 4. */
-  see(observation: Observation, cause: 'command' | 'world'): void {
+  see(observation: Observation, cause: 'command' | 'world', guestDataNode?: string): void {
     const excuse = this.excuseForEmptyStart(observation);
     if (excuse) {
       this.note(excuse);
@@ -83,7 +83,7 @@ export class Rules {
     this.rows.check(observation, cause);
     this.databaseName = serviceWithRole(observation, 'db')?.Spec.Name ?? this.databaseName;
     this.before = this.view;
-    this.view = { ...observation, scaled: this.scaled, dataNode: this.rows.node };
+    this.view = { ...observation, scaled: this.scaled, dataNode: this.rows.node, guestDataNode };
   }
 
   /** Checks rules 1, 3 and 5. */

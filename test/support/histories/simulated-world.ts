@@ -11,7 +11,7 @@ import { Simulation } from '../simulation/simulation';
 import { type Task } from '../simulation/docker/task';
 import { type Programs } from '../simulation/docker/workload';
 import { configOf, type Image, IMAGES, NODE_FOLDER, volumeAt } from './database';
-import { CLIENTS, isJob, PORTS, required, type Role } from './files';
+import { CLIENTS, isJob, isOfGuest, PORTS, required, type Role } from './files';
 import {
   type Answer,
   type Container,
@@ -255,7 +255,7 @@ export class SimulatedWorld implements World {
     const secret = textOf(machine.membership?.swarm.objects.secrets.get(Secrets[0]?.SecretID ?? ''));
     const place = { id: task.entry().ID, node: nodeOf(machine), service: service.Spec.Name };
     const container = { ...place, role, code, variable, secret };
-    if (role === 'db' && this.slow && code !== this.slow.code) {
+    if (role === 'db' && !isOfGuest(place.service) && this.slow && code !== this.slow.code) {
       this.slow.tasks.set(task, container);
       return { server: 'deaf' };
     }
@@ -267,7 +267,8 @@ export class SimulatedWorld implements World {
     const { id, role = '' } = this.servers.get(task) ?? this.slow?.tasks.get(task) ?? {};
     if (['worker', 'cache', 'blog'].includes(role)) task.container?.write('/tmp/scratch', id);
     if (role !== 'db') return;
-    if ([...(this.slow?.tasks.keys() ?? [])].some((other) => other !== task)) appendRow(task, 'half-converted');
+    const isConverted = [...(this.slow?.tasks.keys() ?? [])].some((other) => other !== task);
+    if (isConverted && !isOfGuest(task.service.Spec.Name)) appendRow(task, 'half-converted');
     const fileOf = (one: Task): string => `${dataFolderOf(one)}/writer`;
     task.container?.write(fileOf(task), id);
     if (tasks.some((other) => other !== task && other.container?.read(fileOf(other)) === id))

@@ -45,6 +45,8 @@ export class Situation {
   sinceUp: string[] = [];
   /** True if there may be a release to take back. */
   hasReleased = false;
+  /** True from the guest's first `up` until its `down`. */
+  hasGuest = false;
   /** Number of the machines that the files have ever had. */
   machines: number;
   private edits = 0;
@@ -91,7 +93,7 @@ export class Situation {
 }
 
 interface Kind {
-  group: 'edit' | 'world' | 'command';
+  group: 'edit' | 'world' | 'command' | 'guest';
   /** How often it is drawn, compared with the others of its group. */
   weight: number;
   /** Returns true if the step would probably show nothing new. It is then drawn less often, as commands take seconds. */
@@ -397,6 +399,23 @@ const COMMANDS: typeof EDITS = {
   drift: { weight: 1 },
 };
 
+/** Each run brings a new version of its source. The first one after `guest-down` is its return. */
+const GUEST_UP: Omit<Kind, 'group'> = {
+  weight: 4,
+  choices: () => ['', 'crashing', 'unbuildable'],
+  isDull: (now, mistake = '') => mistake !== '' && !now.hasGuest,
+  apply: (now) => (now.hasGuest = true),
+};
+
+const GUEST_COMMANDS: typeof EDITS = {
+  'guest-up': GUEST_UP,
+  'guest-pulumi-up': { ...GUEST_UP, weight: 2 },
+  'guest-killed': { weight: 1, choices: () => ['1', '3', '6', '11'], apply: GUEST_UP.apply },
+  // Declares a stack of the owner as well.
+  'guest-claim': { weight: 1 },
+  'guest-down': { weight: 2, choices: (now) => when(now.hasGuest), apply: (now) => (now.hasGuest = false) },
+};
+
 const inGroup = (group: Kind['group'], kinds: typeof EDITS): [string, Kind][] =>
   Object.entries(kinds).map(([name, kind]) => [name, { ...kind, group }]);
 
@@ -404,4 +423,5 @@ export const KINDS: Record<string, Kind> = Object.fromEntries([
   ...inGroup('edit', EDITS),
   ...inGroup('world', WORLD),
   ...inGroup('command', COMMANDS),
+  ...inGroup('guest', GUEST_COMMANDS),
 ]);

@@ -54,7 +54,7 @@ export interface World {
   /** The address that rules name for the friend. */
   readonly friend: string;
   /** Settings that depend on the machines and their speed: of the environment, each stack, and each `update_config`. */
-  readonly settings: { environment: object; stack: object; update: object };
+  readonly settings: { environment: { ssh: object }; stack: object; update: object };
   /** Returns the keys by which the environment file reaches a machine. */
   login(node: string): object;
   /** Also creates the machines that don't exist yet. */
