@@ -1,4 +1,5 @@
 /** The owner's care for guests, and their removal, on a simulated swarm. */
+import { STACK_LABEL } from '../../../core/compose/objects';
 import { type GuestRecord } from '../../../core/swarm/guests';
 import { type PropertyMap } from '../../../core/state/values';
 import { volumesLeaving } from '../../../core/swarm/data/volumes/leaving';
@@ -6,8 +7,10 @@ import { missingImageLabel } from '../../../core/swarm/missing-images';
 import { removeLeftovers } from '../../../operations/guests/leftovers';
 import { readGuestRecords, storeGuestRecord } from '../../../operations/guests/records';
 import { removeGuest } from '../../../operations/guests/remove';
+import { Original } from '../../../operations/images/transfer/copy';
 import { changeUnfinishedDeployment } from '../../../operations/release/unfinished';
 import type * as simulatedTime from '../../support/simulated-time';
+import { volumeNamed } from '../../support/simulation/data/volumes';
 import { type Scene } from '../../support/simulation/scene';
 import { StackRun } from '../../support/simulation/stack-run';
 import { database, on, VolumeScene } from '../../support/simulation/volume-scene';
@@ -90,9 +93,12 @@ describe('removal', () => {
     await declare();
     await deploy({ db: database(), web: built('1') });
     built('unreleased');
+    const { volumes } = scene.simulation.machine('n1');
+    volumes.set('https_parts', { ...volumeNamed('https_parts'), Labels: { [STACK_LABEL]: 'pr-1' } });
     scene.simulation.machine('n2').timers.add('pr-1');
     await changeUnfinishedDeployment({ ...recordAccess(), guest: GUEST }, () => ({ time: '', steps: [] }));
     await remove();
+    expect(volumes.delete('https_parts')).toBe(true);
     expect([everything(), await labels()]).toEqual(before);
     expect(scene.warnings).toEqual([]);
   });
@@ -116,6 +122,20 @@ describe('removal', () => {
     expect(app.copies('pr-1_data')).toHaveLength(1);
     expect(scene.simulation.machine('n4').images).toContain(`${REPOSITORY}:1`);
     expect(scene.simulation.machine('n4').files.read(`${NOTES}/pr-1`)).toBeUndefined();
+  });
+
+  it('a guest that is not temporary keeps the files of an unnamed volume', async () => {
+    await declare({ isTemporary: false });
+    scene.simulation.imageConfigs.set('db:1', { Volumes: { '/more': {} } });
+    await deploy({ db: database({}, { volumes: [] }) });
+    scene.simulation.containerOf('pr-1_db').write('/more/rows', 'rows');
+    await remove();
+    const files = scene.simulation.machines.flatMap(({ volumes, files: disk }) =>
+      [...volumes.values()]
+        .filter(({ Name }) => Name.startsWith('pr-1_'))
+        .map(({ Mountpoint }) => disk.read(`${Mountpoint}/rows`)),
+    );
+    expect(files).toEqual(['rows']);
   });
 
   it('a guest without a record loses its services, but no volume', async () => {
@@ -202,11 +222,19 @@ describe('backups', () => {
 describe('nodes', () => {
   const image = `${REPOSITORY}:1`;
 
-  it('a node that joins gets the images of guests', async () => {
+  it('a node that joins gets the images of guests before it gets tasks', async () => {
     await deploy({ web: built('1') });
+    const copies: string[] = [];
+    // Connections in memory can't carry an image.
+    const copy = jest.spyOn(Original.prototype, 'copyTo').mockImplementation(async ({ machine }) => {
+      const node = (await app.look()).nodes.find(({ ID }) => ID === app.idOf(machine));
+      copies.push(`${machine} ${node?.Spec.Availability}`);
+    });
     scene.simulation.addMachines(1)[0]?.prepare();
     expect(await app.setWorkers({ n4: {}, n5: {}, n6: {} })).toBe('');
-    expect(scene.simulation.machine('n6').images).toContain(image);
+    copy.mockRestore();
+    expect(copies).toEqual(['n6 drain']);
+    expect(await labels()).not.toContainEqual({ [missingImageLabel(image)]: 'true' });
   });
 
   it('a node of a new platform gets no tasks of an image, which restarts nothing and is no drift', async () => {

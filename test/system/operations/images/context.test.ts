@@ -9,7 +9,7 @@ import { tagOfSource } from '../../../../core/docker/build/image-source';
 import { ConnectionPool } from '../../../../core/ssh/pool';
 import { type SshConnection } from '../../../../core/ssh/session';
 import { assertUnchanged } from '../../../../operations/images/build';
-import { parseCopy, sendContext } from '../../../../operations/images/context';
+import { parseCopy, removeContexts, sendContext } from '../../../../operations/images/context';
 import { pipe } from '../../../../operations/images/streams';
 import { SshServer } from '../../../unit/ssh/server';
 
@@ -54,6 +54,14 @@ it('has modes, links and empty folders, but no ignored files, and nobody else ca
   expect(readEntries(copy, 'Dockerfile')).toEqual(readEntries(context, 'Dockerfile'));
   expect(fs.statSync(path.join(folder, 'home/.cache/pulumi-swarm/contexts')).mode & 0o777).toBe(0o700);
   expect((await send()).bytes).toBe(0);
+});
+
+it('is removed with its repository, and with no other', async () => {
+  const { folder: copy } = await send();
+  await removeContexts(ssh, ['localhost:0/we', 'localhost:0/web-2'], limits.signal);
+  expect(fs.existsSync(copy)).toBe(true);
+  await removeContexts(ssh, ['localhost:0/web'], limits.signal);
+  expect(fs.readdirSync(path.dirname(copy))).toEqual([]);
 });
 
 it('gets only the changed files, each with a new time even if its own is the same', async () => {
