@@ -48,6 +48,7 @@ export const DURATIONS: Durations = {
   'init-from': 600,
   'cluster-keys': 580,
   faults: 220,
+  guests: 1200,
   histories: 1200,
   hosts: 230,
   https: 1800,

@@ -7,7 +7,7 @@ export type Durations = Readonly<Partial<Record<string, number>>>;
 const UNMEASURED = 120;
 
 /** Files that assert how long something takes, or whose client overloads machines that share their processors. */
-const ALONE = ['backup', 'https', 'incidents', 'releases', 'site-changes', 'swarm', 'verdict'];
+const ALONE = ['backup', 'guests', 'https', 'incidents', 'releases', 'site-changes', 'swarm', 'verdict'];
 
 /**
  * Selects the requested test files, or all.

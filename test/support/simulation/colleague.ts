@@ -1,6 +1,7 @@
 /** Runs of other computers, which take the lock of a simulated swarm. */
 import { type Holder, LOCK_NAME, type LockContent } from '../../../core/swarm/lock';
 import { type RunOnManager } from '../../../operations/access/access';
+import { type Caller } from '../../../operations/access/ownership';
 import { MemoryAccess } from './in-process';
 import { type Scene } from './scene';
 import { type Simulation } from './simulation';
@@ -22,9 +23,11 @@ export class Colleague {
   constructor(
     private readonly scene: Scene,
     holder: Holder,
+    caller?: Caller,
   ) {
     this.access = new MemoryAccess(scene.simulation);
     this.access.lock.holder = holder;
+    this.access.caller = caller;
   }
 
   readonly onManager: RunOnManager = (work) => this.access.onManager(this.scene.swarm, this.scene.context, work);

@@ -1,5 +1,7 @@
 /** The swarm's lock between the runs of several computers, on a simulated swarm. */
-import { type Holder, LEASE_SECONDS, LOCK_NAME, lockAmong } from '../../../core/swarm/lock';
+import { Agreements } from '../../../core/agreements';
+import { type Holder, LEASE_SECONDS, LOCK_NAME, lockAmong, MAX_WAIT_SECONDS } from '../../../core/swarm/lock';
+import { markOf } from '../../../core/swarm/owner';
 import { foreignContents } from '../../../core/swarm/takeover/stacks';
 import { pause } from '../../../core/time-limit';
 import { readContents, readSwarm } from '../../../operations/access/services';
@@ -55,6 +57,37 @@ it('refuses a second run with who, what and since when, however long the first t
   });
   expect(work).not.toHaveBeenCalled();
   expect(await secondsToLock()).toBe(0);
+});
+
+describe('between the guests of a swarm', () => {
+  const guest = (user: string, project: string): Colleague => {
+    const owner = { project, environment: 'live' };
+    const guestOf = markOf(scene.simulation.swarm.inspect().Spec) ?? 'infra/staging';
+    return new Colleague(scene, holderOn(user), { owner, agreements: new Agreements('live', {}), guestOf });
+  };
+
+  it('lets a run wait for that of another environment, and no longer', async () => {
+    const [shop, blog] = [guest('ann', 'shop'), guest('bob', 'blog')];
+    let waited: Promise<number> | undefined;
+    await shop.withLock('a deployment', async () => {
+      const begin = Date.now();
+      waited = blog.withLock('a deployment', () => Promise.resolve((Date.now() - begin) / 1000));
+      await pause(5 * LEASE_SECONDS);
+      expect(holderNow()).toBe('ann');
+    });
+    expect(await waited).toBeGreaterThanOrEqual(5 * LEASE_SECONDS);
+    expect(await waited).toBeLessThan(5 * LEASE_SECONDS + 3);
+  });
+
+  it('ends the wait after its limit, and refuses a second run of the same environment', async () => {
+    await guest('ann', 'shop').withLock('a deployment', async () => {
+      const begin = Date.now();
+      await expect(guest('bob', 'shop').withLock('a rollback', nothing)).rejects.toThrow('by another run');
+      expect(Date.now() - begin).toBeLessThan(LEASE_SECONDS * 1000);
+      await expect(guest('bob', 'blog').withLock('a rollback', nothing)).rejects.toThrow('by another run');
+      expect(Date.now() - begin).toBeGreaterThanOrEqual(MAX_WAIT_SECONDS * 1000);
+    });
+  });
 });
 
 it('is shared by nested and concurrent work, with one creation and one removal, also after a failure', async () => {

@@ -1,0 +1,160 @@
+/** The component Application, in the program of its environment and as a guest. */
+import * as pulumi from '@pulumi/pulumi';
+import { readGuest } from '../../../config/guest';
+import { guestSchema } from '../../../config/schema/application';
+import { OpenedSource } from '../../../config/source';
+import {
+  Application,
+  type ApplicationArgs,
+  Environment,
+  type EnvironmentArgs,
+  type Target,
+} from '../../../environment';
+import { PRIVATE_KEY } from '../../support/environment-file';
+import { record, valueOf } from '../../support/record';
+
+const APP = 'examples/aws-typescript/app';
+const home = (more: Partial<EnvironmentArgs> = {}): Environment =>
+  new Environment('home', {
+    machines: { kind: 'existing' },
+    ssh: { privateKey: PRIVATE_KEY },
+    nodes: [
+      { name: 'n1', role: 'manager', address: '10.9.0.1' },
+      { name: 'n2', role: 'worker', address: '10.9.0.2', labels: { disk: 'ssd' } },
+    ],
+    https: { issuer: 'internal' },
+    ...more,
+  });
+const stackOf = (web: object, more: object = {}) => ({
+  compose: { services: { web: { image: 'web:1', ...web } }, ...more },
+});
+const shop = {
+  stacks: {
+    shop: {
+      compose: { services: { web: { build: APP }, report: { image: 'report:1', deploy: { mode: 'replicated-job' } } } },
+      services: { report: { schedule: '@daily' } },
+    },
+  },
+  https: { sites: { 'shop.test': 'shop_web:80' } },
+} satisfies Omit<ApplicationArgs, 'target'>;
+
+describe('an application in the program of its environment', () => {
+  it('has its images, timers, stacks and routes in a preview, after the nodes and the proxies', async () => {
+    const preview = await record(() => new Application('shop', { target: home().target, ...shop }), { preview: true });
+    expect(preview.ids).toEqual(expect.arrayContaining(['Scheduler shop-n1/shop', 'Stack home-https']));
+    expect(preview.ids.filter((id) => /^(Guest|.*[Pp]rovider)/.test(id) && id.includes('shop'))).toEqual([]);
+    expect(preview.get('Stack shop-shop').dependsOn).toEqual(
+      expect.arrayContaining(['Node home-n2', 'NodeImage shop-n1/shop.web', 'NodeImage shop-n2/shop.web']),
+    );
+    expect(preview.get('Stack shop-https--shop').dependsOn).toEqual(
+      expect.arrayContaining(['Stack home-https', 'Stack shop-shop']),
+    );
+  });
+
+  it('is no guest with the exported target either', async () => {
+    const { ids } = await record(() => {
+      const { target } = home({ guests: true }).outputs;
+      return target && new Application('shop', { target, ...shop });
+    });
+    expect(ids).toContain('Stack shop-shop');
+    expect(ids).not.toContain('Guest shop');
+  });
+
+  it.each<[string, Partial<EnvironmentArgs>, Partial<ApplicationArgs>, string]>([
+    [
+      'a site without proxies',
+      { https: undefined },
+      {},
+      'the environment home has no proxies for sites; add `https: {}`',
+    ],
+    [
+      'a host name of the environment',
+      { stacks: { old: stackOf({}) }, https: { issuer: 'internal', sites: { 'shop.test': 'old_web:80' } } },
+      {},
+      'shop.test belongs to the environment home',
+    ],
+    ['a stack of the environment', { stacks: { shop: stackOf({}) } }, {}, 'has another stack of this name'],
+    [
+      'an authority that is missing',
+      { https: {} },
+      { https: { ...shop.https, issuer: 'internal' } },
+      'no internal authority',
+    ],
+    ['options for backups that nobody makes', {}, { backup: { volumes: {} } }, 'home makes no backups'],
+    ['`temporary`', {}, { temporary: true }, 'temporary: is only for a guest'],
+  ])('refuses %s', async (_, environment, application, message) => {
+    await record(() => {
+      const { target } = home(environment);
+      expect(() => new Application('shop', { target, ...shop, ...application })).toThrow(message);
+    });
+  });
+});
+
+describe('a guest', () => {
+  async function targetOf(more: Partial<EnvironmentArgs> = {}): Promise<Target> {
+    const { result } = await record(() => valueOf(pulumi.output(home({ guests: true, ...more }).outputs.target)), {
+      environment: 'staging',
+    });
+    return JSON.parse(JSON.stringify(await result)) as Target;
+  }
+
+  const read = (target: Target, settings: object) =>
+    record(
+      () => {
+        const value = { target: 'infra/staging', ssh: { privateKey: PRIVATE_KEY }, ...settings };
+        const source = new OpenedSource({ name: 'pr-7', file: 'Pulumi.pr-7.yaml', value, isArguments: true });
+        return readGuest(source.validate(guestSchema), target);
+      },
+      { environment: 'pr-7' },
+    );
+
+  it('gets no login from its target, and brings its own to all nodes', async () => {
+    const target = await targetOf({ ssh: { user: 'deploy', password: 'of the owner', sudoPassword: 'of the owner' } });
+    expect(JSON.stringify(target)).not.toContain('of the owner');
+    const recording = await record(
+      () => new Application('shop', { target, ssh: { privateKey: PRIVATE_KEY }, ...shop }),
+    );
+    const login = { connection: { user: 'deploy', sudo: true, privateKey: { value: PRIVATE_KEY } } };
+    expect(recording.get('Guest shop').inputs).toMatchObject({ machines: [login, login], hostNames: ['shop.test'] });
+    expect(recording.get('NodeImage shop-n2/shop.web').dependsOn).toContain('Guest shop');
+  });
+
+  it('has its environment’s name in place of {environment}', async () => {
+    const { result } = await read(await targetOf(), {
+      temporary: true,
+      stacks: { 'shop-{environment}': stackOf({}) },
+      https: { sites: { '{environment}.shop.test': 'shop-{environment}_web:80' } },
+    });
+    expect(result.stacks.find(({ name }) => name === 'shop-pr-7')?.sites).toEqual({ web: ['https://pr-7.shop.test/'] });
+  });
+
+  it('is checked against the labels of the nodes', async () => {
+    const on = (label: string) => ({ stacks: { shop: stackOf({ deploy: { placement: { constraints: [label] } } }) } });
+    const target = await targetOf();
+    await read(target, on('node.labels.disk == ssd'));
+    await expect(read(target, on('node.labels.disk == hdd'))).rejects.toThrow('node.labels.disk');
+  });
+
+  it('publishes only a port that the owner has opened to all', async () => {
+    const settings = { stacks: { shop: stackOf({ ports: ['8080:80'] }) } };
+    const refusal = /only \S+staging opens ports.*add \{ port: 8080 \} to hosts.firewall.allow/;
+    await expect(read(await targetOf(), settings)).rejects.toThrow(refusal);
+    const limited = await targetOf({ hosts: { firewall: { allow: [{ port: 8080, from: ['10.9.0.0/24'] }] } } });
+    await expect(read(limited, settings)).rejects.toThrow(refusal);
+    await read(await targetOf({ hosts: { firewall: { allow: [{ port: 8080 }] } } }), settings);
+  });
+
+  it.each([
+    ['a stack without its name', 'shop', stackOf({}), 'must have pr-7 in their names'],
+    ['a named volume', 'pr-7', stackOf({ volumes: ['d:/d'] }, { volumes: { d: { name: 'shop_d' } } }), 'has a `name`'],
+    [
+      'an external volume',
+      'pr-7',
+      stackOf({ volumes: ['d:/d'] }, { volumes: { d: { external: true } } }),
+      'is external',
+    ],
+    ['a folder of the node', 'pr-7', stackOf({ volumes: ['/srv/shop:/d'] }), 'writes to the folder /srv/shop'],
+  ])('is refused as a temporary one with %s', async (_, name, stack, message) => {
+    await expect(read(await targetOf(), { temporary: true, stacks: { [name]: stack } })).rejects.toThrow(message);
+  });
+});
