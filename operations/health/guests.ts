@@ -11,7 +11,7 @@ import { printable } from '../../core/text/printable';
 import { formatAge } from '../backup/snapshots';
 import { type Finding, type FindingCode, isProblem, kindOf } from './findings';
 import type { NodeHealth } from './nodes';
-import { judgeServices } from './workloads/services';
+import { judgeServices, type ServiceHealth } from './workloads/services';
 
 /** A guest, as `guests --json` and `status --json` print it. */
 export interface ListedGuest {
@@ -78,13 +78,20 @@ export function guestFindings(environment: string, snapshot: SwarmSnapshot, node
 }
 
 /** Returns the findings of a guest. Only the owner can repair a node; a service that suffers has a finding of its own. */
-export function findingsOfGuest(findings: readonly Finding[], owner: string): Finding[] {
+export function findingsOfGuest(
+  findings: readonly Finding[],
+  owner: string,
+  services: readonly ServiceHealth[] = [],
+): Finding[] {
+  const fix = `the nodes belong to ${owner}: run \`status\` in that project`;
   const known = findings.filter(({ code }) => !OWNER_SETTINGS.includes(code));
   return known.map((finding) => {
     if (finding.code === 'change-pending') return { ...finding, severity: 'warning' };
+    // Only the owner knows whether a drain is declared, and may end it.
+    const isPaused = services.some(({ name, drainedNodes }) => name === finding.subject && drainedNodes);
+    if (finding.code === 'service-drained' && isPaused) return { ...finding, severity: 'warning', fix };
     if (!['membership', 'node', 'machine'].includes(kindOf(finding))) return finding;
     const harmsServices = isProblem(finding) && finding.services !== undefined;
-    const fix = `the nodes belong to ${owner}: run \`status\` in that project`;
     return { ...finding, severity: harmsServices ? 'problem' : 'warning', fix, step: undefined };
   });
 }

@@ -98,8 +98,8 @@ export function verdictOn(
     ...more,
   ];
   const found = findingsDuring(observed.running, withSplit(all, splits));
-  const findings = bySeverity(guestOf === undefined ? found : findingsOfGuest(found, guestOf)).map((finding) =>
-    withRollbackCaution(finding, commandLine('up', name), rolledBack),
+  const findings = bySeverity(guestOf === undefined ? found : findingsOfGuest(found, guestOf, services)).map(
+    (finding) => withRollbackCaution(finding, commandLine('up', name), rolledBack),
   );
   return { isHealthy: !findings.some(isProblem), ...observed, findings };
 }

@@ -5,6 +5,7 @@ import { ofOneSwarm } from '../../../core/state/stored-machines';
 import { GUEST_LABEL } from '../../../core/swarm/guests';
 import type { Finding } from '../../../operations/health/findings';
 import { findingsOfGuest, guestFindings } from '../../../operations/health/guests';
+import type { ServiceHealth } from '../../../operations/health/workloads/services';
 
 describe('the verdict of a guest', () => {
   it('only warns of a node that is down, and fails for a service that suffers', () => {
@@ -16,6 +17,16 @@ describe('the verdict of a guest', () => {
     expect(findingsOfGuest(findings, 'infra/staging')).toMatchObject([
       { severity: 'warning', code: 'node-down', fix: expect.stringContaining('infra/staging') as string },
       { severity: 'problem', code: 'service-failing' },
+    ]);
+  });
+
+  it('only warns of a service that waits for a drained node, and leaves that node to the owner', () => {
+    const drained: Finding = { severity: 'problem', code: 'service-drained', cause: '0/1', fix: 'activate n1' };
+    const findings = ['shop_db', 'shop_agent'].map((subject) => ({ ...drained, subject }));
+    const services = [{ name: 'shop_db', drainedNodes: ['n1'] }, { name: 'shop_agent' }] as ServiceHealth[];
+    expect(findingsOfGuest(findings, 'infra/staging', services)).toMatchObject([
+      { severity: 'warning', fix: expect.stringContaining('infra/staging') as string },
+      { severity: 'problem' },
     ]);
   });
 });
