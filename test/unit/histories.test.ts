@@ -1,10 +1,20 @@
 /** Drawing, writing and shrinking histories. */
 import fc from 'fast-check';
 import { LAYOUTS } from '../support/histories/database';
-import { formatHistory, type History, historyOf, parseHistory, shrink } from '../support/histories/history';
+import {
+  FIRST_SEED_WITH_GUEST,
+  formatHistory,
+  type History,
+  historyOf,
+  parseHistory,
+  shrink,
+} from '../support/histories/history';
 import { KINDS, Situation } from '../support/histories/steps';
 
-const histories = Array.from({ length: 300 }, (_, seed) => historyOf(seed));
+const from = (first: number, length: number): History[] =>
+  Array.from({ length }, (_, index) => historyOf(first + index));
+const [alone, withGuest] = [from(0, 300), from(FIRST_SEED_WITH_GUEST, 50)];
+const histories = [...alone, ...withGuest];
 
 it('a seed always gives the same history', () => {
   expect(historyOf(7)).toEqual(histories[7]);
@@ -17,6 +27,11 @@ it('histories have one to five nodes, 10 to 30 steps, and every kind of step', (
   expect(new Set(histories.map(({ managers, workers }) => managers + workers))).toEqual(new Set([1, 2, 3, 4, 5]));
   const kinds = histories.flatMap(({ steps }) => steps.map((step) => step.split(' ')[0]));
   expect(new Set(kinds)).toEqual(new Set(Object.keys(KINDS)));
+});
+
+it('only the upper half of the seeds gives histories with a guest', () => {
+  expect(alone.map(formatHistory).join()).not.toContain('guest');
+  expect(new Set(withGuest.map(({ steps }) => steps[0]))).toEqual(new Set(['guest-up']));
 });
 
 it('histories have every layout of the database, and no other', () => {
