@@ -7,7 +7,7 @@ import { type Answer, imageOfRole, type Observation, SITE_PORT, variableOf } fro
 export interface View extends Observation {
   /** The node on which the database has written its rows. */
   dataNode?: string;
-  /** The same for the database of the guest. */
+  /** The same for the database of the guest, while it is in the swarm. */
   guestDataNode?: string;
   /** Names of the services that were scaled by hand, with their replicas. */
   scaled: ReadonlyMap<string, number>;

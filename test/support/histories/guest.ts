@@ -25,7 +25,7 @@ export function partOf(holder: 'owner' | 'guest', { swarm, containers, answers, 
 }
 
 export class Guest {
-  readonly rows = new Rows();
+  rows = new Rows();
   view: View = { containers: [], answers: [], images: {}, scaled: new Map() };
   private before = this.view;
   private owner: Observation = this.view;
@@ -33,6 +33,8 @@ export class Guest {
   private stack?: Stack;
   /** What has to run. Undefined while it is away, and after a run that may have stopped halfway. */
   private deployed?: Stack;
+  /** True if the swarm had its database's service, when it last had quorum. */
+  private hasDatabase = false;
 
   /** @param note gets the name of each exception that is used */
   constructor(
@@ -41,21 +43,29 @@ export class Guest {
     private readonly note: (exception: string) => void,
   ) {}
 
+  /** volumes.md: a node is only kept for a volume in use. */
+  get neededNode(): string | undefined {
+    return this.hasDatabase ? this.rows.node : undefined;
+  }
+
   /** Takes the observation after a step, and checks rule 4. */
   see(observation: Observation, cause: 'command' | 'world'): void {
     const own = partOf('guest', observation);
     this.rows.check(own, cause);
     [this.before, this.owner] = [this.view, partOf('owner', observation)];
     this.view = { ...own, scaled: new Map(), dataNode: this.rows.node };
-    const { node } = this.rows;
-    if (node === undefined || !own.swarm || nodesOf(own).some((one) => nameOf(one) === node)) return;
-    if (serviceWithRole(own, 'db')) throw new Violation(4, 'a node has left with the rows of the guest');
-    throw new EarlyEnd('a node has left with the rows of a former guest');
+    if (!own.swarm) return;
+    this.hasDatabase = serviceWithRole(own, 'db') !== undefined;
+    if (this.rows.node === undefined || nodesOf(own).map(nameOf).includes(this.rows.node)) return;
+    if (this.hasDatabase) throw new Violation(4, 'a node has left with the rows of the guest');
+    this.rows = new Rows();
   }
 
   afterPrune(removed: Record<string, string[]>): void {
     this.rows.afterPrune(removed);
-    if (this.rows.loss) throw new EarlyEnd('the rows of the guest were pruned');
+    if (!this.rows.loss) return;
+    if (this.hasDatabase) throw new EarlyEnd('the rows of the guest were pruned');
+    this.rows = new Rows();
   }
 
   /** The owner may move the guest's tasks to other nodes, but they stay what they are, and keep answering. */
@@ -71,7 +81,7 @@ export class Guest {
   async take(kind: string, [word = 'good']: string[], code: string): Promise<void> {
     const { owner } = this;
     const stack = (this.stack = this.newVersion(kind === 'guest-killed' ? 'good' : word));
-    if (!serviceWithRole(this.view, 'db')) this.rows.codes.add(code);
+    if (!this.hasDatabase) this.rows.codes.add(code);
     if (kind === 'guest-up') await this.up(stack);
     // Only the command creates the environment, and repairs its state.
     if (kind === 'guest-pulumi-up') await this.up(stack, { isPlain: this.deployed !== undefined });

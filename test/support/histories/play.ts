@@ -280,7 +280,7 @@ class Player {
         .join(', ')}`,
     );
     this.guest.see(seen, cause);
-    this.rules.see(partOf('owner', seen), cause, this.guest.rows.node);
+    this.rules.see(partOf('owner', seen), cause, this.guest.neededNode);
     for (const { view, rows } of [this.rules, this.guest]) {
       const database = view.containers.find(({ data }) => data);
       if (database) await this.world.addRow(database, rows.add());

@@ -410,7 +410,7 @@ const GUEST_UP: Omit<Kind, 'group'> = {
 const GUEST_COMMANDS: typeof EDITS = {
   'guest-up': GUEST_UP,
   'guest-pulumi-up': { ...GUEST_UP, weight: 2 },
-  'guest-killed': { weight: 1, choices: () => ['1', '3', '6', '11'], apply: GUEST_UP.apply },
+  'guest-killed': { weight: 1, choices: () => ['1', '2', '4', '6'], apply: GUEST_UP.apply },
   // Declares a stack of the owner as well.
   'guest-claim': { weight: 1 },
   'guest-down': { weight: 2, choices: (now) => when(now.hasGuest), apply: (now) => (now.hasGuest = false) },
