@@ -22,7 +22,8 @@ export class StackCopies {
     // A state up to 0.3.0 has no copy.
     const { data } = { ...outputs } as { data?: string };
     if (data === undefined) return undefined;
-    return { stack, policies: policiesOf(inputs as StackInputs), entries: JSON.parse(data) as DataEntry[] };
+    const settings = inputs as StackInputs;
+    return { stack, policies: policiesOf(settings), backup: settings.backup, entries: JSON.parse(data) as DataEntry[] };
   };
 
   /** Returns the fingerprints of a stack's last deployment, by the names in its compose file. */

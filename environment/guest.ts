@@ -48,12 +48,13 @@ export function deployAsGuest(
   options: ChildOptions,
   owner?: string,
 ): pulumi.Output<GuestOutputs> {
-  const known = isKnown(pulumi.all([given])).then((hasValue) => {
+  const output = pulumi.output(given as pulumi.Input<Target | undefined>);
+  const known = isKnown(output).then((hasValue) => {
     // Otherwise the program would declare nothing, and Pulumi would plan to delete all stacks.
     if (!hasValue) valid.source.refuse([{ path: 'target', message: unfinishedOwner(owner) }]);
-    return given;
+    return output;
   });
-  return pulumi.all([known]).apply(([value]) => {
+  return pulumi.output(known).apply((value) => {
     const problem = targetProblem(value, owner);
     if (problem !== undefined) valid.source.refuse([{ path: 'target', message: problem }]);
     const target = value as Target;

@@ -5,6 +5,7 @@ import type { ApplicationEntry } from '../config/schema/application';
 import type { ValidSettings } from '../config/source';
 import { targetSettingsOf } from '../config/target';
 import type { Problem } from '../core/problem';
+import { policyOf } from '../core/swarm/data/volumes/local';
 import type { DeclaredSwarm } from './deploy-application';
 
 const LOCAL = Symbol('the environment of this target');
@@ -44,6 +45,7 @@ export class LocalTarget {
         warnings: [],
       }),
     });
+    valid.source.refuse(this.unprotectedVolumes(application));
     for (const hostName of application.https?.names ?? []) this.hostNames.set(hostName, `the application ${name}`);
     const volumes = { ...environment.volumes, ...application.volumes };
     return {
@@ -51,6 +53,17 @@ export class LocalTarget {
       registries: { ...environment.registries, ...application.registries },
       volumes: Object.keys(volumes).length > 0 ? volumes : undefined,
     };
+  }
+
+  /** Only the environment's policies decide whether a node may leave with a volume. */
+  private unprotectedVolumes({ volumes = {} }: ApplicationSettings): Problem[] {
+    const { name, volumes: policies } = this.environment;
+    return Object.keys(volumes)
+      .filter((volume) => volumes[volume] === 'pinned' && policyOf(volume, policies) === 'disposable')
+      .map((volume) => ({
+        path: 'volumes',
+        message: `the environment ${name} would remove a node with this data; add \`${volume}: pinned\` to its volumes`,
+      }));
   }
 
   private takenNames(names: readonly string[]): Problem[] {

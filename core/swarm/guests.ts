@@ -77,7 +77,9 @@ export function guestNames(records: readonly GuestRecord[]): string[] {
 
 /** Returns the record of a declaration, which remembers what the earlier record has left on the nodes. */
 export function nextGuestRecord(declared: Omit<GuestRecord, 'formerStacks'>, earlier?: GuestRecord): GuestRecord {
-  const had = new Set([...(earlier?.stacks ?? []), ...(earlier?.formerStacks ?? [])]);
+  // A guest that has only just become temporary must not delete the volumes of stacks that it had before.
+  const past = declared.isTemporary && !earlier?.isTemporary ? undefined : earlier;
+  const had = new Set([...(past?.stacks ?? []), ...(past?.formerStacks ?? [])]);
   return {
     ...declared,
     formerStacks: [...had].filter((stack) => !declared.stacks.includes(stack)).sort(),

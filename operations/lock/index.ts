@@ -48,6 +48,12 @@ export class SwarmLock {
     return this.answering !== undefined && this.acquired?.has(this.answering) === true;
   }
 
+  /** The swarm whose lock this process has, with all managers that have answered for it; undefined without the lock. */
+  get heldSwarm(): { clusterId: string; managers: MachineEndpoint[] } | undefined {
+    if (this.answering === undefined || !this.isHeld) return undefined;
+    return { clusterId: this.answering, managers: [...(this.managers.get(this.answering)?.values() ?? [])] };
+  }
+
   /** Records that one of these managers has answered for a swarm. */
   noteAnswer(swarmId: string, managers: readonly MachineEndpoint[]): void {
     const known = this.managers.get(swarmId) ?? new Map<string, MachineEndpoint>();

@@ -64,14 +64,8 @@ async function checkOnce(
   await (firstContact.ownerCheck ?? ask([inputs as unknown as MachineEndpoint]));
 }
 
-/** Returns the managers to ask before a change of a resource; if none are known, the resource's own machine. */
-export function managersFor(inputs: PropertyMap, firstContact: FirstContact): readonly MachineEndpoint[] {
-  const managers = knownManagers(inputs, firstContact);
-  return managers.length > 0 ? managers : [inputs as unknown as MachineEndpoint];
-}
-
-/** A destroy checks no resource, so only the inputs of the deleted resource name the managers. */
-function knownManagers(inputs: PropertyMap, firstContact: FirstContact): readonly MachineEndpoint[] {
+/** Returns the managers to ask before a change of a resource. A destroy checks no resource, so only the inputs of the deleted resource name the managers. */
+export function knownManagers(inputs: PropertyMap, firstContact: FirstContact): readonly MachineEndpoint[] {
   const { managers, machines } = withLogins(inputs as { managers?: ManagerEndpoint[]; machines?: GuestMachine[] });
   return managers ?? machines?.filter(({ role }) => role === 'manager') ?? firstContact.managers;
 }

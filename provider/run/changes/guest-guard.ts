@@ -14,7 +14,7 @@ import { type RunOnManager } from '../../../operations/access/access';
 import { readGuestRecords, storeGuestRecord } from '../../../operations/guests/records';
 import { type AnyResource, type OperationContext } from '../../protocol/resource';
 import { type StackInputs } from '../../resources/stack/state/properties';
-import { managersFor } from '../owner-check';
+import { knownManagers } from '../owner-check';
 import { type RunParts } from '../run';
 import { aroundChanges, type Change } from './wrap';
 
@@ -63,8 +63,8 @@ export class GuestGuard {
   private async admitRun({ inputs, context, isDeletion }: Change): Promise<Holders> {
     const { access, checked, firstContact, guests } = this.run;
     const { agreements, signal, urn } = context;
-    const managers = managersFor(inputs, firstContact);
-    const onManager: RunOnManager = (work) => access.onManager({ managers }, context, work);
+    const swarm = access.lock.heldSwarm ?? { managers: knownManagers(inputs, firstContact) };
+    const onManager: RunOnManager = (work) => access.onManager(swarm, context, work);
     const records = await readGuestRecords({ onManager, signal });
     const isOwner = guests.guestOf === undefined;
     const owner = guests.guestOf ?? ownerName(ownerOf(urn));

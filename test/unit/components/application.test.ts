@@ -81,6 +81,12 @@ describe('an application in the program of its environment', () => {
       'no internal authority',
     ],
     ['options for backups that nobody makes', {}, { backup: { volumes: {} } }, 'home makes no backups'],
+    [
+      'data that the environment calls disposable',
+      { volumes: { default: 'disposable' } },
+      { volumes: { shop_db: 'pinned' } },
+      'add `shop_db: pinned`',
+    ],
     ['`temporary`', {}, { temporary: true }, 'temporary: is only for a guest'],
   ])('refuses %s', async (_, environment, application, message) => {
     await record(() => {

@@ -45,6 +45,11 @@ it('reads host names only from the generated stacks', () => {
   ]);
 });
 
+it('forgets the earlier stacks of a guest that becomes temporary, so that their volumes stay', () => {
+  const temporary = recordOf('shop/live', { stacks: ['shop-live'], isTemporary: true });
+  expect(nextGuestRecord(temporary, recordOf('shop/live', { stacks: ['shop'] })).formerStacks).toEqual([]);
+});
+
 it('remembers each stack that a guest has ever declared, once', () => {
   const declarations = fc.array(fc.subarray(['a', 'b', 'c', 'd']), { minLength: 1, maxLength: 6 });
   fc.assert(
