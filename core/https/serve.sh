@@ -30,7 +30,10 @@ launch() {
 terminate() { [ ! -e "/dev/shm/$1.pid" ] || kill "$(cat "/dev/shm/$1.pid")" || true; }
 
 # A part's folder may be removed at any time, which must not end this script.
-mark_loaded() { for part in $parts; do true >"$part/loaded" || true; done; }
+mark_loaded() {
+  loaded=$parts
+  for part in $parts; do true >"$part/loaded" || true; done
+}
 
 # refuse PART: passes Caddy's last message on to the part's container.
 refuse() {
@@ -89,16 +92,18 @@ reload() {
 follow_routes() {
   mark_loaded
   reloads=0
-  loaded=$parts
   while read -r _ <&3; do
     [ "$(list_parts registered)" != "$loaded" ] || continue
     choose_parts
     # A proxy that is stopping finishes its requests with the sites that it has.
     [ -e /routes/running ] || return 0
-    if cmp -s /dev/shm/joined.json /dev/shm/caddy.json || reload; then
-      mv /dev/shm/joined.json /dev/shm/caddy.json
-      loaded=$parts
+    if cmp -s /dev/shm/joined.json /dev/shm/caddy.json; then
       mark_loaded
+    elif reload; then
+      mv /dev/shm/joined.json /dev/shm/caddy.json
+      mark_loaded
+      # The clients that were ignored try again within two seconds, and must not meet the next reload.
+      sleep 2
     elif are_registered $parts; then
       for part in $parts; do [ -e "$part/loaded" ] || refuse "$part"; done
     fi
@@ -150,11 +155,11 @@ else
 fi
 : >/data/started
 
-# Caddy detaches itself but keeps the pipe, so cat ends when Caddy does.
+# Caddy detaches itself but keeps the pipe, so cat ends when Caddy does. `wait` waits for the whole pipeline, so the loop leaves it.
 {
   launch caddy
   exec >&2
-  follow_routes
+  follow_routes &
 } | cat &
 wait $!
 echo 'Caddy has ended without being stopped' >&2

@@ -8,7 +8,6 @@ import { writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FILES, type Site } from '../../../core/https/sites';
-import { STOP_GRACE_PERIOD } from '../../../core/https/stopping';
 import { type Answer, PATIENT, type Request } from '../../support/https/browser';
 import { selfSigned } from '../../support/https/certificates';
 import { CLIENT, PROXY, ProxyNode, siteOf } from '../../support/https/proxy-node';
@@ -225,9 +224,9 @@ describe('an application', () => {
     expect(await statusOf('https://blog.test/')).toBe(200);
   });
 
-  it('keeps its sites through a crash of its routes, and still leaves nothing', async () => {
+  it('keeps its sites through crashes of its routes and of Caddy, and still leaves nothing', async () => {
     await node.crashRoutes('handbook');
-    await node.restartProxy();
+    await node.crashCaddy();
     expect(await statusOf('https://wiki.test/')).toBe(503);
     await node.deployApplication('handbook', [closed('wiki.test')]);
     await node.remove('handbook');
@@ -259,9 +258,7 @@ describe('an application', () => {
     const before = node.reloads;
     const slow = ['shop', 'blog'].map((name) => statusOf(`https://${name}.test/slow`));
     await sleep(1000);
-    const stoppedAt = Date.now();
     const start = await node.shutDown();
-    expect(Date.now() - stoppedAt).toBeLessThan(Number.parseInt(STOP_GRACE_PERIOD) * 1000);
     expect([await Promise.all(slow), node.reloads]).toEqual([[200, 200], before]);
     expect(node.sharedFiles()).toEqual(['bell']);
     await start();

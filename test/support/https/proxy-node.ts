@@ -18,6 +18,7 @@ import {
   routesStackName,
   type Site,
 } from '../../../core/https/sites';
+import { STOP_GRACE_PERIOD } from '../../../core/https/stopping';
 import { needs } from '../needs';
 import { providedBy } from '../tools';
 import { Browser } from './browser';
@@ -76,13 +77,15 @@ function isRunning({ child }: Container): boolean {
   return child.exitCode === null && child.signalCode === null;
 }
 
-/** Sends a signal to a container's first process, and waits for its end. */
+function childrenOf(pid: number | undefined): number[] {
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g)?.map(Number) ?? [];
+}
+
+/** Sends a signal to a container's first process, and waits for its end. @throws Error if swarm would have to kill it */
 async function signal(container: Container, name: 'SIGTERM' | 'SIGKILL'): Promise<void> {
   if (!isRunning(container)) return;
-  const { pid } = container.child;
-  const first = Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
-  process.kill(first, name);
-  await once(container.child, 'close');
+  process.kill(Number(childrenOf(container.child.pid)[0]), name);
+  await once(container.child, 'close', { signal: AbortSignal.timeout(Number.parseInt(STOP_GRACE_PERIOD) * 1000) });
 }
 
 /** Returns a site whose server listens on 10.0.1.2, as a gateway dials `<service>.<network>`. */
@@ -169,6 +172,18 @@ export class ProxyNode {
     await signal(container, 'SIGTERM');
   }
 
+  /** Kills the proxy's Caddy, waits until its container ends by itself, and starts it again. */
+  async crashCaddy(): Promise<void> {
+    for (const { child, stack } of this.running(HTTPS_STACK, PROXY_SERVICE)) {
+      const caddy = childrenOf(childrenOf(child.pid)[0]).find(
+        (pid) => readFileSync(`/proc/${pid}/comm`, 'utf8') === 'caddy\n',
+      );
+      process.kill(Number(caddy), 'SIGKILL');
+      await once(child, 'close', { signal: AbortSignal.timeout(5000) });
+      await this.run(stack, PROXY_SERVICE);
+    }
+  }
+
   /** Ends the proxy as a crash would, and starts it again. */
   async restartProxy(meanwhile?: () => Promise<void>): Promise<void> {
     for (const proxy of this.running(HTTPS_STACK, PROXY_SERVICE)) {
@@ -225,7 +240,8 @@ export class ProxyNode {
   }
 
   private async run(stack: Stack, name: string): Promise<Container> {
-    const service = stack.services[name] as Service;
+    const service = stack.services[name];
+    if (!service) throw new Error(`${stack.name} has no service ${name}`);
     const root = mkdtempSync(path.join(this.folder, 'root-'));
     const put = (file: File, folder: string, contentOf: (source: string) => string | undefined): void => {
       const {

@@ -128,7 +128,7 @@ it('an application’s site is tried from its own gateway, although another is o
     image: 'caddy',
     sites: [{ names: ['blog.org'], issuer: 'acme', routes, ...options }],
   });
-  const application = servicesOf(parseCompose({ text, file: '' }).model as StackModel, 'https--blog');
+  const application = servicesOf(parseCompose({ text, file: '' }).model ?? ({} as StackModel), 'https--blog');
   const blog = aService({ name: 'blog_web' });
   blog.Spec.TaskTemplate.Networks = [{ Target: 'shop_front' }];
   const services = [...Object.values(https), ...Object.values(application), blog];

@@ -18,7 +18,7 @@ function siteOf(stack: string, more: Partial<Site> = {}): Site {
 function modelOf(text: string): StackModel {
   const { model, warnings } = parseCompose({ text, file: '' });
   expect(warnings).toEqual([]);
-  return model as StackModel;
+  return model ?? ({} as StackModel);
 }
 
 function proxiesWith(more: Partial<Proxies>): StackModel {
