@@ -1,6 +1,7 @@
 import * as pulumi from '@pulumi/pulumi';
+import type { Target } from '../../config/target';
 import type { ServiceModel } from '../../core/compose/model';
-import { HTTPS_STACK } from '../../core/https/sites';
+import { isHttpsStack } from '../../core/https/sites';
 import { isRecord, mapValues } from '../../core/records';
 import { isDeferred } from '../deferred';
 import type { NodeAvailability, NodeRole } from '../resources/arguments';
@@ -16,6 +17,7 @@ import {
   sitesOf,
   type StackValues,
 } from './stacks';
+import { madeUpTarget } from './target';
 
 export type { MockedResource };
 
@@ -36,6 +38,11 @@ export interface RunOptions {
   stack?: string;
   /** True to leave outputs unknown, as in a first preview. Reading a stack that uses one then throws. Default: false. */
   preview?: boolean;
+  /**
+   * The output `target` of every StackReference, such as `await mocks.resolve(environment.outputs.target)` after a run of
+   * the owner's program. Default: a swarm of one manager, with a proxy and backups, that opens no port for guests.
+   */
+  target?: Target;
 }
 
 export interface MockedNode {
@@ -53,6 +60,7 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
   /** In the order of their registration. */
   readonly resources: MockedResource[] = [];
   private readonly loggedWarnings: string[] = [];
+  private target?: Target;
 
   constructor(private readonly own: OwnMocks = {}) {}
 
@@ -65,7 +73,8 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
     const { config = {}, project = 'project', stack = 'test', preview = false } = options;
     this.resources.length = 0;
     this.loggedWarnings.length = 0;
-    await pulumi.runtime.setMocks(this, project, stack, preview);
+    this.target = options.target;
+    await pulumi.runtime.setMocks(this, project, stack, preview, 'organization');
     const entries = Object.entries(config).map(
       ([key, value]) => [key.includes(':') ? key : `${project}:${key}`, value] as const,
     );
@@ -106,8 +115,8 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
 
   /** Returns the host names that all swarms serve by HTTPS, sorted by name. */
   sites(): MockedSite[] {
-    const proxies = this.stacks().filter(({ name }) => name === HTTPS_STACK);
-    return proxies.flatMap(sitesOf).sort((one, other) => one.name.localeCompare(other.name));
+    const generated = this.stacks().filter(({ name }) => isHttpsStack(name));
+    return generated.flatMap(sitesOf).sort((one, other) => one.name.localeCompare(other.name));
   }
 
   /**
@@ -142,6 +151,7 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
 
   newResource(args: pulumi.runtime.MockResourceArgs): pulumi.runtime.MockResourceResult {
     const { type, name, custom, id: existing = '' } = args;
+    if (type === 'pulumi:pulumi:StackReference') return this.readStack(args);
     const isCreated = custom !== false && !pulumi.runtime.isDryRun();
     const id = isCreated ? existing || `${name}-id` : undefined;
     const resource = { type, name, id, inputs: revealed(args.inputs) as Values };
@@ -156,6 +166,18 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
       return {};
     }
     return this.own.call?.(args) ?? lookUp(args.token);
+  }
+
+  /** Pulumi reads the outputs of another stack in a preview too. */
+  private readStack(args: pulumi.runtime.MockResourceArgs): pulumi.runtime.MockResourceResult {
+    const { type, name } = args;
+    const inputs = args.inputs as { name: string };
+    const owner = inputs.name.split('/').slice(-2).join('/');
+    const own = this.own.outputs?.(args);
+    const target = { ...(this.target ?? madeUpTarget(owner)), owner };
+    const outputs = { secretOutputNames: [], ...own, outputs: { target, ...(own?.outputs as Values | undefined) } };
+    this.resources.push({ type, name, id: inputs.name, inputs, outputs });
+    return { id: inputs.name, state: { ...inputs, ...outputs } };
   }
 
   /** @throws Error before a run, as a test that expects an empty list would pass */
