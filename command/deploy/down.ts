@@ -34,6 +34,7 @@ import { interruption, ProgramFailure } from '../terminal/process';
 import { yesOption } from '../terminal/question';
 import { mustAsk, confirmDeletion, confirmDestroy } from './confirm-removals';
 import { leave } from './leave';
+import { downLike, likeOption } from './like';
 import { whatStays } from './removals';
 
 const MACHINES_DELETED =
@@ -42,6 +43,7 @@ const MACHINES_DELETED =
 interface DownOptions extends ScreenChoice {
   yes?: true;
   leave?: true;
+  like?: string;
 }
 
 export function addDown(program: Command): void {
@@ -50,9 +52,12 @@ export function addDown(program: Command): void {
   withPulumiOptions(environmentCommand(program, 'down', description))
     .addOption(yesOption())
     .option('--leave', 'only forget the environment: its swarm and everything on its machines keep running')
+    .addOption(likeOption().conflicts('leave'))
     .addOption(verboseOption())
     .action(async (name: string | undefined, more: string[], chosen: DownOptions) => {
-      await down(targetOf(name, more), chosen);
+      const target = targetOf(name, more);
+      if (chosen.like === undefined) await down(target, chosen);
+      else await downLike(target, chosen.like, () => down(target, chosen));
     });
 }
 

@@ -28,6 +28,7 @@ import { environmentCommand, targetOf, withPulumiOptions, type Target } from '..
 import { yesOption } from '../terminal/question';
 import { confirmUp, mustAskBeforeUp } from './confirm-removals';
 import { HeadStart } from './head-start';
+import { likeOption, prepareLike } from './like';
 import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Outcome, type Pass } from './passes';
 import { copyPrunedImages } from './pruned-images';
@@ -39,6 +40,7 @@ import { isExclusionError } from './unsafe-exclusion';
 const UP_OPTIONS = ['--yes', '--skip-preview', '--suppress-outputs'];
 
 interface UpOptions extends ScreenChoice {
+  like?: string;
   only?: string[];
   refresh?: true;
   yes?: true;
@@ -47,12 +49,15 @@ interface UpOptions extends ScreenChoice {
 export function addUp(program: Command): void {
   withPulumiOptions(environmentCommand(program, 'up', 'create or update an environment, and say what is live'))
     .addOption(onlyOption())
+    .addOption(likeOption())
     .option('--refresh', 'first read the real state, to repair what was changed manually or was down')
     .addOption(yesOption())
     .addOption(verboseOption())
     .action(async (name: string | undefined, more: string[], options: UpOptions) => {
+      const target = targetOf(name, more);
+      if (options.like !== undefined) await prepareLike(target, options.like);
       const headStart = new HeadStart();
-      await upAndSummarize(targetOf(name, more), options, headStart).finally(() => headStart.end());
+      await upAndSummarize(target, options, headStart).finally(() => headStart.end());
     });
 }
 

@@ -1,6 +1,6 @@
 /** Keeps secrets out of git, above all the folder .state, which has the passphrase for the state's secrets. */
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync, realpathSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { page } from '../../../core/command-line';
 import { Failure } from '../../../core/errors';
@@ -35,6 +35,30 @@ export function completeGitignore(folder: string): string[] {
 export function isIgnored(file: string): boolean {
   const options = { cwd: path.dirname(file), env: process.env, stdio: 'ignore' } as const;
   return spawnSync('git', ['check-ignore', '--quiet', '--', `./${path.basename(file)}`], options).status === 0;
+}
+
+/** Makes git ignore a file in this checkout, without a change that could be committed. Does nothing outside of a repository. */
+export function excludeLocally(file: string): void {
+  editExcludes(file, (others, pattern) => [...others, pattern]);
+}
+
+/** Takes back {@link excludeLocally}. */
+export function includeLocally(file: string): void {
+  editExcludes(file, (others) => others);
+}
+
+function editExcludes(file: string, change: (others: string[], pattern: string) => string[]): void {
+  const cwd = path.dirname(file);
+  const args = ['rev-parse', '--git-path', 'info/exclude', '--show-prefix'];
+  const { status, stdout } = spawnSync('git', args, { cwd, env: process.env, encoding: 'utf8' });
+  if (status !== 0) return;
+  const [place = '', prefix = ''] = stdout.split('\n');
+  const excludes = path.resolve(cwd, place);
+  const pattern = `/${prefix}${path.basename(file)}`.replaceAll(/[\\*?[]/g, '\\$&');
+  const lines = existsSync(excludes) ? requireText(excludes).split('\n') : [];
+  const others = lines.filter((line) => line !== '' && line !== pattern);
+  mkdirSync(path.dirname(excludes), { recursive: true });
+  writeFileSync(excludes, `${change(others, pattern).join('\n')}\n`);
 }
 
 /** @throws Error if git tracks the passphrase */

@@ -1,0 +1,105 @@
+/** `--like`: makes a temporary environment, such as the preview of a pull request, from the file of another one. */
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import * as path from 'node:path';
+import { Option } from 'commander';
+import { valueAt, withValue } from '../../config/file/edit';
+import { commandLine } from '../../core/command-line';
+import { Failure, usageError } from '../../core/errors';
+import { requireText } from '../../core/read-text';
+import type { ExportedState } from '../../core/state/exported';
+import { excludeLocally, includeLocally } from '../project/init/gitignore';
+import { exportState } from '../project/pulumi/state';
+import { findStack, requirePassphrase, stackExists } from '../project/state/presence';
+import { hasSalt, needsKeyOfState } from '../project/state/salt';
+import { initStack } from '../project/state/stack';
+import { copyHeading, isCopy, isTemporary } from '../project/templates';
+import type { NamedEnvironment, Target } from '../target';
+import { printError } from '../terminal/print';
+
+export function likeOption(): Option {
+  return new Option('--like <template>', 'use a copy of this environment’s file, which has `temporary: true`');
+}
+
+/** Writes the environment's file for `up`. @throws Failure if the environment exists, and is no copy of a template */
+export async function prepareLike(target: NamedEnvironment, template: string): Promise<void> {
+  const { project, environment } = target;
+  const { hasState } = writeCopy(target, template);
+  if (hasState || !hasSalt(project.fileOf(environment).path)) return;
+  // `up` would take the template's salt for the trace of a state that this checkout can't see.
+  requirePassphrase(target);
+  await initStack(target);
+}
+
+/**
+ * Runs `down` with a copy of the template, and then removes the Pulumi stack and the copy.
+ * @throws Failure if the environment exists, and is no copy of a template
+ */
+export async function downLike(target: Target, template: string, down: () => Promise<void>): Promise<void> {
+  const { project, environment, options } = target;
+  if (options.length > 0) throw usageError('down --like takes no options for Pulumi', 'remove them');
+  const { hasState } = writeCopy(target, template);
+  if (hasState) await down();
+  else printError(`environment ${environment}: nothing to delete`);
+  // On Pulumi Cloud, `down` keeps the empty stack of a file with encrypted values.
+  if (hasState && stackExists(target)) project.pulumi(['stack', 'rm', environment, '--yes', '--preserve-config']);
+  const { path: copy } = project.fileOf(environment);
+  rmSync(copy);
+  includeLocally(copy);
+}
+
+function writeCopy(target: NamedEnvironment, template: string): { hasState: boolean } {
+  const { project, environment } = target;
+  // The name becomes part of the names of stacks and sites.
+  if (!/^[a-z\d][a-z\d-]*$/.test(environment))
+    throw usageError(`'${environment}' is not a valid name for --like`, 'use lower-case letters, digits and hyphens');
+  const original = readTemplate({ project, environment: template });
+  const file = project.fileOf(environment);
+  if (existsSync(file.path) && !(isCopy(target) && isTemporary(target)))
+    throw notACopy(environment, `has its own file, ${path.basename(file.path)}`);
+  const state = findStack(target).exists ? exportState(target) : undefined;
+  if (state && !isTemporaryState(state)) throw notACopy(environment, 'is deployed, and is not temporary');
+  excludeLocally(file.path);
+  writeFileSync(file.path, copyHeading(environment, template) + original);
+  // Without a salt, Pulumi would write the file again, without its heading.
+  const salt = valueAt(state, ['deployment', 'secrets_providers', 'state', 'salt']);
+  const lacksSalt = salt !== undefined && !hasSalt(file.path);
+  // An edit also forgets what was read of the earlier copy.
+  file.edit((text) => (lacksSalt ? withValue(text, ['encryptionsalt'], salt) : text));
+  // Unlike `findStack`, this refuses a state that is in another organization.
+  return { hasState: state !== undefined || stackExists(target) };
+}
+
+/** @throws Failure unless other environments can be made from the file */
+function readTemplate(template: NamedEnvironment): string {
+  const file = template.project.fileOf(template.environment);
+  const name = path.basename(file.path);
+  if (!isTemporary(template)) {
+    throw new Failure({
+      cause: `--like needs the file of a temporary guest, and ${name} lacks \`temporary: true\``,
+      fix: `create a template: ${commandLine('init preview --target <project>/<environment> --temporary')}`,
+    });
+  }
+  if (isCopy(template)) throw usageError(`${name} is a copy itself`, 'name the template in its first line');
+  if (needsKeyOfState(file.document)) {
+    throw new Failure({
+      cause: `only the Pulumi stack ${template.environment} has the key for the encrypted values in ${name}`,
+      fix: `encrypt them with a passphrase: pulumi stack change-secrets-provider passphrase --stack ${template.environment}`,
+    });
+  }
+  return requireText(file.path);
+}
+
+/** True for the state of a temporary guest, also if its first run has ended before it made anything. */
+function isTemporaryState({ deployment }: ExportedState): boolean {
+  const made = (deployment?.resources ?? []).filter(({ custom, type }) => custom && !type.startsWith('pulumi:'));
+  const guests = made.filter(({ type }) => type === 'swarm:index:Guest');
+  if (guests.length === 0) return made.length === 0;
+  return guests.every(({ inputs }) => valueAt(inputs, ['temporary']) === true);
+}
+
+function notACopy(environment: string, reason: string): Failure {
+  return new Failure({
+    cause: `the environment ${environment} ${reason}, so --like leaves it alone`,
+    fix: 'choose another name, or leave out --like',
+  });
+}

@@ -1,0 +1,29 @@
+/** The files of temporary guests, and the copies that `--like` makes of them. */
+import { valueAt } from '../../config/file/edit';
+import { namesTarget } from '../../config/file/environment-name';
+import { requireText } from '../../core/read-text';
+import type { NamedEnvironment } from '../target';
+
+/** The preview of the pull request 12 is the environment `pr-12`. */
+export const PREVIEW_PREFIX = 'pr-';
+
+/** True if the environment's file describes a temporary guest. @throws Error if it has no file */
+export function isTemporary({ project, environment }: NamedEnvironment): boolean {
+  const { value } = project.fileOf(environment).merged;
+  return namesTarget(value) && valueAt(value, ['temporary']) === true;
+}
+
+/** Returns the first line of a copy. */
+export function copyHeading(environment: string, template: string): string {
+  return `${copyMark(environment)} Pulumi.${template}.yaml. Edit that file, as --like overwrites this one.\n`;
+}
+
+/** True if `--like` has written the environment's file. */
+export function isCopy({ project, environment }: NamedEnvironment): boolean {
+  return requireText(project.fileOf(environment).path).startsWith(copyMark(environment));
+}
+
+/** It has the environment's name, so that a file which somebody has copied by hand doesn't count. */
+function copyMark(environment: string): string {
+  return `# The environment ${environment} is a copy of`;
+}
