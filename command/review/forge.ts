@@ -11,11 +11,17 @@ interface Issue {
   title: string;
 }
 
+interface PullRequest {
+  state: string;
+}
+
 /** A pull request or merge request, and the issues of its repository. */
 export interface Forge {
   comments(): Promise<Comment[]>;
   addComment(body: string): Promise<void>;
   changeComment(id: number, body: string): Promise<void>;
+  /** True if the pull request with this number is closed or merged. */
+  isClosed(number: number): Promise<boolean>;
   openIssues(): Promise<Issue[]>;
   openIssue(title: string, body: string): Promise<void>;
   changeIssue(number: number, body: string): Promise<void>;
@@ -42,6 +48,7 @@ function gitHub(variables: Variables): Forge {
     comments: () => call.all<Comment>(thread()),
     addComment: (body) => call.send('POST', thread(), { body }),
     changeComment: (id, body) => call.send('PATCH', `${repository}/issues/comments/${id}`, { body }),
+    isClosed: async (number) => (await call.get<PullRequest>(`${repository}/pulls/${number}`)).state === 'closed',
     openIssues: () => call.all<Issue>(`${repository}/issues?state=open`),
     openIssue: (title, body) => call.send('POST', `${repository}/issues`, { title, body }),
     changeIssue: (number, body) => call.send('PATCH', `${repository}/issues/${number}`, { body }),
@@ -57,6 +64,10 @@ function gitLab(variables: Variables): Forge {
     comments: () => call.all<Comment>(notes()),
     addComment: (body) => call.send('POST', notes(), { body }),
     changeComment: (id, body) => call.send('PUT', `${notes()}/${id}`, { body }),
+    isClosed: async (number) => {
+      const { state } = await call.get<PullRequest>(`${project}/merge_requests/${number}`);
+      return state === 'closed' || state === 'merged';
+    },
     openIssues: async () => {
       const issues = await call.all<{ iid: number; title: string }>(`${project}/issues?state=opened`);
       return issues.map(({ iid, title }) => ({ number: iid, title }));
@@ -75,6 +86,7 @@ function needed(variables: Variables, name: string): string {
 
 interface Caller {
   send(method: string, url: string, body: object): Promise<void>;
+  get<Entry>(url: string): Promise<Entry>;
   /** Fetches all pages of a list. */
   all<Entry>(url: string): Promise<Entry[]>;
 }
@@ -92,7 +104,9 @@ function caller(login: Record<string, string>): Caller {
     const cause = typeof message === 'string' ? `: ${message}` : '';
     throw new Error(`${method} ${new URL(url).pathname}: HTTP status ${response.status}${cause}`);
   };
+  const get = async <Entry>(url: string): Promise<Entry> => (await (await request('GET', url)).json()) as Entry;
   return {
+    get,
     send: async (method, url, body) => {
       await request(method, url, body);
     },
@@ -100,7 +114,7 @@ function caller(login: Record<string, string>): Caller {
       const entries: Entry[] = [];
       for (let number = 1; ; number++) {
         const query = `${url.includes('?') ? '&' : '?'}per_page=${PER_PAGE}&page=${number}`;
-        const next = (await (await request('GET', url + query)).json()) as Entry[];
+        const next = await get<Entry[]>(url + query);
         entries.push(...next);
         if (next.length < PER_PAGE) return entries;
       }

@@ -2,8 +2,9 @@
 import { MARK } from './comment';
 import { type Forge } from './forge';
 
-export async function publishComment(forge: Forge, text: string): Promise<void> {
-  const former = (await forge.comments()).find(({ body }) => body.startsWith(MARK));
+/** @param mark with which the text begins, and by which the earlier comment is found */
+export async function publishComment(forge: Forge, text: string, mark: string = MARK): Promise<void> {
+  const former = (await forge.comments()).find(({ body }) => body.startsWith(mark));
   await (former ? forge.changeComment(former.id, text) : forge.addComment(text));
 }
 

@@ -4,6 +4,7 @@ import { messageOf } from '../../core/errors';
 import { requireText } from '../../core/read-text';
 import { Project } from '../project/project';
 import { environmentCommand, targetOf } from '../target';
+import { addPreviews } from './previews';
 
 export function addReview(program: Command): void {
   program
@@ -28,6 +29,7 @@ export function addReview(program: Command): void {
       await reportDrift(targetOf(name)).catch(reportUnknown);
     },
   );
+  addPreviews(program);
 }
 
 /** Status 1 stands for a finding, so a failure has status 2. */

@@ -11,6 +11,7 @@ import { type CommandSettings } from '../settings-file';
 import { writeAndList } from '../new-files';
 import type { Project } from '../project';
 import { readProjectFile } from '../pulumi/settings';
+import { isCopy, isTemporary } from '../templates';
 import { isIgnored } from './gitignore';
 import { neededFiles } from './needed-files';
 import { canDeploy, stateSecrets, workflowFiles, type CI_SYSTEMS, type WorkflowSettings } from './workflows';
@@ -18,21 +19,25 @@ import { canDeploy, stateSecrets, workflowFiles, type CI_SYSTEMS, type WorkflowS
 /** @throws Error if a file exists with other contents, which then stays */
 export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): void {
   const top = repositoryOf(project.folder);
+  const backend = readProjectFile(project.folder).backend?.url;
+  const lasting = project.environments.filter((environment) => !isTemporary({ project, environment }));
   const environmentsWith = (test: (settings: CommandSettings) => boolean): string[] =>
-    project.environments.filter((name) => test(project.fileOf(name).settings));
+    lasting.filter((name) => test(project.fileOf(name).settings));
   const settings: WorkflowSettings = {
     folder: path.relative(top, project.folder) || '.',
-    backend: readProjectFile(project.folder).backend?.url,
+    backend,
     environments: environmentsWith(({ machines }) => !machines.isLocal),
     usesAws: environmentsWith(({ machines }) => machines.needsAws).length > 0,
     onContainers: environmentsWith(({ kind }) => kind === 'containers'),
     origins: originsIn(project),
+    template: backend === undefined ? undefined : templateIn(project),
   };
   const files = Object.entries(workflowFiles(system, settings)).map(
     ([file, text]) => [path.relative(project.folder, path.join(top, file)), text] as const,
   );
   const kept = writeAndList(project.folder, Object.fromEntries(files));
-  for (const environment of settings.environments) warnOfIgnoredFiles({ project, environment });
+  for (const environment of settings.environments.concat(settings.template ?? []))
+    warnOfIgnoredFiles({ project, environment });
   print(adviceFor(system, settings));
   const others = files.filter(
     ([file, text]) => kept.includes(file) && requireText(path.join(project.folder, file)) !== text,
@@ -41,6 +46,19 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
   throw new Failure({
     cause: `${others.map(([file]) => file).join(', ')}: differs from what this project needs, and was not changed`,
     fix: 'move the file away, run this again, then copy your own changes into the new file',
+  });
+}
+
+/** Returns the temporary environment from which previews are made. @throws Failure if that isn't clear */
+function templateIn(project: Project): string | undefined {
+  const templates = project.environments.filter(
+    (environment) => isTemporary({ project, environment }) && !isCopy({ project, environment }),
+  );
+  if (templates.length <= 1) return templates[0];
+  if (templates.includes('preview')) return 'preview';
+  throw new Failure({
+    cause: `${templates.join(' and ')} are temporary, so it is not clear which of them pull requests get`,
+    fix: 'rename the file for pull requests to Pulumi.preview.yaml',
   });
 }
 
@@ -80,7 +98,7 @@ function adviceFor(system: string, settings: WorkflowSettings): string {
   const secrets = [
     ...(system === 'gitlab' ? ['GITLAB_TOKEN'] : []),
     ...stateSecrets(settings),
-    ...(canDeploy(settings) ? ['SSH_PRIVATE_KEY'] : []),
+    ...(canDeploy(settings) || settings.template !== undefined ? ['SSH_PRIVATE_KEY'] : []),
   ];
   return [
     ...(secrets.length > 0
@@ -90,6 +108,11 @@ function adviceFor(system: string, settings: WorkflowSettings): string {
           `See ${page('teams.md#pull-requests-and-ci')}`,
         ]
       : []),
+    ...(settings.template === undefined
+      ? []
+      : [
+          'Whoever may push a branch gets these secrets, and with the SSH key is root on the machines of the previews.',
+        ]),
     ...(system === 'gitlab' ? ['Merge requests only get a variable if you turn off its "Protect variable".'] : []),
     ...(settings.backend === undefined
       ? [

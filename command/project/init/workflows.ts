@@ -1,5 +1,7 @@
 /** Creates the files for GitHub Actions and GitLab CI that `init --ci` writes (docs/teams.md). */
 import { PACKAGE, page } from '../../../core/command-line';
+import { quote } from '../../../core/ssh/shell';
+import { PREVIEW_PREFIX } from '../templates';
 
 export const CI_SYSTEMS = ['github', 'gitlab'] as const;
 
@@ -16,6 +18,8 @@ export interface WorkflowSettings {
   onContainers?: readonly string[];
   /** The value of `build.from`, by the environments that have one. Default: none. */
   origins?: Readonly<Record<string, string>>;
+  /** The temporary environment of which each pull request gets a copy. It needs `backend`. Default: no previews. */
+  template?: string;
 }
 
 const AWS = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'];
@@ -32,16 +36,21 @@ const LOGINS: Readonly<Record<string, readonly string[]>> = {
 
 /** Returns the contents of the files, by their path in the repository. */
 export function workflowFiles(system: (typeof CI_SYSTEMS)[number], settings: WorkflowSettings): Record<string, string> {
-  const { onContainers = [] } = settings;
+  const { onContainers = [], template } = settings;
   const hasTrial = onContainers.length > 0;
   const stages = canDeploy(settings) ? promotionStages(settings) : [];
   if (system === 'gitlab') {
     const trial = hasTrial ? gitLabTrial(onContainers) : '';
-    return { '.gitlab-ci.yml': gitLabJobs(settings) + stages.map(gitLabPromotion).join('') + trial };
+    const previews = template === undefined ? '' : gitLabPreviews(template);
+    return { '.gitlab-ci.yml': gitLabJobs(settings) + stages.map(gitLabPromotion).join('') + trial + previews };
   }
   return {
     '.github/workflows/swarm-review.yml': gitHubReview(settings),
     ...(hasTrial && { '.github/workflows/swarm-trial.yml': gitHubTrial(settings, onContainers) }),
+    ...(template !== undefined && {
+      '.github/workflows/swarm-preview.yml': gitHubPreview(settings, template),
+      '.github/workflows/swarm-preview-cleanup.yml': gitHubPreviewCleanup(settings, template),
+    }),
     ...(stages.length > 0 && { '.github/workflows/swarm-promote.yml': gitHubPromotion(settings, stages) }),
     ...(canDeploy(settings) && {
       '.github/workflows/swarm-deploy.yml': gitHubDeploy(settings),
@@ -254,6 +263,148 @@ jobs:
     concurrency: swarm-\${{ matrix.environment }}
     timeout-minutes: 30
 ${gitHubConnected(settings, variables, NIGHTLY)}`;
+}
+
+/** With `--yes`, as a pull request may remove a stack, or replace its commits. */
+function previewCommand(verb: 'up' | 'down', template: string): string {
+  return `npx ${PACKAGE} ${verb} "$ENVIRONMENT" --like ${quote(template)} --yes`;
+}
+
+const COMMENT_PREVIEW = `npx ${PACKAGE} previews comment "$ENVIRONMENT"`;
+
+const PREVIEWS_PAGE = 'applications.md#previews-of-pull-requests';
+
+function gitHubPreview(settings: WorkflowSettings, template: string): string {
+  const number = '${{ github.event.pull_request.number }}';
+  const environment = `ENVIRONMENT: ${PREVIEW_PREFIX}${number}`;
+  const script = [
+    'if [ "$ACTION" = closed ]; then',
+    `  ${previewCommand('down', template)}`,
+    'else',
+    `  ${previewCommand('up', template)}`,
+    'fi',
+  ];
+  const forComment = [environment, 'GITHUB_TOKEN: ${{ github.token }}', `PULL_REQUEST: ${number}`];
+  return `# Gives each pull request an environment until it is closed: ${page(PREVIEWS_PAGE)}
+name: swarm preview
+on:
+  pull_request:
+    types: [opened, reopened, synchronize, closed]
+
+permissions:
+  contents: read
+  pull-requests: write
+
+jobs:
+  preview:
+    # The pull requests of forks and of Dependabot get no secrets.
+    if: >-
+      github.event.pull_request.head.repo.full_name == github.repository &&
+      github.event.pull_request.user.login != 'dependabot[bot]'
+    # A run waits for the one before it, which is never cancelled.
+    concurrency: swarm-${PREVIEW_PREFIX}${number}
+${gitHubConnected(settings, [environment, 'ACTION: ${{ github.event.action }}'], script)}      - name: Comment
+        if: github.event.action != 'closed'
+        env:
+${lines(10, [...forComment, ...fromSecrets(stateSecrets(settings))])}
+        run: ${COMMENT_PREVIEW}
+`;
+}
+
+function gitHubPreviewCleanup(settings: WorkflowSettings, template: string): string {
+  return `# Every night, removes the previews of closed pull requests, as events get lost: ${page(PREVIEWS_PAGE)}
+name: swarm preview cleanup
+on:
+  schedule:
+    - cron: '43 3 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+  pull-requests: read
+
+jobs:
+  find:
+    runs-on: \${{ vars.SWARM_RUNNER || 'ubuntu-latest' }}
+    timeout-minutes: 30
+    outputs:
+      closed: \${{ steps.list.outputs.closed }}
+${gitHubSetUp(settings)}
+      - id: list
+        env:
+${lines(10, ['GITHUB_TOKEN: ${{ github.token }}', ...fromSecrets(stateSecrets(settings))])}
+        run: |
+          closed=$(npx ${PACKAGE} previews closed --json)
+          echo "closed=$closed" >>"$GITHUB_OUTPUT"
+
+  remove:
+    needs: find
+    if: needs.find.outputs.closed != '[]'
+    strategy:
+      fail-fast: false
+      # Each removal needs the swarm's lock.
+      max-parallel: 1
+      matrix:
+        environment: \${{ fromJSON(needs.find.outputs.closed) }}
+    concurrency: swarm-\${{ matrix.environment }}
+${gitHubConnected(settings, ['ENVIRONMENT: ${{ matrix.environment }}'], [previewCommand('down', template)])}`;
+}
+
+/** GitLab starts the job that `on_stop` names when the merge request is merged or closed. */
+function gitLabPreviews(template: string): string {
+  const environment = `${PREVIEW_PREFIX}$CI_MERGE_REQUEST_IID`;
+  const inOwnMergeRequest =
+    '$CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID';
+  const cleanup = [
+    `closed=$(npx ${PACKAGE} previews closed)`,
+    'failure=0',
+    'for ENVIRONMENT in $closed; do',
+    `  ${previewCommand('down', template)} || failure=$?`,
+    'done',
+    'exit "$failure"',
+  ];
+  return `
+# Gives each merge request an environment until it is closed, unless it comes from a fork: ${page(PREVIEWS_PAGE)}
+.swarm preview:
+  extends: .swarm
+  stage: deploy
+  variables:
+    ENVIRONMENT: ${environment}
+  resource_group: swarm-${environment}
+
+swarm preview:
+  extends: .swarm preview
+  rules:
+    - if: ${inOwnMergeRequest}
+  environment:
+    name: preview/${environment}
+    on_stop: swarm remove preview
+  script:
+    - |
+${lines(6, [INSTALL_KEY, previewCommand('up', template), COMMENT_PREVIEW])}
+
+swarm remove preview:
+  extends: .swarm preview
+  rules:
+    - if: ${inOwnMergeRequest}
+      when: manual
+      allow_failure: true
+  environment:
+    name: preview/${environment}
+    action: stop
+  script:
+    - |
+${lines(6, [INSTALL_KEY, previewCommand('down', template)])}
+
+# Runs in a scheduled pipeline. Removes the previews of closed merge requests, as events get lost.
+swarm preview cleanup:
+  extends: .swarm
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  script:
+    - |
+${lines(6, [INSTALL_KEY, ...cleanup])}
+`;
 }
 
 /** The swarm is the job's own, and so is its state. Only encrypted values need the project's passphrase. */

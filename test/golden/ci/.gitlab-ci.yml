@@ -128,3 +128,53 @@ swarm trial:
       trap 'npx pulumi-swarm down "$ENVIRONMENT" --yes' EXIT
       npx pulumi-swarm up "$ENVIRONMENT"
       npx pulumi-swarm status "$ENVIRONMENT"
+
+# Gives each merge request an environment until it is closed, unless it comes from a fork: docs/applications.md#previews-of-pull-requests
+.swarm preview:
+  extends: .swarm
+  stage: deploy
+  variables:
+    ENVIRONMENT: pr-$CI_MERGE_REQUEST_IID
+  resource_group: swarm-pr-$CI_MERGE_REQUEST_IID
+
+swarm preview:
+  extends: .swarm preview
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID
+  environment:
+    name: preview/pr-$CI_MERGE_REQUEST_IID
+    on_stop: swarm remove preview
+  script:
+    - |
+      [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
+      npx pulumi-swarm up "$ENVIRONMENT" --like 'preview' --yes
+      npx pulumi-swarm previews comment "$ENVIRONMENT"
+
+swarm remove preview:
+  extends: .swarm preview
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID
+      when: manual
+      allow_failure: true
+  environment:
+    name: preview/pr-$CI_MERGE_REQUEST_IID
+    action: stop
+  script:
+    - |
+      [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
+      npx pulumi-swarm down "$ENVIRONMENT" --like 'preview' --yes
+
+# Runs in a scheduled pipeline. Removes the previews of closed merge requests, as events get lost.
+swarm preview cleanup:
+  extends: .swarm
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  script:
+    - |
+      [ -z "${SSH_PRIVATE_KEY:-}" ] || [ -e ~/.ssh/id_ed25519 ] || (umask 077 && mkdir -p ~/.ssh && printenv SSH_PRIVATE_KEY >~/.ssh/id_ed25519)
+      closed=$(npx pulumi-swarm previews closed)
+      failure=0
+      for ENVIRONMENT in $closed; do
+        npx pulumi-swarm down "$ENVIRONMENT" --like 'preview' --yes || failure=$?
+      done
+      exit "$failure"

@@ -22,6 +22,8 @@ interface Fields {
 export class FakeForge {
   readonly comments: Entry[] = [];
   readonly issues: Entry[] = [];
+  /** States by number, such as `open`. */
+  readonly pullRequests = new Map<number, string>();
   /** All requests, such as `POST /repos/o/r/issues`. */
   readonly requests: string[] = [];
   readonly logins = new Set<string>();
@@ -37,6 +39,13 @@ export class FakeForge {
       const answer = (value: unknown): void => {
         response.setHeader('content-type', 'application/json').end(JSON.stringify(value));
       };
+      const pullRequest = /(?:pulls|merge_requests)\/(\d+)$/.exec(pathname)?.[1];
+      if (pullRequest !== undefined) {
+        const state = this.pullRequests.get(Number(pullRequest));
+        if (state === undefined) response.statusCode = 404;
+        answer({ state });
+        return;
+      }
       if (method === 'GET') {
         const [size = 0, page = 0] = ['per_page', 'page'].map((name) => Number(searchParams.get(name)));
         const open = list.filter(({ isOpen }) => isOpen);

@@ -187,7 +187,7 @@ it.each(CI_SYSTEMS)('the files for %s are those in test/golden/ci, which the lin
     environments: ['production', 'staging'],
     usesAws: false,
   };
-  const more = { onContainers: ['local'], origins: { production: 'staging' } };
+  const more = { onContainers: ['local'], origins: { production: 'staging' }, template: 'preview' };
   for (const [file, text] of Object.entries(workflowFiles(system, { ...settings, ...more }))) {
     const golden = path.join(projectRoot, 'test/golden/ci', path.basename(file));
     if (process.env.UPDATE_GOLDEN) {

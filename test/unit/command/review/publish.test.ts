@@ -1,6 +1,7 @@
 /** What CI puts into GitHub and GitLab. */
 import { forgeOf, type Variables } from '../../../../command/review/forge';
 import { MARK } from '../../../../command/review/comment';
+import { closedPreviews, publishAddresses } from '../../../../command/review/previews';
 import { publishComment, publishDrift } from '../../../../command/review/publish';
 import { FakeForge } from '../../../support/ci/fake-forge';
 
@@ -27,7 +28,7 @@ describe.each([
     'POST /projects/3/merge_requests/7/notes',
     'secret',
   ],
-])('on %s', (_name, variables, request, login) => {
+])('on %s', (name, variables, request, login) => {
   let server: FakeForge;
   let given: Variables;
   beforeEach(async () => {
@@ -45,6 +46,25 @@ describe.each([
     expect(server.comments.slice(150).map(({ body }) => body)).toEqual([`${MARK}\ntwo`]);
     expect(server.requests).toContain(request);
     expect([...server.logins]).toEqual([login]);
+  });
+
+  it('the addresses of a preview are in one comment, beside that of the review', async () => {
+    const forge = forgeOf(given);
+    await publishComment(forge, `${MARK}\nreview`);
+    await publishAddresses(forge, 'shop/pr-7', {});
+    await publishAddresses(forge, 'shop/pr-7', { 'shop-pr-7': { web: ['https://pr-7.example.dev/'] } });
+    expect(server.comments.map(({ body }) => body)).toEqual([
+      `${MARK}\nreview`,
+      expect.stringContaining('- `web`: https://pr-7.example.dev/'),
+    ]);
+  });
+
+  it('only the previews of pull requests that are known to be closed count as closed', async () => {
+    server.pullRequests.set(1, name === 'GitHub' ? 'open' : 'opened');
+    server.pullRequests.set(2, 'closed').set(3, name === 'GitHub' ? 'closed' : 'merged');
+    const environments = ['pr-1', 'pr-2', 'pr-3', 'pr-02', 'pr-2-old', 'other/pr-2', 'production'];
+    expect(await closedPreviews(forgeOf(given), environments)).toEqual(['pr-2', 'pr-3']);
+    await expect(closedPreviews(forgeOf(given), ['pr-4'])).rejects.toThrow('HTTP status 404');
   });
 
   it('one issue tells of drift, until there is none', async () => {
