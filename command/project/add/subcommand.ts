@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Option, type Command } from 'commander';
 import { valueAt, withItem, withValue, type Keys } from '../../../config/file/edit';
 import { CONFIG_KEY } from '../../../config/file/environment-file';
+import { namesTarget } from '../../../config/file/environment-name';
 import type { MergedSettings } from '../../../config/file/shared';
 import { commandLine, home, isPackaged } from '../../../core/command-line';
 import { Failure, usageError } from '../../../core/errors';
@@ -56,6 +57,10 @@ export function addAdd(program: Command): void {
       }
       const [flag] = Object.keys(own);
       if (flag !== undefined) throw usageError(`--${flag} is only for a compose file, such as ./${name}/compose.yaml`);
+      if (namesTarget(target.project.fileOf(target.environment).merged.value)) {
+        const cause = `${target.environment} is a guest, and ready-made stacks need ports and nodes of the swarm's owner`;
+        throw usageError(cause, `add ${name} in the owner's project`);
+      }
       if (!isPackaged() && target.project.folder === home) {
         throw usageError('a clone has these stacks already', 'name one in the environment file, see docs/stacks.md');
       }

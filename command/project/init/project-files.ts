@@ -113,6 +113,15 @@ ${lines}
 `;
 }
 
+/** Returns the settings of a guest without stacks. @param key file of the private key; undefined for the default */
+export function guestSettings(target: string, { key, temporary }: { key?: string; temporary?: boolean }): string {
+  return [
+    `    target: ${target} # the project and environment with the machines; it needs \`guests: true\``,
+    ...(temporary ? ['    temporary: true # down also deletes its volumes and images'] : []),
+    ...(key === undefined ? [] : ['    ssh:', `      privateKeyFile: ${yamlText(key)}`]),
+  ].join('\n');
+}
+
 function exampleSettings(settings: ProjectSettings): string {
   return `${MACHINES[settings.kind](settings)}
     engine:

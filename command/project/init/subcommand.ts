@@ -6,15 +6,22 @@ import { traitsOf } from '../../../config/machines/kinds';
 import { commandLine, PACKAGE, page } from '../../../core/command-line';
 import { Failure, usageError } from '../../../core/errors';
 import { homeFolder } from '../../../core/home-folder';
-import { requireText } from '../../../core/read-text';
+import { readSource, requireText } from '../../../core/read-text';
 import { print } from '../../terminal/print';
 import { type NewFile, writeAndList } from '../new-files';
 import { Project } from '../project';
-import { createPassphrase, hasPassphrase, readProjectFile } from '../pulumi/settings';
+import { createPassphrase, hasOwnBackend, hasPassphrase, readProjectFile } from '../pulumi/settings';
 import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
 import { completeGitignore } from './gitignore';
 import { allowPackageSource } from './npmrc';
-import { KINDS, projectFiles, projectFrame, type ProjectFolder, type ProjectSettings } from './project-files';
+import {
+  guestSettings,
+  KINDS,
+  projectFiles,
+  projectFrame,
+  type ProjectFolder,
+  type ProjectSettings,
+} from './project-files';
 import { sdkStep } from './pnpm';
 import { freePortOffset } from './port-offset';
 import { askForMachines, EXAMPLE_MANAGER, EXAMPLE_WORKERS, listed } from './questions';
@@ -23,6 +30,8 @@ import { CI_SYSTEMS } from './workflows';
 
 interface InitOptions {
   from?: string;
+  target?: string;
+  temporary?: true;
   kind?: ProjectSettings['kind'];
   managers?: string;
   workers?: string;
@@ -39,13 +48,20 @@ export function addInit(program: Command): void {
   program
     .command('init')
     .description('create a project in this folder, interactively or from options; it overwrites no file')
-    .argument('[environment]', 'name of the first environment; default: production')
+    .argument('[environment]', 'name of the first environment; default: production, or preview with --temporary')
     .addOption(
       new Option(
         '--from <manager>',
         'describe the nodes and stacks of a running swarm, read over SSH from [user@]host[:port]; the swarm is not changed',
       ).conflicts('kind'),
     )
+    .addOption(
+      new Option(
+        '--target <project/environment>',
+        'deploy to the swarm of that environment, as its guest; adds the compose file in this folder',
+      ).conflicts(['from', 'kind', 'managers', 'workers', 'user']),
+    )
+    .option('--temporary', 'with --target: a template for the previews of pull requests')
     .addOption(
       new Option(
         '--kind <kind>',
@@ -69,9 +85,11 @@ export function addInit(program: Command): void {
       const folder = process.cwd();
       const projectFolder = inspectFolder(folder);
       const onlyCi = ci && environment === undefined && Object.keys(options).length === 0 && !projectFolder.isNew;
-      const next = onlyCi ? undefined : await createProject(projectFolder, environment ?? 'production', options);
+      const name = environment ?? (options.temporary ? 'preview' : 'production');
+      const next = onlyCi ? undefined : await createProject(projectFolder, name, options);
       keepTarballIn(folder);
       allowPackageSource(folder);
+      if (options.target !== undefined) await addOwnCompose(name);
       // Loaded on demand, as it includes the parser of compose files.
       if (ci) (await import('./ci')).setUpCi(new Project(folder), ci);
       if (next !== undefined) print(next);
@@ -90,11 +108,7 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
   if (!/^[\w.-]+$/.test(environment))
     throw usageError(`'${environment}' is not a valid environment name; use letters, digits, dots and hyphens`);
   const { isNew } = projectFolder;
-  const { from } = options;
-  const { backend, files, needed, notice, next } =
-    from === undefined
-      ? await draftFromAnswers(projectFolder, environment, options)
-      : await draftFromSwarm(projectFolder, environment, { ...options, from });
+  const { backend, files, needed, notice, next } = await draftOf(projectFolder, environment, options);
   if (!isNew && backend !== undefined && backend !== readProjectFile(folder).backend?.url) {
     throw usageError('this project already keeps its state in another backend', commandLine('state move <url>'));
   }
@@ -123,6 +137,60 @@ interface Draft {
   /** What to say about a new environment file. */
   notice?: string;
   next: string;
+}
+
+async function draftOf(folder: ProjectFolder, environment: string, options: InitOptions): Promise<Draft> {
+  const { from, target, temporary } = options;
+  if (target !== undefined) return draftForGuest(folder, environment, { ...options, target });
+  if (temporary) throw usageError('only a guest can be temporary', 'add --target <project>/<environment>');
+  if (from !== undefined) return draftFromSwarm(folder, environment, { ...options, from });
+  return draftFromAnswers(folder, environment, options);
+}
+
+async function draftForGuest(
+  projectFolder: ProjectFolder,
+  environment: string,
+  { target, state, key, temporary }: InitOptions & { target: string },
+): Promise<Draft> {
+  // Loaded on demand, as it includes the schema of environments.
+  const { guestSchema } = await import('../../../config/schema/application');
+  const [problem] = guestSchema.shape.target.safeParse(target).error?.issues ?? [];
+  if (problem) throw usageError(`--target ${problem.message}`);
+  const backend = sharedBackend(state);
+  if (backend === undefined) requireBackendOf(target, projectFolder);
+  return {
+    backend,
+    files: projectFrame({ environment, backend }, guestSettings(target, { key, temporary }), projectFolder),
+    needed: [target],
+    notice: `\n${target} needs \`guests: true\`, and for sites \`https: {}\`. Its machines have to accept your SSH key.`,
+    next: nextSteps(environment, 'edit', { kind: 'existing', sudo: false }),
+  };
+}
+
+/** @throws Failure (`usage`) if the project's state is in its own folder, and the target belongs to another project */
+function requireBackendOf(target: string, { isNew }: ProjectFolder): void {
+  const folder = process.cwd();
+  if (!isNew && (!hasOwnBackend(folder) || readProjectFile(folder).name === target.split('/').at(-2))) return;
+  throw usageError(
+    `a guest reads the outputs of ${target}, so both projects must keep their state in the same backend`,
+    [
+      `take backend.url from the owner's Pulumi.yaml, and ${isNew ? 'add --state <url>' : `run: ${commandLine('state move <url>')}`}`,
+      `if the owner has none, run this in its folder first: ${commandLine('state move <url>')}`,
+    ],
+  );
+}
+
+/** Adds the compose file of the project's folder to a guest, which has no example, or says how to add one. */
+async function addOwnCompose(environment: string): Promise<void> {
+  // Loaded on demand, as they include the parser of compose files.
+  const [{ addOwn }, { loadComposeFiles }] = await Promise.all([
+    import('../add/own'),
+    import('../../../core/compose/files'),
+  ]);
+  const folder = process.cwd();
+  if ('failure' in loadComposeFiles(folder, readSource))
+    print(`Add your application: ${commandLine('add <compose file>', environment)}`);
+  else await addOwn({ project: new Project(folder), environment }, folder, {});
 }
 
 async function draftFromAnswers(folder: ProjectFolder, environment: string, options: InitOptions): Promise<Draft> {

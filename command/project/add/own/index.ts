@@ -4,6 +4,7 @@ import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { valueAt, withoutKey, withValue } from '../../../../config/file/edit';
 import { CONFIG_KEY } from '../../../../config/file/environment-file';
+import { namesTarget, withEnvironmentName } from '../../../../config/file/environment-name';
 import { secretSetLine } from '../../../../config/file/secret-names';
 import { stackName } from '../../../../config/schema/stack';
 import { commandLine, page } from '../../../../core/command-line';
@@ -25,6 +26,9 @@ import { print, printError } from '../../../terminal/print';
 import { canAsk, choose } from '../../../terminal/question';
 import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
+import { writeAndList } from '../../new-files';
+import { isTemporary } from '../../templates';
+import { resetPorts } from './guest';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
 import { dataNotes, downtimeNotes, oneShotNotes, portNotes, section, unsetNotes } from './notes';
 import { type DotenvValues, findPasswords, passwordNotes, type Passwords } from './passwords';
@@ -59,7 +63,9 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const hasVariables = isRegularFile(path.join(folder, '.env'));
   const withFile: Settings = hasVariables ? { variablesFrom: ['.env'] } : {};
   const asItIs = parse(files, withFile);
-  const stack = options.name ?? nameFor(asItIs, folder, settings, compose);
+  const isGuest = namesTarget(settings);
+  const written = writtenName(target, options.name ?? nameFor(asItIs, folder, settings, compose));
+  const stack = isGuest ? withEnvironmentName(written, merged.source) : written;
   const { known: variables, unknown, copied } = variablesFor(asItIs, stack);
   const reading = { ...withFile, variables };
   const first = parse(files, { ...reading, unknown });
@@ -98,8 +104,10 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       );
   const encrypted = passwords.dotenv && (await offerEncryption(target, inProject('.env'), passwords.dotenv));
   const allVariables = { ...variables, ...encrypted };
+  const reset = isGuest ? resetPorts(compose, written, parsed.model) : undefined;
+  if (reset) writeAndList(project.folder, { [reset.file]: reset.text });
   const entry = {
-    compose,
+    compose: reset ? [compose, reset.file] : compose,
     ...(hasVariables && { variablesFrom: encrypted ? [] : inProject('.env') }),
     ...(Object.keys(allVariables).length > 0 && { variables: allVariables }),
     ...(Object.keys(mounts).length > 0 && { mounts }),
@@ -107,7 +115,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const others = stackNames(settings).filter((name) => !isExample || name !== EXAMPLE.stack);
   const keysOf = (name: string): string[] => ['config', CONFIG_KEY, 'stacks', name];
   file.edit((text) => {
-    const added = withValue(text, keysOf(stack), entry);
+    const added = withValue(text, keysOf(written), entry);
     return isExample && stack !== EXAMPLE.stack ? withoutKey(added, keysOf(EXAMPLE.stack)) : added;
   });
 
@@ -115,7 +123,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
   const secretMounts = decided.filter(({ kind }) => kind === 'secret').map((one) => one.path);
   const confidential = ['.env', ...envFiles, ...secretMounts, ...secrets.flatMap((one) => one.file ?? [])];
   const lines = [
-    `added stacks.${stack} to ${path.basename(file.path)}`,
+    `added stacks.${written} to ${path.basename(file.path)}`,
     ...(isExample ? [`removed the example stacks.${EXAMPLE.stack} from it; ${EXAMPLE.file} is no longer used`] : []),
     ...section(
       `Mounts (${page('compose.md')}):`,
@@ -124,8 +132,9 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
     ...section(`Build arguments, copied from .env to stacks.${stack}.variables; change them there:`, copied),
     ...unsetNotes(stack, parsed.root, parsed.model),
     ...section('Not deployed:', leftOut(files, parsed, stack)),
-    ...portNotes(settings, stack, parsed.model),
-    ...takenPortNotes(stack, parsed.model, { settings, folder: project.folder, others }),
+    ...(reset?.notes ?? []),
+    ...(isGuest ? [] : portNotes(settings, stack, parsed.model)),
+    ...(isGuest ? [] : takenPortNotes(stack, parsed.model, { settings, folder: project.folder, others })),
     ...section(
       'On several nodes, this works differently than under docker compose:',
       socketWarnings(parsed, [valueAt(settings, ['nodes'])].flat().length).map(formatProblem),
@@ -137,16 +146,16 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       parsed.model,
       buildsOf(parsed.root).map(({ service }) => service),
     ),
-    ...passwordNotes({ ...passwords, environment, stack, isEncrypted: encrypted !== undefined, inProject }),
+    ...passwordNotes({ ...passwords, environment, stack: written, isEncrypted: encrypted !== undefined, inProject }),
     ...section(
       `Git doesn't ignore these files. Add each file with a password or key to .gitignore (${page('stacks.md#files-with-secrets')}):`,
       unignored(project.folder, folder, confidential),
     ),
     ...section('Next:', [
-      ...unknown.map((name) => secretSetLine(environment, ['stacks', stack, 'variables', name])),
+      ...unknown.map((name) => secretSetLine(environment, ['stacks', written, 'variables', name])),
       ...secrets
         .filter((one) => one.file === undefined)
-        .map(({ key }) => secretSetLine(environment, ['stacks', stack, 'secrets', key])),
+        .map(({ key }) => secretSetLine(environment, ['stacks', written, 'secrets', key])),
       commandLine('preview', environment),
       commandLine('up', environment),
     ]),
@@ -207,6 +216,13 @@ function nameFor({ root }: ParsedCompose, folder: string, settings: unknown, com
       .replaceAll(/[^a-z0-9_-]/g, '')
       .replace(/^[_-]+/, '')
   );
+}
+
+/** Returns a stack's name for the environment file. That of a temporary guest has to differ in each copy of the file. */
+function writtenName(target: NamedEnvironment, name: string): string {
+  if (!isTemporary(target) || name.includes('{environment}')) return name;
+  const ending = `-${target.environment}`;
+  return `${name.endsWith(ending) ? name.slice(0, -ending.length) : name}-{environment}`;
 }
 
 function stackNames(settings: unknown): string[] {

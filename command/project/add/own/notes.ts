@@ -1,5 +1,6 @@
 /** Says what a user should know about a stack before its first deployment. */
 import { valueAt } from '../../../../config/file/edit';
+import { namesTarget } from '../../../../config/file/environment-name';
 import { traitsOf } from '../../../../config/machines/kinds';
 import { unprotectedRegistries } from '../../../../config/ports';
 import { page } from '../../../../core/command-line';
@@ -114,7 +115,8 @@ const OF_SYSTEM = [
 export function dataNotes(settings: unknown, stack: string, model: StackModel): string[] {
   const services = Object.values(model.services);
   const written = services.flatMap((service) => declaredMounts(stack, model, service)).filter((one) => one.isWritable);
-  const unsaved = valueAt(settings, ['backup']) === undefined ? localNames(written) : [];
+  // The backups of a guest are up to the swarm's owner.
+  const unsaved = valueAt(settings, ['backup']) === undefined && !namesTarget(settings) ? localNames(written) : [];
   const binds = services.flatMap(({ volumes }) => volumes.filter(({ type }) => type === 'bind'));
   const onNodes = [...new Set(binds.map(({ source = '' }) => source))].filter(
     (source) => !OF_SYSTEM.some((pattern) => pattern.test(source)),
