@@ -105,8 +105,9 @@ const MACHINES: Readonly<Record<ProjectSettings['kind'], (settings: ProjectSetti
 };
 
 function environmentFile(environment: string, lines: string, packageFolder: string): string {
+  const place = lines.startsWith('    target:') ? 'target' : 'machines';
   return `# yaml-language-server: $schema=${packageFolder}/docs/environment.schema.json
-# The environment \`${environment}\`: its machines and stacks. All settings: ${page('environments.md')}
+# The environment \`${environment}\`: its ${place} and stacks. All settings: ${page('environments.md')}
 config:
   swarm:environment:
 ${lines}

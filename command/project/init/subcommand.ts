@@ -89,9 +89,10 @@ export function addInit(program: Command): void {
       const next = onlyCi ? undefined : await createProject(projectFolder, name, options);
       keepTarballIn(folder);
       allowPackageSource(folder);
-      if (options.target !== undefined) await addOwnCompose(name);
       // Loaded on demand, as it includes the parser of compose files.
       if (ci) (await import('./ci')).setUpCi(new Project(folder), ci);
+      // After all files are written, as a compose file may be refused.
+      if (options.target !== undefined) await addOwnCompose(name);
       if (next !== undefined) print(next);
     });
 }
