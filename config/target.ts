@@ -85,5 +85,8 @@ export function targetProblem(value: unknown, owner = SOME_OWNER): string | unde
 
 /** @internal Returns the problem of a target that is unknown, or has no swarm. */
 export function unfinishedOwner(owner = SOME_OWNER): string {
-  return withFix(`the last run of ${owner} has failed before its outputs were known`, 'run `up` there until it succeeds');
+  return withFix(
+    `the last run of ${owner} has failed before its outputs were known`,
+    'run `up` there until it succeeds',
+  );
 }

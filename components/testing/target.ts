@@ -25,7 +25,8 @@ export function madeUpTarget(owner: string): Target {
     machines: [
       {
         ...node,
-        activeNodeId: `${node.name}-id`,
+        nodeId: `${node.name}-id`,
+        isActive: true,
         architecture: 'amd64',
         kernelVersion: '6.12.0',
         ssh: { host: ADDRESS, user: 'root', hostKey: 'ssh-ed25519 AAAA' },

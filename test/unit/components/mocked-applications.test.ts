@@ -43,6 +43,8 @@ it('a guest can get the target of an environment that has run under mocks', asyn
 
 it('a StackReference has the outputs of the test’s own mocks too', async () => {
   const mocks = new SwarmMocks({ outputs: () => ({ outputs: { domain: 'example.org' } }) });
-  const domain: unknown = await mocks.run(() => mocks.resolve(new pulumi.StackReference('a/b/c').requireOutput('domain')));
+  const domain: unknown = await mocks.run(() =>
+    mocks.resolve(new pulumi.StackReference('a/b/c').requireOutput('domain')),
+  );
   expect(domain).toBe('example.org');
 });
