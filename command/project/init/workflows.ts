@@ -272,7 +272,7 @@ function previewCommand(verb: 'up' | 'down', template: string): string {
 
 const COMMENT_PREVIEW = `npx ${PACKAGE} previews comment "$ENVIRONMENT"`;
 
-const PREVIEWS_PAGE = 'applications.md#previews-of-pull-requests';
+const PREVIEWS_PAGE = 'applications.md#a-preview-for-each-pull-request';
 
 function gitHubPreview(settings: WorkflowSettings, template: string): string {
   const number = '${{ github.event.pull_request.number }}';

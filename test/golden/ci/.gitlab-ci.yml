@@ -129,7 +129,7 @@ swarm trial:
       npx pulumi-swarm up "$ENVIRONMENT"
       npx pulumi-swarm status "$ENVIRONMENT"
 
-# Gives each merge request an environment until it is closed, unless it comes from a fork: docs/applications.md#previews-of-pull-requests
+# Gives each merge request an environment until it is closed, unless it comes from a fork: docs/applications.md#a-preview-for-each-pull-request
 .swarm preview:
   extends: .swarm
   stage: deploy

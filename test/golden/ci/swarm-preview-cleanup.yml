@@ -1,4 +1,4 @@
-# Every night, removes the previews of closed pull requests, as events get lost: docs/applications.md#previews-of-pull-requests
+# Every night, removes the previews of closed pull requests, as events get lost: docs/applications.md#a-preview-for-each-pull-request
 name: swarm preview cleanup
 on:
   schedule:

@@ -1,4 +1,4 @@
-# Gives each pull request an environment until it is closed: docs/applications.md#previews-of-pull-requests
+# Gives each pull request an environment until it is closed: docs/applications.md#a-preview-for-each-pull-request
 name: swarm preview
 on:
   pull_request:
