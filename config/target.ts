@@ -10,14 +10,16 @@ import type { Connection } from '../core/ssh/connection';
 import { type Environment } from './environment';
 import type { TargetSettings } from './swarm-settings';
 
-/** Rises with a change that an older package would misread. */
+/** @internal Rises with a change that an older package would misread. */
 export const TARGET_FORMAT = 1;
 
 /** Stands for the owner if only the program knows its name. */
 const SOME_OWNER = 'the other Pulumi stack';
 
+/** @internal */
 type Address = Pick<Connection, 'host' | 'port' | 'user' | 'hostKey'>;
 
+/** @internal */
 export interface TargetMachine {
   name: string;
   role: 'manager' | 'worker';
@@ -39,17 +41,21 @@ export interface Target {
   /** Project and environment, such as `infra/staging`. */
   owner: string;
   clusterId: string;
+  /** @internal */
   machines: TargetMachine[];
+  /** @internal */
   settings: Omit<pulumi.Unwrap<TargetSettings>, 'name'>;
+  /** @internal */
   limits?: pulumi.Unwrap<Limits>;
-  /** Who reaches published ports. Default: anybody. */
+  /** @internal Who reaches published ports. Default: anybody. */
   portRules?: PortRules;
-  /** The ports that guests may publish. */
+  /** @internal The ports that guests may publish. */
   guestPortRules: PortRules;
+  /** @internal */
   https?: Omit<HttpsAccess, 'usesLetsEncrypt'>;
 }
 
-/** Returns the settings of an environment that its applications depend on. */
+/** @internal Returns the settings of an environment that its applications depend on. */
 export function targetSettingsOf({ swarm, https, backup, startFirst }: Environment): Omit<TargetSettings, 'name'> {
   const settings = { ...swarm, hasBackups: backup !== undefined, startFirst };
   if (!https) return settings;
@@ -58,6 +64,7 @@ export function targetSettingsOf({ swarm, https, backup, startFirst }: Environme
 }
 
 /**
+ * @internal
  * Returns why a value can't be used as a target; undefined if it can.
  * @param owner as the guest names it, if it does
  */
@@ -76,7 +83,10 @@ export function targetProblem(value: unknown, owner = SOME_OWNER): string | unde
   return hasManager ? undefined : unfinishedOwner(owner);
 }
 
-/** Returns the problem of a target that is unknown, or has no swarm. */
+/** @internal Returns the problem of a target that is unknown, or has no swarm. */
 export function unfinishedOwner(owner = SOME_OWNER): string {
-  return withFix(`the last run of ${owner} has failed before its outputs were known`, 'run `up` there until it succeeds');
+  return withFix(
+    `the last run of ${owner} has failed before its outputs were known`,
+    'run `up` there until it succeeds',
+  );
 }
