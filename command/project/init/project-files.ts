@@ -105,12 +105,22 @@ const MACHINES: Readonly<Record<ProjectSettings['kind'], (settings: ProjectSetti
 };
 
 function environmentFile(environment: string, lines: string, packageFolder: string): string {
+  const place = lines.startsWith('    target:') ? 'target' : 'machines';
   return `# yaml-language-server: $schema=${packageFolder}/docs/environment.schema.json
-# The environment \`${environment}\`: its machines and stacks. All settings: ${page('environments.md')}
+# The environment \`${environment}\`: its ${place} and stacks. All settings: ${page('environments.md')}
 config:
   swarm:environment:
 ${lines}
 `;
+}
+
+/** Returns the settings of a guest without stacks. @param key file of the private key; undefined for the default */
+export function guestSettings(target: string, { key, temporary }: { key?: string; temporary?: boolean }): string {
+  return [
+    `    target: ${target} # the project and environment with the machines; it needs \`guests: true\``,
+    ...(temporary ? ['    temporary: true # down also deletes its volumes and images'] : []),
+    ...(key === undefined ? [] : ['    ssh:', `      privateKeyFile: ${yamlText(key)}`]),
+  ].join('\n');
 }
 
 function exampleSettings(settings: ProjectSettings): string {
