@@ -22,6 +22,8 @@ export interface Reviewed extends Plan {
   unset?: readonly Reference[];
   /** True if the environment file was deleted. */
   isForgotten?: boolean;
+  /** For a guest that wasn't previewed, the target whose state that would need. */
+  unreadTarget?: string;
 }
 
 /** Identifies the comment, so that a new one replaces it. */
@@ -46,8 +48,10 @@ export function renderComment(reviewed: readonly Reviewed[]): string {
   const environments = reviewed
     .map((one) => ({ ...one, changes: one.errors.length > 0 ? [] : worthShowing(one.changes) }))
     .filter(
-      ({ errors, changes, settings = [], unset = [], isForgotten }) =>
-        errors.length + changes.length + settings.length + unset.length > 0 || isForgotten,
+      ({ errors, changes, settings = [], unset = [], isForgotten, unreadTarget }) =>
+        errors.length + changes.length + settings.length + unset.length > 0 ||
+        unreadTarget !== undefined ||
+        isForgotten,
     )
     .sort((one, other) => rank(one) - rank(other));
   if (environments.length === 0) return `${TITLE}\n\nNothing: no environment changes.\n`;
@@ -81,6 +85,7 @@ function headOf({
   secrets = [],
   unset = [],
   isForgotten,
+  unreadTarget,
   before,
   after,
   changes,
@@ -100,7 +105,9 @@ function headOf({
   if (rest > 0) list.push(`- and ${String(rest)} more, see below`);
   if (settings.length > 0) list.push(md`- **Settings that change**: ${settings}`);
   if (unset.length > 0) list.push(unknownLine(unset));
-  if (changes.length === 0 && settings.length > 0)
+  if (unreadTarget !== undefined)
+    list.push(md`- ❓ **Unknown**: the effects, as the preview of a guest needs the state of ${unreadTarget}`);
+  else if (changes.length === 0 && settings.length > 0)
     list.push('\nThe preview shows no effect on a resource; later runs and commands use the new settings.');
   const text = list.join('\n');
   const note = `The earlier revision can’t be previewed, so everything is shown as new.\n\n${errorBlock(baseErrors)}\n\n`;

@@ -50,6 +50,11 @@ async function withoutState(
     const reviewed: Reviewed[] = [];
     // Environments that git ignores are no part of the change.
     for (const environment of environmentsIn(work).filter((name) => environments.includes(name))) {
+      const { target }: { target?: unknown } = { ...settingsOf(environment, filesIn(work)) };
+      if (typeof target === 'string') {
+        reviewed.push({ environment, ...NO_PLAN, unreadTarget: target });
+        continue;
+      }
       const [old, next] = await Promise.all([
         environmentsIn(base).includes(environment) ? declaredBy(base, environment) : NO_PLAN,
         declaredBy(work, environment),

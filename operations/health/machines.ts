@@ -46,10 +46,11 @@ export function sparingSilent(
   nodes: readonly DeclaredNode[],
   examination: Examination,
 ): SwarmAccess & Investigation {
-  const { environment, agreements, onManager, logins, signal } = access;
+  const { environment, agreements, guest, onManager, logins, signal } = access;
   return {
     environment,
     agreements,
+    guest,
     onManager,
     logins,
     signal,

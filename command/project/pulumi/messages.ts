@@ -17,10 +17,15 @@ export interface Message {
 /** Only says again that something has failed. */
 const SUMMARY = /^((update|preview|destroy|refresh) (failed|cancell?ed))?$/;
 
+/** All that Pulumi says if a guest's target isn't in its backend. */
+const UNKNOWN_STACK = /^unknown stack "(?:organization\/)?(.+)"$/;
+
 /** Returns no message for an empty diagnostic, one for debugging, or a mere `update failed`. */
 export function messagesIn({ urn = '', severity, message }: Diagnostic): Message[] {
-  const text = explainUnknownStack(unwrapped(urn, stripVTControlCharacters(message).trimEnd()));
+  const text = unwrapped(urn, stripVTControlCharacters(message).trimEnd());
   if (severity === 'debug' || SUMMARY.test(text)) return [];
+  const [, target] = UNKNOWN_STACK.exec(text) ?? [];
+  if (target !== undefined) return [{ urn: '', severity: 'error', text: unknownTarget(target) }];
   return [{ urn, severity: severity === 'error' || severity === 'warning' ? severity : 'info', text }];
 }
 
@@ -39,10 +44,7 @@ function unwrapped(urn: string, message: string): string {
     .replace(/^swarm:index:\w+ resource '.*?' has a problem: /, () => subject);
 }
 
-/** Pulumi says no more than `unknown stack "organization/infra/staging"` if a guest's target isn't in its backend. */
-function explainUnknownStack(text: string): string {
-  const [, name] = /^unknown stack "(?:organization\/)?(.+)"$/.exec(text) ?? [];
-  if (name === undefined) return text;
+function unknownTarget(name: string): string {
   return withFix(
     `the target ${name} is not in the backend of this project; a guest and its owner need the same backend`,
     `check the name, and that ${name} is deployed`,

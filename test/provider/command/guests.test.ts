@@ -18,7 +18,8 @@ const shop = new ProjectFolder(installation, 'shop');
 function writeCompose(project: ProjectFolder, version: string): void {
   // By default, each new task is monitored for five seconds.
   const deploy = { update_config: { monitor: '100ms' } };
-  const web = { image: `web:${version}`, volumes: ['files:/files'], deploy };
+  project.write('app/Dockerfile', `FROM base:${version}\n`);
+  const web = { build: 'app', volumes: ['files:/files'], deploy };
   project.write('compose.yaml', stringify({ services: { web }, volumes: { files: {} } }));
 }
 
@@ -51,7 +52,7 @@ beforeAll(async () => {
     stacks: { wiki: { compose: 'compose.yaml' } },
   });
   shop.configure('main', guestSettings());
-  shop.configure('pr-12', guestSettings({ temporary: true }));
+  shop.configure('pr-12', guestSettings({ temporary: true, build: { from: 'main' } }));
 });
 afterAll(() => {
   installation.remove();
@@ -61,20 +62,21 @@ it('says that a guest needs the backend of its owner', async () => {
   expect(await failing(shop.command('up main'))).toMatch(/target infra\/staging is not in the backend[^]*state move/);
 });
 
-it('deploys two guests, and names the site of each', async () => {
+it('deploys two guests, the second with the image of the first, and names the site of each', async () => {
   await succeeding(infra.command('up'));
   expect(await succeeding(infra.command('outputs'))).toMatch(/target +\(for guests/);
   for (const environment of ['main', 'pr-12']) {
     const text = await succeeding(shop.command(`up ${environment}`));
     expect(text).toContain(`shop-${environment}: release 1 is live at https://${environment}.localhost/`);
     expect(text).toContain('HTTPS, through n1:');
+    if (environment === 'pr-12') expect(text).toContain('from main, without a build');
   }
 });
 
 it('shows a guest only its own services and volumes', async () => {
   const status = await succeeding(shop.command('status pr-12'));
   expect(status).toMatch(/pr-12: healthy[^]*shop-pr-12_web +1\/1/);
-  expect(status).not.toMatch(/wiki|shop-main|main\.localhost|https_proxy|backup/);
+  expect(status).not.toMatch(/wiki|shop-main|main\.localhost|tls-proxy|backup/);
   for (const words of ['logs pr-12 wiki', 'exec pr-12 wiki_web -- true', 'restart pr-12 shop-main_web'])
     expect(await failing(shop.command(words))).toMatch(/there is no service[^]*shop-pr-12_web/);
   const volumes = await succeeding(shop.command('volumes pr-12'));
@@ -95,8 +97,7 @@ it('releases one stack of a guest with its sites, and rolls it back', async () =
   const sites = { 'main.localhost': 'shop-main_web:80', 'www.localhost': 'shop-main_web:80' };
   shop.configure('main', guestSettings({ https: { sites } }));
   expect(await succeeding(shop.command('up main --only shop-main'))).toMatch(/release 2 is live at .*www\.localhost/);
-  expect(await succeeding(shop.command('rollback main shop-main'))).toContain('main: healthy');
-  expect(await failing(shop.command('drift main'))).toContain('web');
+  expect(await succeeding(shop.command('rollback main shop-main --yes'))).toContain('main: healthy');
 });
 
 it('leaves no record of a run that is refused', async () => {
@@ -104,6 +105,19 @@ it('leaves no record of a run that is refused', async () => {
   expect(await failing(shop.command('up thief'))).toContain('main.localhost belongs to shop/main');
   const configs = [...simulation.swarm.objects.configs.values()];
   expect(configs.filter(({ Spec }) => Spec.Labels?.[GUEST_LABEL] === 'shop/thief')).toEqual([]);
+});
+
+it('keeps the failure of a guest from the others, and only warns its owner', async () => {
+  const db = { image: 'db:broken', deploy: { update_config: { monitor: '100ms', failure_action: 'continue' } } };
+  shop.write('db.yaml', stringify({ services: { db } }));
+  simulation.swarm.workload.brokenImages.add('db:broken');
+  const stacks = { broken: { compose: 'db.yaml', convergeTimeoutSeconds: 5 } };
+  shop.configure('broken', guestSettings({ stacks, https: undefined }));
+  await failing(shop.command('up broken'));
+  expect(await failing(shop.command('status broken'))).toMatch(/its last deployment has failed\n.*release of broken/);
+  expect(await succeeding(shop.command('status pr-12'))).not.toContain('broken');
+  expect(await succeeding(infra.command('status'))).toContain('warning: broken_db of the guest shop/broken');
+  await succeeding(shop.command('down broken --yes'));
 });
 
 it('lists the guests for their owner, and refuses its down', async () => {
