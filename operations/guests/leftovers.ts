@@ -89,8 +89,9 @@ async function removeFromSwarm({ stacks }: Leftovers, { onManager }: DataAccess,
       fix: 'list what is left with `docker stack ps` and `docker network ls`, remove it, and run this again',
     };
     await waitUntil(wait, context, async (): Promise<Observation<true>> => {
-      const { left, held } = await onManager((manager) => removeNetworks(manager, stack, context));
-      if (left.length > 0) return { pending: left.join(', ') };
+      const { left, held, mayWaitForNode } = await onManager((manager) => removeNetworks(manager, stack, context));
+      // The record stays for a node that is down, so a later removal finishes this.
+      if (left.length > 0 && !mayWaitForNode) return { pending: left.join(', ') };
       for (const one of held) context.warn(describeHeld(one));
       return { done: true };
     });

@@ -4,7 +4,7 @@ import { isVersionOf, type SwarmObject } from '../../core/compose/objects';
 import { isNotFound } from '../../core/docker/engine-api';
 import { type ApiNetwork, type ApiService } from '../../core/docker/types';
 import { FRESH_LABEL } from '../../core/swarm/exec/fresh';
-import { nameOf } from '../../core/swarm/nodes';
+import { isReady, nameOf } from '../../core/swarm/nodes';
 import { type Release } from '../../core/swarm/releases/history';
 import { unfinished } from '../../core/swarm/services/tasks';
 import { isConnected, stackOf } from '../../core/swarm/specs';
@@ -74,12 +74,16 @@ export function describeHeld({ network, service }: Held): string {
   return `the network ${network.Name} is not removed, as the service ${service.Spec.Name} uses it`;
 }
 
-/** Removes the free networks. @returns `left`: what still exists; `held`: the networks that others use */
+/**
+ * Removes the free networks.
+ * @returns `left`: what still exists; `held`: the networks that others use; `mayWaitForNode`: true if at most
+ * networks are left, and a node is down, whose tasks may hold them
+ */
 export async function removeNetworks(
   { api }: ConnectedMachine,
   stack: string,
   { signal }: StepContext,
-): Promise<{ left: string[]; held: Held[] }> {
+): Promise<{ left: string[]; held: Held[]; mayWaitForNode: boolean }> {
   const [{ services, tasks, nodes }, networks, all] = await Promise.all([
     viewStack(api, stack, signal),
     api.networks(stackFilter(stack), { signal }),
@@ -94,8 +98,10 @@ export async function removeNetworks(
     return other ? [{ network, service: other, holder: stackOf(other.Spec) }] : [];
   });
   const own = networks.filter(({ Name }) => !held.some(({ network }) => network.Name === Name));
-  if (services.length + containers.length === 0) {
+  const hasEnded = services.length + containers.length === 0;
+  if (hasEnded) {
     for (const { Id } of own) await removeIfFree(api, Id, signal);
   }
-  return { left: [...services.map(({ Spec }) => Spec.Name), ...containers, ...own.map(({ Name }) => Name)], held };
+  const left = [...services.map(({ Spec }) => Spec.Name), ...containers, ...own.map(({ Name }) => Name)];
+  return { left, held, mayWaitForNode: hasEnded && !nodes.every(isReady) };
 }

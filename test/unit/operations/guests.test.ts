@@ -183,6 +183,15 @@ describe('removal', () => {
     await remove();
     expect([await guests(), app.copies('pr-1_data')]).toEqual([[], []]);
   });
+
+  it('doesn’t wait for a network that a task on a dead node holds', async () => {
+    await declare();
+    await deploy({ db: database(on('node.hostname == n4')) });
+    for (const task of scene.simulation.machine('n4').tasks) task.isLost = true;
+    scene.simulation.machine('n4').setPower('off');
+    await remove();
+    expect(scene.warnings.join()).toMatch(/shop\/pr-1 stays listed .* from n4 /);
+  });
 });
 
 describe('backups', () => {
