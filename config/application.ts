@@ -3,6 +3,7 @@ import { routesStackName } from '../core/https/sites';
 import type { Problem } from '../core/problem';
 import type { ApplicationSettings } from './environment';
 import { declareSites } from './https/application';
+import type { SiteReader } from './https/resolved-sites';
 import { pluginProblems } from './plugins';
 import type { ApplicationEntry } from './schema/application';
 import type { ValidSettings } from './source';
@@ -17,18 +18,22 @@ export interface Surroundings {
   /** Unique among the applications of the swarm. */
   uniqueName: string;
   nodes: readonly BuilderNode[];
+  /** Called with all host names, once those that are outputs are known. Default: the provider compares them with others. */
+  reserve?: SiteReader['reserve'];
   check: (found: ComposeFindings, hostNames: readonly string[]) => { problems: Problem[]; warnings: Problem[] };
 }
 
 /** @throws EnvironmentError with every problem found, one a line */
 export function readApplication(
   valid: ValidSettings<ApplicationEntry>,
-  { target, uniqueName, nodes, check }: Surroundings,
+  { target, uniqueName, nodes, reserve, check }: Surroundings,
 ): ApplicationSettings {
   const { startFirst = target.startFirst, backup, registries } = valid.written;
   const written = { ...valid.written, ...swarmSettingsOf(target), startFirst };
-  const { found, https, complete } = declareStacks({ ...valid, written }, (file, load) =>
-    declareSites(file, load, routesStackName(uniqueName), target),
+  const { found, https, complete } = declareStacks(
+    { ...valid, written },
+    (file, load) => declareSites(file, load, routesStackName(uniqueName), target),
+    reserve,
   );
   const { problems, warnings } = check(found, https?.names ?? []);
   if (backup && !target.hasBackups)

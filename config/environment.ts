@@ -16,6 +16,8 @@ import type { ImageDeclaration, StackDeclaration } from '../components/stacks';
 import type { StackModel } from '../core/compose/model';
 import { type VolumePolicies } from '../core/swarm/data/volumes/local';
 import type { HttpsSettings } from './https';
+import type { HostNames } from './https/host-names';
+import type { ResolvedSites } from './https/resolved-sites';
 import { type SiteSettings } from './https/site-settings';
 import type { EnvironmentFile } from './schema';
 import { type SwarmSettings } from './swarm-settings';
@@ -38,11 +40,13 @@ export interface ApplicationSettings {
   models: Record<string, StackModel>;
   /** The sites, whose generated stack is among `stacks`. Default: none. */
   https?: SiteSettings;
+  /** Set if the settings of a site have outputs. */
+  resolvedSites?: pulumi.Output<ResolvedSites>;
   /** Settings that are allowed but probably unintended, one line each with file and place. */
   warnings: string[];
 }
 
-/** A complete environment (one Pulumi stack, from machines to compose stacks). Its own stacks are its first application. */
+/** A complete environment (one Pulumi stack, from machines to compose stacks). Its own stacks are its first application. A source in its firewall rules may be an output. */
 export interface Environment extends ApplicationSettings {
   /** The key that machines share, if it is known before any resource exists. */
   login?: ProviderArgs['login'];
@@ -60,6 +64,8 @@ export interface Environment extends ApplicationSettings {
   nodes: NodeSettings[];
   /** The proxies, whose stack is among `stacks`. Default: none. */
   https?: HttpsSettings;
+  /** The applications of the program add theirs. */
+  hostNames: HostNames;
   /** What further applications are checked against. */
   swarm: SwarmSettings;
   /** Set if the environment takes guests. `portRules`: the ports that they may publish. */

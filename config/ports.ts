@@ -29,6 +29,7 @@ import type { HttpsSettings } from './https';
 import { type AwsPorts, awsPorts } from './machines/aws-ports';
 import { traitsOf } from './machines/kinds';
 import type { EnvironmentFile } from './schema';
+import type { OutputSetting } from './stand-ins';
 
 /** A port in a compose file of the environment. */
 export interface DeclaredPort extends ServicePort {
@@ -55,14 +56,16 @@ export interface DeclaredPorts {
 
 const FIREWALL = 'hosts.firewall';
 
+/** @param sources the outputs for which the rules have stand-ins */
 export function declarePorts(
   file: EnvironmentFile,
   ports: readonly DeclaredPort[],
   https: HttpsSettings | undefined,
+  sources: readonly OutputSetting[] = [],
 ): DeclaredPorts {
   const firewall = firewallOf(file);
   const written: PortRules = { policy: firewall?.publishedPorts ?? NO_RULES.policy, allow: firewall?.allow ?? [] };
-  const aws = file.machines.kind === 'aws' ? awsPorts(file.machines, written, ports, https) : undefined;
+  const aws = file.machines.kind === 'aws' ? awsPorts(file.machines, written, ports, https, sources) : undefined;
   const limited = firewall && !aws ? unprotectedRegistries(ports, written) : [];
   const allow = [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))];
   const onHosts = aws?.onHosts ?? withSites({ ...written, allow }, https?.ports ?? []);
@@ -79,6 +82,7 @@ export function declarePorts(
     forGuests: { policy: firewall?.publishedPorts ?? 'closed', allow: written.allow },
     preflight: { limitedPorts: limited, portCheck },
     problems: [
+      ...(aws?.problems ?? []),
       ...sharedLoopbackProblems(ports),
       ...unfilterableProblems(filtered),
       ...(portCheck?.mayBePublic ? missingRuleProblems(ports, named) : []),

@@ -9,6 +9,7 @@ import type { Environment, NodeSettings } from './environment';
 import { neededNames } from './file/names';
 import { dockerDiskOf, firewallOf, hostSettings, unusualDataRoot } from './hosts';
 import { declareHttps } from './https';
+import { HostNames } from './https/host-names';
 import { declareMachine } from './machines';
 import { AWS_PREFLIGHT } from './machines/aws';
 import { declarePorts } from './ports';
@@ -19,6 +20,7 @@ import { Connections } from './ssh';
 import { LoginSecrets } from './ssh/secrets';
 import { availabilityOf } from './stacks/availability';
 import { byName, declareStacks } from './stacks/declared';
+import { withOutputs } from './stand-ins';
 import { swarmSettingsOf } from './swarm-settings';
 
 /** Finds further problems of a valid environment. */
@@ -28,8 +30,13 @@ export type Check = (environment: Environment) => { problems: Problem[]; warning
 export function readEnvironment(given: EnvironmentSource | OpenedSource, check?: Check): Environment {
   const source = given instanceof OpenedSource ? given : new OpenedSource(given);
   const { name } = source;
-  const { entries, found, https, complete } = declareStacks(source.validate(environmentSchema), declareHttps);
-  const ports = declarePorts(entries, found.published, https);
+  const valid = source.validate(environmentSchema);
+  const { ofFirewall: sources } = valid.outputs;
+  const hostNames = new HostNames();
+  const reserve = (own: readonly string[]): Problem[] => hostNames.reserve(`the environment ${name}`, own);
+  const { entries, found, https, complete } = declareStacks(valid, declareHttps, reserve);
+  reserve(https?.names ?? []);
+  const ports = declarePorts(entries, found.published, https, sources);
   const connections = new Connections(entries.ssh, pulumi.runtime.isDryRun(), isUnderMocks());
   const secrets = new LoginSecrets();
   const names = entries.nodes.map((node) => node.name);
@@ -53,7 +60,7 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
       packages,
       dockerDisk: dockerDiskOf(entries, node),
       ...(https?.nodes.includes(node.name) && { openPorts: https.ports }),
-      portFilter: ports.filterOf(node.name),
+      portFilter: withOutputs(ports.filterOf(node.name), sources),
       otherLabels: entries.membership.otherLabels,
       availability: availabilityOf(entries, node),
       machine,
@@ -80,8 +87,8 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
     // Keys of created machines aren't known in time.
     login: first?.kind === 'existing' ? secrets.knownKeyOf(first.connection) : undefined,
     engine: { ...entries.engine, daemon: entries.engine.daemon && withLogRotation(entries.engine.daemon) },
-    hosts: hostSettings(entries),
-    portRules: ports.rules,
+    hosts: withOutputs(hostSettings(entries), sources),
+    portRules: withOutputs(ports.rules, sources),
     backup: backupSettings(entries, name),
     limits: entries.limits,
     cluster: {
@@ -103,14 +110,16 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
       setupOpensFirewalls: entries.hosts.openSwarmPorts,
       names: neededNames(entries, found.images),
       publishedPorts: found.meshPorts,
+      // It only asks which ports have a rule, so it keeps the stand-ins, and works in every preview.
       ...ports.preflight,
       dataRoot: unusualDataRoot(entries),
       ...(entries.machines.kind === 'aws' && AWS_PREFLIGHT),
     },
     nodes,
     https,
+    hostNames,
     swarm: swarmSettingsOf(entries),
-    guests: entries.guests ? { portRules: ports.forGuests } : undefined,
+    guests: entries.guests ? { portRules: withOutputs(ports.forGuests, sources) } : undefined,
   };
   const { problems = [], warnings = [] } = check?.(environment) ?? {};
   source.refuse(problems);

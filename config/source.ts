@@ -19,6 +19,7 @@ import type { EnvironmentFile } from './schema';
 import { NO_PATH } from './schema/stack';
 import { composeLoader, type LoadCompose } from './stacks/files';
 import { withUnknownValues } from './stacks/unknown-values';
+import { findOutputs, type OutputSettings, type SettingsWithOutputs, withTexts } from './stand-ins';
 
 /** The value of `swarm:environment`, and where it comes from. */
 export interface EnvironmentSource {
@@ -39,6 +40,8 @@ export interface EnvironmentSource {
 export interface ValidSettings<File> {
   source: OpenedSource;
   written: File;
+  /** The outputs for which `written` has stand-ins. */
+  outputs: OutputSettings;
   load: LoadCompose;
   /** Places of the values that are encrypted, or passed as secrets. */
   secretPaths: readonly Path[];
@@ -85,19 +88,26 @@ export class OpenedSource {
   };
 
   /** @throws EnvironmentError */
-  validate<File extends Pick<EnvironmentFile, 'stacks' | 'images'>>(schema: z.ZodType<File>): ValidSettings<File> {
+  validate<File extends Pick<EnvironmentFile, 'stacks' | 'images'> & SettingsWithOutputs>(
+    schema: z.ZodType<File>,
+  ): ValidSettings<File> {
     const { encrypted = [], settings } = this;
     this.refuse([...schemaProblems(schema, settings.value), ...encryptedProblems(encrypted)]);
     const passed = withPassedValues(settings.value, process.env);
     this.refuse(passed.problems);
     const load = composeLoader();
-    const written = withUnknownValues(withHomeFolder(schema.parse(passed.settings)), passed.unknown, load);
+    const parsed = withUnknownValues(withHomeFolder(schema.parse(passed.settings)), passed.unknown, load);
+    const outputs = findOutputs(parsed, (problems) => {
+      this.refuse(problems);
+    });
+    const written = withTexts(parsed, [...outputs.ofSites, ...outputs.ofFirewall]);
     const objects = Object.entries(written.stacks).filter(([, { compose }]) => !namesFiles(compose));
     if (!this.isArguments)
       this.refuse(objects.map(([stack]) => ({ path: `stacks.${stack}.compose`, message: NO_PATH })));
     return {
       source: this,
       written,
+      outputs,
       load,
       secretPaths: [...encrypted, ...passed.secrets.map(({ keys }) => keys)],
       mask: maskOf(passed.secrets.map((secret) => secret.value)),

@@ -7,7 +7,7 @@ import { programAsOwner } from '../components/swarm/owner';
 import type { Environment } from '../config';
 import { type Target, TARGET_FORMAT, targetSettingsOf } from '../config/target';
 import type { EnvironmentAccess } from './access';
-import { withoutUnknowns } from './known-outputs';
+import { withoutUnknowns } from '../components/known-outputs';
 
 interface Parts {
   swarm: Swarm;

@@ -11,7 +11,7 @@ import { type HttpsAccess } from '../core/https/sites';
 import { isBuiltOnNodes } from '../core/registries';
 import type { EnvironmentAccess } from './access';
 import { type ChildOptions, deployApplication } from './deploy-application';
-import { isKnown } from './known-outputs';
+import { isKnown } from '../components/known-outputs';
 import { type EnvironmentOutputs } from './outputs';
 
 interface GuestOutputs {
@@ -64,7 +64,7 @@ export function deployAsGuest(
 }
 
 function declareGuest(settings: GuestSettings, target: Target, options: ChildOptions): GuestOutputs {
-  const { name, login, machines, stacks, images, https } = settings;
+  const { name, login, machines, stacks, images, https, resolvedSites } = settings;
   const { owner, clusterId, limits, portRules } = target;
   const { parent } = options;
   const provider = new Provider(resourceName('swarm', options), { login, guestOf: owner }, { parent });
@@ -78,7 +78,7 @@ function declareGuest(settings: GuestSettings, target: Target, options: ChildOpt
         return { name: node, role, address, kernelVersion, connection };
       }),
       stacks: stacks.map((stack) => stack.name),
-      hostNames: https?.names.toSorted(),
+      hostNames: resolvedSites?.apply(({ names }) => names.toSorted()) ?? https?.names.toSorted(),
       repositories: images.map(({ repository }) => repository).filter(isBuiltOnNodes),
       needs: [...(https ? (['https'] as const) : []), ...(settings.needsBackups ? (['backup'] as const) : [])],
       temporary: settings.isTemporary,

@@ -11,15 +11,10 @@ const LOCAL = Symbol('the environment of this target');
 
 /** An environment as the applications of its own program see it. */
 export class LocalTarget {
-  /** Who has each host name, such as `the application shop`. */
-  private readonly hostNames: Map<string, string>;
-
   constructor(
     private readonly environment: Environment,
     readonly swarm: DeclaredSwarm,
-  ) {
-    this.hostNames = new Map(environment.https?.names.map((name) => [name, `the environment ${environment.name}`]));
-  }
+  ) {}
 
   /** Returns undefined for a target that doesn't come from an Environment of this program. */
   static of(target: unknown): LocalTarget | undefined {
@@ -35,29 +30,27 @@ export class LocalTarget {
   admit(valid: ValidSettings<ApplicationEntry>): ApplicationSettings {
     const { environment } = this;
     const { name } = valid.source;
+    const holder = `the application ${name}`;
     const application = readApplication(valid, {
       target: { ...targetSettingsOf(environment), name: `the environment ${environment.name}` },
       uniqueName: name,
       nodes: environment.nodes,
+      reserve: (hostNames) => environment.hostNames.reserve(holder, hostNames),
       check: (_found, hostNames) => ({
-        problems: [...this.takenNames(hostNames), ...(valid.written.temporary ? [NOT_A_GUEST] : [])],
+        problems: [
+          ...environment.hostNames.problems(holder, hostNames),
+          ...(valid.written.temporary ? [NOT_A_GUEST] : []),
+        ],
         warnings: [],
       }),
     });
-    for (const hostName of application.https?.names ?? []) this.hostNames.set(hostName, `the application ${name}`);
+    environment.hostNames.reserve(holder, application.https?.names ?? []);
     const volumes = { ...environment.volumes, ...application.volumes };
     return {
       ...application,
       registries: { ...environment.registries, ...application.registries },
       volumes: Object.keys(volumes).length > 0 ? volumes : undefined,
     };
-  }
-
-  private takenNames(names: readonly string[]): Problem[] {
-    return names.flatMap((name) => {
-      const holder = this.hostNames.get(name);
-      return holder ? [{ path: 'https.sites', message: `${name} belongs to ${holder}; choose another name` }] : [];
-    });
   }
 }
 

@@ -14,7 +14,7 @@ import { exportTarget } from './exported-target';
 import { withFormerNames } from './former-names';
 import { serveHttps } from './https';
 import { declareIntent } from './intent';
-import { withoutUnknowns } from './known-outputs';
+import { withoutUnknowns } from '../components/known-outputs';
 import { LocalTarget } from './local-target';
 import type { EnvironmentOutputs } from './outputs';
 import { ImagesAndStacks } from './stacks';

@@ -72,6 +72,8 @@ export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volume
   compose: string | readonly string[] | ComposeSpecificationArgs;
   /** @internal The compose files, if they have been read already. Default: they are read from `compose`. */
   files?: ComposeFiles;
+  /** @internal The text to deploy, if the text in `files` has stand-ins for outputs. Default: the text in `files`. */
+  resolvedText?: pulumi.Output<string>;
   /** Values of `${NAME}` in the compose file. */
   variables?: Texts;
   /** Path of a `.env` file with further variables, or a list of them. `variables` take precedence, then later files. */
@@ -209,10 +211,10 @@ export class ComposeStack extends pulumi.ComponentResource {
     );
     addSchedulers(name, args, { parent: this, dependsOn, namePrefix: options?.namePrefix });
     this.endpoints = pulumi
-      .all([stack.services, pulumi.output(args.endpoints)])
+      .all([stack.services, pulumi.output(args.endpoints), pulumi.output({ rules: args.portRules, sites: args.sites })])
       // Mocks that only return a resource's inputs have no services.
-      .apply(([services, endpoints]) =>
-        withSites(urlsOf((services as typeof services | undefined) ?? {}, endpoints, args.portRules), args.sites),
+      .apply(([services, endpoints, { rules, sites }]) =>
+        withSites(urlsOf((services as typeof services | undefined) ?? {}, endpoints, rules), sites),
       );
     this.registerOutputs({ endpoints: this.endpoints });
   }
@@ -246,11 +248,11 @@ interface StackTexts extends Pick<ComposeFiles, 'file' | 'layers'> {
   text: pulumi.Input<string>;
 }
 
-function textsOf({ compose, files: known }: ComposeStackArgs, stack: string): StackTexts {
+function textsOf({ compose, files: known, resolvedText }: ComposeStackArgs, stack: string): StackTexts {
   if (!namesFiles(compose))
     return { compose: literal(compose), now: ownText(compose), text: specificationText(compose), file: '', layers: [] };
   const { text, ...files } = known ?? readComposeFiles(compose, stack);
-  return { compose: text, now: { text }, text, ...files };
+  return { compose: resolvedText ?? text, now: { text }, text: resolvedText ?? text, ...files };
 }
 
 /** Combines the compose file with the variables and overrides of the stack. */

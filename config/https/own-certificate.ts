@@ -5,6 +5,7 @@ import { knownText } from '../../components/deferred';
 import { hostFor } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
 import { readSource } from '../../core/read-text';
+import { hasStandIn } from '../../core/stand-ins';
 import { expandHome } from '../file/paths';
 import type { SiteEntry } from '../schema/https';
 
@@ -46,7 +47,7 @@ export function readOwnCertificate(site: SiteEntry, names: readonly string[], at
   const chain = certificatesIn(file.text) ?? [];
   const [leaf] = chain;
   if (!leaf) return refuse('certificateFile', `${certificateFile} has no valid certificate in PEM format`);
-  const uncovered = names.filter((name) => !covers(leaf, name));
+  const uncovered = names.filter((name) => !hasStandIn(name) && !covers(leaf, name));
   if (uncovered.length > 0) {
     const has = leaf.subjectAltName ?? 'no alternative names';
     return refuse('certificateFile', `its first certificate isn’t valid for ${uncovered.join(', ')}; it has ${has}`);

@@ -5,6 +5,7 @@ import { HTTP_PORT, isWildcard, namesIssuedBy, type Proxies, publishedPorts, typ
 import { isPublicAddress } from '../../core/ip-addresses';
 import type { Problem } from '../../core/problem';
 import { grouped } from '../../core/records';
+import { hasStandIn } from '../../core/stand-ins';
 import type { EnvironmentFile } from '../schema';
 import { LETS_ENCRYPT, type SiteEntry } from '../schema/https';
 import type { Models } from './routes';
@@ -21,7 +22,7 @@ const LONGEST_PASSWORD_BYTES = 72;
 /** The sites of an environment or an application, and the settings of the proxies that decide on their certificates. */
 type Served = Pick<Proxies, 'sites' | 'http' | 'acme'>;
 
-export function sitePath({ names: [key] }: Pick<Site, 'names'>): string {
+export function sitePath({ names, key = names[0] }: Pick<Site, 'key' | 'names'>): string {
   return `https.sites["${key}"]`;
 }
 
@@ -33,7 +34,8 @@ export function nameProblems(proxies: Served): Problem[] {
     const { name, site } = entry;
     const first = all.find((other) => other.name === name) ?? entry;
     const problemOf = (): string | undefined => {
-      if (first !== entry) return `${name} is a name of ${first.site.names[0]} already; remove one of them`;
+      if (first !== entry)
+        return `${name} is a name of ${first.site.key ?? first.site.names[0]} already; remove one of them`;
       if (isIPv4(name) && address !== entry) {
         return `only one name of all sites can be an IP address, as clients send no server name for an address; ${address?.name} is one already`;
       }
@@ -47,6 +49,7 @@ export function nameProblems(proxies: Served): Problem[] {
 
 function acmeRefusal(name: string, { http, acme }: Served): string | undefined {
   if (!http) return `ACME needs port ${HTTP_PORT} for ${name}, but https.http is false`;
+  if (hasStandIn(name)) return undefined;
   if (isWildcard(name)) return `ACME only certifies ${name} by a challenge in DNS, which the proxies can’t answer`;
   if (isIPv4(name)) return `${name} is an address, but the proxies only order certificates for domains`;
   const isRefused = acme.directory === LETS_ENCRYPT && PRIVATE_NAME.test(name);

@@ -1,6 +1,7 @@
 /** What the sites of an environment and those of an application have in common: a generated stack, and its place among the others. */
 import type { Site } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
+import { hasStandIn } from '../../core/stand-ins';
 import type { EnvironmentFile } from '../schema';
 import { stack as stackSchema, type StackEntry } from '../schema/stack';
 import { composeOf, type LoadCompose, type StackCompose } from '../stacks/files';
@@ -9,7 +10,7 @@ import { type Model, type Models, servedUrls } from './routes';
 export interface SiteSettings {
   /** Name of the generated stack with the routes. */
   stack: string;
-  /** All names of the sites. */
+  /** All names of the sites, except for outputs. */
   names: string[];
   /** True if a site uses Let's Encrypt. */
   usesLetsEncrypt: boolean;
@@ -43,6 +44,13 @@ export function withGeneratedFile(load: LoadCompose, text: string): LoadCompose 
   return (places) => (places === GENERATED ? { files: { text, file: GENERATED, layers: [] } } : load(places));
 }
 
+/** @param load the result of {@link withGeneratedFile} */
+export function generatedText(load: LoadCompose): string {
+  const loaded = load(GENERATED);
+  if ('failure' in loaded) throw new Error(loaded.failure);
+  return loaded.files.text;
+}
+
 export function describeSites(
   sites: readonly Site[],
   models: Models,
@@ -50,7 +58,7 @@ export function describeSites(
 ): Pick<SiteSettings, 'names' | 'served' | 'stacksInMaintenance'> {
   const closed = sites.filter(({ maintenance }) => maintenance !== undefined);
   return {
-    names: sites.flatMap(({ names }) => names),
+    names: sites.flatMap(({ names }) => names).filter((name) => !hasStandIn(name)),
     served: servedUrls(sites, models, clientPort),
     stacksInMaintenance: [...servedUrls(closed, models).keys()],
   };

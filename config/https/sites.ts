@@ -21,11 +21,12 @@ export function readSites(https: Pick<HttpsEntry, 'sites' | 'issuer'>, models: M
   const warnings: Problem[] = [];
   const secrets: Sites['secrets'] = {};
   const passwords = new Map<Site, SiteEntry['users']>();
-  const sites = sorted(https.sites ?? {}).map(([name, written]): Site => {
+  const sites = sorted(https.sites ?? {}).map(([key, written]): Site => {
     const entry: SiteEntry = typeof written === 'string' ? { service: written, names: [], paths: {} } : written;
+    const name = entry.host ?? key;
     const redirects = entry.redirects?.toSorted() ?? [];
     const names = [name, ...entry.names.toSorted(), ...redirects] as const;
-    const at = sitePath({ names });
+    const at = sitePath({ key, names });
     const targets = [['/', entry.service] as const, ...sorted(entry.paths)];
     const routes = targets.flatMap(([path, target]) => {
       const { route, problem } = resolveRoute(path, target, models);
@@ -39,11 +40,12 @@ export function readSites(https: Pick<HttpsEntry, 'sites' | 'issuer'>, models: M
       problems.push({
         path: `${at}.redirects`,
         message:
-          'can’t redirect to a wildcard; use a plain domain as the site’s key, and list the wildcard under names',
+          'can’t redirect to a wildcard; use a plain domain as the site’s key or host, and list the wildcard under names',
       });
     warnings.push(...own.warnings);
-    if (own.privateKey !== undefined) secrets[FILES.key({ names })] = own.privateKey;
+    if (own.privateKey !== undefined) secrets[FILES.key({ key, names })] = own.privateKey;
     const site: Site = {
+      key,
       names,
       redirects,
       compress: entry.compress ?? false,

@@ -12,8 +12,10 @@ import {
 import type { AllowedTraffic } from '../../core/hosts/settings';
 import { isInNetwork, parseCidr } from '../../core/ip-addresses';
 import type { Problem } from '../../core/problem';
+import { hasStandIn } from '../../core/stand-ins';
 import type { HttpsSettings } from '../https';
 import type { AwsMachines } from '../schema';
+import type { OutputSetting } from '../stand-ins';
 
 type Entry = Pick<PublishedPort, 'port' | 'protocol'>;
 
@@ -26,6 +28,7 @@ export interface AwsPorts {
   onHosts: PortRules;
   /** The combined effect of the security groups and the rules on the hosts. */
   together: PortRules;
+  problems: Problem[];
   warnings: Problem[];
 }
 
@@ -43,6 +46,7 @@ export function awsPorts(
   written: PortRules,
   ports: readonly ServicePort[],
   https: Pick<HttpsSettings, 'ports' | 'nodes'> | undefined,
+  sources: readonly OutputSetting[],
 ): AwsPorts {
   const opened = withProxyPorts(listed, https);
   const openedNames = new Set(opened.map(nameOf));
@@ -66,7 +70,7 @@ export function awsPorts(
       entriesOf([port]).some((entry) => sourcesAt(entry, written).some((source) => source !== 'members')),
   );
   return {
-    publish,
+    publish: publish.map((entry) => withNetworksOfOutputs(entry, sources)),
     amongNodes,
     onHosts: { ...written, allow: [...written.allow, ...onHosts] },
     together: {
@@ -76,11 +80,38 @@ export function awsPorts(
         ...amongNodes.map((entry) => ({ ...entry, from: ['members'] })),
       ],
     },
+    problems: opened.flatMap((entry) => outputProblems(entry, written)),
     warnings: describePorts(keptClosed).map((port) => ({
       path: 'hosts.firewall.allow',
       message: `the security groups keep ${port} closed in spite of its rule; add it to machines.publish, or set \`publishedPorts: closed\`, so that rules also open the security groups`,
     })),
   };
+}
+
+/** Moves the stand-ins out of `from`. */
+function withNetworksOfOutputs(entry: PublishedPort, sources: readonly OutputSetting[]): PublishedPort {
+  const own = sources.filter(({ standIn }) => entry.from.includes(standIn));
+  if (own.length === 0) return entry;
+  const from = entry.from.filter((source) => !hasStandIn(source));
+  return { ...entry, from, fromOutputs: own.map(({ value }) => value.apply(asNetwork)) };
+}
+
+/** Each network of a security group is a resource, and a preview can't tell how many an intersection with an output has. */
+function outputProblems(entry: PublishedPort, rules: PortRules): Problem[] {
+  const hasOutput = hasOwnRule(entry.port, entry.protocol, rules) && sourcesAt(entry, rules).some(hasStandIn);
+  if (!hasOutput || isForEverybody(entry)) return [];
+  const message =
+    `limits port ${nameOf(entry)} to some networks, which can't be combined with the output in its rule under ` +
+    `hosts.firewall.allow; set \`from: [${EVERYBODY.join()}]\` here, as that rule limits the security groups too`;
+  return [{ path: 'machines.publish', message }];
+}
+
+function isForEverybody({ from }: PublishedPort): boolean {
+  return EVERYBODY.every((network) => from.includes(network));
+}
+
+function asNetwork(source: string): string {
+  return source.includes('/') ? source : `${source}/${source.includes(':') ? 128 : 32}`;
 }
 
 /** Opens the ports of the proxies to everyone, unless `publish` has networks for them. */
@@ -116,15 +147,14 @@ function sourcesAt({ port, protocol }: Entry, rules: PortRules): readonly string
  * disjoint.
  */
 function narrowed(entry: PublishedPort, rules: PortRules): PublishedPort {
-  const others = sourcesAt(entry, rules).flatMap((source) => {
-    if (source === 'members') return [];
-    return source.includes('/') ? source : `${source}/${source.includes(':') ? 128 : 32}`;
-  });
+  const sources = sourcesAt(entry, rules);
+  const others = sources.filter((source) => source !== 'members' && !hasStandIn(source)).map(asNetwork);
+  const outputs = isForEverybody(entry) ? sources.filter(hasStandIn) : [];
   const isInside = (inner: string, outer: string): boolean => {
     const [one, other] = [parseCidr(inner), parseCidr(outer)];
     return one !== undefined && other !== undefined && one.prefix >= other.prefix && isInNetwork(one.address, other);
   };
   const inside = (some: readonly string[], all: readonly string[]): string[] =>
     some.filter((inner) => all.some((outer) => isInside(inner, outer)));
-  return { ...entry, from: [...new Set([...inside(entry.from, others), ...inside(others, entry.from)])] };
+  return { ...entry, from: [...new Set([...inside(entry.from, others), ...inside(others, entry.from), ...outputs])] };
 }

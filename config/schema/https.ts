@@ -2,7 +2,7 @@
 import { isIPv4 } from 'node:net';
 import * as z from 'zod';
 import { network } from './hosts/places';
-import { file, host, input, text } from './values';
+import { file, host, input, inputWithStandIn, text } from './values';
 
 export const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
 
@@ -10,11 +10,13 @@ export const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
 const DOMAIN = /^(\*\.(?=.*\.))?([a-z\d]([a-z\d-]{0,61}[a-z\d])?\.)*[a-z]([a-z\d-]{0,61}[a-z\d])?$/;
 const LONGEST_DOMAIN = 253;
 
-const name = z.string().refine((value) => isIPv4(value) || (value.length <= LONGEST_DOMAIN && DOMAIN.test(value)), {
-  error:
-    'must be a domain in lower-case ASCII, such as shop.example.org, without https://, a port or a path; ' +
-    'or *.example.org, or an IPv4 address',
-});
+export const hostName = z
+  .string()
+  .refine((value) => isIPv4(value) || (value.length <= LONGEST_DOMAIN && DOMAIN.test(value)), {
+    error:
+      'must be a domain in lower-case ASCII, such as shop.example.org, without https://, a port or a path; ' +
+      'or *.example.org, or an IPv4 address',
+  });
 
 const SERVICE = 'must be <stack>_<service>:<port>, such as shop_web:8080, with the port inside the container';
 const service = z
@@ -46,12 +48,19 @@ const site = z.strictObject({
     description: 'The service that gets the requests, with the port on which its containers listen for HTTP.',
     examples: ['shop_web:8080'],
   }),
+  host: inputWithStandIn(hostName)
+    .optional()
+    .meta({
+      description:
+        'The site’s domain. A program can pass an output, such as the name of a DNS record. Default: the site’s key.',
+      examples: ['shop.example.org'],
+    }),
   names: z
-    .array(name)
+    .array(hostName)
     .default([])
     .meta({ description: 'Further names of the site.', examples: [['www.example.org']] }),
   redirects: z
-    .array(name)
+    .array(hostName)
     .optional()
     .meta({
       description: 'Further names that redirect to the site’s domain, with path and query. They get certificates too.',
@@ -84,7 +93,7 @@ const site = z.strictObject({
       examples: [{ alice: { secure: '…' } }],
     }),
   allow: z
-    .array(network)
+    .array(inputWithStandIn(network))
     .min(1)
     .optional()
     .meta({
@@ -126,8 +135,9 @@ const acme = z.strictObject({
     .meta({ description: 'Certificate of the authority that signed the ACME server’s own certificate, PEM.' }),
 });
 
-const sites = z.record(name, z.union([service, site], { error: `${SERVICE}; or a mapping with the key service` }));
-const SITES = 'The sites, by domain. `shop_web:8080` is short for `{ service: shop_web:8080 }`.';
+const sites = z.record(hostName, z.union([service, site], { error: `${SERVICE}; or a mapping with the key service` }));
+const SITES =
+  'The sites, by domain, or by a name such as `shop` if they have a `host`. `shop_web:8080` is short for `{ service: shop_web:8080 }`.';
 
 /** An application has no proxies of its own. */
 export const applicationHttps = z.strictObject({

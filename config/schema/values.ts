@@ -33,6 +33,12 @@ export function input<Text extends z.ZodType<string>>(schema: Text): z.ZodUnion<
   return z.union([schema, deferred]);
 }
 
+/** Like {@link input}, but the settings have a stand-in in place of the output when they are read (config/stand-ins.ts). */
+export function inputWithStandIn(schema: z.ZodString): z.ZodType<string, string | Deferred<string>> {
+  const union: z.ZodType = input(schema);
+  return union as z.ZodType<string, string | Deferred<string>>;
+}
+
 /** Texts by name that a program may give as outputs or promises. YAML reads 1.10 as the number 1.1, so only text is taken. */
 export const inputs = z.record(z.string(), input(z.string()));
 

@@ -10,12 +10,14 @@ import type { ApplicationSettings } from '../environment';
 import { missingSecret } from '../file/encrypted';
 import type { MergedSettings } from '../file/shared';
 import { withMaintenanceFirst } from '../https/maintenance';
+import { resolveSites, type SiteReader } from '../https/resolved-sites';
 import type { DeclaredSites, SiteSettings } from '../https/site-settings';
 import { EnvironmentError } from '../problems';
 import type { EnvironmentFile } from '../schema';
 import type { ApplicationEntry } from '../schema/application';
 import type { StackEntry } from '../schema/stack';
 import type { ValidSettings } from '../source';
+import { withOutputs, withTexts } from '../stand-ins';
 import type { SwarmSettings } from '../swarm-settings';
 import { type BuiltEnvironment, declareBuilds } from './builds';
 import { contextProblems, type KeySettings } from './context-secrets';
@@ -51,8 +53,9 @@ export interface DeclaredStacks<File, Sites> {
 }
 
 export function declareStacks<File extends ApplicationFile, Sites extends SiteSettings>(
-  { source, written, load: loadFiles, secretPaths, mask }: ValidSettings<File>,
+  { source, written, outputs, load: loadFiles, secretPaths, mask }: ValidSettings<File>,
   declareSites: (file: File & BuiltEnvironment, load: LoadCompose) => DeclaredSites<File & BuiltEnvironment, Sites>,
+  reserve?: SiteReader['reserve'],
 ): DeclaredStacks<File, Sites> {
   const { name, settings, isInFile } = source;
   const builds = declareBuilds(written, secretPaths, loadFiles);
@@ -83,12 +86,17 @@ export function declareStacks<File extends ApplicationFile, Sites extends SiteSe
     ];
     if (lines.length > 0) throw new EnvironmentError(lines.map(mask));
 
+    const read: SiteReader['read'] = (texts) =>
+      declareSites(withTexts(builds.environment, outputs.ofSites, texts), loadFiles);
+    const resolvedSites = resolveSites({ source, outputs }, { read, reserve, warnings: sites.warnings });
     const context = { settings, load, images: entries.images, secretPaths: source.encrypted && secretPaths };
     const stacks = Object.entries(entries.stacks).map(([stack, entry]) => ({
       ...stackSettings(stack, entry, context),
       claims: found.claims[stack],
-      sites: https?.served.get(stack),
+      sites: withOutputs(https?.served.get(stack), outputs.ofSites),
+      ...(resolvedSites && stack === https?.stack && { resolvedText: resolvedSites.compose }),
     }));
+    const models = Object.entries(found.models).filter(([stack]) => !resolvedSites || stack !== https?.stack);
     const warnings = [
       ...found.unused,
       ...sites.warnings,
@@ -104,8 +112,9 @@ export function declareStacks<File extends ApplicationFile, Sites extends SiteSe
         .map(([image, entry]) => ({ name: image, ...entry, repository: repositoryOf(image, entries.images) }))
         .sort(byName),
       stacks: stacks.sort(byName),
-      models: found.models,
+      models: Object.fromEntries(models),
       https,
+      resolvedSites,
       warnings: [
         ...builds.warnings,
         ...found.warnings,

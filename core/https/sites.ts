@@ -60,7 +60,9 @@ export interface Route {
 }
 
 export interface Site {
-  /** Domains, wildcards like `*.example.org`, or an IPv4 address. The first one is the site's key in the environment. */
+  /** Its name in messages and in the names of files. Default: the first of its names. */
+  key?: string;
+  /** Domains, wildcards like `*.example.org`, or an IPv4 address. The first one is the site's main name. */
   names: readonly [string, ...string[]];
   /** Those of the names that redirect to the first one. */
   redirects: readonly string[];
@@ -144,14 +146,14 @@ export const FILES = {
   acmeAuthority: 'acme-authority.crt',
   rootCertificate: 'root.crt',
   rootKey: 'root.key',
-  chain: (site: Pick<Site, 'names'>): string => `site-${fileNameOf(site)}.crt`,
-  key: (site: Pick<Site, 'names'>): string => `site-${fileNameOf(site)}.key`,
+  chain: (site: Pick<Site, 'key' | 'names'>): string => `site-${fileNameOf(site)}.crt`,
+  key: (site: Pick<Site, 'key' | 'names'>): string => `site-${fileNameOf(site)}.key`,
   /** @param number the position in {@link loginsOf}; names of users may have characters that swarm refuses here */
   password: (number: number): string => `password-${number}`,
 };
 
-function fileNameOf({ names: [name] }: Pick<Site, 'names'>): string {
-  return name.replace('*', '_');
+function fileNameOf({ names, key = names[0] }: Pick<Site, 'key' | 'names'>): string {
+  return key.replace('*', '_');
 }
 
 /** Lists the users of all sites. */

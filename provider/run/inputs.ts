@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { StepError } from '../../core/errors';
 import { type Problem } from '../../core/problem';
-import { isRecord, isRecordOrList } from '../../core/records';
+import { isRecord, isRecordOrList, mapValues } from '../../core/records';
 import { type Connection, usesOpenSsh } from '../../core/ssh/connection';
 import { withLoginOf } from '../../core/ssh/login';
 import { childPath, containsUnknown, UNKNOWN, type Unknown } from '../../core/state/values';
@@ -183,4 +183,14 @@ export function limitFailures(limits: WithUnknowns<Partial<Limits> | undefined>,
     const good = (seconds as unknown) === UNKNOWN || (typeof seconds === 'number' && seconds > 0);
     return good ? [] : [{ property, reason: 'must be a number of seconds above 0' }];
   });
+}
+
+/** Returns a value in which only texts can be unknown, with `[unknown]` for these; undefined if the whole value is unknown. */
+export function withUnknownTexts<Value>(value: Value): Resolved<Value> | undefined {
+  const filled = (part: unknown): unknown => {
+    if (part === UNKNOWN) return '[unknown]';
+    if (Array.isArray(part)) return part.map(filled);
+    return isRecord(part) ? mapValues(part, filled) : part;
+  };
+  return value === UNKNOWN ? undefined : (filled(value) as Resolved<Value>);
 }

@@ -1,6 +1,6 @@
 import * as ec2 from '@pulumi/aws/ec2';
 import * as vpc from '@pulumi/aws/vpc';
-import type * as pulumi from '@pulumi/pulumi';
+import * as pulumi from '@pulumi/pulumi';
 import { ALWAYS_DELETABLE } from '../../options';
 import type { AwsChildOptions } from './options';
 
@@ -10,6 +10,8 @@ export interface PublishedPort {
   protocol: 'tcp' | 'udp';
   /** Networks in CIDR notation. */
   from: readonly string[];
+  /** Further IPv4 networks, which are outputs of other resources. Default: none. */
+  fromOutputs?: readonly pulumi.Output<string>[];
   /** Names of the machines to which a load balancer sends the connections. Default: all. */
   machines?: readonly string[];
 }
@@ -45,7 +47,7 @@ interface Rule {
   /** Name, or number from https://www.iana.org/assignments/protocol-numbers. */
   protocol: string;
   port?: number;
-  from: ec2.SecurityGroup | string;
+  from: ec2.SecurityGroup | string | pulumi.Output<string>;
   /** True for the rule of a published port. */
   isPublished?: boolean;
 }
@@ -163,16 +165,21 @@ export class SecurityGroups {
 }
 
 function publishRules(ports: readonly PublishedPort[]): Rule[] {
-  return ports.flatMap(({ port, protocol, from }) =>
-    from.map((source) => ({
-      name: `publish-${port}-${protocol}-${nameOf(source)}`,
+  return ports.flatMap(({ port, protocol, from, fromOutputs = [] }) => {
+    const sources = [
+      ...from.map((source) => ({ name: nameOf(source), source })),
+      // The name of a resource has to be known in a preview.
+      ...fromOutputs.map((source, index) => ({ name: `output-${index + 1}`, source })),
+    ];
+    return sources.map(({ name, source }) => ({
+      name: `publish-${port}-${protocol}-${name}`,
       description: `Published port ${port}`,
       protocol,
       port,
       from: source,
       isPublished: true,
-    })),
-  );
+    }));
+  });
 }
 
 /** Replaces colons, which separate the parts of a Pulumi URN. */
@@ -183,6 +190,7 @@ function nameOf(network: string): string {
 function sourceOf(
   from: Rule['from'],
 ): Pick<vpc.SecurityGroupIngressRuleArgs, 'referencedSecurityGroupId' | 'cidrIpv4' | 'cidrIpv6'> {
+  if (pulumi.Output.isInstance<string>(from)) return { cidrIpv4: from };
   if (typeof from !== 'string') return { referencedSecurityGroupId: from.id };
   return from.includes(':') ? { cidrIpv6: from } : { cidrIpv4: from };
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { portOrRange } from '../../../core/hosts/rules';
 import { allowedTraffic } from '../../../core/settings/host';
-import { about, port, textLike } from '../values';
+import { about, inputWithStandIn, port, textLike } from '../values';
 import { membersOrNetwork, network } from './places';
 
 const { error } = portOrRange;
@@ -11,7 +11,7 @@ const traffic = allowedTraffic.properties;
 const allowed = z.strictObject({
   port: z.union([port, portRange], { error }).optional().meta(about(traffic.port)),
   protocol: z.enum(['tcp', 'udp']).optional().meta(about(traffic.protocol)),
-  from: z.array(membersOrNetwork).min(1).optional().meta(about(traffic.from)),
+  from: z.array(inputWithStandIn(membersOrNetwork)).min(1).optional().meta(about(traffic.from)),
 });
 
 export const firewall = z

@@ -28,6 +28,7 @@ import {
   machineOf,
   valueDiff,
   limitFailures,
+  withUnknownTexts,
 } from '../../run/inputs';
 import { isGivenUp } from '../../run/outages/given-up';
 import { type FilterState } from '../../run/checked-resources';
@@ -84,10 +85,12 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   check(inputs: PreviewInputs<PortFilterInputs>): CheckResult {
     const settings = settingsOf(inputs);
     const failures = [...connectionFailures(inputs.connection, 'connection'), ...limitFailures(inputs.limits)];
+    // With unknown sources, the filter still closes the ports that stacks bind to 127.0.0.1.
+    const filter = settingsOf({ ...inputs, rules: withUnknownTexts(inputs.rules) ?? UNKNOWN });
+    if (filter) this.run.checked.addPortFilter(filter.name, { rules: filter.rules, ports: filter.ports });
     if (!settings) return { failures };
     const { name, rules, ports } = settings;
     this.declared.set(name, inputs);
-    this.run.checked.addPortFilter(name, { rules, ports });
     if (!['open', 'closed'].includes(rules.policy))
       failures.push({ property: 'rules.policy', reason: 'must be open or closed' });
     for (const [index, { published, protocol }] of ports.entries()) {
@@ -118,7 +121,7 @@ export class PortFilterResource implements Resource<PortFilterInputs, PortFilter
   }
 
   describe(news: PreviewInputs<PortFilterInputs>, old?: ExistingFilter): string[] {
-    const rules = getResolved(news.rules);
+    const rules = withUnknownTexts(news.rules);
     const former = old?.inputs ?? this.replaced.get(String(getResolved(news.name)));
     if (!former) return [];
     const [before, after] = [former.rules, rules ?? former.rules].map(({ allow }) => formatTraffic(allow) || 'none');

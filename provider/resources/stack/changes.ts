@@ -10,8 +10,9 @@ import {
 } from '../../../core/compose/diff/describe';
 import { networkName } from '../../../core/compose/swarm-spec';
 import { overlap, startsWith } from '../../../core/compose/yaml/paths';
-import { newRouteLines, followsFromRoutes } from '../../../core/https/route-labels';
+import { newRouteLines, followsFromRoutes, routeLine } from '../../../core/https/route-labels';
 import { isHttpsStack, ROUTES_SERVICE } from '../../../core/https/sites';
+import { hasStandIn } from '../../../core/stand-ins';
 import { secretPlaces, placeInState } from '../../../core/state/stack-encoding';
 import { childPath, UNKNOWN, type PropertyPath } from '../../../core/state/values';
 import { declaredMounts, localNames, policyOf } from '../../../core/swarm/data/volumes/local';
@@ -104,7 +105,7 @@ export function describeStack(
     ...(outputs.isRecordMissing ? ['the swarm has lost the record of its data: writing it again'] : []),
     ...databaseLoginLines(news, old),
     ...downtimeLines(news, old, changes, isSecret),
-    ...changeLines(isProxies ? changes.filter((change) => !followsFromRoutes(change)) : changes, telling),
+    ...changeLines(isProxies ? routeChanges(changes) : changes, telling),
     ...upgradeLines(news, old, changes),
     ...(outputs.isLost || isOnNewSwarm(old, news)
       ? ['its swarm is gone; its services only start again where their data is']
@@ -128,6 +129,16 @@ export function describeStack(
     ...hostnameLines(old, news),
   ];
   return limited([...new Set(lines)]);
+}
+
+/** Returns the changes of a generated stack that a user cares about. A route that is gone may return under an unknown name. */
+function routeChanges(all: readonly StackChange[]): StackChange[] {
+  const changes = all.filter((change) => !followsFromRoutes(change));
+  if (!changes.some(({ keys }) => keys.some(hasStandIn))) return changes;
+  return changes.map((change) => {
+    const isRemovedRoute = change.kind === 'delete' && routeLine(change) !== undefined;
+    return isRemovedRoute ? { ...change, new: '[unknown]' } : change;
+  });
 }
 
 /**

@@ -20,7 +20,7 @@ import type { DataEntry } from '../../../core/swarm/data/record';
 import { LONGEST_SAFE_GRACE_SECONDS } from '../../../core/swarm/releases/slow-stop';
 import { replacesMeshPorts } from '../../../core/swarm/services/mesh-ports';
 import type { Existing, PreviewInputs } from '../../protocol/resource';
-import { getResolved, isResolved } from '../../run/inputs';
+import { getResolved, isResolved, withUnknownTexts } from '../../run/inputs';
 import type { StackInputs, StackOutputs } from './state/properties';
 import { isPullAsked, storageIn } from './tags';
 
@@ -46,7 +46,7 @@ export function downtimeLines(
   if (isHttpsStack(old.outputs.name) && restarted.has(ROUTES_SERVICE))
     return ['the proxies reload without a restart, and other sites go on answering'];
   const startFirst = getResolved(news.startFirst) === true;
-  const sites = getResolved(news.sites) ?? {};
+  const sites = withUnknownTexts(news.sites) ?? {};
   const replaced = new Set(
     changes.flatMap(({ keys: [, name], effect }) => (effect === 'replacesService' ? [name] : [])),
   );

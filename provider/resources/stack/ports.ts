@@ -27,14 +27,14 @@ import { type PropertyPath } from '../../../core/state/values';
 import { addressOf, hostnameOf } from '../../../core/swarm/nodes';
 import { type PreviewInputs } from '../../protocol/resource';
 import { type FilterState } from '../../run/checked-resources';
-import { getResolved } from '../../run/inputs';
+import { getResolved, withUnknownTexts } from '../../run/inputs';
 import { type RunParts } from '../../run/run';
 import { type StackInputs } from './state/properties';
 
 type Inputs = Pick<PreviewInputs<StackInputs>, 'name' | 'model' | 'portRules'>;
 type Secrets = ReadonlySet<PropertyPath>;
 
-/** Returns the ports of a stack as far as they are known, with their rules. */
+/** Returns the ports of a stack as far as they are known, with their rules. An unknown source counts as a limited one. */
 export function exposureOf({ name, model, portRules }: Inputs, secretPaths: Secrets = new Set()): Exposure {
   const services = isRecord(model) && isRecord(model.services) ? model.services : {};
   const secrets = secretPlaces(secretPaths);
@@ -43,7 +43,7 @@ export function exposureOf({ name, model, portRules }: Inputs, secretPaths: Secr
     const isSecret = secrets.some((place) => overlap(['services', key, 'ports'], place));
     return (known ?? []).map((port) => ({ ...port, service: `${getResolved(name) ?? ''}_${key}`, isSecret }));
   });
-  return { ports, rules: getResolved(portRules) as Exposure['rules'] };
+  return { ports, rules: withUnknownTexts(portRules) as Exposure['rules'] };
 }
 
 /** Returns a line for each port that becomes open to all, is no longer open to all, or is new and closed to all. */

@@ -95,7 +95,7 @@ export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: Re
   const { model, problems, warnings, dependents, hiddenValues } = parsed;
   if (!model) return { problems, warnings, secretPaths: whole };
   const unknownPlaces = dependents(unknown);
-  const served = Object.keys(getResolved(declared.sites) ?? {});
+  const served = declared.sites === UNKNOWN ? [] : Object.keys(declared.sites ?? {});
   const secret = secretPlacesOf(namesAt(secretPaths, declared), parsed).map((place) =>
     place.reduce(childPath, 'model'),
   );

@@ -13,6 +13,13 @@ export async function isKnown(output: pulumi.Output<unknown>): Promise<boolean> 
   return hasValue;
 }
 
+/** Resolves to the value of an output, or to `fallback` if it is unknown. */
+export async function valueOr<Value>(output: pulumi.Output<Value>, fallback: Value): Promise<Value> {
+  let result = fallback;
+  await isKnown(output.apply((value) => void (result = value)));
+  return result;
+}
+
 /** Returns a value whose outputs are undefined where they would be unknown. A preview stores nothing, and keeps them. */
 export function withoutUnknowns<Value>(value: Value): Value {
   if (pulumi.runtime.isDryRun()) return value;

@@ -1,0 +1,111 @@
+/**
+ * Host names and firewall sources that are outputs, under plain Pulumi. Each test goes on from where the one before has left
+ * the swarm.
+ * @steps
+ */
+import * as path from 'node:path';
+import { labelsAmong, servedNames } from '../../core/https/route-labels';
+import { Installation } from '../support/installation';
+import { failing, ProjectFolder, succeeding } from '../support/projects';
+import { machinesForPulumi } from '../support/simulation/for-pulumi';
+
+const installation = new Installation();
+const variables = {
+  PULUMI_HOME: path.join(installation.folder, 'home'),
+  PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: 'true',
+  PULUMI_SKIP_UPDATE_CHECK: 'true',
+};
+const infra = new ProjectFolder(installation, 'infra', variables);
+const blog = new ProjectFolder(installation, 'blog', variables);
+const { simulation, lan, key } = machinesForPulumi();
+const UP = 'up --yes --skip-preview';
+
+const servedHosts = (): string[] =>
+  servedNames(labelsAmong([...simulation.swarm.workload.services.values()])).map(({ name }) => name);
+
+/** `later` gives an output that no preview knows, like that of a resource with a pending change. */
+const PRELUDE = `const pulumi = require('@pulumi/pulumi');
+  const { Application, Environment } = require('pulumi-swarm');
+  const later = (value) => pulumi.output(pulumi.runtime.isDryRun() ? pulumi.unknown : value);
+  const ssh = { privateKeyFile: ${JSON.stringify(key.path)} };`;
+
+function writeOwner(host: string, source: string): void {
+  infra.write(
+    'index.js',
+    `${PRELUDE}
+    const web = { image: 'shop:1', ports: ['8000:80', '127.0.0.1:9000:80'] };
+    const { outputs } = new Environment('main', {
+      machines: { kind: 'existing' },
+      ssh,
+      nodes: ${JSON.stringify(lan.machines.map((machine) => ({ ...machine, role: 'manager' })))},
+      hosts: { firewall: { allow: [{ port: 8000, from: [later('${source}')] }] } },
+      stacks: { shop: { compose: { services: { web } } } },
+      https: { issuer: 'internal', sites: { shop: { host: later('${host}'), service: 'shop_web:80' } } },
+      startFirst: true,
+      guests: true,
+    });
+    module.exports = { target: outputs.target, endpoints: outputs.endpoints };`,
+  );
+}
+
+function writeGuest(host: string): void {
+  blog.write(
+    'index.js',
+    `${PRELUDE}
+    new Application('blog', {
+      target: new pulumi.StackReference('organization/infra/live').requireOutput('target'),
+      ssh,
+      stacks: { blog: { compose: { services: { web: { image: 'blog:1' } } } } },
+      https: { sites: { blog: { host: later('${host}'), service: 'blog_web:80', allow: [later('192.0.2.9')] } } },
+    });`,
+  );
+}
+
+beforeAll(async () => {
+  simulation.addMachines(1);
+  await Promise.all([lan.connect(), installation.installWorkingTree()]);
+  for (const project of [infra, blog]) await succeeding(project.create().pulumi('stack init live'));
+});
+afterAll(() => {
+  installation.remove();
+});
+
+it('previews the route of an unknown name, and deploys the real one', async () => {
+  writeOwner('shop.test', '203.0.113.7');
+  const preview = await succeeding(infra.pulumi('preview'));
+  expect(preview).toContain('route https://[unknown:shop]/: none => shop_web:80');
+  expect(preview).not.toMatch(/open to all: port 8000/);
+  await succeeding(infra.pulumi(UP));
+  expect(servedHosts()).toEqual(['shop.test']);
+  expect(await succeeding(infra.pulumi('stack output endpoints'))).toContain('https://shop.test/');
+  const state = await succeeding(infra.pulumi('stack export'));
+  expect(state).toContain('203.0.113.7');
+  expect(state).not.toContain('[unknown:');
+});
+
+it('previews no restart and no removal when the name is unknown again', async () => {
+  const preview = await succeeding(infra.pulumi('preview'));
+  console.log(preview);
+  expect(preview).toMatch(/route https:\/\/shop.test\/: .* => \[unknown\]/);
+  expect(preview).not.toMatch(/sites pause|open to all|Stack \S+ (replace|delete)|Stack main-shop update/);
+});
+
+it('changes nothing if a value is invalid', async () => {
+  writeOwner('new.test', 'office');
+  const text = await failing(infra.pulumi(UP));
+  console.log(text);
+  expect(text).toContain('hosts.firewall.allow[0].from[0]: must be an address');
+  expect(text).not.toMatch(/^\s+at /m);
+  expect(servedHosts()).toEqual(['shop.test']);
+});
+
+it('compares the name of a guest with those of others', async () => {
+  writeGuest('shop.test');
+  expect(await failing(blog.pulumi(UP))).toMatch(/host name shop.test/);
+  writeGuest('blog.test');
+  await succeeding(blog.pulumi(UP));
+  expect(servedHosts().sort()).toEqual(['blog.test', 'shop.test']);
+  const preview = await succeeding(blog.pulumi('preview'));
+  console.log(preview);
+  expect(preview).not.toMatch(/replace|delete|Stack blog-blog update/);
+});
