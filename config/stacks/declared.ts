@@ -19,6 +19,7 @@ import type { StackEntry } from '../schema/stack';
 import type { ValidSettings } from '../source';
 import { withOutputs, withTexts } from '../stand-ins';
 import type { SwarmSettings } from '../swarm-settings';
+import { stackBackup } from './backup';
 import { type BuiltEnvironment, declareBuilds } from './builds';
 import { contextProblems, type KeySettings } from './context-secrets';
 import { dependencyProblems } from './dependencies';
@@ -95,6 +96,7 @@ export function declareStacks<File extends ApplicationFile, Sites extends SiteSe
       claims: found.claims[stack],
       sites: withOutputs(https?.served.get(stack), outputs.ofSites),
       ...(resolvedSites && stack === https?.stack && { resolvedText: resolvedSites.compose }),
+      backup: stackBackup(stack, written, found.models[stack], secretPaths),
     }));
     const models = Object.entries(found.models).filter(([stack]) => !resolvedSites || stack !== https?.stack);
     const warnings = [
