@@ -23,6 +23,7 @@ import { ImagesAndStacks } from './stacks';
 export type EnvironmentTarget = Swarm['target'] &
   Pick<ComposeStackArgs, 'registries' | 'volumes' | 'portRules' | 'startFirst'>;
 
+/** @internal */
 export interface OwnSwarm {
   swarm: Swarm;
   target: EnvironmentTarget;
@@ -31,7 +32,7 @@ export interface OwnSwarm {
   exported: EnvironmentOutputs;
 }
 
-/** @param options `aliases` are those of the provider */
+/** @internal @param options `aliases` are those of the provider */
 export function declareEnvironment(
   environment: Environment,
   parent: pulumi.Resource,
