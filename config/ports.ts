@@ -24,6 +24,7 @@ import type { Problem } from '../core/problem';
 import { grouped } from '../core/records';
 import { DATA_PATH_PORT } from '../core/settings/cluster';
 import type { FilteredPort } from '../core/settings/values';
+import { hasStandIn } from '../core/stand-ins';
 import { firewallOf } from './hosts';
 import type { HttpsSettings } from './https';
 import { type AwsPorts, awsPorts } from './machines/aws-ports';
@@ -70,7 +71,7 @@ export function declarePorts(
   const allow = [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))];
   const onHosts = aws?.onHosts ?? withSites({ ...written, allow }, https?.ports ?? []);
   const isUndecided = firewall && firewall.publishedPorts === undefined && !traitsOf(file.machines.kind).isCreated;
-  const named = [...allow, ...(https?.ports ?? []).map((port) => ({ port }))];
+  const named = [...allow.map(withoutStandIns), ...(https?.ports ?? []).map((port) => ({ port }))];
   const portCheck = isUndecided ? { allow: named, mayBePublic: hasPublicMachines(file) } : undefined;
   const filtered = ports.filter((port) => sourcesOf(port, onHosts) !== 'anybody');
   const hasFilter = restrictsPorts(onHosts) || filtered.length > 0;
@@ -99,6 +100,11 @@ export function declarePorts(
       ...registryWarnings(ports, rules, written),
     ],
   };
+}
+
+/** The preflight only asks which ports have a rule. Without the outputs, it can answer that in every preview. */
+function withoutStandIns(rule: PortRule): PortRule {
+  return rule.from ? { ...rule, from: rule.from.filter((source) => !hasStandIn(source)) } : rule;
 }
 
 /** True if the internet may reach an existing machine. So it may if its address is an output, as that of a cloud's server. */

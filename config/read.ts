@@ -110,7 +110,6 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
       setupOpensFirewalls: entries.hosts.openSwarmPorts,
       names: neededNames(entries, found.images),
       publishedPorts: found.meshPorts,
-      // It only asks which ports have a rule, so it keeps the stand-ins, and works in every preview.
       ...ports.preflight,
       dataRoot: unusualDataRoot(entries),
       ...(entries.machines.kind === 'aws' && AWS_PREFLIGHT),

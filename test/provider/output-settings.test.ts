@@ -29,12 +29,12 @@ const PRELUDE = `const pulumi = require('@pulumi/pulumi');
   const later = (value) => pulumi.output(pulumi.runtime.isDryRun() ? pulumi.unknown : value);
   const ssh = { privateKeyFile: ${JSON.stringify(key.path)} };`;
 
-function writeOwner(host: string, source: string): void {
+function writeOwner(host: string, source: string, more = ''): void {
   infra.write(
     'index.js',
     `${PRELUDE}
     const web = { image: 'shop:1', ports: ['8000:80', '127.0.0.1:9000:80'] };
-    const { outputs } = new Environment('main', {
+    const { outputs, target } = new Environment('main', {
       machines: { kind: 'existing' },
       ssh,
       nodes: ${JSON.stringify(lan.machines.map((machine) => ({ ...machine, role: 'manager' })))},
@@ -44,6 +44,7 @@ function writeOwner(host: string, source: string): void {
       startFirst: true,
       guests: true,
     });
+    ${more}
     module.exports = { target: outputs.target, endpoints: outputs.endpoints };`,
   );
 }
@@ -85,7 +86,6 @@ it('previews the route of an unknown name, and deploys the real one', async () =
 
 it('previews no restart and no removal when the name is unknown again', async () => {
   const preview = await succeeding(infra.pulumi('preview'));
-  console.log(preview);
   expect(preview).toMatch(/route https:\/\/shop.test\/: .* => \[unknown\]/);
   expect(preview).not.toMatch(/sites pause|open to all|Stack \S+ (replace|delete)|Stack main-shop update/);
 });
@@ -93,9 +93,19 @@ it('previews no restart and no removal when the name is unknown again', async ()
 it('changes nothing if a value is invalid', async () => {
   writeOwner('new.test', 'office');
   const text = await failing(infra.pulumi(UP));
-  console.log(text);
   expect(text).toContain('hosts.firewall.allow[0].from[0]: must be an address');
   expect(text).not.toMatch(/^\s+at /m);
+  expect(servedHosts()).toEqual(['shop.test']);
+});
+
+it('refuses an application in the same program whose name turns out to be that of the environment', async () => {
+  const application = `new Application('wiki', {
+    target,
+    stacks: { wiki: { compose: { services: { web: { image: 'wiki:1' } } } } },
+    https: { sites: { wiki: { host: later('shop.test'), service: 'wiki_web:80' } } },
+  });`;
+  writeOwner('shop.test', '203.0.113.7', application);
+  expect(await failing(infra.pulumi(UP))).toMatch(/shop.test belongs to the (environment main|application wiki)/);
   expect(servedHosts()).toEqual(['shop.test']);
 });
 
@@ -106,6 +116,5 @@ it('compares the name of a guest with those of others', async () => {
   await succeeding(blog.pulumi(UP));
   expect(servedHosts().sort()).toEqual(['blog.test', 'shop.test']);
   const preview = await succeeding(blog.pulumi('preview'));
-  console.log(preview);
   expect(preview).not.toMatch(/replace|delete|Stack blog-blog update/);
 });
