@@ -46,9 +46,10 @@ export function findOutputs(
     if (!isDeferred(given)) return [];
     const output = pulumi.output<unknown>(given) as pulumi.Output<unknown>;
     const value = pulumi.all([output, pulumi.isSecret(output)]).apply(([resolved, isSecret]) => {
-      const message = isSecret ? SECRET : problemOf(typeof resolved === 'string' ? resolved : '');
+      const text = typeof resolved === 'string' ? resolved : '';
+      const message = isSecret ? SECRET : problemOf(text);
       if (message !== undefined) refuse([{ path: pathText(keys), message }]);
-      return resolved as string;
+      return text;
     });
     return [{ keys, standIn: standIn(label), value }];
   };
