@@ -3,6 +3,7 @@ import * as pulumi from '@pulumi/pulumi';
 import { resourceName } from '../components/options';
 import { Guest, Provider } from '../components/resources';
 import { programAsOwner } from '../components/swarm/owner';
+import { failLater } from '../components/under-mocks';
 import { type GuestSettings, readGuest } from '../config/guest';
 import { type ApplicationEntry, guestSchema } from '../config/schema/application';
 import type { OpenedSource, ValidSettings } from '../config/source';
@@ -13,6 +14,9 @@ import type { EnvironmentAccess } from './access';
 import { type ChildOptions, deployApplication } from './deploy-application';
 import { isKnown } from './known-outputs';
 import { type EnvironmentOutputs } from './outputs';
+
+/** Stands for a target whose output is unknown. */
+const UNKNOWN = 'unknown target';
 
 interface GuestOutputs {
   endpoints: EnvironmentOutputs['endpoints'];
@@ -48,20 +52,23 @@ export function deployAsGuest(
   options: ChildOptions,
   owner?: string,
 ): pulumi.Output<GuestOutputs> {
-  const output = pulumi.output(given as pulumi.Input<Target | undefined>);
-  const known = isKnown(output).then((hasValue) => {
-    // Otherwise the program would declare nothing, and Pulumi would plan to delete all stacks.
-    if (!hasValue) valid.source.refuse([{ path: 'target', message: unfinishedOwner(owner) }]);
-    return output;
-  });
-  return pulumi.output(known).apply((value) => {
-    const problem = targetProblem(value, owner);
-    if (problem !== undefined) valid.source.refuse([{ path: 'target', message: problem }]);
-    const target = value as Target;
-    if (target.owner === programAsOwner())
-      valid.source.refuse([{ path: 'target', message: 'is this very Pulumi stack; pass `environment.target`' }]);
-    return declareGuest(readGuest(valid, target), target, options);
-  });
+  const output = pulumi.output(given as pulumi.Input<object | undefined>);
+  const declare = async (value: unknown): Promise<GuestOutputs> => {
+    try {
+      const problem = value === UNKNOWN ? unfinishedOwner(owner) : targetProblem(value, owner);
+      if (problem !== undefined) valid.source.refuse([{ path: 'target', message: problem }]);
+      const target = value as Target;
+      if (target.owner === programAsOwner())
+        valid.source.refuse([{ path: 'target', message: 'is this very Pulumi stack; pass `environment.target`' }]);
+      return declareGuest(readGuest(valid, target), target, options);
+    } catch (error) {
+      await failLater(error as Error);
+      return { endpoints: pulumi.output<Record<string, Record<string, string[]>>>({}) };
+    }
+  };
+  // `apply` would skip an unknown target. The program would declare nothing, and Pulumi would plan to delete all stacks.
+  const known = isKnown(output).then((hasValue) => (hasValue ? output : UNKNOWN));
+  return pulumi.output(known as Promise<string>).apply(declare);
 }
 
 function declareGuest(settings: GuestSettings, target: Target, options: ChildOptions): GuestOutputs {

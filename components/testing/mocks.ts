@@ -5,7 +5,7 @@ import { isHttpsStack } from '../../core/https/sites';
 import { isRecord, mapValues } from '../../core/records';
 import { isDeferred } from '../deferred';
 import type { NodeAvailability, NodeRole } from '../resources/arguments';
-import { MOCKS_KEY, RECORD_WARNING } from '../under-mocks';
+import { MOCKS_KEY, RECORD_WARNING, RECORD_ERROR } from '../under-mocks';
 import { INSTANCE, lookUp, type MockedResource, outputsOf, parseStack, type Values } from './outputs';
 import {
   composeWarningsOf,
@@ -60,6 +60,7 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
   /** In the order of their registration. */
   readonly resources: MockedResource[] = [];
   private readonly loggedWarnings: string[] = [];
+  private readonly errors: string[] = [];
   private target?: Target;
 
   constructor(private readonly own: OwnMocks = {}) {}
@@ -73,14 +74,21 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
     const { config = {}, project = 'project', stack = 'test', preview = false } = options;
     this.resources.length = 0;
     this.loggedWarnings.length = 0;
+    this.errors.length = 0;
     this.target = options.target;
     await pulumi.runtime.setMocks(this, project, stack, preview, 'organization');
     const entries = Object.entries(config).map(
       ([key, value]) => [key.includes(':') ? key : `${project}:${key}`, value] as const,
     );
     pulumi.runtime.setAllConfig({ ...Object.fromEntries(entries), [MOCKS_KEY]: 'true' });
-    const result = await program();
-    await pulumi.runtime.disconnect();
+    let result: Awaited<Result>;
+    try {
+      result = await program();
+    } finally {
+      // The resources of a program that has thrown would otherwise reach the mocks of the next test.
+      await pulumi.runtime.disconnect();
+    }
+    if (this.errors.length > 0) throw new Error(this.errors.join('\n'));
     return result;
   }
 
@@ -161,6 +169,10 @@ export class SwarmMocks implements pulumi.runtime.Mocks {
   }
 
   call(args: pulumi.runtime.MockCallArgs): pulumi.runtime.MockCallResult {
+    if (args.token === RECORD_ERROR) {
+      this.errors.push((args.inputs as { message: string }).message);
+      return {};
+    }
     if (args.token === RECORD_WARNING) {
       this.loggedWarnings.push((args.inputs as { message: string }).message);
       return {};

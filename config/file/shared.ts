@@ -29,6 +29,8 @@ interface SharedFile {
 export class MergedSettings {
   /** The result, which has neither `extends` nor `without`. That of a guest has its name in place of `{environment}`. */
   readonly value: unknown;
+  /** The same, but with `{environment}` as it is written. */
+  readonly written: unknown;
   private readonly shared: readonly SharedFile[];
 
   /**
@@ -42,9 +44,9 @@ export class MergedSettings {
     read: ReadFile = filesIn(process.cwd()),
   ) {
     const { shared, value } = this.inherit(own, read);
-    const filled = <Value>(part: Value): Value => (namesTarget(value) ? withEnvironmentName(part, source) : part);
-    this.shared = shared.map((file) => ({ ...file, value: filled(file.value) }));
-    this.value = filled(value);
+    this.shared = shared;
+    this.written = value;
+    this.value = namesTarget(value) ? withEnvironmentName(value, source) : value;
   }
 
   private inherit(own: unknown, read: ReadFile): { shared: SharedFile[]; value: unknown } {
@@ -59,6 +61,17 @@ export class MergedSettings {
     return { shared, value: merge([...shared.map(({ value }) => value), settings]) };
   }
 
+  /** Returns the keys of a setting of {@link value} as the files have them: `shop-{environment}` for `shop-pr-12`. */
+  writtenKeys(keys: Keys): Keys {
+    const found: (string | number)[] = [];
+    for (const key of keys) {
+      const parent = valueAt(this.written, found);
+      const candidates = isRecord(parent) && this.written !== this.value ? Object.keys(parent) : [];
+      found.push(candidates.find((one) => withEnvironmentName(one, this.source) === key) ?? key);
+    }
+    return found;
+  }
+
   /** Returns the last file that contains a setting, or the environment file if no file contains it. */
   fileOf(keys: Keys): string {
     return this.filesOf(keys).at(-1)?.file ?? this.source;
@@ -66,7 +79,7 @@ export class MergedSettings {
 
   /** True if a shared file has a setting, even if the environment replaces it. */
   isShared(keys: Keys): boolean {
-    return this.shared.some(({ value }) => valueAt(value, keys) !== undefined);
+    return this.shared.some(({ value }) => valueAt(value, this.writtenKeys(keys)) !== undefined);
   }
 
   /**
@@ -78,7 +91,9 @@ export class MergedSettings {
     const { keys } = follow(this.shared.length > 0 ? this.value : undefined, setting);
     const files = keys.length > 0 ? this.filesOf(keys) : [];
     if (files.every((file) => file === undefined)) return placeIn(this.source, setting);
-    const names = files.map((one) => (one ? `${one.file}${lines ? `:${one.lineOf(keys)}` : ''}` : this.source));
+    const names = files.map((one) =>
+      one ? `${one.file}${lines ? `:${one.lineOf(this.writtenKeys(keys))}` : ''}` : this.source,
+    );
     return `${names.join(', ')}: ${setting}`;
   }
 
@@ -89,7 +104,9 @@ export class MergedSettings {
 
   /** In the result, undefined stands for the environment's own file. */
   private filesOf(keys: Keys): (SharedFile | undefined)[] {
-    return sourcesOf([...this.shared.map(({ value }) => value), this.own], keys).map((index) => this.shared[index]);
+    return sourcesOf([...this.shared.map(({ value }) => value), this.own], this.writtenKeys(keys)).map(
+      (index) => this.shared[index],
+    );
   }
 
   private texts(key: string, given: unknown, expected: string): string[] {

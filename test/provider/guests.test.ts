@@ -16,11 +16,9 @@ const variables = {
   PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: 'true',
   PULUMI_SKIP_UPDATE_CHECK: 'true',
 };
-const [infra, shop, blog] = ['infra', 'shop', 'blog'].map((name) => new ProjectFolder(installation, name, variables)) as [
-  ProjectFolder,
-  ProjectFolder,
-  ProjectFolder,
-];
+const [infra, shop, blog] = ['infra', 'shop', 'blog'].map(
+  (name) => new ProjectFolder(installation, name, variables),
+) as [ProjectFolder, ProjectFolder, ProjectFolder];
 const { simulation, lan, key } = machinesForPulumi();
 const UP = 'up --yes --skip-preview';
 const DESTROY = 'destroy --yes --skip-preview';
@@ -35,7 +33,8 @@ const holders = (): Record<string, string> =>
 const imageOf = (service: string): string | undefined =>
   [...simulation.swarm.workload.services.values()].find(({ Spec }) => Spec.Name === service)?.Spec.TaskTemplate
     .ContainerSpec?.Image;
-const guests = (): string[] => guestRecordsAmong([...simulation.swarm.objects.configs.values()]).map(({ guest }) => guest);
+const guests = (): string[] =>
+  guestRecordsAmong([...simulation.swarm.objects.configs.values()]).map(({ guest }) => guest);
 
 function configureOwner(more: object = {}): void {
   infra.configure('staging', {
@@ -87,7 +86,8 @@ it('refuses a guest until the owner allows guests', async () => {
   await succeeding(infra.pulumi(UP));
   const text = await failing(blog.pulumi('preview'));
   expect(text).toMatch(/target: infra\/staging exports no target for guests\s+fix: .* set `guests: true`/);
-  expect(text).not.toMatch(/^\s+at /m);
+  expect(text).not.toMatch(/^\s+at |serializing/m);
+  expect(text.match(/exports no target/g)).toHaveLength(1);
 });
 
 it('exports a target without secrets', async () => {
@@ -143,7 +143,9 @@ it('refuses the owner too', async () => {
   configureOwner({ stacks: { shop: { compose: 'compose.yaml' } } });
   expect(await failing(infra.pulumi(UP))).toContain('the stack shop belongs to shop/live; nothing was changed');
   configureOwner({ https: undefined });
-  expect(await failing(infra.pulumi(UP))).toContain('no longer has `https`, which its guests need: blog/live, shop/live');
+  expect(await failing(infra.pulumi(UP))).toContain(
+    'no longer has `https`, which its guests need: blog/live, shop/live',
+  );
   expect(Object.keys(holders())).toEqual(expect.arrayContaining(['tools_web', 'https_tls-proxy']));
 });
 
@@ -176,7 +178,9 @@ describe('after the owner has failed to add a node', () => {
 
 it('refuses the owner’s destroy before its first deletion', async () => {
   const before = holders();
-  expect(await failing(infra.pulumi(DESTROY))).toContain('staging has guests, which would end with it: blog/live, shop/live');
+  expect(await failing(infra.pulumi(DESTROY))).toContain(
+    'staging has guests, which would end with it: blog/live, shop/live',
+  );
   expect(holders()).toEqual(before);
   await succeeding(blog.pulumi('preview --expect-no-changes'));
 });

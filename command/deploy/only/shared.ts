@@ -74,7 +74,9 @@ export function ownersOfSiteChanges(proxies: Planned, stacks: readonly Planned[]
 function haveSameSettings(...composes: [ProxyCompose, ProxyCompose]): boolean {
   const [before, after] = composes.map(({ services, configs }) => {
     const { image, ports } = services[PROXY_SERVICE] ?? {};
-    const files = [FILES.routes, FILES.serve, FILES.ready, FILES.acmeAuthority].map((name) => configs[name]);
+    const files = [FILES.parts, FILES.routes, FILES.serve, FILES.ready, FILES.acmeAuthority].map(
+      (name) => configs[name],
+    );
     const acme = new Set(configs[FILES.configuration]?.content.match(/"(ca":"http|email":")[^"]*/g));
     const trusted = configs[FILES.configuration]?.content.match(/"trusted_proxies":[^}]*/)?.[0];
     return { fixed: { image, ports, files, trusted }, acme };

@@ -5,6 +5,7 @@ import * as path from 'node:path';
 import { changedAt, placesOf, valueAt, withoutKey, withValue, type Keys } from '../../../config/file/edit';
 import { canBeSecret, encryptedPaths } from '../../../config/file/encrypted';
 import { CONFIG_KEY, environmentIn, parseEnvironmentFile } from '../../../config/file/environment-file';
+import { withEnvironmentName } from '../../../config/file/environment-name';
 import { pathText } from '../../../config/file/places';
 import { isReference } from '../../../config/file/references';
 import { keysOfSecret, nameOfSecret } from '../../../config/file/secret-names';
@@ -84,7 +85,7 @@ export class Secrets {
     await createStack(this.target);
     const encrypted = this.encrypt(await getValue());
     this.file.edit((text) => {
-      const changed = withValue(this.withSiteAsMapping(text, keys), inFile(keys), encrypted);
+      const changed = withValue(this.withSiteAsMapping(text, keys), this.inFile(keys), encrypted);
       assertFits(environmentIn(parseEnvironmentFile(changed)));
       return changed;
     });
@@ -111,14 +112,23 @@ export class Secrets {
       const fix = `remove it there; or, for this environment only, list ${pathText(keys)} under without`;
       throw new Failure({ cause: `${name} is in ${shared}, which other environments may use`, fix });
     }
-    this.file.edit((text) => withoutKey(text, inFile(keys)));
+    this.file.edit((text) => withoutKey(text, this.inFile(keys)));
   }
 
   /** Writes out the site of a secret if it has the short form, which has no room for another key. */
   private withSiteAsMapping(text: string, keys: Keys): string {
     const site = keys.slice(0, SITE_DEPTH);
-    const service = valueAt(this.settings, site);
-    return isShortSite(site, service) ? withValue(text, inFile(site), { service }) : text;
+    const service = valueAt(this.files.written, this.files.writtenKeys(site));
+    return isShortSite(site, service) ? withValue(text, this.inFile(site), { service }) : text;
+  }
+
+  private inFile(keys: Keys): Keys {
+    return ['config', CONFIG_KEY, ...this.files.writtenKeys(keys)];
+  }
+
+  /** A name may have `{environment}`, as the file of a guest does. */
+  private keysOf(name: string): Keys | undefined {
+    return keysOfSecret(withEnvironmentName(name, this.files.source), this.settings);
   }
 
   private encrypt(value: string): unknown {
@@ -133,7 +143,7 @@ export class Secrets {
   }
 
   private existingKeys(name: string): Keys {
-    const keys = keysOfSecret(name, this.settings);
+    const keys = this.keysOf(name);
     const names = this.list().map((secret) => secret.name);
     if (keys && names.includes(nameOfSecret(keys, this.settings))) return keys;
     const problem = `${this.target.environment} has no secret ${name}`;
@@ -143,7 +153,7 @@ export class Secrets {
   /** @throws Failure (`usage`) unless the environment has a place for this secret. Quotes no name that may be a value. */
   private settableKeys(name: string): Keys {
     const settings = this.settings;
-    const keys = keysOfSecret(name, settings);
+    const keys = this.keysOf(name);
     if (!keys || !canBeSecret(keys) || keys.join() === 'backup,credentials') {
       throw usageError(
         'that is not the name of a secret',
@@ -199,10 +209,6 @@ export class Secrets {
       rmSync(folder, { recursive: true });
     }
   }
-}
-
-function inFile(keys: Keys): Keys {
-  return ['config', CONFIG_KEY, ...keys];
 }
 
 /** True for a site that is written as its service alone. */

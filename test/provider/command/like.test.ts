@@ -82,9 +82,8 @@ it('takes the newer template at the next run, also in another checkout', async (
 
 it.each(['pr-12', 'pr-13'])('decrypts the values of the template for %s', async (environment) => {
   if (environment === 'pr-12') {
-    await succeeding(shop.pulumi('stack init preview'));
-    const setting = `'swarm:environment.stacks["shop-{environment}"].variables.WORD'`;
-    await succeeding(shop.pulumi(`config set --stack preview --secret --path ${setting} hidden`));
+    shop.write('word', 'hidden');
+    await succeeding(shop.command(`secret set preview 'stacks["shop-{environment}"].variables.WORD' <word`));
   }
   await succeeding(shop.command(`up ${environment} --like preview --yes`));
   expect(variablesOf(`shop-${environment}_web`)).toEqual(['WORD=hidden']);

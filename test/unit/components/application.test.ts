@@ -1,5 +1,6 @@
 /** The component Application, in the program of its environment and as a guest. */
 import * as pulumi from '@pulumi/pulumi';
+import { SwarmMocks } from '../../../components/testing/exports';
 import { readGuest } from '../../../config/guest';
 import { guestSchema } from '../../../config/schema/application';
 import { OpenedSource } from '../../../config/source';
@@ -89,10 +90,9 @@ describe('an application in the program of its environment', () => {
     ],
     ['`temporary`', {}, { temporary: true }, 'temporary: is only for a guest'],
   ])('refuses %s', async (_, environment, application, message) => {
-    await record(() => {
-      const { target } = home(environment);
-      expect(() => new Application('shop', { target, ...shop, ...application })).toThrow(message);
-    });
+    const program = (): Application =>
+      new Application('shop', { target: home(environment).target, ...shop, ...application });
+    await expect(record(program)).rejects.toThrow(message);
   });
 });
 
@@ -123,6 +123,19 @@ describe('a guest', () => {
     const login = { connection: { user: 'deploy', sudo: true, privateKey: { value: PRIVATE_KEY } } };
     expect(recording.get('Guest shop').inputs).toMatchObject({ machines: [login, login], hostNames: ['shop.test'] });
     expect(recording.get('NodeImage shop-n2/shop.web').dependsOn).toContain('Guest shop');
+  });
+
+  it.each([
+    ['has a mistake that only its target shows', () => targetOf({ https: undefined }), 'has no proxies for sites'],
+    [
+      'has a target that stays unknown, and would declare nothing',
+      () => pulumi.output(pulumi.unknown),
+      'has failed before',
+    ],
+  ])('fails the program if it %s', async (_, given, message) => {
+    const target = (await given()) as Target;
+    const program = (): Application => new Application('shop', { target, ssh: { privateKey: PRIVATE_KEY }, ...shop });
+    await expect(new SwarmMocks().run(program, { preview: true })).rejects.toThrow(message);
   });
 
   it('has its environment’s name in place of {environment}', async () => {
