@@ -1,7 +1,7 @@
 /** Refuses the commands by which a guest would change its owner's machines, or an owner would end its guests. */
 import type { Command } from 'commander';
 import { Failure } from '../../core/errors';
-import { outputsIn } from '../../core/state/exported';
+import { outputsIn, type StoredResource } from '../../core/state/exported';
 import { guestsRemain } from '../../core/swarm/guest-refusals';
 import type { GuestRecord } from '../../core/swarm/guests';
 import { readGuestRecords } from '../../operations/guests/records';
@@ -31,17 +31,22 @@ export function reserveForOwners(program: Command): void {
 
 /** Returns undefined unless the environment is a guest. Only the state tells that of a program. */
 function ownerOf(target: NamedEnvironment): string | undefined {
-  const declared: { target?: unknown; nodes?: unknown } = declaredSettings(target);
+  const declared: { target?: unknown } = declaredSettings(target);
   if (typeof declared.target === 'string') return declared.target;
-  // An environment with nodes in its file needn't wait for a remote backend.
-  const resources = declared.nodes ? stateInFile(target)?.deployment?.resources : encryptedResourcesOf(target);
-  return guestAmong(resources ?? [])?.owner;
+  return guestAmong(knownResourcesOf(target))?.owner;
+}
+
+/** Starts Pulumi for a remote state only if the file doesn't describe the environment, as with a program. */
+function knownResourcesOf(target: NamedEnvironment): StoredResource[] {
+  const { nodes, machines } = declaredSettings(target);
+  if (!nodes && !machines) return encryptedResourcesOf(target);
+  return stateInFile(target)?.deployment?.resources ?? [];
 }
 
 /** True if the file allows guests, or the last `up` has. */
 export function allowsGuests(target: NamedEnvironment): boolean {
   if (declaredSettings(target).guests === true) return true;
-  return 'target' in outputsIn({ deployment: { resources: encryptedResourcesOf(target) } });
+  return 'target' in outputsIn({ deployment: { resources: knownResourcesOf(target) } });
 }
 
 /** The provider refuses the same, but only after the question, and not for deleted machines. @throws Failure (`held`) */

@@ -114,7 +114,9 @@ it('keeps the failure of a guest from the others, and only warns its owner', asy
   const stacks = { broken: { compose: 'db.yaml', convergeTimeoutSeconds: 5 } };
   shop.configure('broken', guestSettings({ stacks, https: undefined }));
   await failing(shop.command('up broken'));
-  expect(await failing(shop.command('status broken'))).toMatch(/its last deployment has failed\n.*release of broken/);
+  expect(await failing(shop.command('status broken'))).toMatch(
+    /its last deployment has failed\n.*broken_db has failed/,
+  );
   expect(await succeeding(shop.command('status pr-12'))).not.toContain('broken');
   expect(await succeeding(infra.command('status'))).toContain('warning: broken_db of the guest shop/broken');
   await succeeding(shop.command('down broken --yes'));
