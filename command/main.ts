@@ -10,6 +10,8 @@ import { addDown } from './deploy/down';
 import { addPreview } from './deploy/preview';
 import { addRollback } from './deploy/rollback';
 import { addUp } from './deploy/up';
+import { reserveForOwners } from './guests/refusals';
+import { addGuests } from './guests/subcommands';
 import { addDocker } from './nodes/docker';
 import { addOff } from './nodes/off';
 import { addOn } from './nodes/on';
@@ -65,7 +67,7 @@ const GROUPS = [
   },
   { title: 'Volumes', page: 'volumes.md', subcommands: [addVolumes] },
   { title: 'Backups', page: 'backups.md', subcommands: [addBackup, addRestore] },
-  { title: 'State, staging and CI', page: 'teams.md', subcommands: [addState, addOutputs, addReview] },
+  { title: 'State, staging and CI', page: 'teams.md', subcommands: [addState, addOutputs, addReview, addGuests] },
   { title: 'This computer', page: 'command.md', subcommands: [addEnv, addSetup, addCompletion] },
 ];
 
@@ -87,6 +89,7 @@ export function createProgram(): Command {
 export async function main(words: readonly string[]): Promise<void> {
   try {
     const program = createProgram();
+    reserveForOwners(program);
     await program.parseAsync(separateRemoteCommand(withEnvironmentName(program, words)), { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) {
