@@ -97,9 +97,7 @@ export class OpenedSource {
     this.refuse(passed.problems);
     const load = composeLoader();
     const parsed = withUnknownValues(withHomeFolder(schema.parse(passed.settings)), passed.unknown, load);
-    const outputs = findOutputs(parsed, (problems) => {
-      this.refuse(problems);
-    });
+    const outputs = findOutputs(parsed, (problem) => new EnvironmentError([this.lineOf(problem)]));
     const written = withTexts(parsed, [...outputs.ofSites, ...outputs.ofFirewall]);
     const objects = Object.entries(written.stacks).filter(([, { compose }]) => !namesFiles(compose));
     if (!this.isArguments)

@@ -4,6 +4,7 @@
  */
 import * as pulumi from '@pulumi/pulumi';
 import { isDeferred } from '../components/deferred';
+import { failLater } from '../components/under-mocks';
 import type { Path } from '../core/compose/yaml/source';
 import { network } from '../core/hosts/rules';
 import type { Problem } from '../core/problem';
@@ -37,19 +38,20 @@ const SECRET =
   'is a secret output, but host names and addresses are shown in previews and stored unencrypted on the nodes; ' +
   'if that is acceptable, wrap it in pulumi.unsecret()';
 
-/** @param refuse throws if there are problems */
+/** @param errorOf returns the error for an invalid value */
 export function findOutputs(
   { https, hosts, machines }: SettingsWithOutputs,
-  refuse: (problems: Problem[]) => void,
+  errorOf: (problem: Problem) => Error,
 ): OutputSettings {
   const settingAt = (keys: Path, given: unknown, label: string, problemOf: Check): OutputSetting[] => {
     if (!isDeferred(given)) return [];
     const output = pulumi.output<unknown>(given) as pulumi.Output<unknown>;
-    const value = pulumi.all([output, pulumi.isSecret(output)]).apply(([resolved, isSecret]) => {
+    const value = pulumi.all([output, pulumi.isSecret(output)]).apply(async ([resolved, isSecret]) => {
       const text = typeof resolved === 'string' ? resolved : '';
       const message = isSecret ? SECRET : problemOf(text);
-      if (message !== undefined) refuse([{ path: pathText(keys), message }]);
-      return text;
+      if (message === undefined) return text;
+      await failLater(errorOf({ path: pathText(keys), message }));
+      return standIn(label);
     });
     return [{ keys, standIn: standIn(label), value }];
   };

@@ -1,8 +1,9 @@
 /** Tells without a preview that `up` removes no node and no stack, which is true of nearly every release. */
 import { isDeepStrictEqual } from 'node:util';
+import { needsProxies } from '../../config/https/needs-proxies';
 import { traitsOf } from '../../config/machines/kinds';
 import { umlMachines } from '../../config/schema/machines';
-import { HTTPS_STACK } from '../../core/https/sites';
+import { HTTPS_STACK, isHttpsStack } from '../../core/https/sites';
 import { isRecord } from '../../core/records';
 import { type StoredResource } from '../../core/state/exported';
 import { subjectOf } from '../../core/state/subject';
@@ -26,13 +27,14 @@ const HARMLESS = /^(swarm:|pulumi:|docker:|command:remote:)/;
  * @param resources the whole state, with those that are still to be deleted; secrets may be encrypted
  */
 export function keepsEverything(environment: unknown, resources: readonly StoredResource[]): boolean {
-  const { machines, cluster, nodes, stacks, https } = fieldsOf(environment);
+  const { machines, cluster, nodes, stacks, https, guests, target } = fieldsOf(environment);
+  if (target !== undefined) return guestKeepsEverything(fieldsOf(environment), resources);
   const { protect = true } = fieldsOf(cluster);
   const { isCreated, isPredictable } = traitsOf(fieldsOf(machines).kind);
   if (!isPredictable || protect !== true || !Array.isArray(nodes)) return false;
   const declared = new Map(nodes.map(fieldsOf).map((node) => [node.name, node]));
-  const hasSites = Object.keys(fieldsOf(fieldsOf(https).sites)).length > 0;
-  const names = new Set([...Object.keys(fieldsOf(stacks)), ...(hasSites ? [HTTPS_STACK] : [])]);
+  const hasProxies = isRecord(https) && needsProxies(https, { guests });
+  const names = new Set([...Object.keys(fieldsOf(stacks)), ...(hasProxies ? [HTTPS_STACK] : [])]);
   const outputsOf = (type: string): Record<string, unknown> =>
     fieldsOf(resources.find((resource) => resource.type === type)?.outputs);
   const { clusterId, subnetSize } = outputsOf('swarm:index:Cluster');
@@ -52,6 +54,20 @@ export function keepsEverything(environment: unknown, resources: readonly Stored
     const node = declared.get(name);
     const address = node && (node.address ?? fieldsOf(fieldsOf(found)[name]).address);
     return typeof address === 'string' && address === stored.address;
+  });
+}
+
+/** A guest has no nodes, and its stacks are never replaced for another swarm. */
+function guestKeepsEverything(
+  { stacks, https }: Record<string, unknown>,
+  resources: readonly StoredResource[],
+): boolean {
+  const hasSites = Object.keys(fieldsOf(fieldsOf(https).sites)).length > 0;
+  return resources.every(({ urn, type, outputs, delete: isOld }) => {
+    if (!Object.hasOwn(TYPES, type)) return HARMLESS.test(type);
+    const name = nameOf(urn);
+    const isDeclared = Object.hasOwn(fieldsOf(stacks), name) || (hasSites && isHttpsStack(name));
+    return isDeclared && !isOld && urn.split('::')[2] === TYPES['swarm:index:Stack'] && fieldsOf(outputs).name === name;
   });
 }
 

@@ -31,7 +31,7 @@ export function reserveForOwners(program: Command): void {
 
 /** Returns undefined unless the environment is a guest. Only the state tells that of a program. */
 function ownerOf(target: NamedEnvironment): string | undefined {
-  const declared: { target?: unknown } = declaredSettings(target);
+  const declared: Record<string, unknown> = declaredSettings(target);
   if (typeof declared.target === 'string') return declared.target;
   return guestAmong(knownResourcesOf(target))?.owner;
 }

@@ -18,6 +18,7 @@ import { type HttpsEntry, LETS_ENCRYPT } from '../schema/https';
 import { availabilityOf } from '../stacks/availability';
 import type { LoadCompose } from '../stacks/files';
 import { type ProxySettings } from '../swarm-settings';
+import { needsProxies } from './needs-proxies';
 import { certificatesIn } from './own-certificate';
 import {
   emailProblems,
@@ -119,11 +120,6 @@ export function declareHttps<File extends EnvironmentFile>(
     problems,
     warnings,
   };
-}
-
-/** Without `sites`, or with guests, the proxies are there for applications. Otherwise they go with the last site. */
-function needsProxies({ sites }: HttpsEntry, { guests }: EnvironmentFile): boolean {
-  return sites === undefined || guests === true || Object.keys(sites).length > 0;
 }
 
 function shiftedHttpsPort({ machines }: EnvironmentFile): number | undefined {

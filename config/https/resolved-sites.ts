@@ -1,10 +1,11 @@
 /** Reads the sites again, once the outputs among their settings are known. */
 import * as pulumi from '@pulumi/pulumi';
 import { valueOr } from '../../components/known-outputs';
-import { warn } from '../../components/under-mocks';
+import { warn, failLater } from '../../components/under-mocks';
 import type { StackModel } from '../../core/compose/model';
 import { parseCompose } from '../../core/compose/parse';
 import type { Problem } from '../../core/problem';
+import { EnvironmentError } from '../problems';
 import type { ValidSettings } from '../source';
 import { type DeclaredSites, generatedText } from './site-settings';
 
@@ -37,11 +38,13 @@ export function resolveSites(
   const texts = ofSites.map(({ value, standIn }): pulumi.Input<string> => {
     return pulumi.runtime.isDryRun() ? valueOr(value, standIn) : value;
   });
-  return pulumi.all(texts).apply((known): ResolvedSites => {
-    const { https, load, problems, warnings } = read(known);
-    source.refuse(problems);
-    if (!https) throw new Error('the sites have no problems, but no stack was generated');
-    source.refuse(reserve?.(https.names) ?? []);
+  return pulumi.all(texts).apply(async (known): Promise<ResolvedSites> => {
+    const { https, load, warnings, ...found } = read(known);
+    const problems = https ? (reserve?.(https.names) ?? []) : found.problems;
+    if (!https || problems.length > 0) {
+      await failLater(new EnvironmentError(problems.map(source.lineOf)));
+      return { names: [], compose: '', models: {} };
+    }
     for (const warning of warnings) {
       if (!earlier.some(({ message }) => message === warning.message)) warn(source.lineOf(warning));
     }

@@ -4,9 +4,11 @@ import { isRecord } from '../records';
 import { type Connection } from '../ssh/connection';
 import { withoutLogin } from '../ssh/login';
 import { type ManagerEndpoint } from '../swarm/endpoints';
+import { ownerName } from '../swarm/owner';
 import { type OriginImage } from '../swarm/releases/promotion';
 import { HIDDEN, type StoredResource } from './exported';
 import { guestAmong, ofOneSwarm, targetNodesAmong, withConnections } from './stored-machines';
+import { ownerOf } from './urn';
 
 interface OriginNode extends ManagerEndpoint {
   role: string;
@@ -16,6 +18,8 @@ interface OriginNode extends ManagerEndpoint {
 export interface StoredOrigin {
   name: string;
   clusterId: string;
+  /** Its name in the swarm, if it is a guest there. */
+  guest?: string;
   nodes: OriginNode[];
   images: OriginImage[];
   /** True if its logins are encrypted with another passphrase, so that the caller's key takes their place. */
@@ -48,6 +52,7 @@ export function originIn(
   return {
     name,
     clusterId: swarm.clusterId,
+    ...(guestAmong(resources) && { guest: ownerName(ownerOf(resources[0]?.urn ?? '')) }),
     nodes,
     images: resources.flatMap((resource) => imageIn(resource) ?? []),
     usesOwnKey: stored.some(({ connection }) => isHidden(connection)),

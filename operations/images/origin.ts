@@ -7,6 +7,7 @@ import { grouped } from '../../core/records';
 import { isBuiltOnNodes } from '../../core/registries';
 import { type StoredOrigin } from '../../core/state/origin';
 import { type Cause } from '../../core/swarm/cause';
+import { guestOf } from '../../core/swarm/guests';
 import { shortName } from '../../core/swarm/missing-images';
 import { isAt, isReady } from '../../core/swarm/nodes';
 import { historiesAmong } from '../../core/swarm/releases/history';
@@ -39,8 +40,14 @@ export function promotionRefusal({ image, from }: WantedPromotion, cause: Cause)
   return new StepError({ subject: `image ${shortName(image)}`, step: `taking it from ${from}`, ...cause });
 }
 
-export async function readReleasedImages({ api }: ConnectedMachine, signal: AbortSignal): Promise<ReleasedImage[]> {
-  return releasedImages(historiesAmong(await api.configs({}, { signal })));
+/** What a preview on the same swarm has released is not tested. @param guest undefined for the releases of the swarm's owner */
+export async function readReleasedImages(
+  { api }: ConnectedMachine,
+  guest: string | undefined,
+  signal: AbortSignal,
+): Promise<ReleasedImage[]> {
+  const all = releasedImages(historiesAmong(await api.configs({}, { signal })));
+  return all.filter(({ release }) => release.services.every((spec) => guestOf(spec) === guest));
 }
 
 export class Origin {
@@ -92,11 +99,14 @@ export class Origin {
 
   private async readSwarm(wanted: WantedPromotion, context: StepContext): Promise<OriginSwarm> {
     const { signal } = context;
-    const { name, nodes, clusterId, usesOwnKey } = this.stored;
+    const { name, nodes, clusterId, guest, usesOwnKey } = this.stored;
     const read = async (): Promise<OriginSwarm> => {
       const managers = nodes.filter(({ role }) => role === 'manager');
       const manager = await this.access.liveManager({ managers, clusterId }, { ...context, mayBeDown: true });
-      return { nodes: await manager.api.nodes({}, { signal }), released: await readReleasedImages(manager, signal) };
+      return {
+        nodes: await manager.api.nodes({}, { signal }),
+        released: await readReleasedImages(manager, guest, signal),
+      };
     };
     try {
       return await (this.swarm ??= read());

@@ -94,7 +94,9 @@ export async function switchCopies(
   await pinTemporarily(onManager, moving, context);
   // Not only once the services run: they may fail to start, and a job isn't started at all.
   await renewBackupNotes(await swarm.snapshot(), onManager, new NodeReader(swarm.machineOf, context.signal));
-  await changeUnfinishedDeployment({ onManager, signal: context.signal }, (stored) => withDataBack(stored, volumes));
+  await changeUnfinishedDeployment({ onManager, signal: context.signal, guest: swarm.guest }, (stored) =>
+    withDataBack(stored, volumes),
+  );
 }
 
 /** Replaces the refusals that have missed one of these volumes. Their stacks still have to be deployed. */

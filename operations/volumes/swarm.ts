@@ -36,6 +36,11 @@ export class VolumeSwarm {
 
   readonly onManager: RunOnManager = (work) => this.access.onManager({ managers: this.managers }, this.context, work);
 
+  /** The caller's name, if it is a guest of the swarm. */
+  get guest(): string | undefined {
+    return this.access.guest;
+  }
+
   /** Returns the same swarm for cleaning up, which has to go on after Ctrl-C. */
   uninterrupted(): VolumeSwarm {
     const context = { ...this.context, signal: new AbortController().signal };

@@ -125,7 +125,8 @@ export class PromotedImageResource implements Resource<PromotedImageInputs, Prom
     context: OperationContext,
   ): Promise<ReleasedImage> {
     const { from, architectures = [], options } = inputs;
-    const earlier = manager && findEarlierPromotion(inputs, await readReleasedImages(manager, context.signal));
+    const earlier =
+      manager && findEarlierPromotion(inputs, await readReleasedImages(manager, this.run.access.guest, context.signal));
     if (earlier) {
       context.info(`has already run here in ${describeRelease(earlier)}`);
       return earlier;

@@ -61,6 +61,21 @@ describe('an application in the program of its environment', () => {
     expect(ids).not.toContain('Guest shop');
   });
 
+  it.each([
+    ['is no domain', 'Not a domain', 'must be a domain'],
+    ['the environment has', 'old.test', 'old.test belongs to the environment home'],
+  ])('fails a test with mocks if its host name is an output that %s', async (_, host, message) => {
+    const program = (): Application => {
+      const { target } = home({
+        stacks: { old: stackOf({}) },
+        https: { issuer: 'internal', sites: { 'old.test': 'old_web:80' } },
+      });
+      const sites = { shop: { host: pulumi.output(host), service: 'shop_web:80' } };
+      return new Application('shop', { target, ...shop, https: { sites } });
+    };
+    await expect(new SwarmMocks().run(program)).rejects.toThrow(message);
+  });
+
   it.each<[string, Partial<EnvironmentArgs>, Partial<ApplicationArgs>, string]>([
     [
       'a site without proxies',

@@ -1,6 +1,8 @@
 /** Host names and firewall sources that are outputs of other resources. */
 import * as pulumi from '@pulumi/pulumi';
+import { SwarmMocks } from '../../../components/testing/exports';
 import { findOutputs } from '../../../config/stand-ins';
+import { messageOf } from '../../../core/errors';
 import { Environment, type EnvironmentArgs } from '../../../environment';
 import { exposureLines } from '../../../provider/resources/stack/ports';
 import { UNKNOWN as UNKNOWN_INPUT } from '../../../core/state/values';
@@ -23,12 +25,8 @@ function environmentWith(https: object, more: object = {}): Environment {
 
 /** An output that fails would leave the mocks waiting, so test/provider/output-settings.test.ts has the failing runs. */
 async function valueProblems(settings: object): Promise<string> {
-  const lines: string[] = [];
-  const { ofSites, ofFirewall } = findOutputs(settings, (problems) => {
-    lines.push(...problems.map(({ path, message }) => `${path}: ${message}`));
-  });
-  await Promise.all([...ofSites, ...ofFirewall].map(({ value }) => valueOf(value)));
-  return lines.join('\n');
+  const program = (): unknown => findOutputs(settings, ({ path, message }) => new Error(`${path}: ${message}`));
+  return new SwarmMocks().run(program).then(() => '', messageOf);
 }
 
 describe('the host of a site', () => {
