@@ -25,7 +25,10 @@ function environmentWith(https: object, more: object = {}): Environment {
 
 /** An output that fails would leave the mocks waiting, so test/provider/output-settings.test.ts has the failing runs. */
 async function valueProblems(settings: object): Promise<string> {
-  const program = (): unknown => findOutputs(settings, ({ path, message }) => new Error(`${path}: ${message}`));
+  const program = async (): Promise<unknown> => {
+    const { ofSites, ofFirewall } = findOutputs(settings, ({ path, message }) => new Error(`${path}: ${message}`));
+    return Promise.all([...ofSites, ...ofFirewall].map(({ value }) => valueOf(value)));
+  };
   return new SwarmMocks().run(program).then(() => '', messageOf);
 }
 
