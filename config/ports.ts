@@ -24,11 +24,13 @@ import type { Problem } from '../core/problem';
 import { grouped } from '../core/records';
 import { DATA_PATH_PORT } from '../core/settings/cluster';
 import type { FilteredPort } from '../core/settings/values';
+import { hasStandIn } from '../core/stand-ins';
 import { firewallOf } from './hosts';
 import type { HttpsSettings } from './https';
 import { type AwsPorts, awsPorts } from './machines/aws-ports';
 import { traitsOf } from './machines/kinds';
 import type { EnvironmentFile } from './schema';
+import type { OutputSetting } from './stand-ins';
 
 /** A port in a compose file of the environment. */
 export interface DeclaredPort extends ServicePort {
@@ -55,19 +57,21 @@ export interface DeclaredPorts {
 
 const FIREWALL = 'hosts.firewall';
 
+/** @param sources the outputs for which the rules have stand-ins */
 export function declarePorts(
   file: EnvironmentFile,
   ports: readonly DeclaredPort[],
   https: HttpsSettings | undefined,
+  sources: readonly OutputSetting[] = [],
 ): DeclaredPorts {
   const firewall = firewallOf(file);
   const written: PortRules = { policy: firewall?.publishedPorts ?? NO_RULES.policy, allow: firewall?.allow ?? [] };
-  const aws = file.machines.kind === 'aws' ? awsPorts(file.machines, written, ports, https) : undefined;
+  const aws = file.machines.kind === 'aws' ? awsPorts(file.machines, written, ports, https, sources) : undefined;
   const limited = firewall && !aws ? unprotectedRegistries(ports, written) : [];
   const allow = [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))];
   const onHosts = aws?.onHosts ?? withSites({ ...written, allow }, https?.ports ?? []);
   const isUndecided = firewall && firewall.publishedPorts === undefined && !traitsOf(file.machines.kind).isCreated;
-  const named = [...allow, ...(https?.ports ?? []).map((port) => ({ port }))];
+  const named = [...allow.map(withoutStandIns), ...(https?.ports ?? []).map((port) => ({ port }))];
   const portCheck = isUndecided ? { allow: named, mayBePublic: hasPublicMachines(file) } : undefined;
   const filtered = ports.filter((port) => sourcesOf(port, onHosts) !== 'anybody');
   const hasFilter = restrictsPorts(onHosts) || filtered.length > 0;
@@ -79,6 +83,7 @@ export function declarePorts(
     forGuests: { policy: firewall?.publishedPorts ?? 'closed', allow: written.allow },
     preflight: { limitedPorts: limited, portCheck },
     problems: [
+      ...(aws?.problems ?? []),
       ...sharedLoopbackProblems(ports),
       ...unfilterableProblems(filtered),
       ...(portCheck?.mayBePublic ? missingRuleProblems(ports, named) : []),
@@ -95,6 +100,11 @@ export function declarePorts(
       ...registryWarnings(ports, rules, written),
     ],
   };
+}
+
+/** The preflight only asks which ports have a rule. Without the outputs, it can answer that in every preview. */
+function withoutStandIns(rule: PortRule): PortRule {
+  return rule.from ? { ...rule, from: rule.from.filter((source) => !hasStandIn(source)) } : rule;
 }
 
 /** True if the internet may reach an existing machine. So it may if its address is an output, as that of a cloud's server. */

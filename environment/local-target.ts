@@ -12,15 +12,10 @@ const LOCAL = Symbol('the environment of this target');
 
 /** An environment as the applications of its own program see it. */
 export class LocalTarget {
-  /** Who has each host name, such as `the application shop`. */
-  private readonly hostNames: Map<string, string>;
-
   constructor(
     private readonly environment: Environment,
     readonly swarm: DeclaredSwarm,
-  ) {
-    this.hostNames = new Map(environment.https?.names.map((name) => [name, `the environment ${environment.name}`]));
-  }
+  ) {}
 
   /** Returns undefined for a target that doesn't come from an Environment of this program. */
   static of(target: unknown): LocalTarget | undefined {
@@ -36,17 +31,22 @@ export class LocalTarget {
   admit(valid: ValidSettings<ApplicationEntry>): ApplicationSettings {
     const { environment } = this;
     const { name } = valid.source;
+    const holder = `the application ${name}`;
     const application = readApplication(valid, {
       target: { ...targetSettingsOf(environment), name: `the environment ${environment.name}` },
       uniqueName: name,
       nodes: environment.nodes,
+      reserve: (hostNames) => environment.hostNames.reserve(holder, hostNames),
       check: (_found, hostNames) => ({
-        problems: [...this.takenNames(hostNames), ...(valid.written.temporary ? [NOT_A_GUEST] : [])],
+        problems: [
+          ...environment.hostNames.problems(holder, hostNames),
+          ...(valid.written.temporary ? [NOT_A_GUEST] : []),
+        ],
         warnings: [],
       }),
     });
     valid.source.refuse(this.unprotectedVolumes(application));
-    for (const hostName of application.https?.names ?? []) this.hostNames.set(hostName, `the application ${name}`);
+    environment.hostNames.reserve(holder, application.https?.names ?? []);
     const volumes = { ...environment.volumes, ...application.volumes };
     return {
       ...application,
@@ -64,13 +64,6 @@ export class LocalTarget {
         path: 'volumes',
         message: `the environment ${name} would remove a node with this data; add \`${volume}: pinned\` to its volumes`,
       }));
-  }
-
-  private takenNames(names: readonly string[]): Problem[] {
-    return names.flatMap((name) => {
-      const holder = this.hostNames.get(name);
-      return holder ? [{ path: 'https.sites', message: `${name} belongs to ${holder}; choose another name` }] : [];
-    });
   }
 }
 
