@@ -46,7 +46,8 @@ export function declareEnvironment(
   const factory = new MachineFactory({ ...child, dependsOn: checked });
   const declared = environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) }));
   const afterIntent = { ...child, dependsOn: checked.then(() => declareIntent(environment, provider)) };
-  const { preflight, machines } = runPreflight(name, declared, { ...environment.preflight, volumes }, afterIntent);
+  const demands = { ...environment.preflight, volumes, ...(environment.guests && { takesGuests: true }) };
+  const { preflight, machines } = runPreflight(name, declared, demands, afterIntent);
   const { architectures } = preflight;
   const managers = managerEndpoints(machines);
   const files = factory.access.sharedFiles;

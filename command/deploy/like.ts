@@ -16,6 +16,8 @@ import { copyHeading, isCopy, isTemporary } from '../project/templates';
 import type { NamedEnvironment, Target } from '../target';
 import { printError } from '../terminal/print';
 
+const IF_STATE_IS_LOST = 'If it still runs, the owner of the swarm can remove it with `guests remove`.';
+
 export function likeOption(): Option {
   return new Option('--like <template>', 'use a copy of this environment’s file, which has `temporary: true`');
 }
@@ -39,7 +41,7 @@ export async function downLike(target: Target, template: string, down: () => Pro
   if (options.length > 0) throw usageError('down --like takes no options for Pulumi', 'remove them');
   const { hasState } = writeCopy(target, template);
   if (hasState) await down();
-  else printError(`environment ${environment}: nothing to delete`);
+  else printError(`environment ${environment}: nothing to delete, as it has no state. ${IF_STATE_IS_LOST}`);
   // On Pulumi Cloud, `down` keeps the empty stack of a file with encrypted values.
   if (hasState && stackExists(target)) project.pulumi(['stack', 'rm', environment, '--yes', '--preserve-config']);
   const { path: copy } = project.fileOf(environment);

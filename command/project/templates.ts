@@ -13,6 +13,12 @@ export function isTemporary({ project, environment }: NamedEnvironment): boolean
   return namesTarget(value) && valueAt(value, ['temporary']) === true;
 }
 
+/** Lists the subcommands with which a person tries out an environment's file. */
+export function deploySteps(environment: string, isTemplate: boolean): string[] {
+  if (!isTemplate) return [`preview ${environment}`, `up ${environment}`];
+  return ['up', 'down'].map((command) => `${command} ${PREVIEW_PREFIX}0 --like ${environment}`);
+}
+
 /** Returns the first line of a copy. */
 export function copyHeading(environment: string, template: string): string {
   return `${copyMark(environment)} Pulumi.${template}.yaml. Edit that file, as --like overwrites this one.\n`;

@@ -434,6 +434,8 @@ export interface PreflightArgs {
   limitedPorts?: pulumi.Input<pulumi.Input<number>[]>;
   /** Default: stacks may publish any port. */
   portCheck?: PortCheck;
+  /** Whether other Pulumi stacks may deploy to the swarm. Default: false. */
+  takesGuests?: pulumi.Input<boolean>;
   /** Folder where Docker stores its data. Default: /var/lib/docker. */
   dataRoot?: pulumi.Input<string>;
   /** Longest wait for a new machine to answer. Default: as its connection says. */

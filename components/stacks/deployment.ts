@@ -1,4 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
+import { HTTPS_STACK, isHttpsStack } from '../../core/https/sites';
 import { mapValues } from '../../core/records';
 import { registryOf } from '../../core/registries';
 import { Image, ImageBuilder, type ImageOrigin, type OnNodesSettings, type Promotion, type ImageHost } from '../images';
@@ -108,7 +109,9 @@ export class Deployment {
 
   /** URLs of published ports and of sites, by stack and service. */
   get endpoints(): pulumi.Output<Record<string, Record<string, string[]>>> {
-    return pulumi.all(Object.fromEntries([...this.stacks].map(([name, { endpoints }]) => [name, endpoints])));
+    // The generated stack with an application's routes has no address of its own.
+    const listed = [...this.stacks].filter(([name]) => name === HTTPS_STACK || !isHttpsStack(name));
+    return pulumi.all(Object.fromEntries(listed.map(([name, { endpoints }]) => [name, endpoints])));
   }
 
   /** Returns the component of a declared stack. */

@@ -161,6 +161,7 @@ export const preflight = {
       'TCP ports that only nodes may reach, although the user has written no rule for them.',
     ),
     portCheck: setting(portCheck, 'Default: stacks may publish any port.', { plain: true }),
+    takesGuests: setting(boolean, 'Whether other Pulumi stacks may deploy to the swarm.', { default: false }),
     dataRoot: setting(text, 'Folder where Docker stores its data.', { default: DATA_ROOT }),
     bootSeconds: setting(integer, 'Longest wait for a new machine to answer. Default: as its connection says.'),
     unreachableHint: setting(text, 'What else to check if machines do not answer, for error messages.'),

@@ -469,6 +469,8 @@ export interface PreflightInputs {
   limitedPorts?: number[];
   /** Default: stacks may publish any port. */
   portCheck?: PortCheck;
+  /** Whether other Pulumi stacks may deploy to the swarm. Default: false. */
+  takesGuests?: boolean;
   /** Folder where Docker stores its data. Default: /var/lib/docker. */
   dataRoot?: string;
   /** Longest wait for a new machine to answer. Default: as its connection says. */

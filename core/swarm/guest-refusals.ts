@@ -10,13 +10,12 @@ const KINDS = { stacks: 'stack', hostNames: 'host name' };
 export function heldByOthers(conflicts: readonly HolderConflict[], agreements: Agreements): Failure {
   const lines = conflicts.map(({ kind, name, holder }) => printable(`the ${KINDS[kind]} ${name} belongs to ${holder}`));
   const holder = printable(conflicts[0]?.holder ?? '');
+  const hasStack = conflicts.some(({ kind }) => kind === 'stacks');
+  const takeOver = `to take it over with its data, as after a move or a rename: ${agreements.commandWith({ takeFrom: holder })}`;
   return new Failure({
     code: 'held',
     cause: `${lines.join('; ')}; nothing was changed`,
-    fix: [
-      `choose another name, or remove it from ${holder} first`,
-      `to take it over with its data, as after a move or a rename: ${agreements.commandWith({ takeFrom: holder })}`,
-    ],
+    fix: [`choose another name, or remove it from ${holder} first`, ...(hasStack ? [takeOver] : [])],
   });
 }
 

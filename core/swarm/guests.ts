@@ -128,6 +128,11 @@ export class Holders {
     }
     return conflicts;
   }
+
+  /** True if a holder has one of these stacks. Only then can it hand over host names, as its routes stay in the proxies. */
+  holdsAny(holder: string, stacks: readonly string[]): boolean {
+    return stacks.some((stack) => this.otherHolder('stacks', stack, []) === holder);
+  }
 }
 
 export interface HolderConflict {

@@ -139,6 +139,14 @@ it('refuses a guest that claims the stack and the host name of others, before it
   configureBlog();
 });
 
+it('moves no host name without a stack, as its holder would go on serving it', async () => {
+  configureBlog({ https: { sites: { 'shop.test': 'blog-live_web:80' } } });
+  const refusal = await failing(blog.pulumi(UP, { SWARM_TAKE_FROM: 'shop/live' }));
+  expect(refusal).toContain('the host name shop.test belongs to shop/live; nothing was changed');
+  expect(refusal).not.toContain('SWARM_TAKE_FROM');
+  configureBlog();
+});
+
 it('refuses the owner too', async () => {
   configureOwner({ stacks: { shop: { compose: 'compose.yaml' } } });
   expect(await failing(infra.pulumi(UP))).toContain('the stack shop belongs to shop/live; nothing was changed');
@@ -147,6 +155,13 @@ it('refuses the owner too', async () => {
     'no longer has `https`, which its guests need: blog/live, shop/live',
   );
   expect(Object.keys(holders())).toEqual(expect.arrayContaining(['tools_web', 'https_tls-proxy']));
+});
+
+it('refuses the owner’s run without `guests`, which changes no resource, and keeps the target', async () => {
+  configureOwner({ guests: undefined });
+  expect(await failing(infra.pulumi(UP))).toContain('no longer has `guests`, which its guests need');
+  expect(await failing(infra.command('up staging --yes'))).toContain('no longer has `guests`');
+  await succeeding(shop.pulumi('preview --expect-no-changes'));
 });
 
 it('lets a guest release after the owner’s release has failed', async () => {

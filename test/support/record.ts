@@ -1,7 +1,7 @@
 /** Runs a program with the package's mocks, and records the resources that it registers, with their options. */
 import * as pulumi from '@pulumi/pulumi';
 import type { RegisterResourceRequest } from '@pulumi/pulumi/proto/resource_pb';
-import { SwarmMocks } from '../../components/testing/exports';
+import { SwarmMocks } from '../../environment/testing/exports';
 import { MOCKS_KEY } from '../../components/under-mocks';
 
 const UNKNOWN_SENTINEL = '04da6b54-80e4-46f7-96ec-b56ff0331ba9';

@@ -7,7 +7,7 @@ import { transformSync } from '@swc/core';
 import { renderComment } from '../../command/review/comment';
 import { planBetween } from '../../command/review/compare';
 import { type Resources } from '../../command/review/plan';
-import * as testing from '../../components/testing/exports';
+import * as testing from '../../environment/testing/exports';
 import { environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
 import * as library from '../../environment';
 import { liveInHome, PRIVATE_KEY } from '../support/environment-file';

@@ -1,7 +1,7 @@
 /** The programs in the manual of the last release (test/released), on today's components. provider/library.test.ts checks their types. */
 import * as path from 'node:path';
 import * as pulumi from '@pulumi/pulumi';
-import { SwarmMocks } from '../../components/testing/exports';
+import { SwarmMocks } from '../../environment/testing/exports';
 import * as library from '../../environment';
 import { liveInHome, PRIVATE_KEY } from '../support/environment-file';
 import { LAST_RELEASE, programOf } from '../support/released/fixtures';

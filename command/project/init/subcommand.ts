@@ -12,6 +12,7 @@ import { type NewFile, writeAndList } from '../new-files';
 import { Project } from '../project';
 import { createPassphrase, hasOwnBackend, hasPassphrase, readProjectFile } from '../pulumi/settings';
 import { BACKEND_HELP, backendNeeds, backendUrl } from '../state/backend-url';
+import { deploySteps } from '../templates';
 import { completeGitignore } from './gitignore';
 import { allowPackageSource } from './npmrc';
 import {
@@ -164,7 +165,7 @@ async function draftForGuest(
     files: projectFrame({ environment, backend }, guestSettings(target, { key, temporary }), projectFolder),
     needed: [target],
     notice: `\n${target} needs \`guests: true\`, and for sites \`https: {}\`. Its machines have to accept your SSH key.`,
-    next: nextSteps(environment, 'edit', { kind: 'existing', sudo: false }),
+    next: nextSteps(environment, 'edit', { kind: 'existing', sudo: false }, temporary),
   };
 }
 
@@ -191,7 +192,7 @@ async function addOwnCompose(environment: string): Promise<void> {
   const folder = process.cwd();
   if ('failure' in loadComposeFiles(folder, readSource))
     print(`Add your application: ${commandLine('add <compose file>', environment)}`);
-  else await addOwn({ project: new Project(folder), environment }, folder, {});
+  else await addOwn({ project: new Project(folder), environment }, folder, {}, []);
 }
 
 async function draftFromAnswers(folder: ProjectFolder, environment: string, options: InitOptions): Promise<Draft> {
@@ -314,11 +315,16 @@ function portsNotice(kind: ProjectSettings['kind']): string | undefined {
 }
 
 /** @param verb what to do with the environment file */
-function nextSteps(environment: string, verb: string, { kind, sudo }: Pick<ProjectSettings, 'kind' | 'sudo'>): string {
+function nextSteps(
+  environment: string,
+  verb: string,
+  { kind, sudo }: Pick<ProjectSettings, 'kind' | 'sudo'>,
+  isTemplate = false,
+): string {
   const aws = traitsOf(kind).needsAws ? `  npm install @pulumi/aws      # and log in to AWS: aws configure\n` : '';
   const password = sudo ? `  npx ${PACKAGE} secret set ${environment} ssh.sudoPassword  # if sudo needs one\n` : '';
+  const steps = deploySteps(environment, isTemplate).map((step) => `  npx ${PACKAGE} ${step}`);
   return `
 Next: ${verb} Pulumi.${environment}.yaml, then
-${sdkStep(process.cwd())}${aws}${password}  npx ${PACKAGE} preview ${environment}
-  npx ${PACKAGE} up ${environment}`;
+${sdkStep(process.cwd())}${aws}${password}${steps.join('\n')}`;
 }

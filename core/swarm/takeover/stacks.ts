@@ -9,6 +9,7 @@ import { IMAGE_LABEL, type FileIds } from '../../compose/swarm-spec/service';
 import type { ApiService, ServiceSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
 import { withoutMarks } from '../data/volumes/marks';
+import { guestOf, withGuestLabel } from '../guests';
 import { changeOf } from '../releases/change';
 import { fingerprintService } from '../releases/fingerprint';
 import type { SwarmContents } from '../releases/refusals';
@@ -77,7 +78,7 @@ function compare(stack: DeclaredStack, service: ApiService, swarm: RunningSwarm)
     Object.entries(serviceSpecs(model, name, ids)).find(([, { Name }]) => Name === now.Name) ?? [];
   if (key === undefined || !declared) return undefined;
   const wanted = withSameImage(
-    withHostnameOf(now, declared),
+    withGuestLabel(withHostnameOf(now, declared), guestOf(now)),
     now,
     stack.built?.includes(model.services[key]?.image ?? '') === true,
   );

@@ -10,6 +10,7 @@ import { ownerName } from '../../../core/swarm/owner';
 import { type SwarmTarget } from '../../../operations/access/access';
 import { removeLeftovers } from '../../../operations/guests/leftovers';
 import { readGuestRecords, storeGuestRecord } from '../../../operations/guests/records';
+import { removeGuest } from '../../../operations/guests/remove';
 import {
   type CheckContext,
   type CheckResult,
@@ -116,8 +117,14 @@ export class GuestResource implements Resource<GuestInputs, GuestOutputs> {
   /** Its stacks depend on it, so they are gone, or belong to another application. */
   async delete({ inputs, outputs }: StoredGuest, context: OperationContext): Promise<void> {
     this.declareMachines(inputs.machines);
-    const record = await this.findRecord(inputs, outputs, context);
-    if (record) await removeLeftovers(record, dataAccess(this.run, swarmOf(inputs), context), context);
+    const all = await readGuestRecords(this.recordAccess(inputs, context));
+    const records = all.filter(({ guest }) => guest === outputs.guest);
+    const record = records.find((one) => isSameApplication(one, identityOf(outputs)));
+    if (!record) return;
+    const access = dataAccess(this.run, swarmOf(inputs), context);
+    // A temporary guest leaves nothing, not even services that its state has lost.
+    if (record.isTemporary && records.length === 1) await removeGuest(record.guest, access, context);
+    else await removeLeftovers(record, access, context);
   }
 
   secretOutputs(): ReadonlySet<PropertyPath> {

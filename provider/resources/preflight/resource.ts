@@ -33,6 +33,7 @@ import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
 import { examineWithEncryption } from './encryption';
 import { type Examination, examine, withPreviousAddress } from './examine';
+import { assertGuestsKept } from './guests';
 import { assertNoNodeShutOut } from './new-firewall';
 import { LossCheck, refuseDuringRestore } from './loss-check';
 import { readState } from './machine-state';
@@ -89,6 +90,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     if (!machines || old.outputs.areOff) return;
     const warning = await this.loss.check(old.inputs.machines, machines, context);
     await assertNoNodeShutOut(this.run, old, machines, context);
+    await assertGuestsKept(this.run, old.inputs, context);
     // A refresh, a check of the machines and the command's verdict each have their own words.
     const isTold =
       this.isRefreshed || context.report !== undefined || Object.keys(preflightChanges(old, news)).length > 0;

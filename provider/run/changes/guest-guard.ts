@@ -51,7 +51,7 @@ export class GuestGuard {
     if (typeof stack !== 'string') return true;
     if (!isDeletion) {
       const { model } = inputs as Partial<StackInputs>;
-      assertFree(namesOf({ [stack]: model }), holders, context);
+      assertFree(namesOf({ [stack]: model }), holders, context, context.agreements.takeFrom);
       return true;
     }
     const holder = holders.otherHolder('stacks', stack, [ownerName(ownerOf(context.urn))]);
@@ -77,7 +77,10 @@ export class GuestGuard {
     const refusal = intent && missingOwnerKey(records, intent.offered, agreements);
     if (refusal) throw refusal;
     const { declared } = guests;
-    assertFree(declared ?? namesOf(firstContact.declaredStacks), holders, context);
+    const wanted = declared ?? namesOf(firstContact.declaredStacks);
+    const { takeFrom } = agreements;
+    const isMove = takeFrom !== undefined && holders.holdsAny(takeFrom, wanted.stacks);
+    assertFree(wanted, holders, context, isMove ? takeFrom : undefined);
     if (declared) {
       const earlier = records.find((record) => isSameApplication(record, declared));
       await storeGuestRecord(declared, nextGuestRecord(declared, earlier), { onManager, signal });
@@ -92,8 +95,9 @@ function namesOf(stacks: Readonly<Record<string, StackModel | undefined>>): Held
   return { stacks: Object.keys(stacks), hostNames: sites.map(({ name }) => name) };
 }
 
-function assertFree(wanted: HeldNames, holders: Holders, { urn, agreements }: OperationContext): void {
-  const allowed = [ownerName(ownerOf(urn)), agreements.takeFrom ?? []].flat();
+/** @param giver the holder whose names this run may take */
+function assertFree(wanted: HeldNames, holders: Holders, { urn, agreements }: OperationContext, giver?: string): void {
+  const allowed = [ownerName(ownerOf(urn)), giver ?? []].flat();
   const conflicts = holders.conflicts(wanted, allowed);
   if (conflicts.length > 0) throw heldByOthers(conflicts, agreements);
 }

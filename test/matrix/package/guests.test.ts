@@ -71,7 +71,10 @@ const sql = async (query: string): Promise<string> =>
 
 /** Runs `work` while clients of the sites send ten requests a second each, and expects that none fails. */
 async function withoutFailures([name, ...others]: readonly string[], work: () => Promise<unknown>): Promise<void> {
-  if (name === undefined) return void (await work());
+  if (name === undefined) {
+    await work();
+    return;
+  }
   const answers = await browser.during(site(name), () => withoutFailures(others, work));
   process.stderr.write(`  ${name}: ${answers.length} requests\n`);
   expect(answers.filter(({ status }) => status !== 200)).toEqual([]);

@@ -114,3 +114,14 @@ it('removes a preview from another checkout with its Pulumi stack, and succeeds 
   expect(await succeeding(shop.pulumi('stack ls'))).not.toContain('pr-12');
   expect(existsSync(inShop('Pulumi.pr-12.yaml'))).toBe(false);
 });
+
+it('removes the services of a preview that its state has lost', async () => {
+  await succeeding(shop.pulumi('stack rm pr-13 --force --yes'));
+  expect(await succeeding(shop.command('down pr-13 --like preview --yes'))).toContain('guests remove');
+  configure('preview', 'three');
+  expect(await failing(shop.command('up pr-13 --like preview --yes'))).not.toContain('pulumi-swarm.guest');
+  await succeeding(shop.command('down pr-13 --like preview --yes'));
+  expect([...simulation.swarm.workload.services.values()].filter(({ Spec }) => Spec.Name.includes('pr-13'))).toEqual(
+    [],
+  );
+});

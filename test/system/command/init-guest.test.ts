@@ -36,6 +36,8 @@ describe('init --target', () => {
       JSON.parse(JSON.stringify(settingsOf('preview')).replace('{environment}', 'x')),
     );
     expect([temporary, Object.keys(stacks)]).toEqual([true, ['shop-x']]);
+    expect(said.join()).toContain('up pr-0 --like preview');
+    expect(said.join()).not.toContain('up preview');
   });
 
   it.each([

@@ -1,6 +1,6 @@
 /** The component Application, in the program of its environment and as a guest. */
 import * as pulumi from '@pulumi/pulumi';
-import { SwarmMocks } from '../../../components/testing/exports';
+import { SwarmMocks } from '../../../environment/testing/exports';
 import { readGuest } from '../../../config/guest';
 import { guestSchema } from '../../../config/schema/application';
 import { OpenedSource } from '../../../config/source';

@@ -1,6 +1,6 @@
 /** What only programs can do: compose objects, outputs as arguments, separate stacks, and tests with the shipped mocks. */
 import * as pulumi from '@pulumi/pulumi';
-import { SwarmMocks } from '../../../components/testing/exports';
+import { SwarmMocks } from '../../../environment/testing/exports';
 import { readEnvironment } from '../../../config/read';
 import { DECLARE_INTENT } from '../../../core/swarm/takeover/intent';
 import { type ComposeSpecificationArgs, ComposeStack, Environment, type EnvironmentArgs } from '../../../environment';

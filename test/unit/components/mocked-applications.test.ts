@@ -1,6 +1,6 @@
 /** What a user's unit test of an `Application` gets from `SwarmMocks`. */
 import * as pulumi from '@pulumi/pulumi';
-import { SwarmMocks } from '../../../components/testing/exports';
+import { SwarmMocks } from '../../../environment/testing/exports';
 import { Application, type ApplicationArgs, Environment } from '../../../environment';
 
 const staging = (): Environment =>

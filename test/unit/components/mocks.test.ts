@@ -1,6 +1,6 @@
 /** What a user's unit test gets from `SwarmMocks`. */
 import * as pulumi from '@pulumi/pulumi';
-import { SwarmMocks } from '../../../components/testing/exports';
+import { SwarmMocks } from '../../../environment/testing/exports';
 import { ComposeStack, Environment, type EnvironmentArgs } from '../../../environment';
 import { liveInHome, PRIVATE_KEY } from '../../support/environment-file';
 

@@ -1,6 +1,6 @@
 /** Host names and firewall sources that are outputs of other resources. */
 import * as pulumi from '@pulumi/pulumi';
-import { SwarmMocks } from '../../../components/testing/exports';
+import { SwarmMocks } from '../../../environment/testing/exports';
 import { findOutputs } from '../../../config/stand-ins';
 import { messageOf } from '../../../core/errors';
 import { Environment, type EnvironmentArgs } from '../../../environment';

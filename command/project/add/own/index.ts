@@ -27,7 +27,7 @@ import { canAsk, choose } from '../../../terminal/question';
 import { isIgnored } from '../../init/gitignore';
 import { EXAMPLE } from '../../init/project-files';
 import { writeAndList } from '../../new-files';
-import { isTemporary } from '../../templates';
+import { deploySteps, isTemporary } from '../../templates';
 import { resetPorts } from './guest';
 import { type MountedPath, mountedPaths, writtenPath } from './mounts';
 import { dataNotes, downtimeNotes, oneShotNotes, portNotes, section, unsetNotes } from './notes';
@@ -48,8 +48,16 @@ const MEANINGS: Readonly<Record<MountKind, string>> = {
   source: 'left out, so the image must have the files',
 };
 
-/** @param place a compose file or its folder, from the current folder */
-export async function addOwn(target: NamedEnvironment, place: string, options: OwnOptions): Promise<void> {
+/**
+ * @param place a compose file or its folder, from the current folder
+ * @param lastSteps the subcommands that it suggests at its end
+ */
+export async function addOwn(
+  target: NamedEnvironment,
+  place: string,
+  options: OwnOptions,
+  lastSteps = deploySteps(target.environment, isTemporary(target)),
+): Promise<void> {
   const { project, environment } = target;
   const file = project.fileOf(environment);
   const merged = project.fileOf(environment).merged;
@@ -156,8 +164,7 @@ export async function addOwn(target: NamedEnvironment, place: string, options: O
       ...secrets
         .filter((one) => one.file === undefined)
         .map(({ key }) => secretSetLine(environment, ['stacks', written, 'secrets', key])),
-      commandLine('preview', environment),
-      commandLine('up', environment),
+      ...lastSteps.map((step) => commandLine(step)),
     ]),
   ];
   print(lines.join('\n'));

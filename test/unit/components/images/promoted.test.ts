@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
-import { SwarmMocks } from '../../../../components/testing/mocks';
+import { SwarmMocks } from '../../../../environment/testing/mocks';
 import { Environment } from '../../../../environment/environment';
 import { boards, complaints, type Keys } from '../../../support/complaints';
 import { fileText, makeHome, PRIVATE_KEY, removeHome } from '../../../support/environment-file';

@@ -3,9 +3,9 @@ import type { Target } from '../../config/target';
 import type { ServiceModel } from '../../core/compose/model';
 import { isHttpsStack } from '../../core/https/sites';
 import { isRecord, mapValues } from '../../core/records';
-import { isDeferred } from '../deferred';
-import type { NodeAvailability, NodeRole } from '../resources/arguments';
-import { MOCKS_KEY, RECORD_WARNING, RECORD_ERROR } from '../under-mocks';
+import { isDeferred } from '../../components/deferred';
+import type { NodeAvailability, NodeRole } from '../../components/resources/arguments';
+import { MOCKS_KEY, RECORD_WARNING, RECORD_ERROR } from '../../components/under-mocks';
 import { INSTANCE, lookUp, type MockedResource, outputsOf, parseStack, type Values } from './outputs';
 import {
   composeWarningsOf,
