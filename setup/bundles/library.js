@@ -6,5 +6,5 @@ module.exports = {
   './components/images': require('../../components/images/exports.ts'),
   './components/machines': require('../../components/machines/exports.ts'),
   './components/resources': require('../../components/resources/exports.ts'),
-  './components/testing': require('../../environment/testing/exports.ts'),
+  './environment/testing': require('../../environment/testing/exports.ts'),
 };

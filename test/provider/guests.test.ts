@@ -87,7 +87,7 @@ it('refuses a guest until the owner allows guests', async () => {
   const text = await failing(blog.pulumi('preview'));
   expect(text).toMatch(/target: infra\/staging exports no target for guests\s+fix: .* set `guests: true`/);
   expect(text).not.toMatch(/^\s+at |serializing/m);
-  expect(text.match(/exports no target/g)).toHaveLength(1);
+  expect(text).toMatch(/ 1 error$/m);
 });
 
 it('exports a target without secrets', async () => {

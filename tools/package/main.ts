@@ -58,8 +58,10 @@ function main(): void {
   const { '.': main, ...folders } = load(bundle('library')) as Record<string, object>;
   rmSync(path.join(dist, 'types'), { recursive: true, force: true });
   writeDeclarations(root, path.join(dist, 'types'), Object.keys(folders));
-  rmSync(path.join(dist, 'components'), { recursive: true, force: true });
-  mkdirSync(path.join(dist, 'components'), { recursive: true });
+  for (const parent of new Set(Object.keys(folders).map((folder) => path.join(dist, folder, '..')))) {
+    rmSync(parent, { recursive: true, force: true });
+    mkdirSync(parent);
+  }
   for (const [folder, exported] of Object.entries(folders))
     writeStub(path.join(dist, `${folder}.js`), folder, exported);
   writeStub(path.join(dist, 'index.js'), '.', main);
