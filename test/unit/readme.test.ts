@@ -1,5 +1,5 @@
 /** Runs the examples of the README. test/provider/package.test.ts checks the types of its program. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { compileFunction } from 'node:vm';
 import * as pulumi from '@pulumi/pulumi';
@@ -31,13 +31,19 @@ const resourcesOf = (file: string): Promise<Resources> => declaredBy(settingsIn(
 
 /** Runs a block of TypeScript. @param modules load what the block imports */
 function run(start: string, modules: Record<string, () => unknown>): void {
+  runText(example(start), modules);
+}
+
+/** @returns its exports */
+function runText(text: string, modules: Record<string, () => unknown>): Record<string, unknown> {
   const options = {
     jsc: { target: 'es2022', parser: { syntax: 'typescript' } },
     module: { type: 'commonjs' },
   } as const;
-  const { code } = transformSync(example(start), options);
+  const { code } = transformSync(text, options);
   const scope = { require: (name: string) => modules[name]?.(), exports: {}, test, expect };
   Reflect.apply(compileFunction(code, Object.keys(scope)), undefined, Object.values(scope));
+  return scope.exports;
 }
 
 it('the environment file is valid, and gets no warning', async () => {
@@ -61,6 +67,21 @@ it('the preview is the one that a review prints', async () => {
   const after = await resourcesOf(file.replace('role: worker', 'role: worker, labels: { disk: ssd }'));
   const comment = renderComment([{ environment: 'production', ...planBetween(before, after) }]);
   expect(comment.split(/^```\w*\n/m)).toContain(readmeBlock('! '));
+});
+
+it('the owner and its guest are those of examples/guests, and deploy the site', async () => {
+  const folder = path.join(__dirname, '../../examples/guests');
+  const modules = { 'pulumi-swarm': () => library, '@pulumi/pulumi': () => pulumi };
+  const program = (name: string) => () => {
+    const text = readFileSync(path.join(folder, name, 'index.ts'), 'utf8');
+    expect(readmeBlock('// infra/index.ts')).toContain(text.slice(text.indexOf('export')));
+    return runText(text.replace('compose.yaml', path.join(folder, name, 'compose.yaml')), modules);
+  };
+  const mocks = new testing.SwarmMocks();
+  const owner = await mocks.run(program('infra'));
+  const target = (await mocks.resolve(owner.target)) as testing.RunOptions['target'];
+  const { endpoints } = await mocks.run(program('shop'), { target });
+  expect(await mocks.resolve(endpoints)).toEqual({ shop: { web: ['https://shop.example.org/'] } });
 });
 
 describe('the test with mocks, on a computer without an SSH key:', () => {
