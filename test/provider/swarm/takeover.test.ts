@@ -186,7 +186,7 @@ it('a second environment is refused, also with the names of the first and leave 
   staging.configure(fileOf(CAREFUL, { hosts: { firewall: { policy: 'drop' } } }));
   const text = await refusal(failing(staging, ['up'], { SWARM_ALLOW_TAKEOVER: 'e2e-staging' }));
   expect(text).toContain('alpha is in the swarm of the environment e2e-production of the project swarm');
-  expect(text).toContain('A second copy of an application on the same swarm is a second stack');
+  expect(text).toContain('make it a guest of that swarm with `target: swarm/e2e-production`');
 });
 
 it('down is refused while the swarm has services of others', async () => {
