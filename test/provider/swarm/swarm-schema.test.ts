@@ -59,6 +59,7 @@ describe('the schema of the provider swarm', () => {
       'Claim',
       'Cluster',
       'Engine',
+      'Guest',
       'Host',
       'HostKey',
       'KeyPair',
