@@ -8,7 +8,7 @@ const base = {
   testEnvironment: support('steps.js'),
   testRunner: support('runner.js'),
   transform: {
-    '\\.ts$': ['@swc/jest', { jsc: { target: 'es2022', parser: { syntax: 'typescript' } } }],
+    '\\.ts$': ['@swc/jest', { jsc: { target: 'es2024', parser: { syntax: 'typescript' } } }],
     '\\.(sh|pl|py)$': support('text-transform.js'),
   },
   restoreMocks: true,

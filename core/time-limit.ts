@@ -22,8 +22,7 @@ export class TimeLimitError extends Error {
  * Runs the work with a time limit and an abort signal. Returns when either of them fires, even if the work ignores its
  * signal.
  *
- * Doesn't use AbortSignal.any and AbortSignal.timeout: in Node 20, a combined signal can be garbage-collected before it
- * fires, and the timer doesn't keep the process alive.
+ * Doesn't use AbortSignal.timeout, whose timer doesn't keep the process alive.
  * @throws TimeLimitError, the reason of the aborted signal, or the error of the work
  */
 export async function within<T>(limits: TimeLimit, work: (signal: AbortSignal) => Promise<T>): Promise<T> {

@@ -18,7 +18,7 @@ jobs:
         part: [1, 2, 3, 4, 5, 6, 7, 8]
     # The lab needs root, apt and network namespaces.
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
@@ -26,9 +26,9 @@ jobs:
           persist-credentials: false
           # The tests of upgrades take the releases from the history.
           fetch-depth: 0
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: '20.19'
+          node-version: 26
           cache: npm
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
       - name: Let git read the checkout, which belongs to the runner's user
@@ -48,15 +48,15 @@ jobs:
       matrix:
         options: ['--minutes 120', '--minutes 120 --lab']
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: '20.19'
+          node-version: 26
           cache: npm
       - name: Play histories from new seeds
         run: tools/histories ${{ matrix.options }}

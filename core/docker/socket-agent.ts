@@ -40,13 +40,16 @@ class SocketAgent extends Agent {
   }
 
   /** Called by Agent if it has no idle connection. */
-  createConnection(_options: unknown, created: (error: unknown, socket?: Duplex) => void): void {
-    this.opener.openUnixSocket(this.path).then((socket) => {
-      if (this.opener.relaysSockets) this.maxFreeSockets = KEPT.relayed;
-      // Agent forgets an idle connection when it closes, which an SSH channel doesn't do by itself at its end.
-      socket.once('end', () => socket.destroy());
-      created(null, Object.assign(socket, LIKE_TCP));
-    }, created);
+  override createConnection(_options: unknown, created: (error: Error | null, socket: Duplex) => void): undefined {
+    this.opener.openUnixSocket(this.path).then(
+      (socket) => {
+        if (this.opener.relaysSockets) this.maxFreeSockets = KEPT.relayed;
+        // Agent forgets an idle connection when it closes, which an SSH channel doesn't do by itself at its end.
+        socket.once('end', () => socket.destroy());
+        created(null, Object.assign(socket, LIKE_TCP));
+      },
+      created as (error: Error) => void,
+    );
   }
 }
 

@@ -96,6 +96,7 @@ export async function toStream(channel: Channel, failureOf: (result?: ExecResult
   }
   // Unlike a socket, such a stream emits an error when it is destroyed, as by an HTTP agent that has enough idle ones.
   // Without a listener, that would end the process. Readers still get every error.
+  // @ts-expect-error Node.js documents this pair for its own streams too, but its types only allow web streams.
   return Duplex.from({ readable: untilExit(), writable: input }).on('error', () => undefined);
 }
 

@@ -57,7 +57,7 @@ function bundle(name) {
     platform: 'node',
     // Packages are recognized by their paths below, which must stay the same if node_modules is a link.
     preserveSymlinks: true,
-    target: 'node20',
+    target: 'node26',
     external: [...NEVER_LOADED, ...external],
     loader: { '.sh': 'text', '.pl': 'text', '.py': 'text' },
     metafile: true,

@@ -42,7 +42,7 @@ function network(machines: number) {
 beforeAll(async () => {
   const { file } = await installation.pack();
   // The last two are those of `pulumi new typescript`.
-  await installation.install(file, '@pulumi/hcloud@1.41.0', 'typescript@5', '@types/node@20');
+  await installation.install(file, '@pulumi/hcloud@1.41.0', 'typescript@5', '@types/node@26');
   variables = {
     ...(await keeperVariables()),
     PATH: `${path.join(projectRoot, 'test/support/cloud-plugin')}:${process.env.PATH}`,

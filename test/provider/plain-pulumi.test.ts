@@ -3,7 +3,7 @@ import { appendFileSync, rmSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
 import { expectPlainPulumiToWork } from '../support/pulumi/plain-pulumi';
 import { projectRoot } from '../support/plugin';
-import { copyOfProject } from '../support/pulumi/sdk-version';
+import { copyOfProject } from '../support/pulumi/project-copy';
 import { simulatedEnvironment, type SimulatedNode } from '../support/simulation/environment';
 import { machinesForPulumi } from '../support/simulation/for-pulumi';
 

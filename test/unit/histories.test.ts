@@ -54,10 +54,10 @@ it('a history is read as it was written', () => {
   expect(histories.map(formatHistory).map(parseHistory)).toEqual(histories);
 });
 
-it('a step that isn’t possible is refused', () => {
+it('a step that isn’t possible is refused', async () => {
   expect(() => parseHistory('1+0: source, off node2')).toThrow('step 2 isn’t possible there: off node2');
   const word = fc.oneof(fc.string(), fc.constantFrom('constructor', '__proto__', 'up now'));
-  fc.assert(
+  await fc.assert(
     fc.property(
       word.filter((text) => /^[^,]*[^,\s][^,]*$/.test(text) && !Object.hasOwn(KINDS, text.trim())),
       (text) => {

@@ -37,7 +37,7 @@ function run(start: string, modules: Record<string, () => unknown>): void {
 /** @returns its exports */
 function runText(text: string, modules: Record<string, () => unknown>): Record<string, unknown> {
   const options = {
-    jsc: { target: 'es2022', parser: { syntax: 'typescript' } },
+    jsc: { target: 'es2024', parser: { syntax: 'typescript' } },
     module: { type: 'commonjs' },
   } as const;
   const { code } = transformSync(text, options);

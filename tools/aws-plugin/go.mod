@@ -1,7 +1,7 @@
 // The path is below the bridge's folder dynamic/ because the loader of Terraform providers is internal to that.
 module github.com/pulumi/pulumi-terraform-bridge/v3/dynamic/aws-plugin
 
-go 1.24.7
+go 1.27
 
 require (
 	github.com/apparentlymart/go-cidr v1.1.0 // indirect

@@ -1,6 +1,6 @@
 module pulumi-swarm/tools/language-yaml
 
-go 1.25.9
+go 1.27
 
 tool github.com/pulumi/pulumi-yaml/cmd/pulumi-language-yaml
 

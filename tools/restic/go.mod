@@ -1,6 +1,6 @@
 module pulumi-swarm/tools/restic
 
-go 1.24
+go 1.27
 
 tool github.com/restic/restic/cmd/restic
 

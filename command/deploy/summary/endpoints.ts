@@ -81,7 +81,7 @@ async function ask(url: string, timeouts: Timeouts, until: number): Promise<stri
   }
 }
 
-/** Requests a URL. Doesn't use fetch: on Node.js 20, its promise never settles if certain connections are reset. */
+/** Requests a URL. Doesn't use fetch, which refuses ports such as 6000 and 10080. */
 async function statusOf(url: string, timeout: number): Promise<number> {
   return new Promise((resolve, reject) => {
     const get = url.startsWith('https:') ? https.get : http.get;

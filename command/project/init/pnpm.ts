@@ -10,7 +10,5 @@ export function sdkStep(folder: string): string {
   const installed = path.join(folder, 'node_modules', PACKAGE);
   const isFromPnpm = existsSync(installed) && realpathSync(installed).includes('/.pnpm/');
   if (!isFromPnpm || existsSync(path.join(folder, 'node_modules', SDK))) return '';
-  // Later versions need Node.js 22, which pnpm ignores when it chooses a version.
-  const version = Number.parseInt(process.versions.node) < 22 ? '@3.248.0' : '';
-  return `  pnpm add ${SDK}${version}  # for Pulumi to find its SDK\n`;
+  return `  pnpm add ${SDK}  # for Pulumi to find its SDK\n`;
 }

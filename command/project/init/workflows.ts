@@ -114,9 +114,9 @@ function gitHubSetUp({ folder }: WorkflowSettings): string {
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 22
+          node-version: 26
       - run: npm ci`;
 }
 
@@ -513,7 +513,7 @@ function gitLabJobs(settings: WorkflowSettings): string {
   const script = (texts: readonly string[]): string => `    - |\n${lines(6, texts)}`;
   const review = `# Comments on each merge request what it changes in the swarm: ${page('teams.md#pull-requests-and-ci')}
 .swarm:
-  image: node:22
+  image: node:26
   variables:
     GIT_DEPTH: '0'
     PROJECT_FOLDER: ${JSON.stringify(settings.folder)}

@@ -1,7 +1,7 @@
 # Builds an image that contains only the visualizer. To build it for PCs and ARM boards at once:
 #   docker buildx build --platform linux/amd64,linux/arm64,linux/arm/v7 --tag <registry>/swarm/visualizer:1 --push .
 # Without buildx, Docker sets none of the platform variables, and builds for the machine itself.
-FROM --platform=${BUILDPLATFORM:-linux} golang:1-alpine AS build
+FROM --platform=${BUILDPLATFORM:-linux} golang:1.27-alpine AS build
 ARG TARGETOS TARGETARCH TARGETVARIANT
 WORKDIR /visualizer
 COPY go.mod *.go ./

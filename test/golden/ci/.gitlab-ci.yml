@@ -1,6 +1,6 @@
 # Comments on each merge request what it changes in the swarm: docs/teams.md#pull-requests-and-ci
 .swarm:
-  image: node:22
+  image: node:26
   variables:
     GIT_DEPTH: '0'
     PROJECT_FOLDER: "my cluster"

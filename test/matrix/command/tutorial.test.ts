@@ -62,7 +62,7 @@ const PUBLISH_DERIVED = `set -e
   script docker-php-ext-install 'grep "= $1$" /usr/local/etc/php/conf.d/base.ini'
   publish mariadb:11 'FROM registry.lab:5000/swarm/mariadb:1' 'COPY entrypoint healthcheck.sh /usr/local/bin/' 'ENTRYPOINT ["entrypoint"]'
   publish php:8-apache 'FROM registry.lab:5000/swarm/wordpress:1' 'COPY docker-php-ext-install /usr/local/bin/'
-  publish golang:1-alpine 'FROM golang:1-alpine'`;
+  publish golang:1.27-alpine 'FROM golang:1.27-alpine'`;
 
 const prepareMachine = (publicKey: string): string => `set -e
   apt-get install -qq --no-install-recommends -y sudo >/dev/null 2>&1
@@ -119,7 +119,7 @@ const query = (sql: string): Promise<string> =>
   );
 
 beforeAll(async () => {
-  reader = new Reader(folder, providedBy('newest-versions'), LAB);
+  reader = new Reader(folder, LAB);
   await lab(['prepare', 'docker'], {});
   await machines.start();
   const packages = path.join(folder, 'packages');

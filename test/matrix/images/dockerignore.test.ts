@@ -55,7 +55,8 @@ beforeAll(async () => {
   await machines.start();
   await machines.boot(1);
   await machines.run(1, 'dpkg-deb -x /srv/packages/trixie/docker-buildx_*.deb /');
-  answers.push(...(await askInBatches(WRITTEN_CASES, 1)), ...(await askInBatches(generatedCases(400, 1), AT_ONCE)));
+  answers.push(...(await askInBatches(WRITTEN_CASES, 1)));
+  answers.push(...(await askInBatches(await generatedCases(400, 1), AT_ONCE)));
 });
 
 afterAll(async () => {

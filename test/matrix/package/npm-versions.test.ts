@@ -7,7 +7,6 @@ import { machinesForPulumi } from '../../support/simulation/for-pulumi';
 import { providedBy } from '../../support/tools';
 
 const CASES = [
-  [10, 'tarball'],
   [11, 'tarball'],
   [12, 'tarball'],
   [12, 'git URL'],
@@ -36,10 +35,8 @@ it.each(CASES.map(([version, source], index) => ({ version, source, name: `n${in
   'work with npm $version and a $source',
   async ({ version, source, name }) => {
     installation = new Installation();
-    const folders = [`${version}/node_modules/.bin`, 'node/bin'].map((bin) =>
-      path.join(providedBy('npm-versions'), bin),
-    );
-    const variables = { PATH: [...folders, process.env.PATH].join(':'), npm_config_audit: 'false' };
+    const bin = path.join(providedBy('npm-versions'), `${version}/node_modules/.bin`);
+    const variables = { PATH: `${bin}:${process.env.PATH}`, npm_config_audit: 'false' };
     const shell = async (script: string): Promise<string> => {
       const { status, text } = await installation.run('sh', ['-ec', `exec </dev/null\n${script}`], variables);
       if (status !== 0) throw new Error(`${script}\n${text}`);

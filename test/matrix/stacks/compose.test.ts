@@ -112,22 +112,22 @@ describe('what docker compose reads', () => {
     expect(verdicts).toEqual(recordedVerdicts());
   });
 
-  it('equals what we read, for random applications', () => {
-    fc.assert(fc.property(application, compare), { seed: 1, numRuns: 150, endOnFailure: true });
+  it('equals what we read, for random applications', async () => {
+    await fc.assert(fc.property(application, compare), { seed: 1, numRuns: 150, endOnFailure: true });
   });
 
-  it('equals what we read for random files of env_file', () => {
+  it('equals what we read for random files of env_file', async () => {
     const withFiles = fc.tuple(dotenv, dotenv).map(([one, other]): Application => {
       const files = { 'a.env': `${one.join('')}H\n`, 'b.env': `${other.slice(3).join('')}I=$A$H\n` };
       const compose = 'services: {web: {image: web, env_file: [a.env, b.env]}}';
       return { files: { 'compose.yaml': compose, ...files }, variables: { H: 'stack' } };
     });
     const isReadable = (one: Application): boolean => problemsIn(one).length === 0;
-    fc.assert(fc.property(withFiles.filter(isReadable), compare), { seed: 1, numRuns: 60, endOnFailure: true });
+    await fc.assert(fc.property(withFiles.filter(isReadable), compare), { seed: 1, numRuns: 60, endOnFailure: true });
   });
 
-  it('equals what we read, for random .env files', () => {
-    fc.assert(
+  it('equals what we read, for random .env files', async () => {
+    await fc.assert(
       fc.property(
         dotenv.map((lines) => showing(lines.join(''))),
         compare,

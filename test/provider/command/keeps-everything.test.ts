@@ -78,7 +78,7 @@ beforeEach(() => {
 it('a preview removes nothing wherever the shortcut says so', async () => {
   // A preview refuses `build.from` without the file of the other environment.
   const changeable = KEYS.filter((one) => !isFixed(one) && one.path !== 'build.from');
-  const property = fc.asyncProperty(fc.shuffledSubarray(changeable, { minLength: changeable.length }), async (keys) => {
+  const property = fc.property(fc.shuffledSubarray(changeable, { minLength: changeable.length }), async (keys) => {
     const { settings, taken } = await edited(keys);
     // Most of the other keys are for machines that the environment creates, or need files.
     expect(taken.length).toBeGreaterThan(70);

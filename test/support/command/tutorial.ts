@@ -28,10 +28,9 @@ export class Reader {
   /** Shell commands in place of the page's first block. */
   values = '';
 
-  /** @param folder and @param programs as for as-user */
+  /** @param folder as for as-user */
   constructor(
     private readonly folder: string,
-    private readonly programs: string,
     private readonly lab: string,
   ) {
     this.home = path.join(folder, 'home');
@@ -45,17 +44,7 @@ export class Reader {
   /** Starts a script in a process group of its own. Only npm, which needs its registry, runs outside of the lab. */
   start(script: string): ChildProcess {
     const whole = `${this.values}\ncd "$(cat ~/.place 2>/dev/null || echo ~)"\n${script}\npwd >~/.place`;
-    const asUser = [
-      '--mount',
-      path.join(__dirname, 'as-user'),
-      this.folder,
-      this.programs,
-      'bash',
-      '-eo',
-      'pipefail',
-      '-c',
-      whole,
-    ];
+    const asUser = ['--mount', path.join(__dirname, 'as-user'), this.folder, 'bash', '-eo', 'pipefail', '-c', whole];
     const network = /\bnpm (ci|install)\b/.test(script) ? [] : [`--net=/run/netns/lab-${this.lab}`];
     return spawn('nsenter', [...network, 'unshare', ...asUser], { detached: true });
   }

@@ -79,7 +79,7 @@ const ruleFor = (files: string[]) =>
       return start + names.join('/') + end;
     });
 
-export function generatedCases(count: number, seed: number): IgnoreCase[] {
+export function generatedCases(count: number, seed: number): Promise<IgnoreCase[]> {
   const cases = fc
     .uniqueArray(file, { minLength: 5, maxLength: 8 })
     .chain((files) => fc.array(ruleFor(files), { minLength: 1, maxLength: 5 }).map((rules) => ({ rules, files })));

@@ -26,7 +26,7 @@ module.exports = () => {
     outfile: BUNDLE,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     // Left-out files are identified by their paths, which must stay the same if node_modules is a link.
     preserveSymlinks: true,
     external: ['*.node', 'cpu-features', ...Object.keys(leftOut).map((file) => `./node_modules/${file}`)],

@@ -21,9 +21,9 @@ describe('the arguments of run', () => {
     expect(separateRemoteCommand(typed.split(' ')).join(' ')).toBe(parsed);
   });
 
-  it('are never changed after --', () => {
+  it('are never changed after --', async () => {
     const word = fc.oneof(fc.string(), fc.constantFrom('--', '--nodes', '--json', '-h'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word), (words) => {
         expect(separateRemoteCommand(['run', 'home', '--', ...words])).toEqual(['run', '--', 'home', ...words]);
       }),
@@ -50,9 +50,9 @@ describe('the arguments of exec, ssh and docker', () => {
     expect(separateRemoteCommand(typed.split(' ')).join(' ')).toBe(parsed);
   });
 
-  it('keep their order, and gain at most a separator', () => {
+  it('keep their order, and gain at most a separator', async () => {
     const word = fc.oneof(fc.string(), fc.constantFrom('--', '--node', '--no-tty', '-h', 'home'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom('exec', 'ssh', 'docker'), fc.array(word), (name, words) => {
         const parsed = separateRemoteCommand([name, ...words]);
         expect(parsed.filter((one) => one !== '--')).toEqual([name, ...words.filter((one) => one !== '--')]);
@@ -80,8 +80,8 @@ describe('the command for the nodes', () => {
     expect(lines.map((words) => remoteCommand(words).splitsWords)).toEqual([true, false, false]);
   });
 
-  it('gets any words unchanged with --literal', () => {
-    fc.assert(
+  it('gets any words unchanged with --literal', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string(), { minLength: 1 }), (words) => {
         expect(inShell(['printf', '%s\\n', ...words], true)).toBe(`${words.join('\n')}\n`);
         expect(remoteCommand(words, true).splitsWords).toBe(false);

@@ -134,9 +134,9 @@ describe('the ports of a container', () => {
     expect(portsOf(parseListeners(table.join('\n')))).toEqual([80, 5432]);
   });
 
-  it('are valid numbers, whatever the table contains', () => {
+  it('are valid numbers, whatever the table contains', async () => {
     const part = fc.oneof(fc.string(), fc.constantFrom('\n 0: 00000000:', 'FFFF', '0050', ' 0:0 0A '));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part), (parts) =>
         parseListeners(parts.join('')).every(({ port }) => port >= 0 && port <= 65_535),
       ),

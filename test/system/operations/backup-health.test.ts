@@ -38,8 +38,8 @@ describe('the backups of a node', () => {
     expect(health.problems.length === 0).toBe(state === 'complete' || state === 'scheduled');
   });
 
-  it('are never reported as healthy for arbitrary output', () => {
-    fc.assert(
+  it('are never reported as healthy for arbitrary output', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.string(), fc.nat().map(String))), (lines) => {
         expect(backupHealthOf('node1', lines.join('\n')).problems).not.toEqual([]);
       }),

@@ -188,8 +188,8 @@ describe('the address at which other machines probe a machine', () => {
     return addressForCheck({ connection: { host: address }, comesTo: { prefixLength: 24 } }, address, host);
   };
 
-  it('is its fixed address once it has it, and before that its current one in the same network', () => {
-    fc.assert(
+  it('is its fixed address once it has it, and before that its current one in the same network', async () => {
+    await fc.assert(
       fc.property(fc.tuple(part, part, part), part, part, (network, own, now) => {
         const [address, host] = [[...network, own].join('.'), [...network, now].join('.')];
         expect([asked(address, address), asked(address, host)]).toEqual([address, host]);
@@ -197,8 +197,8 @@ describe('the address at which other machines probe a machine', () => {
     );
   });
 
-  it('doesn’t exist while it is in another network, or reached by a name', () => {
-    fc.assert(
+  it('doesn’t exist while it is in another network, or reached by a name', async () => {
+    await fc.assert(
       fc.property(fc.ipV4(), fc.ipV4(), (address, host) => {
         const networkOf = (one: string): string => one.replace(/\d+$/, '');
         fc.pre(networkOf(address) !== networkOf(host));

@@ -42,6 +42,7 @@ class Cable {
     const programs = new Set(program === 'perl' ? ['apt-get', 'perl'] : ['python3']);
     const command = reachCommand(fit({ programs })) ?? '';
     const child = spawn('nsenter', this.at(machine, command), { stdio: ['pipe', 'pipe', 'inherit'] });
+    // @ts-expect-error Node.js documents this pair for its own streams too, but its types only allow web streams.
     const stream = Duplex.from({ readable: child.stdout, writable: child.stdin });
     const converse = (): Promise<Duplex> => Promise.resolve(stream);
     return { child, process: await ReachProcess.start({ machine, converse }, command, signal) };

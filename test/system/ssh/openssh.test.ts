@@ -104,12 +104,12 @@ describe('what ssh prints', () => {
     });
   });
 
-  it('results in settings, and in a short cause with a fix, whatever it is', () => {
+  it('results in settings, and in a short cause with a fix, whatever it is', async () => {
     const word = fc.oneof(
       fc.string(),
       fc.constantFrom('\n', ' ', 'port', 'debug1: Server host key: ', 'Permission denied ('),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { maxLength: 200 }), (words) => {
         const text = words.join('');
         expect(parseSettings(text).knownAs.port).not.toBeNaN();

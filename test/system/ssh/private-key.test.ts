@@ -41,10 +41,10 @@ it('has none for a key in another format', () => {
   expect(publicHalf('no key at all')).toBeUndefined();
 });
 
-it('has none, and no failure, for a key that is cut off', () => {
+it('has none, and no failure, for a key that is cut off', async () => {
   const { privateKey } = makeKey('whole', '-t', 'ed25519', '-N', '');
   const body = privateKey.split('\n').slice(1, -2).join('');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 76 }), (length) => {
       const cut = Buffer.from(body, 'base64').subarray(0, length).toString('base64');
       const text = `-----BEGIN OPENSSH PRIVATE KEY-----\n${cut}\n-----END OPENSSH PRIVATE KEY-----\n`;

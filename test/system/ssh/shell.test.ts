@@ -6,16 +6,16 @@ import { inSh, quote } from '../../../core/ssh/shell';
 const awkward = fc.string({ unit: fc.constantFrom(...'a \n\'"\\!$`%#;'.split('')), maxLength: 20 });
 
 describe('a script on a command line', () => {
-  it.each(['sh', 'bash'])('reaches sh unchanged through %s, and has no arguments', (shell) => {
-    const texts = fc.sample(awkward, { seed: 30, numRuns: 40 });
+  it.each(['sh', 'bash'])('reaches sh unchanged through %s, and has no arguments', async (shell) => {
+    const texts = await fc.sample(awkward, { seed: 30, numRuns: 40 });
     const lines = texts.map((text) => inSh(`printf '%s|%s|' ${quote(text)} "$#"`));
     expect(execFileSync(shell, ['-c', lines.join('; ')], { encoding: 'utf8' })).toBe(
       texts.map((text) => `${text}|0|`).join(''),
     );
   });
 
-  it('has nothing within quotes that fish or csh would change', () => {
-    fc.assert(
+  it('has nothing within quotes that fish or csh would change', async () => {
+    await fc.assert(
       fc.property(awkward, (script) => {
         const quoted = [...inSh(script).matchAll(/\\.|'([^']*)'/gs)].map(([, inside = '']) => inside);
         for (const part of quoted) expect(part).not.toMatch(/[\n!]|\\\\|\\$/);
@@ -26,9 +26,9 @@ describe('a script on a command line', () => {
 });
 
 describe('a greeting', () => {
-  it('is skipped however the output is split, and nothing of the command’s own is', () => {
+  it('is skipped however the output is split, and nothing of the command’s own is', async () => {
     const output = fc.array(fc.constantFrom('x', '\n', '\0', `${MARKER}\n`)).map((parts) => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), output, fc.integer({ min: 1, max: 20 }), (printed, own, size) => {
         const all = Buffer.from(`${printed}${MARKER}\n${own}`);
         const greeting = new Greeting();

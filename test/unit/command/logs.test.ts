@@ -181,9 +181,9 @@ describe('the order of time', () => {
     expect(soFar()).toEqual(['2001', '2002', '2003']);
   });
 
-  it('a log that exceeds the memory limit is sorted too, and lines of the same time keep their order', () => {
+  it('a log that exceeds the memory limit is sorted too, and lines of the same time keep their order', async () => {
     const line = fc.record({ time: fc.nat(9).map(String), text: fc.string({ unit: 'binary' }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 1000, size: 'max' }), fc.nat(5000), (lines, limit) => {
         const sorter = new LogSorter(limit);
         for (const one of lines) sorter.add(one);

@@ -45,9 +45,9 @@ describe('the subnets of a VPC', () => {
     ]);
   });
 
-  it('are inside their VPC and don’t overlap', () => {
+  it('are inside their VPC and don’t overlap', async () => {
     const zone = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g', 'h');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 16, max: 25 }), zone, zone, (prefix, one, other) => {
         const vpc = `10.0.0.0/${prefix}`;
         const [first, second, whole] = [subnetOf(vpc, one), subnetOf(vpc, other), vpc].map(parseNetwork);

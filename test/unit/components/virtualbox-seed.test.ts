@@ -36,8 +36,8 @@ describe('user data', () => {
     });
   });
 
-  it('keeps any key and user name unchanged', () => {
-    fc.assert(
+  it('keeps any key and user name unchanged', async () => {
+    await fc.assert(
       fc.property(fc.stringMatching(/^[!-~]([ -~]{0,300}[!-~])?$/), fc.stringMatching(/^[!-~]+$/), (loginKey, user) => {
         const { value } = tell(user, loginKey);
         expect(value.users).toMatchObject([{ name: user, ssh_authorized_keys: [loginKey] }]);
@@ -65,8 +65,8 @@ describe('the network of a machine', () => {
     });
   });
 
-  it('has unicast hardware addresses that no other machine has', () => {
-    fc.assert(
+  it('has unicast hardware addresses that no other machine has', async () => {
+    await fc.assert(
       fc.property(address, address, (one, other) => {
         const [mine, theirs] = [hardwareAddresses(one), hardwareAddresses(other)];
         for (const mac of [mine.nat, mine.hostOnly]) {

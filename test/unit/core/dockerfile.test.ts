@@ -16,9 +16,9 @@ it.each([
   expect(buildKitFeatures(dockerfile)).toEqual(features);
 });
 
-it('finds a heredoc whatever follows it', () => {
+it('finds a heredoc whatever follows it', async () => {
   const part = fc.oneof(fc.string(), fc.constantFrom('RUN ', '\n', '\\\n', '"', "'", '<<', '#', ' --mount'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part), (parts) => buildKitFeatures(`RUN <<EOF\n${parts.join('')}`).includes('a heredoc')),
     { seed: 1, numRuns: 500 },
   );
@@ -65,9 +65,9 @@ describe('the images of a Dockerfile', () => {
     ]);
   });
 
-  it('are all replaced, in any text', () => {
+  it('are all replaced, in any text', async () => {
     const line = fc.oneof(fc.string(), fc.constantFrom(...DOCKERFILE.split('\n')));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), (lines) => {
         const text = lines.join('\n');
         const replaced = withImages(text, {}, Object.fromEntries(basesOf(text).map((image) => [image, 'new:1'])));

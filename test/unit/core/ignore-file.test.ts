@@ -41,9 +41,9 @@ it('doesn’t read an ignored folder that no exception concerns', () => {
   expect(['node_modules', 'data'].map((folder) => rules.mayIncludeBelow(folder))).toEqual([false, true]);
 });
 
-it('accepts any pattern without brackets and backslashes, and ignores a name that is written out', () => {
+it('accepts any pattern without brackets and backslashes, and ignores a name that is written out', async () => {
   const name = fc.string({ unit: fc.constantFrom(...'a.+()|{}$^ é-'.split('')) }).map((text) => `a${text}z`);
-  fc.assert(
+  await fc.assert(
     fc.property(name, fc.stringMatching(/^[^![\\\d]*$/), (file, other) =>
       new IgnoreRules(`${other}\n${file}`).ignores(file),
     ),

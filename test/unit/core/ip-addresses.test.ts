@@ -40,8 +40,8 @@ describe('an address', () => {
     expect(canonicalAddress(text)).toBe(canonical);
   });
 
-  it('of IPv6 is spelled as in a URL', () => {
-    fc.assert(
+  it('of IPv6 is spelled as in a URL', async () => {
+    await fc.assert(
       fc.property(fc.ipV6(), (address) => {
         expect(`[${canonicalAddress(address)}]`).toBe(new URL(`http://[${address}]`).hostname);
       }),
@@ -54,9 +54,9 @@ describe('an address', () => {
 });
 
 describe('a network', () => {
-  it('is formatted as it was parsed', () => {
+  it('is formatted as it was parsed', async () => {
     expect(parseNetwork('10.20.0.0/16')).toEqual({ address: '10.20.0.0', prefix: 16 });
-    fc.assert(
+    await fc.assert(
       fc.property(networks(0), (any) => {
         expect(parseNetwork(formatNetwork(any))).toEqual(any);
       }),
@@ -84,13 +84,13 @@ describe('a network', () => {
     for (const text of ['10.20.0.7', 'fd00::/129', 'fe80::1%eth0/64', 'lan/8']) expect(parseCidr(text)).toBeUndefined();
   });
 
-  it('contains the addresses that node:net finds in it', () => {
+  it('contains the addresses that node:net finds in it', async () => {
     const families = [
       { family: 'ipv4', address: fc.ipV4(), longest: 32 },
       { family: 'ipv6', address: fc.ipV6(), longest: 128 },
     ] as const;
     for (const { family, address, longest } of families) {
-      fc.assert(
+      await fc.assert(
         fc.property(address, address, fc.integer({ min: 0, max: longest }), (one, other, prefix) => {
           const list = new BlockList();
           list.addSubnet(other, prefix, family);
@@ -109,8 +109,8 @@ describe('a network', () => {
     ]);
   });
 
-  it('overlaps another one if either contains the other’s first address', () => {
-    fc.assert(
+  it('overlaps another one if either contains the other’s first address', async () => {
+    await fc.assert(
       fc.property(networks(0), networks(0), (one, other) => {
         expect(overlap(one, other)).toBe(isInNetwork(one.address, other) || isInNetwork(other.address, one));
       }),
@@ -144,8 +144,8 @@ describe('the subnets of a network', () => {
     ]);
   });
 
-  it('fill it without overlapping', () => {
-    fc.assert(
+  it('fill it without overlapping', async () => {
+    await fc.assert(
       fc.property(networks(4), fc.integer({ min: 0, max: 4 }), (whole, bits) => {
         const subnets = Array.from({ length: 2 ** bits }, (_, index) => subnetAt(whole, bits, index));
         expect(subnets[0]?.address).toBe(whole.address);

@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { MASK, maskOf } from '../../../core/text/mask';
 
 describe('masking secrets in a text', () => {
-  it('leaves nothing of them, wherever they stand', () => {
+  it('leaves nothing of them, wherever they stand', async () => {
     const secret = fc.string({ minLength: 4, maxLength: 12 }).filter((text) => text.trim().length >= 4);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(secret, { minLength: 1 }), fc.array(fc.string()), (secrets, rest) => {
         const text = secrets.map((one, index) => `${rest[index] ?? ''}${one}`).join('');
         const left = maskOf(secrets)(text).replaceAll(MASK, '\n');

@@ -38,10 +38,10 @@ describe('a key file', () => {
     expect(keyRefusal(binaryKey(armored).subarray(0, 100), FINGERPRINT)).toBe('ends in the middle of a key');
   });
 
-  it('never matches the fingerprint after any change of its key', () => {
+  it('never matches the fingerprint after any change of its key', async () => {
     const key = binaryKey(armored);
     const length = key.readUInt16BE(1);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const changed = Buffer.from(key);
         changed[3 + at] = (changed[3 + at] ?? 0) ^ flip;

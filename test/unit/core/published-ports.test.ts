@@ -60,13 +60,13 @@ describe('who may reach a published port', () => {
     expect(describeSources(port(80), { policy, allow })).toBe(sources);
   });
 
-  it('is nobody on loopback, whatever the rules', () => {
+  it('is nobody on loopback, whatever the rules', async () => {
     const holds = (one: ServicePort, rules: PortRules): boolean =>
       sourcesOf({ ...one, loopback: true }, rules).length === 0;
-    fc.assert(fc.property(anyPort, anyRules, holds), SEEDED);
+    await fc.assert(fc.property(anyPort, anyRules, holds), SEEDED);
   });
 
-  it('only gains by a rule where ports are closed, and by opening them', () => {
+  it('only gains by a rule where ports are closed, and by opening them', async () => {
     const includes = (more: ReturnType<typeof sourcesOf>, fewer: typeof more): boolean =>
       more === 'anybody' || (fewer !== 'anybody' && fewer.every((source) => more.includes(source)));
     const holds = (one: ServicePort, allow: PortRule[], rule: PortRule): boolean => {
@@ -76,7 +76,7 @@ describe('who may reach a published port', () => {
         includes(sourcesOf(one, { policy: 'open', allow }), closed)
       );
     };
-    fc.assert(fc.property(anyPort, fc.array(anyRule), anyRule, holds), SEEDED);
+    await fc.assert(fc.property(anyPort, fc.array(anyRule), anyRule, holds), SEEDED);
   });
 });
 
@@ -91,8 +91,8 @@ it('a port is newly open if it is new, leaves loopback, or gets a rule for all o
   expect(newlyOpen([before], [{ ports, rules }]).map(({ published }) => published)).toEqual([81, 82, 83]);
 });
 
-it('ranges have exactly the ports that they were made of', () => {
-  fc.assert(
+it('ranges have exactly the ports that they were made of', async () => {
+  await fc.assert(
     fc.property(fc.array(anyPort), (ports) => {
       const expanded = inRanges(ports).flatMap(({ first, numbers }) => {
         const [from = 0, to = from] = numbers.split('-').map(Number);

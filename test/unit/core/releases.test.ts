@@ -19,9 +19,9 @@ const deployed = (version: number) => ({
 });
 
 describe('a history', () => {
-  it('always has the release that ran before the newest, whatever was deployed and rolled back', () => {
+  it('always has the release that ran before the newest, whatever was deployed and rolled back', async () => {
     const step = fc.record({ isRollback: fc.boolean(), choice: fc.nat(20) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
         let history: History = { releases: withRelease({ releases: [] }, deployed(0)) };
         for (const { isRollback, choice } of steps) {

@@ -57,8 +57,8 @@ describe('the settings of a fixed address', () => {
       .map((part) => Number(part).toString(2).padStart(8, '0'))
       .join('');
 
-  it('accept a gateway if and only if it is in the address’s network', () => {
-    fc.assert(
+  it('accept a gateway if and only if it is in the address’s network', async () => {
+    await fc.assert(
       fc.property(dotted, dotted, fc.integer({ min: 1, max: 30 }), (address, gateway, prefixLength) => {
         fc.pre(gateway !== address);
         const isInside = bits(gateway).startsWith(bits(address).slice(0, prefixLength));

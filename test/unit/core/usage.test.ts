@@ -22,14 +22,14 @@ describe('the usage of a machine', () => {
     expect(parseUsage('logs=Permission denied \n', ASKED).logDefault).toBeUndefined();
   });
 
-  it('has no figure that isn’t a number, whatever the machine prints', () => {
+  it('has no figure that isn’t a number, whatever the machine prints', async () => {
     const keys = ['clock=', 'load=', 'processors=', 'MemTotal:', 'MemAvailable:', 'disk='];
     const words = fc.string({ unit: fc.constantFrom('0', '7 ', '0 ', '1.5 ', '9% ', '- ', '/', 'x', '9'.repeat(400)) });
     const line = fc.tuple(fc.constantFrom(...keys), words).map((parts) => parts.join(''));
     const property = fc.property(fc.array(line), (lines) => {
       expect(usageCells(parseUsage(lines.join('\n'), ASKED)).join(' ')).not.toMatch(/NaN|Infinity|undefined/);
     });
-    fc.assert(property, { seed: 45, numRuns: 2000 });
+    await fc.assert(property, { seed: 45, numRuns: 2000 });
   });
 });
 

@@ -37,7 +37,7 @@ const LINES = [
 
 test('each log line comes with its task and node, however the log is cut into pieces', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.nat(LOG.length), { maxLength: 12 }), async (cuts) => {
+    fc.property(fc.array(fc.nat(LOG.length), { maxLength: 12 }), async (cuts) => {
       const places = [0, ...cuts.sort((one, other) => one - other), LOG.length];
       const pieces = places.slice(1).map((end, index) => LOG.subarray(places[index], end));
       expect(await linesIn(pieces)).toEqual(LINES);

@@ -35,7 +35,7 @@ describe('a read that several callers ask for at once', () => {
   it('never returns a result from before the caller asked', async () => {
     const steps = fc.array(fc.record({ pause: fc.nat(4), takes: fc.nat(9), fails: fc.boolean() }), { maxLength: 30 });
     await fc.assert(
-      fc.asyncProperty(steps, async (asked) => {
+      fc.property(steps, async (asked) => {
         const reads = new SharedReads();
         let now = 0;
         const ticks = async (count: number): Promise<void> => {

@@ -52,9 +52,9 @@ describe('connections in the state', () => {
     expect(encoding.decode(stored)).toEqual({ managers: [one] });
   });
 
-  it('are decoded to what was encoded, for any connection', () => {
+  it('are decoded to what was encoded, for any connection', async () => {
     const properties = fc.record({ connection, managers: fc.array(manager), machines: fc.array(manager) });
-    fc.assert(
+    await fc.assert(
       fc.property(properties, (given) => {
         const inputs = { name: 'n9', ...given } as PropertyMap;
         expect(encoding.decode(encoding.encode(inputs, new Set()))).toEqual(inputs);

@@ -44,7 +44,7 @@ it('an object is removed once, if all its resources are deleted, whichever proce
     fate: fc.constantFrom('unchanged', 'deleted', 'no target'),
     process: fc.constantFrom('first', 'second'),
   });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(resource),
     fc.array(name, { maxLength: 1 }),
     fc.boolean(),

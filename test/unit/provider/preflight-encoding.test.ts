@@ -17,8 +17,8 @@ describe('machines in the state of preflight', () => {
     ]);
   });
 
-  it('are decoded to what was encoded, for any machines', () => {
-    fc.assert(
+  it('are decoded to what was encoded, for any machines', async () => {
+    await fc.assert(
       fc.property(fc.array(machine), (machines) => {
         const properties = { machines } as PropertyMap;
         expect(machineEncoding.decode(machineEncoding.encode(properties, new Set()))).toEqual(properties);

@@ -15,7 +15,7 @@ const mayDelete = (progress: Progress, name: string): boolean => {
 
 it('a resource that has left the program is deleted only if every required one is unchanged or done', async () => {
   const resource = fc.record({ fate: fc.constantFrom('same', 'done', 'failed', 'skipped'), isRequired: fc.boolean() });
-  const property = fc.asyncProperty(fc.array(resource), async (resources) => {
+  const property = fc.property(fc.array(resource), async (resources) => {
     const progress = new Progress();
     for (const [index, { fate, isRequired }] of resources.entries()) {
       const own = urn(`n${index}`);

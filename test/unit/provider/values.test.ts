@@ -30,16 +30,16 @@ const { value } = fc.letrec<{ value: Value }>((tie) => ({
 const properties = fc.dictionary(key, value, { noNullPrototype: true }) as fc.Arbitrary<PropertyMap>;
 
 describe('property values', () => {
-  it('come back as they were sent, unknowns included', () => {
-    fc.assert(
+  it('come back as they were sent, unknowns included', async () => {
+    await fc.assert(
       fc.property(properties, (map) => {
         expect(decode(encode(map)).value).toEqual(map);
       }),
     );
   });
 
-  it('stay secret at every path that was secret', () => {
-    fc.assert(
+  it('stay secret at every path that was secret', async () => {
+    await fc.assert(
       fc.property(properties, fc.nat(), (map, pick) => {
         const keys = Object.keys(map).filter((name) => /^[A-Za-z_][\w-]*$/.test(name));
         const secretPaths = new Set(keys.length > 0 ? [keys[pick % keys.length] ?? ''] : []);
@@ -56,9 +56,9 @@ describe('property values', () => {
     expect(decode(encode(map, secretPaths))).toEqual({ value: map, secretPaths });
   });
 
-  it('are found again by the keys and indices of their paths', () => {
+  it('are found again by the keys and indices of their paths', async () => {
     const segment = fc.oneof(fc.string({ minLength: 1 }), fc.nat(99));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(segment, { minLength: 1 }), (segments) => {
         fc.pre(typeof segments[0] === 'string');
         expect(pathSegments(segments.reduce<string>(childPath, ''))).toEqual(segments);

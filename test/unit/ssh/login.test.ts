@@ -18,8 +18,8 @@ const withoutSameLogin = <T extends Login>(one: T, other: Login): T =>
   isSameLogin(one, other) ? withoutLogin(one) : one;
 
 describe('a login that connections share', () => {
-  it('is restored as it was, whatever was left out', () => {
-    fc.assert(
+  it('is restored as it was, whatever was left out', async () => {
+    await fc.assert(
       fc.property(pair, ({ one, other }) => {
         fc.pre(Object.keys(one).some((key) => !['host', 'port'].includes(key)));
         expect(withLoginOf(withoutSameLogin(one, other), other)).toEqual(one);

@@ -45,7 +45,7 @@ describe('a channel through ssh', () => {
   it('sends everything in order, and never more than the machine has allowed', async () => {
     const size = fc.integer({ min: 1, max: 50 });
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.uint8Array({ maxLength: 100 })), size, size, async (writes, window, maxPacket) => {
+      fc.property(fc.array(fc.uint8Array({ maxLength: 100 })), size, size, async (writes, window, maxPacket) => {
         const ssh = new Ssh(window, maxPacket);
         for (const bytes of writes) ssh.channel.write(bytes);
         const arrived: Buffer[] = [];
@@ -99,7 +99,7 @@ describe('a channel through ssh', () => {
       fc.uint8Array().map((noise) => Buffer.from(noise)),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(bytes), async (packets) => {
+      fc.property(fc.array(bytes), async (packets) => {
         const ssh = new Ssh();
         ssh.channel.resume().write(Buffer.alloc(5000));
         ssh.send(...packets);

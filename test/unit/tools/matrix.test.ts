@@ -37,7 +37,7 @@ describe('the test files of make test-all', () => {
     expect(divide(['https', 'releases', ...ALL])).toEqual({ together: ALL, alone: ['https', 'releases'] });
   });
 
-  it('take at least their share of the time, and no longer than one after the other', () => {
+  it('take at least their share of the time, and no longer than one after the other', async () => {
     const durations = fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd', 'e'), fc.integer({ min: 1, max: 900 }));
     const check = (seconds: Record<string, number>, atOnce: number): void => {
       const total = Object.values(seconds).reduce((sum, one) => sum + one, 0);
@@ -45,6 +45,6 @@ describe('the test files of make test-all', () => {
       expect(expected).toBeGreaterThanOrEqual(Math.max(total / atOnce, ...Object.values(seconds)));
       expect(expected).toBeLessThanOrEqual(total);
     };
-    fc.assert(fc.property(durations, fc.integer({ min: 1, max: 4 }), check), { seed: 1, numRuns: 100 });
+    await fc.assert(fc.property(durations, fc.integer({ min: 1, max: 4 }), check), { seed: 1, numRuns: 100 });
   });
 });

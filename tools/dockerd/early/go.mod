@@ -1,6 +1,6 @@
 module pulumi-swarm/tools/dockerd/early
 
-go 1.26.3
+go 1.27
 
 tool (
 	github.com/moby/moby/v2/cmd/docker-proxy

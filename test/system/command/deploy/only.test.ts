@@ -37,7 +37,7 @@ it('lists the stacks of the file and of the state for an unknown name', () => {
   );
 });
 
-it('leaves out every other stack with its parts, and no part of those that are named', () => {
+it('leaves out every other stack with its parts, and no part of those that are named', async () => {
   const inputs = fc.constantFrom(undefined, runs('a:1'), runs('a:2'));
   const stack = fc.tuple(inputs, inputs, fc.boolean()).filter(([before, after]) => Boolean(before ?? after));
   const property = fc.property(fc.array(stack, { minLength: 1, maxLength: 5 }), (stacks) => {
@@ -53,7 +53,7 @@ it('leaves out every other stack with its parts, and no part of those that are n
     const isOut = ({ op, urn }: Step) => !names.includes(nameOf(urn)) && (op !== 'same' || urn.includes(':Stack:'));
     expect(left).toEqual(steps.filter(isOut).map(({ urn }) => urn));
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
 it('takes the image on the nodes along, but not another stack that runs it, nor another image', () => {

@@ -36,11 +36,11 @@ describe('docker stack config', () => {
     return dockerReads(deployable(text));
   };
 
-  it('keeps every text of the deployed file unchanged', () => {
+  it('keeps every text of the deployed file unchanged', async () => {
     const word = fc.string({
       unit: fc.oneof(fc.constantFrom('$', '{', '"', '\\', ':', '#', '😀'), fc.string({ maxLength: 1 })),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { minLength: 50, maxLength: 50 }), (words) => {
         expect(commandThrough(words)).toMatchObject({ services: { web: { command: words } } });
       }),
@@ -64,14 +64,14 @@ describe('docker stack config', () => {
     expect(modelOf(text).services.web?.environment).toMatchObject({ V0: '0.693', V1: '.6__9' });
   });
 
-  it('takes the same scalars for numbers, and writes them alike into an environment', () => {
+  it('takes the same scalars for numbers, and writes them alike into an environment', async () => {
     const scalar = fc.stringMatching(/^[-+]?[0-9.][0-9._obxeEAF+-]{0,7}$/).filter(
       // Docker reads a date as a point in time, has no zero below zero, and takes a sign after 0b and 0o. What is too large
       // for a number it writes as it is, which this test would read as infinite.
       (text) =>
         !/^(\d{4}-\d|0[bo][-+])/.test(text) && !/^-[0._oxb]*(e.*)?$/i.test(text) && Math.abs(Number(text)) !== Infinity,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(scalar, { minLength: 300, maxLength: 300 }), (scalars) => {
         const text = serviceWith('environment:', ...scalars.map((written, index) => `  V${index}: ${written}`));
         const docker = dockerReads(text) as { services: { web: { environment: object } } };

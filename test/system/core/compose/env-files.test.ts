@@ -25,7 +25,7 @@ describe('env files', () => {
     return (read as { services: { web: { environment: unknown } } }).services.web.environment;
   };
 
-  it('with any content give the same variables as in docker', () => {
+  it('with any content give the same variables as in docker', async () => {
     const name = fc.stringMatching(/^[A-Za-z0-9_.-]{1,3}$/);
     const blank = fc.constantFrom('', '', ' ', '\t', '\u00a0', '\v\f', '\u2003', '\u0085');
     const part = fc.constantFrom('a', ' ', '=', '#', '"', "'", '$', '${A}', '\\', '\\n', '\t', 'é', '😀', '\ufeff');
@@ -41,7 +41,7 @@ describe('env files', () => {
       .map(([mark, lines]) => mark + lines.flat().join(''))
       // A value that begins with a quote may go on in the next line, which docker takes for another variable.
       .map((text) => text.replaceAll(/=(?=["'])/g, '=x'));
-    fc.assert(
+    await fc.assert(
       fc.property(file, (text) => {
         const expected = readByDocker(text);
         const entries = parseEnvFile(requireText(path.join(folder, 'any.env')));

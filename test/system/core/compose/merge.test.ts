@@ -26,11 +26,11 @@ describe('docker stack config', () => {
     }
   });
 
-  it('merges random parts of a service, in up to three files, as we do', () => {
+  it('merges random parts of a service, in up to three files, as we do', async () => {
     const part = fc.subarray(Object.keys(ONE) as (keyof typeof ONE)[]);
     const pick = (keys: string[], from: object) =>
       Object.fromEntries(Object.entries(from).filter(([key]) => keys.includes(key)));
-    fc.assert(
+    await fc.assert(
       fc.property(part, part, part, (low, middle, top) => {
         const files = [
           { ...web({ ...pick(low, ONE), image: 'x' }), ...REST },

@@ -43,7 +43,7 @@ function join(template: string, parts: readonly (readonly Site[])[], version = '
   return JSON.parse(execFileSync('sh', ['-c', script, 'join', FILES.configuration, ...folders], { encoding: 'utf8' }));
 }
 
-it('any parts give valid JSON, with each name once, and each text as it was written', () => {
+it('any parts give valid JSON, with each name once, and each text as it was written', async () => {
   const syntax = fc.constantFrom(
     '\n',
     '\n@names\n',
@@ -87,7 +87,7 @@ it('any parts give valid JSON, with each name once, and each text as it was writ
     const relay = join(relayTemplate({ ...SETTINGS, ...drawn }), parts);
     expect(relay).toHaveProperty('apps.http.servers.http.routes.1.match', [{ host: names }]);
   });
-  fc.assert(property, { seed: 116, numRuns: 100 });
+  await fc.assert(property, { seed: 116, numRuns: 100 });
 });
 
 it('a wildcard takes neither the requests nor the certificate of another stack’s name', () => {

@@ -33,6 +33,7 @@ describe.each([
         return once(child, 'close');
       });
       return Promise.resolve(
+        // @ts-expect-error Node.js documents this pair for its own streams too, but its types only allow web streams.
         Duplex.from({ readable: child.stdout, writable: child.stdin }).on('error', () => undefined),
       );
     };
@@ -94,7 +95,7 @@ describe.each([
 it('frames are read whole, wherever the stream is cut', async () => {
   const frame = fc.record({ number: fc.nat(), bytes: fc.uint8Array().map((bytes) => Buffer.from(bytes)) });
   await fc.assert(
-    fc.asyncProperty(fc.array(frame), fc.integer({ min: 1, max: 30 }), async (frames, size) => {
+    fc.property(fc.array(frame), fc.integer({ min: 1, max: 30 }), async (frames, size) => {
       const all = Buffer.concat(frames.map(({ number, bytes }) => frameOf(number, bytes)));
       const chunks = Array.from({ length: all.length }, (_, index) => all.subarray(index * size, (index + 1) * size));
       expect(await Readable.from(framesOf(Readable.from(chunks))).toArray()).toEqual(frames);

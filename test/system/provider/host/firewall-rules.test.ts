@@ -132,8 +132,8 @@ describe('for any firewall settings', () => {
     return status === 0 ? 'accepted' : `${stderr}\n${input}`;
   };
 
-  it('nft, iptables and ip6tables accept the rules', () => {
-    fc.assert(
+  it('nft, iptables and ip6tables accept the rules', async () => {
+    await fc.assert(
       fc.property(anyRules, (any) => {
         expect(isAccepted(['nft', '--check', '--file', '-'], filled(nftablesRules(any), undefined))).toBe('accepted');
         expect(isAccepted(['iptables-restore', '--test'], filled(iptablesRules(any, 4), 4))).toBe('accepted');
@@ -143,8 +143,8 @@ describe('for any firewall settings', () => {
     );
   });
 
-  it('each machine of the swarm is listed once as a member, for both tools', () => {
-    fc.assert(
+  it('each machine of the swarm is listed once as a member, for both tools', async () => {
+    await fc.assert(
       fc.property(anyRules, (any) => {
         const chains = [...iptablesRules(any, 4).split('\n'), ...iptablesRules(any, 6).split('\n')];
         const members = chains.flatMap((line) => /^-A PULUMI-SWARM-MEMBERS -s (\S+) -j RETURN$/.exec(line)?.[1] ?? []);

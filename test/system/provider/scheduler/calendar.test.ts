@@ -107,7 +107,7 @@ describe('the next times of a schedule', () => {
     expect(() => nextTimes([{ expression: '@daily', zone: 'Mars/Olympus', after: 0 }], 1)).toThrow('is not installed');
   });
 
-  it('are those that a look at the clock finds, around changes of the offset', () => {
+  it('are those that a look at the clock finds, around changes of the offset', async () => {
     // Among them changes at midnight, and by half an hour.
     const changes = fc.constantFrom(
       ...['Europe/Berlin 2024-03-31T01', 'Europe/Berlin 2024-10-27T01', 'America/New_York 2024-11-03T06'],
@@ -119,7 +119,7 @@ describe('the next times of a schedule', () => {
       fc.constantFrom('*', '0', '1', '2', '3', '23', '1-3', '*/2', '0,23'),
       fc.constantFrom('* * *', '* * *', '* * 0,1,6', '7,27,31 * 0,1,2'),
     );
-    const cases = fc.sample(fc.tuple(changes, fields, fc.integer({ min: -14_400, max: 5400 })), {
+    const cases = await fc.sample(fc.tuple(changes, fields, fc.integer({ min: -14_400, max: 5400 })), {
       seed: 1,
       numRuns: 60,
     });

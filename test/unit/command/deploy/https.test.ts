@@ -69,7 +69,7 @@ describe('a certificate', () => {
     expect(lastOrderError(JSON.stringify(entry), 'a.org')).toBeUndefined();
   });
 
-  it('is missing for the reason of its own last order, whatever else is in the log', () => {
+  it('is missing for the reason of its own last order, whatever else is in the log', async () => {
     const entry = (identifier: string, error: string): string => JSON.stringify({ level: 'error', identifier, error });
     const orders = [entry('a.org', 'first'), entry('a.org', 'no\n\u001b[2J record'), entry('www.a.org', 'other')];
     const noise = fc.oneof(fc.string(), fc.json()).map((text) => `${text}\na.org ${text}\n["a.org"]`);
@@ -77,7 +77,7 @@ describe('a certificate', () => {
       noise,
       (text) => lastOrderError([text, ...orders, text].join('\n'), 'a.org') === 'no [2J record',
     );
-    fc.assert(property, { seed: 32 });
+    await fc.assert(property, { seed: 32 });
     expect(lastOrderError(orders.join('\n'), 'b.org')).toBeUndefined();
   });
 });

@@ -169,8 +169,8 @@ it('joins only names with consecutive numbers', () => {
   expect(listNames('a b c d e f g'.split(' '))).toBe('a, b, c, d, e and 2 more');
 });
 
-it('wrapping loses no word, and only a single word can exceed the width', () => {
-  fc.assert(
+it('wrapping loses no word, and only a single word can exceed the width', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ maxLength: 30 }), { maxLength: 30 }), (parts) => {
       const text = `x${parts.join(' ')}`;
       const wrapped = wrap(text, 40);
@@ -190,8 +190,8 @@ it('a container’s log can’t control the terminal', () => {
   expect(formatFor({ isTTY: false, columns: 0 }, 'a\x1b[2Jb\rc')).toBe('ab\\u000dc');
 });
 
-it('a report of progress arrives with any text, and with its secrets masked', () => {
-  fc.assert(
+it('a report of progress arrives with any text, and with its secrets masked', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii' }), (label) => {
       const line = encodeProgress({ state: 'done', label, detail: 'hunter2' }, (text) =>
         text.replace('hunter2', '***'),

@@ -151,7 +151,7 @@ describe('the comment says', () => {
 });
 
 describe('whatever is in the plans', () => {
-  it('the comment is shorter than GitHub takes', () => {
+  it('the comment is shorter than GitHub takes', async () => {
     const names = fc.array(fc.string({ maxLength: 300 }), { maxLength: 400 });
     const sizes = fc.integer({ min: 1, max: 60 });
     const plans = fc.tuple(names, sizes, fc.boolean()).map(([list, environments, fails]) => {
@@ -163,15 +163,15 @@ describe('whatever is in the plans', () => {
         errors,
       }));
     });
-    fc.assert(
+    await fc.assert(
       fc.property(plans, (reviewed) => renderComment(reviewed).length < 65_536),
       { numRuns: 30, seed: 1 },
     );
   });
 
-  it('a text is code to its end', () => {
+  it('a text is code to its end', async () => {
     const texts = fc.string({ unit: fc.constantFrom('`', ' ', 'a', '\n', '<', '@', '*') });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const span = codeSpan(text);
         const [fence = ''] = /^`+/.exec(span) ?? [];

@@ -186,8 +186,8 @@ describe('the tag of an image', () => {
     platforms: fc.uniqueArray(name, { maxLength: 3 }),
   });
 
-  it('does not depend on the order in which anything is listed', () => {
-    fc.assert(
+  it('does not depend on the order in which anything is listed', async () => {
+    await fc.assert(
       fc.property(content, (one) => {
         const reversed = {
           ...one,
@@ -217,8 +217,8 @@ describe('the tag of an image', () => {
     ['the number of arguments', (one) => ({ ...one, args: { ...one.args, other: '' } })],
     ['the platforms', (one) => ({ ...one, platforms: [...one.platforms, 'other'] })],
     ['a setting', (one) => ({ ...one, settings: { target: 'other' } })],
-  ])('differs if only %s differs', (_, change) => {
-    fc.assert(
+  ])('differs if only %s differs', async (_, change) => {
+    await fc.assert(
       fc.property(content, (any) => {
         fc.pre(any.files.length > 0);
         const one = { ...any, args: { ...any.args, FIXED: '' } };

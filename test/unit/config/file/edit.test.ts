@@ -77,8 +77,8 @@ describe('for any file', () => {
     .tuple(tree, style, fc.constantFrom('\n', '\r\n'))
     .map(([value, options, newline]) => `# top\n${stringify(value, options)}`.replaceAll('\n', newline));
 
-  it('withValue sets that key, and no other', () => {
-    fc.assert(
+  it('withValue sets that key, and no other', async () => {
+    await fc.assert(
       fc.property(file, fc.array(key, { minLength: 1, maxLength: 4 }), leaf, (text, keys, value) => {
         const before = parseEnvironmentFile(text);
         fc.pre(keys.every((_, index) => !Array.isArray(valueAt(before, keys.slice(0, index)))));
@@ -88,8 +88,8 @@ describe('for any file', () => {
     );
   });
 
-  it('withoutKey gives back the text from before a new key was set', () => {
-    fc.assert(
+  it('withoutKey gives back the text from before a new key was set', async () => {
+    await fc.assert(
       fc.property(file, fc.array(key, { maxLength: 2 }), leaf, (text, below, value) => {
         const keys = ['new', ...below];
         expect(withoutKey(withValue(text, keys, value), keys)).toBe(text);
@@ -112,9 +112,9 @@ describe('the name of a secret', () => {
     expect([keysOfSecret(name, environment), nameOfSecret(keys, environment)]).toEqual([keys, name]);
   });
 
-  it('is either refused, or means the same keys after it is written again', () => {
+  it('is either refused, or means the same keys after it is written again', async () => {
     const name = fc.string({ unit: fc.constantFrom('a', 'nodes', '.', '/', '[', ']', '"', '0', ' ', '["', '"]') });
-    fc.assert(
+    await fc.assert(
       fc.property(name, (text) => {
         const keys = keysOfSecret(text, environment);
         expect(keys && keysOfSecret(nameOfSecret(keys, environment), environment)).toEqual(keys);

@@ -29,8 +29,8 @@ it('a promise of a program stays the same object', () => {
   expect(valueAt(merge([{ password: { a: 1 } }, { password }]), ['password'])).toBe(password);
 });
 
-it('merging all files at once equals merging each over the result before it', () => {
-  fc.assert(
+it('merging all files at once equals merging each over the result before it', async () => {
+  await fc.assert(
     fc.property(files, (all) => {
       expect(merge(all)).toEqual(all.reduce<unknown>((below, file) => merge([below, file]), {}));
     }),
@@ -38,8 +38,8 @@ it('merging all files at once equals merging each over the result before it', ()
   );
 });
 
-it('every value of the last file holds, and no file is changed', () => {
-  fc.assert(
+it('every value of the last file holds, and no file is changed', async () => {
+  await fc.assert(
     fc.property(files, (all) => {
       const before = JSON.stringify(all);
       const merged = merge(all);
@@ -50,8 +50,8 @@ it('every value of the last file holds, and no file is changed', () => {
   );
 });
 
-it('moving a value to a shared file changes nothing, not even the order of keys', () => {
-  fc.assert(
+it('moving a value to a shared file changes nothing, not even the order of keys', async () => {
+  await fc.assert(
     fc.property(settings, (whole) => {
       for (const keys of leavesOf(whole)) {
         const shared = keys.reduceRight((inner, name) => ({ [name]: inner }), valueAt(whole, keys));
@@ -63,8 +63,8 @@ it('moving a value to a shared file changes nothing, not even the order of keys'
   );
 });
 
-it('the path of every value leads to the one file that it comes from', () => {
-  fc.assert(
+it('the path of every value leads to the one file that it comes from', async () => {
+  await fc.assert(
     fc.property(files, (all) => {
       const merged = merge(all);
       for (const keys of leavesOf(merged)) {

@@ -32,7 +32,7 @@ describe('the proxies', () => {
     expect(environment.warnings).toEqual([]);
   });
 
-  it('and their other gateways are the same whatever a site says', () => {
+  it('and their other gateways are the same whatever a site says', async () => {
     const { certificateFile, privateKey } = other;
     const option = fc.record(
       {
@@ -55,7 +55,7 @@ describe('the proxies', () => {
       const entry = { ...site, ...(isOwn && { issuer: undefined, certificateFile, privateKey }) };
       expect(lasting({ 'other.example.org': entry })).toEqual(lasting({}));
     });
-    fc.assert(property, { seed: 46, numRuns: 15 });
+    await fc.assert(property, { seed: 46, numRuns: 15 });
   });
 
   it('need neither the service nor the stack of a site in maintenance', () => {
@@ -140,7 +140,7 @@ describe('the proxies', () => {
     ]);
   });
 
-  it('take no text of a header or a page for a setting of their site', () => {
+  it('take no text of a header or a page for a setting of their site', async () => {
     const parts = fc.constantFrom(
       '; ',
       '(',
@@ -163,7 +163,7 @@ describe('the proxies', () => {
       expect(servedNames(closed)).toMatchObject([{ service: 'shop_web:8080', issuer: 'acme', inMaintenance: true }]);
       expect(routesIn(closed)).toMatchObject([{ hasLogin: false }]);
     });
-    fc.assert(property, { seed: 45, numRuns: 40 });
+    await fc.assert(property, { seed: 45, numRuns: 40 });
   });
 
   it('repeat a failed order at the same ACME server', () => {
@@ -183,7 +183,7 @@ describe('the proxies', () => {
     expect(configs['site-shop.example.org.crt']?.content).toBe(own.certificate);
   });
 
-  it('get any text of a user as it is, or it is refused: it never becomes a placeholder or a variable', () => {
+  it('get any text of a user as it is, or it is refused: it never becomes a placeholder or a variable', async () => {
     const odd = fc.string({
       unit: fc.constantFrom('a', '.', '$', '${X}', '{env.X}', '}', '\\', '"', '*', '%', ' ', '\n'),
       minLength: 1,
@@ -203,6 +203,6 @@ describe('the proxies', () => {
       const { configs } = modelOf(read(https));
       expect(`${configs['caddy.json']?.content}${configs['part.txt']?.content}`).toContain(JSON.stringify(written));
     });
-    fc.assert(property, { seed: 32, numRuns: 20 });
+    await fc.assert(property, { seed: 32, numRuns: 20 });
   });
 });

@@ -76,8 +76,8 @@ describe('a dependency cycle', () => {
     }
   };
 
-  it('is found when there is one, and only then', () => {
-    fc.assert(
+  it('is found when there is one, and only then', async () => {
+    await fc.assert(
       fc.property(graphs, (graph) => {
         const circle = findCycle(graph);
         expect(circle === undefined).toBe(stuck(graph).length === 0);

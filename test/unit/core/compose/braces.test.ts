@@ -51,23 +51,23 @@ it.each([
   ['a variable', { V: '${V}' }],
   ['a variable in a list', ['V=${V}']],
   ['a name without a value', ['V']],
-])('any value of %s arrives unchanged', (_, environment) => {
+])('any value of %s arrives unchanged', async (_, environment) => {
   const property = fc.property(values, fc.constantFrom('compose' as const, 'raw' as const), (V, envFileFormat) => {
     expect(environmentOf(fileWith({ environment }), { variables: { V }, envFileFormat })).toEqual([`V=${V}`]);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-it('any value of an env_file arrives unchanged', () => {
+it('any value of an env_file arrives unchanged', async () => {
   const property = fc.property(values, (value) => {
     const envFiles = asRead({ 'web.env': `V=${JSON.stringify(value).replaceAll('$', '\\$')}\nW=\${V}\n` });
     expect(environmentOf(fileWith({ env_file: 'web.env' }), { envFiles })).toEqual([`V=${value}`, `W=${value}`]);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 it('any value of an output or a secret arrives unchanged', async () => {
-  const property = fc.asyncProperty(values, fc.boolean(), async (value, isSecret) => {
+  const property = fc.property(values, fc.boolean(), async (value, isSecret) => {
     const V = isSecret ? pulumi.secret(value) : pulumi.output(value);
     const output = specificationText({ services: { web: { image: 'web:1', environment: { V } } } });
     const text = await new Promise<string>((resolve) => void output.apply(resolve));
@@ -76,13 +76,13 @@ it('any value of an output or a secret arrives unchanged', async () => {
   await fc.assert(property);
 });
 
-it('any value arrives unchanged beside a template of the compose file', () => {
+it('any value arrives unchanged beside a template of the compose file', async () => {
   const others = values.filter((value) => !value.includes('.Node'));
   const property = fc.property(others, (V) => {
     const text = fileWith({ environment: { V: '${V}{{.Node.Hostname}}${V}' } });
     expect(environmentOf(text, { variables: { V } })).toEqual([`V=${V}node1${V}`]);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 it.each([

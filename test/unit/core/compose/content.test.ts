@@ -7,8 +7,8 @@ describe('the content of a config or secret', () => {
     expect(contentBytes('grüß dich\n')).toEqual(Buffer.from('grüß dich\n'));
   });
 
-  it('is decoded to the same bytes that were encoded, whatever they are', () => {
-    fc.assert(
+  it('is decoded to the same bytes that were encoded, whatever they are', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(contentBytes(contentText(Buffer.from(bytes)))).toEqual(Buffer.from(bytes));
       }),

@@ -53,9 +53,9 @@ describe('the places that depend on a variable', () => {
     expect(read.some(({ model }) => !isDeepStrictEqual(model, first?.model))).toBe(true);
   });
 
-  it('include everything that changes with it, also in layered files', () => {
+  it('include everything that changes with it, also in layered files', async () => {
     const layer = fc.array(fc.nat(LINES.length - 1), { minLength: 1, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(layer, layer, fc.nat(9), fc.nat(9), (lower, upper, one, other) => {
         const linesOf = (indices: number[], variable: string): string[] => {
           const byKey = new Map(indices.map((index) => [LINES[index]?.[0].split(':')[0], LINES[index]?.[0] ?? '']));

@@ -33,7 +33,7 @@ function bothWays(swarm: RunningSwarm): [unknown, unknown] {
 }
 
 describe('the compose file of a running stack', () => {
-  it('results in the same services, networks and configs, whatever they are', () => {
+  it('results in the same services, networks and configs, whatever they are', async () => {
     const property = fc.property(anyStack, (file) => {
       const model = modelOf(asText(file));
       const swarm = swarmWith(model);
@@ -47,7 +47,7 @@ describe('the compose file of a running stack', () => {
         expect(stack.configs.get(`configs/${key}`)?.toString('latin1')).toBe(`\xff${name}`);
       for (const file of stack.configs.keys()) expect(file).toMatch(/^configs\/[a-z\d][\w.-]*$/i);
     });
-    fc.assert(property, { seed: 43, numRuns: 40 });
+    await fc.assert(property, { seed: 43, numRuns: 40 });
   });
 
   it('has every key that is honoured', () => {

@@ -20,8 +20,8 @@ const order = needs.map((all) =>
 );
 
 describe('the deployment waves of a stack', () => {
-  it('have every service once, each in the first wave after all its dependencies', () => {
-    fc.assert(
+  it('have every service once, each in the first wave after all its dependencies', async () => {
+    await fc.assert(
       fc.property(order, (all) => {
         const waves = wavesOf(servicesOf(all));
         const wave = new Map(waves.flatMap((list, index) => list.map((name) => [name, index])));
@@ -33,8 +33,8 @@ describe('the deployment waves of a stack', () => {
     );
   });
 
-  it('leave out only services that are in a dependency cycle or depend on one', () => {
-    fc.assert(
+  it('leave out only services that are in a dependency cycle or depend on one', async () => {
+    await fc.assert(
       fc.property(needs, (all) => {
         const services = servicesOf(all);
         const cycle = findCycle(services);

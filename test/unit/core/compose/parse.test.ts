@@ -68,7 +68,7 @@ describe('a compose file becomes a model', () => {
     expect(Object.keys(modelOf('services: {x-ray: {image: a}}').services)).toEqual(['x-ray']);
   });
 
-  it('that is the same for any order of keys and of unordered lists', () => {
+  it('that is the same for any order of keys and of unordered lists', async () => {
     const lines = [
       ['ports', ['"80:80"', '"443:443"', '53:53/udp']],
       ['networks', ['front', 'back']],
@@ -84,8 +84,8 @@ describe('a compose file becomes a model', () => {
     const render = (shuffled: readonly (readonly [string, readonly string[]])[]) =>
       modelOf(serviceWith(...shuffled.map(([key, items]) => `${key}: [${items.join(', ')}]`)) + rest);
     const expected = JSON.stringify(render(lines));
-    const orders = fc.tuple(fc.shuffledSubarray([...lines], { minLength: lines.length }), fc.infiniteStream(fc.nat()));
-    fc.assert(
+    const orders = fc.tuple(fc.shuffledSubarray([...lines], { minLength: lines.length }), fc.iterator(fc.nat()));
+    await fc.assert(
       fc.property(orders, ([order, numbers]) => {
         const shuffled = order.map(
           ([key, items]) => [key, [...items].sort(() => (numbers.next().value ?? 0) - 1_000_000_000)] as const,

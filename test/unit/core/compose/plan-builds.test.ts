@@ -91,8 +91,8 @@ describe('in the build plan of random services', () => {
   const any = fc.uniqueArray(one, { selector: ({ stack, service }) => `${stack}.${service}` });
   const contextOf = ({ stack, context }: Said): string => (context === '.' ? `stacks/${stack}` : context);
 
-  it('each service runs an image built from its own context, or gets a problem', () => {
-    fc.assert(
+  it('each service runs an image built from its own context, or gets a problem', async () => {
+    await fc.assert(
       fc.property(any, (said) => {
         const { images, runs, problems } = plan(said);
         const wrong = said.filter((each) => {
@@ -105,8 +105,8 @@ describe('in the build plan of random services', () => {
     );
   });
 
-  it('no image is planned twice, and none that no service runs', () => {
-    fc.assert(
+  it('no image is planned twice, and none that no service runs', async () => {
+    await fc.assert(
       fc.property(any, (said) => {
         const { images, runs } = plan(said);
         const keys = images.map(({ repository, tag, build }) => `${repository}:${tag ?? ''} ${build.context}`);

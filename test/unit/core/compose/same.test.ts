@@ -83,8 +83,8 @@ const anyWay = fc
   );
 
 describe('a compose file that is written in another way', () => {
-  it('results in no change', () => {
-    fc.assert(
+  it('results in no change', async () => {
+    await fc.assert(
       fc.property(anyWay, anyWay, (one, other) => {
         const [before, after] = [one, other].map((lines) => modelOf(serviceWith(...lines) + REST));
         expect(after).toEqual(before);

@@ -20,13 +20,13 @@ describe('a suggestion for a mistyped word', () => {
     expect(suggest(word, known)).toBeUndefined();
   });
 
-  it('finds the word after any single typo', () => {
+  it('finds the word after any single typo', async () => {
     const slip = fc.tuple(
       fc.constantFrom(...known),
       fc.nat(),
       fc.constantFrom('drop' as const, 'double' as const, 'swap' as const),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(slip, ([word, at, kind]) => {
         const index = at % (word.length - 1);
         const [one = '', two = ''] = [word[index], word[index + 1]];

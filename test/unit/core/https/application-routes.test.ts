@@ -47,7 +47,7 @@ it('has its own passwords and keys, while only the proxies have the authority', 
   expect(proxiesWith({}).secrets).toEqual({});
 });
 
-it('has a name that swarm takes for the gateway of any network, and a socket of its own', () => {
+it('has a name that swarm takes for the gateway of any network, and a socket of its own', async () => {
   const stack = fc.oneof(fc.constant(HTTPS_STACK), fc.string({ maxLength: 60, size: 'max' }).map(routesStackName));
   const network = fc.stringMatching(/^[a-zA-Z\d][\w.-]{0,80}$/, { size: 'max' });
   const property = fc.property(
@@ -60,7 +60,7 @@ it('has a name that swarm takes for the gateway of any network, and a socket of 
       expect(gatewaySocket(one, name) === gatewaySocket(other, name)).toBe(one === other);
     },
   );
-  fc.assert(property, { seed: 46 });
+  await fc.assert(property, { seed: 46 });
 });
 
 it('has its routes read with those of the environment, also from proxies of 0.5.0', () => {

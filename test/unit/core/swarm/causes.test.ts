@@ -42,11 +42,11 @@ describe('a container', () => {
     expect(found).toMatch(expected);
   });
 
-  it('can’t send control characters or long text through its health check', () => {
+  it('can’t send control characters or long text through its health check', async () => {
     const property = fc.property(fc.string({ unit: 'binary-ascii', maxLength: 2000, size: 'max' }), (output) => {
       expect(causeOf(checks(3, 1, output))).toMatch(/^\P{Cc}{1,1500}$/u);
     });
-    fc.assert(property, { seed: 45 });
+    await fc.assert(property, { seed: 45 });
   });
 });
 
@@ -73,12 +73,12 @@ describe('a replica that runs at this moment', () => {
     );
   }
 
-  it('is in a loop for as long as its tasks have lived', () => {
+  it('is in a loop for as long as its tasks have lived', async () => {
     const property = fc.property(fc.integer({ min: 1, max: 290 }), fc.integer({ min: 0, max: 100 }), (life, share) => {
       expect(loopsOf([life, life, life], (life * share) / 100)).toEqual(['replica 1 has just failed 3 times']);
       expect(loopsOf([life, life, life], 2 * life)).toEqual([]);
     });
-    fc.assert(property, { seed: 45 });
+    await fc.assert(property, { seed: 45 });
   });
 
   it('has recovered if a task that worked after a loop was only ended by a reboot', () => {

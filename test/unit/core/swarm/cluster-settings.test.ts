@@ -41,14 +41,14 @@ describe('the settings of a swarm', () => {
     expect(problems(settings)).toEqual([expect.stringMatching(problem)]);
   });
 
-  it('accept two address pools if and only if they don’t overlap', () => {
+  it('accept two address pools if and only if they don’t overlap', async () => {
     const pool = fc.tuple(fc.nat(255), fc.integer({ min: 8, max: 24 })).map(([second, prefix]) => {
       const size = 2 ** (32 - prefix);
       const first = Math.floor((10 * 2 ** 24 + second * 2 ** 16) / size) * size;
       const address = [24, 16, 8, 0].map((bits) => Math.floor(first / 2 ** bits) % 256).join('.');
       return { text: `${address}/${prefix}`, first, last: first + size - 1 };
     });
-    fc.assert(
+    await fc.assert(
       fc.property(pool, pool, (one, other) => {
         const apart = one.last < other.first || other.last < one.first;
         expect(problems({ defaultAddressPools: [one.text, other.text] })).toHaveLength(apart ? 0 : 1);

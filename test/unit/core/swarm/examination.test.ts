@@ -154,7 +154,7 @@ describe('the ladder of repairs', () => {
     expect(states.map((all) => needsRun(swarmOf(all, false), false))).toEqual([true, false]);
   });
 
-  it('ends, and discards the state of an intact node only if most managers have lost theirs, and all answer', () => {
+  it('ends, and discards the state of an intact node only if most managers have lost theirs, and all answer', async () => {
     const states = fc.array(fc.constantFrom(...(Object.keys(STATES) as State[])), { minLength: 3, maxLength: 5 });
     const property = fc.property(states, fc.boolean(), (all, hasLeader) => {
       const machines = swarmOf(all, hasLeader);
@@ -167,7 +167,7 @@ describe('the ladder of repairs', () => {
       const isFormedAgain = taken.some(({ step }) => step === 'reform');
       expect(isFormedAgain && (hasLeader || !isLost || managers.includes('off'))).toBe(false);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });
 
@@ -208,7 +208,7 @@ describe('the journal of Docker', () => {
   });
 });
 
-it('any output of a machine is judged without an exception', () => {
+it('any output of a machine is judged without an exception', async () => {
   const keys = ['journal', 'closed', 'folder', 'unwritable', 'conntrack', 'alive', 'listed', 'ActiveState', 'kernel'];
   const line = fc.tuple(fc.constantFrom(...keys), fc.string({ unit: 'binary' })).map((parts) => parts.join('='));
   const incident = fc.constantFrom('healthy', 'docker-panics', 'full-disk').map(recordedMachines);
@@ -219,5 +219,5 @@ it('any output of a machine is judged without an exception', () => {
     }));
     expect(judged(noisy)).toHaveLength(machines.length);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -79,9 +79,9 @@ describe('forming the swarm', () => {
     expect(decideFormation([managerOf('node1', 'abc')], 'abc').kind).toBe('adopt');
   });
 
-  it('initializes a swarm only if every machine reports that it is in none', () => {
+  it('initializes a swarm only if every machine reports that it is in none', async () => {
     const state = fc.constantFrom('inactive', 'active', 'pending', 'error', 'locked', 'silent', 'a', 'b');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(state, { minLength: 1, maxLength: 7 }), (states) => {
         const candidates = states.map((word, index) => {
           const name = `node${index}`;

@@ -50,9 +50,9 @@ it('forgets the earlier stacks of a guest that becomes temporary, so that their 
   expect(nextGuestRecord(temporary, recordOf('shop/live', { stacks: ['shop'] })).formerStacks).toEqual([]);
 });
 
-it('remembers each stack that a guest has ever declared, once', () => {
+it('remembers each stack that a guest has ever declared, once', async () => {
   const declarations = fc.array(fc.subarray(['a', 'b', 'c', 'd']), { minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(declarations, (all) => {
       let record: GuestRecord | undefined;
       for (const stacks of all) record = nextGuestRecord(recordOf('shop/pr-1', { stacks }), record);

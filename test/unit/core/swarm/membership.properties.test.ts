@@ -109,8 +109,8 @@ const wanted = fc.record({ index: fc.nat(9), role, availability, labels }).map((
 }));
 
 describe('for any swarm and desired state, a plan', () => {
-  it('for a removal never loses quorum and removes nothing that is neither drained nor Down', () => {
-    fc.assert(
+  it('for a removal never loses quorum and removes nothing that is neither drained nor Down', async () => {
+    await fc.assert(
       fc.property(swarm, fc.nat(7), fc.boolean(), fc.boolean(), (nodes, index, reachable, force) => {
         const node = nodes[index % nodes.length];
         if (!node) return;
@@ -123,8 +123,8 @@ describe('for any swarm and desired state, a plan', () => {
     );
   });
 
-  it('for a join never loses quorum, leaves one entry per name and address, and gives the node what it should have', () => {
-    fc.assert(
+  it('for a join never loses quorum, leaves one entry per name and address, and gives the node what it should have', async () => {
+    await fc.assert(
       fc.property(swarm, wanted, (nodes, wish) => {
         const simulated = new SimulatedSwarm(nodes, { id: 'new', reachable: true });
         const plan = planJoin(nodes, wish, { LocalNodeState: 'inactive', NodeID: '' });
@@ -138,8 +138,8 @@ describe('for any swarm and desired state, a plan', () => {
     );
   });
 
-  it('for an update never loses quorum, and a second plan has nothing left to do', () => {
-    fc.assert(
+  it('for an update never loses quorum, and a second plan has nothing left to do', async () => {
+    await fc.assert(
       fc.property(swarm, wanted, fc.nat(7), (nodes, wish, index) => {
         const node = nodes[index % nodes.length];
         if (!node) return;
@@ -152,8 +152,8 @@ describe('for any swarm and desired state, a plan', () => {
     );
   });
 
-  it('for removing a healthy swarm node by node, workers first, always completes', () => {
-    fc.assert(
+  it('for removing a healthy swarm node by node, workers first, always completes', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.nat(4), (managers, workers) => {
         let nodes = [
           ...Array.from({ length: workers }, (_, index) => aNode({ name: `w${index}` })),

@@ -54,8 +54,8 @@ describe('quorum', () => {
     expect(afterStep(managers(true), { kind: 'demote', id: 'm1' }).allowed).toBe(false);
   });
 
-  it('survives the loss of any managers up to what the group tolerates, and no more', () => {
-    fc.assert(
+  it('survives the loss of any managers up to what the group tolerates, and no more', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 15 }), fc.nat(15), (count, lost) => {
         const group = managers(...Array.from({ length: count }, (_, index) => index >= Math.min(lost, count)));
         expect(hasQuorum(group).allowed).toBe(Math.min(lost, count) <= tolerates(count));
@@ -63,10 +63,10 @@ describe('quorum', () => {
     );
   });
 
-  it('is never lost by a step that was allowed', () => {
+  it('is never lost by a step that was allowed', async () => {
     const group = fc.array(fc.boolean(), { minLength: 1, maxLength: 9 }).map((reachable) => managers(...reachable));
     const kind = fc.constantFrom('stop' as const, 'demote' as const, 'promote' as const);
-    fc.assert(
+    await fc.assert(
       fc.property(group, kind, fc.nat(9), (members, step, index) => {
         const change = { kind: step, id: step === 'promote' ? 'new' : (members[index]?.id ?? 'm1') };
         if (afterStep(members, change).allowed) expect(hasQuorum(apply(members, change)).allowed).toBe(true);

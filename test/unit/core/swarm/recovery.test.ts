@@ -54,8 +54,8 @@ const anySurvivors = fc
     survivors: managers.flatMap((traits, index) => (traits ? [survivor(index + 1, managers.length, traits)] : [])),
   }));
 
-it('for any remaining managers, recovery chooses one with the newest state, and only if there is no other way', () => {
-  fc.assert(
+it('for any remaining managers, recovery chooses one with the newest state, and only if there is no other way', async () => {
+  await fc.assert(
     fc.property(anySurvivors, ({ size, survivors }) => {
       const [first, ...others] = survivors;
       fc.pre(first !== undefined);

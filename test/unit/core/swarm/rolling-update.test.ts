@@ -112,8 +112,8 @@ describe('any rolling update', () => {
     throw new Error('it never ends');
   };
 
-  it('begins, whether or not the expected nodes arrive', () => {
-    fc.assert(
+  it('begins, whether or not the expected nodes arrive', async () => {
+    await fc.assert(
       fc.property(anyTakers, (takers) => {
         const ready = takers.filter(({ state }) => state !== 'preparing');
         const waits = ready.some(({ state }) => state === 'waiting');
@@ -122,8 +122,8 @@ describe('any rolling update', () => {
     );
   });
 
-  it('ends with a turn for each waiting node, even if expected nodes never arrive', () => {
-    fc.assert(
+  it('ends with a turn for each waiting node, even if expected nodes never arrive', async () => {
+    await fc.assert(
       fc.property(anyTakers, (takers) => {
         const came = takers.filter(({ state }) => state !== 'expected');
         const waits = takers.some(({ state }) => state === 'waiting');
@@ -133,8 +133,8 @@ describe('any rolling update', () => {
     );
   });
 
-  it('never has a worker after a manager, nor the leader before another manager', () => {
-    fc.assert(
+  it('never has a worker after a manager, nor the leader before another manager', async () => {
+    await fc.assert(
       fc.property(anyTakers, fc.nat(7), (takers, index) => {
         const leader = `node${index}`;
         const place = (name: string): number => {
@@ -148,8 +148,8 @@ describe('any rolling update', () => {
     );
   });
 
-  it('never gives a turn while a node is being changed or prepared, or has just arrived', () => {
-    fc.assert(
+  it('never gives a turn while a node is being changed or prepared, or has just arrived', async () => {
+    await fc.assert(
       fc.property(anyTakers, fc.constantFrom<UpdateCandidate['state']>('changing', 'preparing'), (takers, state) => {
         const busy = [...takers, taker('busy', 'worker', state)];
         expect(nextNode(busy, LONG_AGO).kind).not.toBe('begin');

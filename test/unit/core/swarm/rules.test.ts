@@ -21,7 +21,7 @@ describe('the nodes of a swarm', () => {
     expect(checkNodes(nodes)).toEqual([]);
   });
 
-  it('need an odd number of managers, and the message says what each number tolerates', () => {
+  it('need an odd number of managers, and the message says what each number tolerates', async () => {
     expect(checkManagerCount(2, 'nodes')).toEqual([
       {
         path: 'nodes',
@@ -32,7 +32,7 @@ describe('the nodes of a swarm', () => {
       },
     ]);
     expect(checkManagerCount(0, 'nodes')).toHaveLength(1);
-    fc.assert(fc.property(fc.nat(50), (half) => checkManagerCount(2 * half + 1, '').length === 0));
+    await fc.assert(fc.property(fc.nat(50), (half) => checkManagerCount(2 * half + 1, '').length === 0));
   });
 
   it('have no name twice, whatever its case, and the message names both places', () => {
@@ -104,8 +104,8 @@ describe('an advertise address', () => {
     expect(checkAddress(address, 'address')[0]?.message).toContain(why);
   });
 
-  it('has one canonical spelling', () => {
-    fc.assert(
+  it('has one canonical spelling', async () => {
+    await fc.assert(
       fc.property(fc.ipV6(), (address) => canonicalAddress(canonicalAddress(address)) === canonicalAddress(address)),
     );
     expect(canonicalAddress('FD00:0:0:0:0:0:0:1')).toBe('fd00::1');

@@ -31,14 +31,14 @@ describe('a member of a swarm', () => {
   };
   const N1: DeclaredNode = { name: 'n1', role: 'worker', availability: 'active' };
 
-  it('is not harmed once the lines of its harms are in the file', () => {
+  it('is not harmed once the lines of its harms are in the file', async () => {
     const labels = fc.dictionary(fc.constantFrom('a', 'b', 'on', '1'), fc.string(), { noNullPrototype: true });
     const settings = fc.record({
       labels,
       role: fc.constantFrom('manager' as const, 'worker' as const),
       availability: fc.constantFrom('active' as const, 'pause' as const, 'drain' as const),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(settings, settings, (found, file) => {
         const [node, swarm] = [aNode({ name: 'n1', ...found }), running(`node.role == ${found.role}`)];
         const declared = memberHarms(node, { name: 'n1', ...file }, swarm)
@@ -96,8 +96,8 @@ describe('a member of a swarm', () => {
   });
 });
 
-it('a text in a line to keep is read as that text', () => {
-  fc.assert(
+it('a text in a line to keep is read as that text', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.constantFrom('true', 'No', '1e3', '~')), (text) => {
       expect(parse(`{ key: ${yamlText(text)} }`, { version: '1.1' })).toEqual({ key: text });
     }),

@@ -97,8 +97,8 @@ const change = fc
   });
 
 describe('for any current and desired managers, a change', () => {
-  it('keeps quorum at every step, and ends with the managers that are wanted', () => {
-    fc.assert(
+  it('keeps quorum at every step, and ends with the managers that are wanted', async () => {
+    await fc.assert(
       fc.property(change, ({ observed, wanted, removed }) => {
         const transition = planTransition(observed, wanted, removed);
         if (!transition.allowed) return;
@@ -114,8 +114,8 @@ describe('for any current and desired managers, a change', () => {
     );
   });
 
-  it('is refused only when no order of its steps keeps quorum', () => {
-    fc.assert(
+  it('is refused only when no order of its steps keeps quorum', async () => {
+    await fc.assert(
       fc.property(change, ({ observed, wanted, removed }) => {
         if (planTransition(observed, wanted, removed).allowed) return;
         const here = (name: string): boolean => observed.some(({ ID }) => ID === `id-${name}`);

@@ -56,17 +56,17 @@ describe('the zone of a node that is given none', () => {
     expect(zoneByName(name, ['a', 'b', 'c'])).toBeUndefined();
   });
 
-  it('is such that managers numbered one after the other survive the loss of any zone, from three zones on', () => {
+  it('is such that managers numbered one after the other survive the loss of any zone, from three zones on', async () => {
     const many = oddCount.filter((count) => count >= 3);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 50 }), many, someZones(3), (first, count, zones) =>
         survivesAnyZone(numbered(first, count, zones), zones),
       ),
     );
   });
 
-  it('fills zones evenly where nodes are numbered one after the other', () => {
-    fc.assert(
+  it('fills zones evenly where nodes are numbered one after the other', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 50 }), oddCount, someZones(1), (first, count, zones) => {
         const counts = [...managersByZone(numbered(first, count, zones), zones).values()];
         return Math.max(...counts) - Math.min(...counts) <= 1;
@@ -99,8 +99,8 @@ describe('managers that have to be in other zones', () => {
     expect(movesForQuorum(numbered(1, 5, ['a', 'b']), ['a', 'b'])).toEqual([]);
   });
 
-  it('leave a swarm that survives the loss of any zone, whenever there is such a swarm at all', () => {
-    fc.assert(
+  it('leave a swarm that survives the loss of any zone, whenever there is such a swarm at all', async () => {
+    await fc.assert(
       fc.property(scattered, ({ zones, managers }) => {
         const possible = Math.ceil(managers.length / zones.length) <= tolerates(managers.length);
         return !possible || survivesAnyZone(moved(managers, zones), zones);
@@ -108,8 +108,8 @@ describe('managers that have to be in other zones', () => {
     );
   });
 
-  it('are as few as can be', () => {
-    fc.assert(
+  it('are as few as can be', async () => {
+    await fc.assert(
       fc.property(scattered, ({ zones, managers }) => {
         const most = tolerates(managers.length);
         const excess = [...managersByZone(managers, zones).values()].map((count) => Math.max(0, count - most));

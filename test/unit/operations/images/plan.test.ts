@@ -13,8 +13,8 @@ describe('the default builder', () => {
   });
   const machines = fc.uniqueArray(candidate, { selector: ({ name }) => name, minLength: 1 });
 
-  it('has the platform of the machine that asks, and is the same whichever asks, once there is a manager or a version', () => {
-    fc.assert(
+  it('has the platform of the machine that asks, and is the same whichever asks, once there is a manager or a version', async () => {
+    await fc.assert(
       fc.property(machines, (all) => {
         const builderFor = (asker: Candidate): Candidate =>
           defaultBuilder(asker, all.filter((other) => other !== asker).reverse());
@@ -31,9 +31,9 @@ describe('the default builder', () => {
   });
 });
 
-it('a layer is left out exactly if the machine has it on top of the same lower layers', () => {
+it('a layer is left out exactly if the machine has it on top of the same lower layers', async () => {
   const layers = fc.array(fc.constantFrom('x', 'y'), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(layers, fc.array(layers, { maxLength: 4 }), (image, present) => {
       const has = (count: number): boolean =>
         present.some((other) => other.join('').startsWith(image.slice(0, count).join('')));
@@ -128,12 +128,12 @@ describe('the output of a build', () => {
     );
   });
 
-  it('gives a short cause and a fix, whatever it is', () => {
+  it('gives a short cause and a fix, whatever it is', async () => {
     const line = fc.oneof(
       fc.string(),
       fc.constantFrom('------', ' > [1/1] FROM a:', 'Step 1/1 : FROM ', 'ERROR: failed to solve'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 40, size: 'max' }), (lines) => {
         const { cause, details, fix } = explainBuildFailure(lines.join('\n'), failed);
         return cause !== '' && fix !== '' && !cause.includes('\n') && details.length <= 11;

@@ -52,9 +52,9 @@ describe('the live copy of a volume', () => {
     expect(chosen([...history].reverse())).toEqual(expected);
   });
 
-  it('follows a service through any moves and stops, at any time', () => {
+  it('follows a service through any moves and stops, at any time', async () => {
     const days = fc.array(fc.record({ node: fc.constantFrom('a', 'b', 'c'), runs: fc.boolean() }));
-    fc.assert(
+    await fc.assert(
       fc.property(days, (events) => {
         const written = new Map<string, number>();
         const history = events.flatMap(({ node, runs }, today) =>

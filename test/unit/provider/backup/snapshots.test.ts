@@ -29,12 +29,12 @@ describe('snapshots to restore', () => {
     expect(found.map((one) => one.snapshot)).toEqual(['a']);
   });
 
-  it('are the same in any order of the list', () => {
+  it('are the same in any order of the list', async () => {
     const names = (list: readonly Snapshot[]): string[] =>
       restorationsOf('node1', list)
         .map((one) => one.snapshot)
         .sort();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(SNAPSHOTS, { minLength: SNAPSHOTS.length }), (list) => {
         expect(names(list)).toEqual(['b', 'c']);
       }),

@@ -84,7 +84,7 @@ const byName = (wanted: Wanted): object => Object.fromEntries(wanted);
 describe('the provider, from any swarm to any other', () => {
   it('takes no unsafe step, and reaches the goal or says why not; it reaches it once all machines answer', async () => {
     const disturbances = fc.array(anyDisturbance, { maxLength: 3 });
-    const journey = fc.asyncProperty(
+    const journey = fc.property(
       anyEnvironment,
       disturbances,
       anyEnvironment,

@@ -31,7 +31,7 @@ describe('measuring the MTU', () => {
 
   it('finds every size exactly, also if a round after the first is lost as a whole', async () => {
     const sizes = fc.integer({ min: 576, max: 1500 });
-    const property = fc.asyncProperty(sizes, fc.integer({ min: 1, max: 5 }), async (mtu, lostRound) => {
+    const property = fc.property(sizes, fc.integer({ min: 1, max: 5 }), async (mtu, lostRound) => {
       const passes = (size: number, round: number) => size <= mtu && round !== lostRound;
       expect(await measured(end('a', passes), end('b', passes))).toEqual({ a: mtu, b: mtu });
     });
@@ -53,7 +53,7 @@ describe('measuring the MTU', () => {
     ).toEqual({});
   });
 
-  it('crosses every boundary between two groups of machines, with at most three paths to each machine', () => {
+  it('crosses every boundary between two groups of machines, with at most three paths to each machine', async () => {
     const property = fc.property(fc.array(fc.boolean(), { minLength: 2, maxLength: 40 }), (sides) => {
       const members = sides.map((side) => ({ side }));
       const paths = pathsAmong(members);
@@ -61,7 +61,7 @@ describe('measuring the MTU', () => {
       expect(paths.some(({ from, to }) => from === to)).toBe(false);
       expect(Math.max(...members.map((one) => paths.filter(({ to }) => to === one).length))).toBeLessThanOrEqual(3);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });
 

@@ -103,8 +103,8 @@ describe('the preview text of a host', () => {
     ]);
   });
 
-  it('has a line for each change, and is empty without one', () => {
-    fc.assert(
+  it('has a line for each change, and is empty without one', async () => {
+    await fc.assert(
       fc.property(anyParts, anyParts, (before, after) => {
         const old = existing(before);
         expect([changesOf(old, before), linesOf(old, before)]).toEqual([[], []]);
@@ -156,8 +156,8 @@ describe('values that would mean something else on the machine', () => {
     return copy;
   };
 
-  it('are refused in every setting, and all others are accepted', () => {
-    fc.assert(
+  it('are refused in every setting, and all others are accepted', async () => {
+    await fc.assert(
       fc.property(anyParts, fc.nat(), (parts, choice) => {
         expect(hostFailures({ ...own, ...parts })).toEqual([]);
         const all = texts(parts);

@@ -51,7 +51,7 @@ it('values of an env_file garble no message', () => {
   expect(mask(MESSAGE)).toBe(MESSAGE);
 });
 
-it('a password stays hidden, whatever it looks like and whichever settings and names are beside it', () => {
+it('a password stays hidden, whatever it looks like and whichever settings and names are beside it', async () => {
   const password = fc.stringMatching(/^(shop|migrate|true)?([q-z]{4,9}|[0-7]{4,9})(shop|_data|8000)?$/);
   const key = fc.constantFrom('DB_PASSWORD', 'PW', 'PIN', 'SALT', 'DB_USER', 'USER_NAME', 'TOKEN_NAME', 'X');
   const beside = fc.constantFrom({}, { DB_NAME: '${P}' }, { API_HOST: '${P}.example.org' }, { DB_NAME: 'shop' });
@@ -59,7 +59,7 @@ it('a password stays hidden, whatever it looks like and whichever settings and n
     const mask = maskWith({ environment: { [name]: '${P}', ...others }, ports: ['8000:80'] }, `P=${secret}`);
     expect(mask(`${before}${secret} shop_${secret}_migrate ${secret}`)).not.toContain(secret);
   });
-  fc.assert(property, { seed: 45 });
+  await fc.assert(property, { seed: 45 });
 });
 
 it('an encrypted variable stays hidden as a setting, an image and a port', () => {

@@ -94,8 +94,8 @@ function check({ inside, beside, image }: File, secret: string): Checked | undef
 }
 
 describe('a secret variable of a stack', () => {
-  it('shows in no plain input or output', () => {
-    fc.assert(
+  it('shows in no plain input or output', async () => {
+    await fc.assert(
       fc.property(file, word, (written, secret) => {
         const checked = check(written, secret);
         fc.pre(checked !== undefined);
@@ -114,8 +114,8 @@ describe('a secret variable of a stack', () => {
     );
   });
 
-  it('shows in no description of a change', () => {
-    fc.assert(
+  it('shows in no description of a change', async () => {
+    await fc.assert(
       fc.property(file, file, word, word, (before, after, old, next) => {
         const [was, is] = [check(before, old), check(after, next)];
         fc.pre(was !== undefined && is !== undefined);

@@ -85,8 +85,8 @@ describe('variables in a compose file', () => {
     expect(interpolate('$constructor', {}).errors).toHaveLength(1);
   });
 
-  it('leave a text without dollar signs alone, and any text whose dollar signs are doubled', () => {
-    fc.assert(
+  it('leave a text without dollar signs alone, and any text whose dollar signs are doubled', async () => {
+    await fc.assert(
       fc.property(fc.string(), (any) => {
         expect(interpolate(any.replaceAll('$', '$$$$'), {})).toEqual({
           text: any,
@@ -98,9 +98,9 @@ describe('variables in a compose file', () => {
     );
   });
 
-  it('never hang nor throw, whatever the text', () => {
+  it('never hang nor throw, whatever the text', async () => {
     const pieces = fc.constantFrom('$', '{', '}', 'A', ':', '-', '?', '+', '$$', '${A', ' ');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pieces), (parts) => typeof interpolate(parts.join(''), { A: 'x' }).text === 'string'),
     );
   });

@@ -209,9 +209,9 @@ describe('damaged files result in a model or in problems, never in an exception:
     '1',
   );
 
-  it('compose applications', () => {
+  it('compose applications', async () => {
     const damage = fc.tuple(fc.constantFrom(...Object.values(APPLICATIONS)), fc.nat(), fc.nat(), slips);
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([application, which, where, slip]) => {
         const files = Object.entries(application.files);
         const [file = '', text = ''] = files[which % files.length] ?? [];
@@ -227,9 +227,9 @@ describe('damaged files result in a model or in problems, never in an exception:
     );
   });
 
-  it('.env files', () => {
+  it('.env files', async () => {
     const text = fc.string({ unit: fc.constantFrom('A', '=', '"', "'", '\\', '$', '#', ' ', '\n', '\r', '😀') });
-    fc.assert(
+    await fc.assert(
       fc.property(text, (written) => {
         const lines = parseDotenv(written).map(({ line }) => line);
         expect(lines.filter((line) => line > written.split(/\r\n?|\n/).length)).toEqual([]);

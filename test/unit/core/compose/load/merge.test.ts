@@ -6,7 +6,7 @@ import { ONE, OTHER, REST } from '../fixtures/two-layers';
 describe('layered compose files', () => {
   const everything = { services: { web: ONE }, ...REST };
 
-  it('are not changed by an empty file at any position', () => {
+  it('are not changed by an empty file at any position', async () => {
     const emptiness = fc.constantFrom(
       '',
       '{}',
@@ -15,7 +15,7 @@ describe('layered compose files', () => {
       'services: {web: }',
       web({ environment: [], ports: null, deploy: {}, networks: {} }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(Object.entries({ ...ONE, ...OTHER })), emptiness, (keys, nothing) => {
         const full = { ...web({ ...Object.fromEntries(keys), image: 'x' }), ...REST };
         expect(layered(full, nothing)).toEqual(layered(full));

@@ -164,9 +164,9 @@ it('the listings are all that is needed to get the same model without the files'
   expect([open.problems, open.dependents(['mountedFiles.*'])]).toEqual([[], [[]]]);
 });
 
-it('every spelling of a path gives one valid name for its volume', () => {
+it('every spelling of a path gives one valid name for its volume', async () => {
   const parts = fc.array(fc.constantFrom('a', 'é b', '..', '.x', '$', '_'), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(parts, (names) => {
       const place = names.join('/');
       expect(dataVolumeKey(place)).toMatch(/^folder[\w.-]*$/);

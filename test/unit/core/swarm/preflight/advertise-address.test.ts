@@ -45,8 +45,8 @@ describe('the advertise address of a machine that was given none', () => {
   const addresses = fc.uniqueArray(fc.record({ interface: name, address }), { selector: (one) => one.address });
   const host = fc.oneof(address, fc.constant('board.lan'));
 
-  it('is always one that the machine has, and stays the same while it has that one', () => {
-    fc.assert(
+  it('is always one that the machine has, and stays the same while it has that one', async () => {
+    await fc.assert(
       fc.property(addresses, addresses, host, host, (before, after, firstHost, laterHost) => {
         const first = chooseAdvertiseAddress(before, firstHost);
         if (!('address' in first)) return;
@@ -57,8 +57,8 @@ describe('the advertise address of a machine that was given none', () => {
     );
   });
 
-  it('does not depend on the order in which they are listed', () => {
-    fc.assert(
+  it('does not depend on the order in which they are listed', async () => {
+    await fc.assert(
       fc.property(addresses, host, (list, sshHost) => {
         const [one, other] = [list, [...list].reverse()].map((order) => chooseAdvertiseAddress(order, sshHost));
         if (one && 'address' in one) expect(other).toEqual(one);
@@ -67,8 +67,8 @@ describe('the advertise address of a machine that was given none', () => {
     );
   });
 
-  it('is refused only where there is none, or more than one of the preferred family', () => {
-    fc.assert(
+  it('is refused only where there is none, or more than one of the preferred family', async () => {
+    await fc.assert(
       fc.property(addresses, (list) => {
         const outside = list.filter((one) => !DOCKER.some((bridge) => bridge.interface === one.interface));
         const ofIPv4 = outside.filter((one) => !one.address.includes(':'));

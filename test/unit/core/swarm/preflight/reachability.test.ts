@@ -46,8 +46,8 @@ describe('the reachability probes', () => {
     ]);
   });
 
-  it('grow with the number of members, not with its square, and reach every member from several others', () => {
-    fc.assert(
+  it('grow with the number of members, not with its square, and reach every member from several others', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 10, max: 300 }), (count) => {
         const members = Array.from({ length: count }, (_, at) => member(String(at), at < 3 ? { role: 'manager' } : {}));
         const questions = probesOf(members, plain).filter(({ port }) => port === 'udp/4789');
@@ -133,12 +133,12 @@ describe('the findings for unanswered probes', () => {
     expect(rows(({ port }) => port === 'udp/7946')).toEqual(['every node → every other: udp 7946 gets no answer']);
   });
 
-  it('cover each unanswered probe exactly once', () => {
+  it('cover each unanswered probe exactly once', async () => {
     const names = ['1', '2', '3', '4', '5'];
     const all = names.flatMap((from) =>
       names.filter((to) => to !== from).map((to) => ({ from, to, port: 'udp/4789' })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(all), fc.func(fc.constantFrom('no answer', 'refused')), (silent, whyOf) => {
         const silences = silent.map((question) => ({ ...question, why: whyOf(question) }));
         const told = summarize(all, silences).flatMap(({ covers, why }) => covers.map((one) => ({ ...one, why })));

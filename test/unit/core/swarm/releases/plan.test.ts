@@ -148,8 +148,14 @@ function plan(drawn: Case): Planned {
   return { drawn, wanted, seen, decision: planRelease(wanted, seen) };
 }
 
-const SAMPLES = fc.sample(cases, { seed: 1, numRuns: 600 }).map(plan);
-const PLANNED = SAMPLES.flatMap((one) => (one.decision.kind === 'planned' ? { ...one, plan: one.decision.plan } : []));
+type Sample = ReturnType<typeof plan>;
+let samples: Sample[];
+let planned: (Sample & { plan: ReleasePlan })[];
+
+beforeAll(async () => {
+  samples = (await fc.sample(cases, { seed: 1, numRuns: 600 })).map(plan);
+  planned = samples.flatMap((one) => (one.decision.kind === 'planned' ? { ...one, plan: one.decision.plan } : []));
+});
 
 /** Returns the names of the nodes that a service may run on, once the nodes have the labels of the plan. */
 function nodesFor(name: string, { placement }: ReleasePlan, { swarm }: Observation): string[] {
@@ -159,12 +165,12 @@ function nodesFor(name: string, { placement }: ReleasePlan, { swarm }: Observati
 }
 
 it('the cases have plans and refusals', () => {
-  expect(PLANNED.length).toBeGreaterThan(400);
-  expect(SAMPLES.length - PLANNED.length).toBeGreaterThan(10);
+  expect(planned.length).toBeGreaterThan(400);
+  expect(samples.length - planned.length).toBeGreaterThan(10);
 });
 
 it('changes none of its inputs, and decides the same again in plain data', () => {
-  for (const { drawn, decision } of SAMPLES.slice(0, 100)) {
+  for (const { drawn, decision } of samples.slice(0, 100)) {
     const wanted = wantedIn(drawn);
     const seen = observationOf(drawn, wanted);
     const before = structuredClone({ wanted, seen });
@@ -177,21 +183,21 @@ it('changes none of its inputs, and decides the same again in plain data', () =>
 });
 
 it('applies each wanted service in one wave, and adds nothing to it but its marks', () => {
-  for (const { wanted, plan } of PLANNED) {
+  for (const { wanted, plan } of planned) {
     expect(plan.waves.flat().toSorted()).toEqual(wanted.specs.map(({ Name }) => Name));
     expect(canonical(plan.placement.specs.map(withoutMarks))).toBe(canonical(wanted.specs));
   }
 });
 
 it('lets a running service with data run only where its data is', () => {
-  for (const { drawn, seen, plan } of PLANNED) {
+  for (const { drawn, seen, plan } of planned) {
     for (const [index, { hasData, runsOn }] of drawn.services.entries())
       if (hasData && runsOn) expect(nodesFor(nameAt(index), plan, seen)).toEqual([runsOn]);
   }
 });
 
 it('refuses every constraint that leads a service away from its data, and nothing else while all nodes are up', () => {
-  for (const { drawn, decision } of SAMPLES) {
+  for (const { drawn, decision } of samples) {
     const leavesData = drawn.services.some(
       ({ hasData, runsOn, movesTo }) => hasData && runsOn && movesTo && movesTo !== runsOn,
     );
@@ -201,7 +207,7 @@ it('refuses every constraint that leads a service away from its data, and nothin
 });
 
 it('gives a new service with data one node, and pins no service without data', () => {
-  for (const { drawn, seen, plan } of PLANNED) {
+  for (const { drawn, seen, plan } of planned) {
     for (const [index, spec] of plan.placement.specs.entries()) {
       const { hasData, runsOn } = drawn.services[index] ?? {};
       if (!hasData) expect(pinConstraints(spec)).toEqual([]);
@@ -211,14 +217,14 @@ it('gives a new service with data one node, and pins no service without data', (
 });
 
 it('holds the running version too, so that a failed update returns to its data', () => {
-  for (const { drawn, plan } of PLANNED) {
+  for (const { drawn, plan } of planned) {
     const withData = drawn.services.flatMap(({ hasData, runsOn }, index) => (hasData && runsOn ? nameAt(index) : []));
     expect(plan.placement.held.map(({ service }) => service.Spec.Name)).toEqual(withData);
   }
 });
 
 it('needs images only for the services that it touches, on nodes that are up', () => {
-  for (const { drawn, seen, plan } of PLANNED) {
+  for (const { drawn, seen, plan } of planned) {
     for (const { spec, nodes } of plan.images.starts) {
       expect(seen.touched).toContain(spec.Name);
       expect(nodes.filter((node) => drawn.down.includes(nameOf(node)))).toEqual([]);
@@ -230,11 +236,11 @@ it('needs images only for the services that it touches, on nodes that are up', (
 });
 
 it('restarts the tasks of unchanged services only in a restart', () => {
-  for (const { wanted, plan } of PLANNED) expect([...plan.forced]).toEqual(wanted.restarted.map((name) => [name, 1]));
+  for (const { wanted, plan } of planned) expect([...plan.forced]).toEqual(wanted.restarted.map((name) => [name, 1]));
 });
 
 it('places the services in the same way again, and knows when the nodes have changed', () => {
-  for (const { wanted, seen, plan } of PLANNED) {
+  for (const { wanted, seen, plan } of planned) {
     const { nodes } = seen.swarm;
     expect(placeServices(wanted, seen)).toEqual({ kind: 'placed', placement: plan.placement });
     expect(isOutdated(plan.placement, nodes.toReversed())).toBe(false);

@@ -43,13 +43,13 @@ describe('a cron expression', () => {
     expect(read(expression)).toContain(problem);
   });
 
-  it('of any text is refused, or has times that are only numbers', () => {
+  it('of any text is refused, or has times that are only numbers', async () => {
     const word = fc.constantFrom('*', '/', '-', ',', '0', '1', '7', '31', '59', 'sun', 'dec', '$(', '"', '\n', 'é');
     const field = fc.oneof(fc.constant('*'), fc.string({ unit: word, minLength: 1, maxLength: 4 }));
     const fields = fc.array(field, { minLength: 5, maxLength: 5 }).map((all) => all.join(' '));
     const check = (text: string): boolean =>
       'problem' in parseCron(text) || /^(?:(?:\*|\d+(?:,\d+)*) ){5}(?:and|or)$/.test(read(text));
-    fc.assert(fc.property(fc.oneof(fields, fc.string()), check), { seed: 1, numRuns: 2000 });
+    await fc.assert(fc.property(fc.oneof(fields, fc.string()), check), { seed: 1, numRuns: 2000 });
   });
 });
 

@@ -210,8 +210,8 @@ describe('whatever the tasks', () => {
     image: fc.constantFrom('web:1', 'web:0'),
   });
 
-  it('a service has converged only with exactly the wanted tasks, all running on Ready nodes', () => {
-    fc.assert(
+  it('a service has converged only with exactly the wanted tasks, all running on Ready nodes', async () => {
+    await fc.assert(
       fc.property(fc.array(task, { maxLength: 8 }), fc.boolean(), (traits, dead) => {
         const among = dead ? [...nodes.slice(0, 2), aNode({ name: 'node3', state: 'down' })] : nodes;
         const verdict = judge(

@@ -65,7 +65,7 @@ describe('the successor of a crashed task', () => {
     expect(judge(tasks, 33).kind).toBe('outlasted');
   });
 
-  it('is watched for 10 to 120 s of the caller’s clock, whatever the clock of its node says', () => {
+  it('is watched for 10 to 120 s of the caller’s clock, whatever the clock of its node says', async () => {
     const property = fc.property(fc.nat(1000), fc.integer({ min: -86_400, max: 86_400 }), (life, error) => {
       const tasks = [crashed(0, life), timed(life, life + 5, { id: 'next' })].map((task) => ({
         ...task,
@@ -76,7 +76,7 @@ describe('the successor of a crashed task', () => {
       expect(judge(tasks, least - 1, { runningSince }).kind).toBe('waiting');
       expect(judge(tasks, 120, { runningSince }).kind).toBe('outlasted');
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });
 
@@ -95,7 +95,7 @@ describe('a second crash', () => {
     expect(judge(twice, 50, { tasks: [...twice, other] }).kind).toBe(kind);
   });
 
-  it('is final by itself, and a third one always, in any order and beside any other replicas', () => {
+  it('is final by itself, and a third one always, in any order and beside any other replicas', async () => {
     const counts = fc.array(fc.nat(4), { minLength: 1, maxLength: 4 });
     const property = fc.property(counts, fc.boolean(), fc.boolean(), (crashes, isStarting, isReversed) => {
       const places = crashes.map((count, slot): [string, ApiTask[]] => {
@@ -107,7 +107,7 @@ describe('a second crash', () => {
       const kind = most >= (isStarting ? 3 : 2) ? 'repeated' : most > 0 ? 'waiting' : 'none';
       expect(judgeCrashes(new Map(places), 31_000, { tasks }).kind).toBe(kind);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });
 

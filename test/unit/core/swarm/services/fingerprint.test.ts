@@ -109,7 +109,7 @@ describe('the fingerprint of a service', () => {
     expect(printOf(everything)).not.toHaveProperty('other');
   });
 
-  it('ignores the values that swarm fills in', () => {
+  it('ignores the values that swarm fills in', async () => {
     const services = fc.subarray(Object.entries(EVERYTHING)).map((some) => ({
       image: 'web:1',
       ...Object.fromEntries(some),
@@ -118,7 +118,7 @@ describe('the fingerprint of a service', () => {
       const spec = specOf(service);
       expect(isSame(printOf(spec), printOf(shown(spec).Spec))).toBe(true);
     };
-    fc.assert(fc.property(services, isStable), { numRuns: 60 });
+    await fc.assert(fc.property(services, isStable), { numRuns: 60 });
   });
 
   it.each(Object.keys(EVERYTHING).filter((key) => key !== 'image'))('changes with %s', (key) => {

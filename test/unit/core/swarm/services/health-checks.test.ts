@@ -17,7 +17,7 @@ const checks = fc
   .map((check) => (Object.keys(check).length > 0 ? check : undefined));
 const modes = fc.constantFrom<ServiceSpec['Mode']>({ Replicated: {} }, { ReplicatedJob: {} });
 
-it('the time to start can be told from any declared check, and is never added twice', () => {
+it('the time to start can be told from any declared check, and is never added twice', async () => {
   const property = fc.property(checks, modes, (check, mode) => {
     const declared = specWith(check, mode);
     const extended = withTimeToStart(declared, true);
@@ -25,7 +25,7 @@ it('the time to start can be told from any declared check, and is never added tw
     expect(withoutTimeToStart(extended)).toEqual(declared);
     expect(withTimeToStart(extended, true)).toEqual(extended);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it('a declared start_interval stays', () => {

@@ -70,8 +70,8 @@ describe('a deployment', () => {
     expect(follow(service, () => [crashed, ...tasks(service, 2)])).toEqual({ after: 5, outcome: GOOD });
   });
 
-  it('comes to an end whatever its tasks do', () => {
-    fc.assert(
+  it('comes to an end whatever its tasks do', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(3), { minLength: 1 }), fc.boolean(), (counts, again) => {
         const at = (second: number): ApiTask[] =>
           tasks(service, counts[second % counts.length] ?? 0, again ? `${second}` : 'first');

@@ -21,8 +21,8 @@ describe('a trigger for rebalancing', () => {
     expect(changedTriggers(before, { n1: 'a', n2: 'c', renamed: 'b' })).toContain('n2');
   });
 
-  it('fires only once while it stays the same', () => {
-    fc.assert(
+  it('fires only once while it stays the same', async () => {
+    await fc.assert(
       fc.property(reasons, reasons, (before, wanted) => {
         expect(changedTriggers(commonTriggers(wanted, wanted), wanted)).toEqual([]);
         const missing = changedTriggers(commonTriggers(before, wanted), wanted);

@@ -120,8 +120,8 @@ describe('in any swarm, a rolling update', () => {
     error: fc.option(fc.constant(NO_NODE), { nil: undefined }),
   });
 
-  it('lets no engine be stopped that still runs a task, or whose replaced tasks are only starting', () => {
-    fc.assert(
+  it('lets no engine be stopped that still runs a task, or whose replaced tasks are only starting', async () => {
+    await fc.assert(
       fc.property(fc.array(anyTask, { maxLength: 6 }), (traits) => {
         const tasks = traits.map((trait) => aTask(web, trait));
         const seen = look(tasks, [web], drained);
@@ -136,8 +136,8 @@ describe('in any swarm, a rolling update', () => {
     );
   });
 
-  it('ends with at least as many replicas as it began with', () => {
-    fc.assert(
+  it('ends with at least as many replicas as it began with', async () => {
+    await fc.assert(
       fc.property(fc.array(anyTask, { maxLength: 6 }), fc.array(anyTask, { maxLength: 6 }), (before, after) => {
         const strong = fullyReplicatedServices(look(before.map((trait) => aTask(web, trait))));
         const seen = look(after.map((trait) => aTask(web, trait)));

@@ -4,9 +4,9 @@ import { startOf, unmetReservations } from '../../../../../core/swarm/releases/s
 import { parseListeners } from '../../../../../operations/tunnel/container-port';
 import { aNode, aService } from '../builders';
 
-it('reservations are refused exactly if placing the replicas one by one fails', () => {
+it('reservations are refused exactly if placing the replicas one by one fails', async () => {
   const amount = fc.integer({ min: 1, max: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(amount, { minLength: 1 }), amount, amount, (sizes, MemoryBytes, Replicas) => {
       const nodes = sizes.map((size, index) => {
         const node = aNode({ name: `node${index}` });

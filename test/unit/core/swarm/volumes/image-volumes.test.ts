@@ -104,8 +104,8 @@ describe('any PostgreSQL with any mounts', () => {
   );
   const rowsOf = (one: Workload) => mountedData(one).find(({ isOfImage }) => isOfImage);
 
-  it('gets a lasting place for its rows, once, and still compares with its file', () => {
-    fc.assert(
+  it('gets a lasting place for its rows, once, and still compares with its file', async () => {
+    await fc.assert(
       fc.property(databases, (one) => {
         const { spec } = kept(one);
         expect(rowsOf(kept(one))).toBeDefined();
@@ -116,8 +116,8 @@ describe('any PostgreSQL with any mounts', () => {
     );
   });
 
-  it('is refused any change after which its rows are elsewhere, and no release without a change', () => {
-    fc.assert(
+  it('is refused any change after which its rows are elsewhere, and no release without a change', async () => {
+    await fc.assert(
       fc.property(databases, databases, (first, next) => {
         const before = kept(first);
         const rows = rowsOf(before);

@@ -51,14 +51,14 @@ describe('the removal of a volume', () => {
     expect(verdict(look, choice)).toContain(text);
   });
 
-  it('never takes a copy that a service uses, or its last one', () => {
+  it('never takes a copy that a service uses, or its last one', async () => {
     const [some, one] = [fc.subarray([a, b, c]), fc.constantFrom(a, b, c, undefined)];
     const property = fc.property(some, some, one, (running, copies, named) => {
       const removed = verdict(swarmWith(db, running), { copies, named }) === 'allowed' ? [named ?? copies].flat() : [];
       expect(removed.filter((node) => running.includes(node))).toEqual([]);
       expect(removed.length === 0 || copies.some((node) => running.includes(node))).toBe(true);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it('leaves the kept files of a restore that has not finished', () => {

@@ -110,7 +110,7 @@ it('takes a stack or a volume that is unknown for unchanged', () => {
   }
 });
 
-it('gives each of several like services its own volume back, and nothing is left after that', () => {
+it('gives each of several like services its own volume back, and nothing is left after that', async () => {
   const word = fc.constantFrom('a', 'b');
   const names = fc.record({ stack: word, service: word, key: word });
   const property = fc.property(names, names, fc.integer({ min: 1, max: 3 }), (old, next, count) => {
@@ -135,7 +135,7 @@ it('gives each of several like services its own volume back, and nothing is left
     );
     expect(switches(files(old), files(next, true))).toEqual([]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it('pairs the volumes of a renamed stack by image, as in the example of switches.ts', () => {

@@ -39,17 +39,17 @@ describe('the pins of any stack', () => {
       new Map(),
     );
 
-  it('are exactly the nodes where its services run, and change nothing else', () => {
+  it('are exactly the nodes where its services run, and change nothing else', async () => {
     const property = fc.property(stacks, (running) => {
       const look = swarmWith(...running);
       const { placements, specs } = plan(look, look);
       expect(placements.map(({ nodes }) => nodesText(nodes))).toEqual(running.map(([, ...nodes]) => nodes.join(', ')));
       expect(canonical(specs.map(withoutMarks))).toBe(canonical(look.services.map(({ Spec }) => Spec)));
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
-  it('put each new volume on one node, however the services share them', () => {
+  it('put each new volume on one node, however the services share them', async () => {
     const property = fc.property(stacks, (wanted) => {
       const { placements } = plan(swarmWith(...wanted), swarmWith());
       const copies = placements.flatMap(({ volumes, nodes }) =>
@@ -58,7 +58,7 @@ describe('the pins of any stack', () => {
       expect(placements).toHaveLength(wanted.length);
       expect(new Set(copies).size).toBe(new Set(placements.flatMap(({ volumes }) => volumes)).size);
     });
-    fc.assert(property, { seed: 1, numRuns: 500 });
+    await fc.assert(property, { seed: 1, numRuns: 500 });
   });
 });
 
