@@ -1,7 +1,7 @@
 /**
  * `make bench`: runs the benchmark with the installed npm package. Each part replaces its section of docs/measurements.md.
  * Parts, as arguments: `service` (about ten minutes), `stacks` (stacks on a running swarm; about four), `release` (one
- * changed file, beside a script; about half an hour), `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), and,
+ * changed file, beside a script; about half an hour), `clients` (both SSH clients; at most five), `scale` (simulated nodes; about ten), those in features/index.ts, and,
  * only on request, `setup` (a fresh clone, with cold and warm cache; about ten). BENCH_ROUNDS: number of measurements of
  * each way (default 5). BENCH_NODES: numbers of simulated nodes (default 5,200,1000).
  */
@@ -13,6 +13,7 @@ import { Installation } from '../../test/support/installation';
 import { measureAgain } from './again';
 import { measureChanges } from './changes';
 import { measureClients } from './clients';
+import { FEATURES } from './features';
 import { orderOf, type ScaleFigures, type ServiceFigures, type StackFigures } from './figures';
 import { removeLab, withStacks } from './lab';
 import { originNow } from './origin';
@@ -20,6 +21,7 @@ import { withSection } from './report/page';
 import { createPackageProject } from './projects';
 import { measureRelease } from './release';
 import { clientsSection } from './report/report-clients';
+import { featuresSection } from './report/report-features';
 import { releaseSection } from './report/report-release';
 import { scaleSection } from './report/report-scale';
 import { serviceSection } from './report/report-service';
@@ -110,7 +112,7 @@ async function write(section: string): Promise<void> {
   process.stdout.write(`${section}written to ${path.relative(root, PAGE)}\n`);
 }
 
-const PARTS = ['service', 'setup', 'scale', 'stacks', 'release', 'clients'];
+const PARTS = ['service', 'setup', 'scale', 'stacks', 'release', 'clients', ...Object.keys(FEATURES)];
 
 async function main(parts: string[], rounds: number, nodes: number[]): Promise<void> {
   const unknown = parts.find((part) => !PARTS.includes(part));
@@ -149,6 +151,11 @@ async function measure(context: Context, parts: string[], rounds: number, nodes:
   if (parts.includes('release')) await write(releaseSection(await measureRelease(context, rounds)));
   if (parts.includes('clients')) await write(clientsSection(await measureClients(context, rounds)));
   if (parts.includes('scale')) await write(scaleSection(await measureScale(context, nodes)));
+  for (const [part, measureFeature] of Object.entries(FEATURES)) {
+    if (!parts.includes(part)) continue;
+    const comparisons = await measureFeature(context, rounds);
+    await write(featuresSection(readFileSync(PAGE, 'utf8'), originNow(), comparisons));
+  }
 }
 
 class Interruption extends Error {}
@@ -162,11 +169,9 @@ function say(message: string): void {
 const parts = process.argv.slice(2);
 const { BENCH_ROUNDS = '5', BENCH_NODES = '5,200,1000' } = process.env;
 const nodes = BENCH_NODES.split(',').map(Number);
-main(
-  parts.length > 0 ? parts : ['service', 'stacks', 'release', 'clients', 'scale'],
-  Number(BENCH_ROUNDS),
-  nodes,
-).catch((error: unknown) => {
-  process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
-  process.exitCode = error instanceof Interruption ? 130 : 1;
-});
+main(parts.length > 0 ? parts : PARTS.filter((part) => part !== 'setup'), Number(BENCH_ROUNDS), nodes).catch(
+  (error: unknown) => {
+    process.stderr.write(`bench: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.exitCode = error instanceof Interruption ? 130 : 1;
+  },
+);

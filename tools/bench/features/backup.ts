@@ -1,0 +1,3 @@
+import { type Feature } from './comparison';
+
+export const measureBackup: Feature = () => Promise.reject(new Error('not measured yet'));

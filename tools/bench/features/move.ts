@@ -1,0 +1,3 @@
+import { type Feature } from './comparison';
+
+export const measureMove: Feature = () => Promise.reject(new Error('not measured yet'));
