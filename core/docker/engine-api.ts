@@ -3,7 +3,7 @@ import { type SshConnection } from '../ssh/session';
 import { type CallOptions, type ClientOptions, EngineClient } from './engine-client';
 import { jsonLines } from './engine-streams';
 import { ImageApi } from './image-api';
-import { type ServiceLogOptions, type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
+import { type ServiceLogOptions, type SwarmRotation } from './requests';
 import { type LogLine, logLines } from './service-log';
 import {
   type ApiContainer,
@@ -20,8 +20,8 @@ import {
   type SwarmSpec,
 } from './types';
 
-export { type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
-export { ApiError, isLocked, isNotFound, type CallOptions, type ClientOptions } from './engine-client';
+export { type SwarmRotation } from './requests';
+export { ApiError, isLocked, isNotFound, type ClientOptions } from './engine-client';
 
 /** Address and port that managers listen on. Source: docker swarm init. */
 const DEFAULT_LISTEN_ADDRESS = '0.0.0.0:2377';

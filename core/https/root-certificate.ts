@@ -40,6 +40,6 @@ export async function createRoot(name: string, now = new Date()): Promise<{ cert
   });
   return {
     certificate: `${root.toString('pem')}\n`,
-    privateKey: KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString(),
+    privateKey: KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }),
   };
 }

@@ -1,5 +1,5 @@
 /** Drawing, writing and shrinking histories. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LAYOUTS } from '../support/histories/database';
 import {
   FIRST_SEED_WITH_GUEST,

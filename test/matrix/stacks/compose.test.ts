@@ -2,7 +2,7 @@
  * Docker Compose judges how `include`, `extends`, `profiles`, `!reset`, `!override` and `.env` files are read. It needs no
  * machine. `UPDATE_GOLDEN=1` records its answers, with which `make test` compares.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mapValues } from '../../../core/records';
 import { APPLICATIONS, showing } from '../../support/compose/applications';
 import {

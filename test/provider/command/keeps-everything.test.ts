@@ -3,7 +3,7 @@
  * and provider, for random combinations of all keys of the schema. A new rule that replaces a node or a stack fails here.
  */
 import * as sdk from '@pulumi/pulumi';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { keepsEverything } from '../../../command/deploy/keeps-everything';
 import { describeRemovals, removalsIn } from '../../../command/deploy/removals';
 import { PREVIEW_OPTIONS, readPreview } from '../../../command/project/pulumi/preview';

@@ -1,5 +1,5 @@
 /** Generates the contents of valid compose files, with text that YAML, variables and file names stumble over. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const AWKWARD = [
   ...[

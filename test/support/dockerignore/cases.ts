@@ -1,7 +1,7 @@
 /** Generated build contexts with a .dockerignore, and the files that Docker's builder has taken from each. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export interface IgnoreCase {
   rules: string[];

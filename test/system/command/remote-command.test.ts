@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { remoteCommand, separateRemoteCommand } from '../../../command/terminal/remote-command';
 
 const inShell = (words: string[], isLiteral = false): string =>

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import * as path from 'node:path';
 import { text } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { serveTunnel } from '../../../command/services/tunnel';
 import { EngineApi } from '../../../core/docker/engine-api';
 import { ConnectionPool } from '../../../core/ssh/pool';

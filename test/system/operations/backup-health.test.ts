@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { STATE_SCRIPT } from '../../../operations/backup/program';
 import { unmentionedVolumes } from '../../../operations/backup/result';
 import {

@@ -1,5 +1,5 @@
 /** This computer's ssh as the client. Logins at a real sshd: test/e2e/logins.test.ts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Connection } from '../../../core/ssh/connection';
 import { acceptedKey, failureIn } from '../../../core/ssh/openssh/messages';
 import { parseSettings } from '../../../core/ssh/openssh/settings';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { utils } from 'ssh2';
 import { foreignFormat, needsPassphrase, publicHalf, withoutIndentation } from '../../../core/ssh/keys/private-key';
 import { needs } from '../../support/needs';

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Greeting, MARKER } from '../../../core/ssh/greeting';
 import { inSh, quote } from '../../../core/ssh/shell';
 

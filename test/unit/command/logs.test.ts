@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LogSorter } from '../../../command/services/log-sorter';
 import type { LogOptions } from '../../../command/services/log-sources';
 import { printLog } from '../../../command/services/logs';

@@ -1,5 +1,5 @@
 /** What cloud-init is told; that it calls it valid, and finds it, is tested with VirtualBox itself (test/matrix). */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { hardwareAddresses, metaData, networkConfig, userData } from '../../../components/machines/virtualbox/seed';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { buildKitFeatures } from '../../../core/docker/build/dockerfile';
 import { basesOf, withImages } from '../../../core/docker/build/dockerfile-images';
 

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { contextPaths } from '../../../core/docker/build/build-context';
 import { IgnoreRules } from '../../../core/docker/build/ignore-file';
 import { recordedAnswers, writeCase } from '../../support/dockerignore/cases';

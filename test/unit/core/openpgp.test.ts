@@ -1,7 +1,7 @@
 /** Keys of package repositories. The key in these tests was made with gpg, which says that this is its fingerprint. */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { binaryKey, canonicalFingerprint, fingerprintsOf, keyRefusal } from '../../../core/openpgp';
 
 const FINGERPRINT = 'D4E822C3AAFAEFB2D6DBFA8C5062272DDD8E9CDC';

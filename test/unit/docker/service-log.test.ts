@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { logLines, type LogLine } from '../../../core/docker/service-log';
 
 const frame = (text: string, output = 1): Buffer => {

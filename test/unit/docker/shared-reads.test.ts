@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SharedReads } from '../../../core/docker/shared-reads';
 
 describe('a read that several callers ask for at once', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatHostKey } from '../../../core/ssh/keys/host-key';
 import { withConnectionLines } from '../../../core/state/connection-encoding';
 import { UNKNOWN, type PropertyMap } from '../../../core/state/values';

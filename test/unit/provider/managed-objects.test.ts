@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type PropertyMap } from '../../../core/state/values';
 import { type AnyResource } from '../../../provider/protocol/resource';
 import { withTakeoverGuard } from '../../../provider/run/changes/takeover-guard';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { machineEncoding } from '../../../core/state/machine-encoding';
 import { UNKNOWN, type PropertyMap } from '../../../core/state/values';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Progress } from '../../../provider/protocol/progress';
 
 const urn = (name: string): string => `urn:pulumi:home::swarm::swarm:index:Node::${name}`;

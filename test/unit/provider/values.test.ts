@@ -1,5 +1,5 @@
 /** Property values on the wire between engine and provider. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   childPath,
   containsUnknown,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isSameLogin, withLoginOf, withoutLogin } from '../../../core/ssh/login';
 
 const text = fc.constantFrom('one', 'two');

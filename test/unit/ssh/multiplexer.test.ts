@@ -1,7 +1,7 @@
 /** The channels of the client openssh, with packets that no sshd sends. Real ones: test/e2e/logins.test.ts. */
 import { Duplex } from 'node:stream';
 import { setImmediate as tick } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Fields } from '../../../core/ssh/fields';
 import { type Channel } from '../../../core/ssh/link';
 import { Multiplexer } from '../../../core/ssh/openssh/multiplexer';

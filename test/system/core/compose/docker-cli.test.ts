@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { renderDeployable } from '../../../support/compose/render';
 import { dockerReads } from '../../../support/compose/docker-cli';
 import { EVERYTHING } from '../../../unit/core/compose/fixtures/everything';

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseEnvFile } from '../../../../core/compose/env-files';
 import { parseWithFiles } from '../../../../core/compose/files';
 import { readSource, requireText } from '../../../../core/read-text';

@@ -1,5 +1,5 @@
 /** Layered compose files are merged as docker merges them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { StackModel } from '../../../../core/compose/model';
 import { dockerMerges } from '../../../support/compose/docker-cli';
 import { layered, web } from '../../../unit/core/compose/fixtures/layered';

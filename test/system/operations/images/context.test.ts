@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readEntries } from '../../../../core/docker/build/build-context';
 import { tagOfSource } from '../../../../core/docker/build/image-source';
 import { ConnectionPool } from '../../../../core/ssh/pool';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { Duplex, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { imageArchive } from '../../../../operations/images/transfer/archive';
 import { Blobs } from '../../../../operations/images/transfer/blobs';
 import { frameOf, framesOf, listenOn } from '../../../../operations/images/transfer/listener';

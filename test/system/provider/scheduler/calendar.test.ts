@@ -1,6 +1,6 @@
 /** Runs the managers' calendar in bash, with this computer's time zones. */
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { quote } from '../../../../core/ssh/shell';
 import { type CronTimes, formatTimes, parseCron } from '../../../../core/swarm/schedules/cron';
 import calendar from '../../../../operations/schedules/program/calendar.sh';

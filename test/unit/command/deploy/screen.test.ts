@@ -1,6 +1,6 @@
 /** The screen, from Pulumi's events. provider/command/screens has whole screens of real runs. */
 import type { EngineEvent } from '@pulumi/pulumi/automation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { eventReader } from '../../../../command/project/pulumi/events';
 import { withoutChecksumWarnings } from '../../../../command/project/pulumi/messages';
 import { plannedIn } from '../../../../command/project/pulumi/steps';

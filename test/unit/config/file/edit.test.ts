@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { changedAt, valueAt, withItem, withoutKey, withValue } from '../../../../config/file/edit';
 import { parseEnvironmentFile } from '../../../../config/file/environment-file';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { placesOf, valueAt } from '../../../../config/file/edit';
 import { follow, merge, omit, sourcesOf } from '../../../../config/file/merge';
 import { pathText } from '../../../../config/file/places';

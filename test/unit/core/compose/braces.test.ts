@@ -1,6 +1,6 @@
 /** A value arrives in the container unchanged, although swarm expands it as a template. */
 import * as pulumi from '@pulumi/pulumi';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { specificationText } from '../../../../components/stacks/specification';
 import { asRead, type ComposeFile, parseCompose } from '../../../../core/compose/parse';
 import { serviceSpecs } from '../../../../core/compose/swarm-spec';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { contentBytes, contentText } from '../../../../core/compose/objects/content';
 
 describe('the content of a config or secret', () => {

@@ -1,6 +1,6 @@
 /** Where what is put into a compose file comes out. */
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { envFileName } from '../../../../core/compose/load/reading';
 import { overrideName } from '../../../../core/compose/merge/overrides';
 import { type ComposeFile, parseCompose, type ParsedCompose } from '../../../../core/compose/parse';

@@ -1,5 +1,5 @@
 /** The way back from the specs of services to a compose file. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { WrittenStack } from '../../../../core/compose/from-swarm';
 import type { StackModel } from '../../../../core/compose/model';
 import { contentText } from '../../../../core/compose/objects/content';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { modelOf, serviceOf, serviceWith } from './fixtures/read';
 
 describe('a compose file becomes a model', () => {

@@ -1,5 +1,5 @@
 /** Which images are built for services of several stacks, whatever they say. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { planBuilds, type BuildPlan, type StackBuild } from '../../../../core/compose/plan-builds';
 import { Cursor } from '../../../../core/compose/yaml/cursor';
 import { Source } from '../../../../core/compose/yaml/source';

@@ -1,5 +1,5 @@
 /** A compose file that says the same in other words, or in another order, is the same stack. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { diffStacks } from '../../../../core/compose/diff';
 import { modelOf, serviceWith } from './fixtures/read';
 

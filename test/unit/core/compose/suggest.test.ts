@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { suggest } from '../../../../core/text/suggest';
 
 const known = ['image', 'environment', 'container_name', 'ports', 'volumes', 'WEB_PORT'];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkClusterSettings, type ClusterSettings } from '../../../../core/swarm/cluster-settings';
 
 const problems = (settings: ClusterSettings): string[] =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { lastCrash } from '../../../../core/swarm/examination/docker-journal';
 import type { Evidence } from '../../../../core/swarm/examination/evidence';
 import { type ExaminedMachine, judgeMachines } from '../../../../core/swarm/examination/judge';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ApiInfo } from '../../../../core/docker/types';
 import { decideFormation, type Candidate } from '../../../../core/swarm/membership/formation';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { STACK_LABEL } from '../../../../core/compose/objects';
 import type { ApiService } from '../../../../core/docker/types';
 import { type GuestRecord, Holders, nextGuestRecord, withGuestLabel } from '../../../../core/swarm/guests';

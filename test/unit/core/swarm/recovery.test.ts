@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { quorumOf } from '../../../../core/swarm/membership/quorum';
 import { planRecovery, type Survivor } from '../../../../core/swarm/membership/recovery';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkLabels } from '../../../../core/swarm/membership/labels';
 import { canonicalAddress } from '../../../../core/ip-addresses';
 import {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ApiNode } from '../../../../core/docker/types';
 import { managersOf } from '../../../../core/swarm/membership/plan';
 import {

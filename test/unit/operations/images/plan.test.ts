@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { explainBuildFailure, stepIn } from '../../../../operations/images/build-output';
 import { type Candidate, closestImage, defaultBuilder } from '../../../../operations/images/plan';
 import { lacks } from '../../../../operations/images/supply';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { backupList } from '../../../../operations/backup/list';
 import { liveBackupsOf } from '../../../../operations/backup/live-copies';
 import { upgradeTags } from '../../../../operations/backup/old-formats/snapshots';

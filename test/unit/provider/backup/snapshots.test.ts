@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { upgradeTags } from '../../../../operations/backup/old-formats/snapshots';
 import { parseSnapshots, restorationsOf, snapshotsUntil, type Snapshot } from '../../../../operations/backup/snapshots';
 import { mismatchOf } from '../../../../provider/resources/backup/restore-plan';

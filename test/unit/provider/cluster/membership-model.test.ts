@@ -2,7 +2,7 @@
  * From any state of a swarm to any wanted one: the provider's own resources, on simulated machines that judge every
  * step. The swarm's slow processes take as long as real ones, in simulated time.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { StepError } from '../../../../core/errors';
 import type * as simulatedTime from '../../../support/simulated-time';
 import { type SimulatedNode } from '../../../support/simulation/environment';

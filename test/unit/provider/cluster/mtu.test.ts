@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mtuOf } from '../../../../core/swarm/mtu';
 import { pathsAmong } from '../../../../core/swarm/preflight/path-mtu';
 import { type Probe } from '../../../../core/swarm/preflight/reachability';

@@ -1,5 +1,5 @@
 /** Values of a `.env` file in the messages of a stack. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseCompose } from '../../../../core/compose/parse';
 import { type PropertyMap } from '../../../../core/state/values';
 import { maskFor } from '../../../../provider/protocol/masking';

@@ -1,5 +1,5 @@
 /** What is secret in a stack shows neither in plain state nor in what is said, wherever in the compose file it stands. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { childPath, type PropertyMap, type PropertyPath, type Value } from '../../../../core/state/values';
 import { type Existing } from '../../../../provider/protocol/resource';
 import { type StackInputs, type StackOutputs } from '../../../../provider/resources/stack/state/properties';

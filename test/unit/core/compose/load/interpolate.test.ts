@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { interpolate } from '../../../../../core/compose/yaml/interpolate';
 
 const variables = { NAME: 'web', EMPTY: '', N: '3' };

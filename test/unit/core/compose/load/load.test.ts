@@ -1,5 +1,5 @@
 /** What docker compose can't judge of `include`, `extends`, `profiles` and `.env`: messages, secrets and unknown values. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDotenv } from '../../../../../core/compose/load/dotenv';
 import { envFileName } from '../../../../../core/compose/load/reading';
 import { formatProblem } from '../../../../../core/compose/yaml/source';

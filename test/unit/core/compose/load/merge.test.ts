@@ -1,5 +1,5 @@
 /** Layered compose files. test/system/core/compose/merge.test.ts compares the results with docker's. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { layered, web } from '../fixtures/layered';
 import { ONE, OTHER, REST } from '../fixtures/two-layers';
 

@@ -1,6 +1,6 @@
 import { chmodSync, mkdirSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseWithFiles } from '../../../../../core/compose/files';
 import { dataVolumeKey, normalPath } from '../../../../../core/compose/mounted';
 import { swarmObjects } from '../../../../../core/compose/objects';

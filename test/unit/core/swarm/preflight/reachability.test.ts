@@ -1,5 +1,5 @@
 /** Who is asked on which port by whom, and how silences are told. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   firewallFindings,
   probesOf,

@@ -1,5 +1,5 @@
 /** The planner of releases, on random stacks: three nodes of which some are down, services with volumes and constraints. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Agreements } from '../../../../../core/agreements';
 import type { ApiNode, ApiService, ServiceSpec } from '../../../../../core/docker/types';
 import type { Inventory } from '../../../../../core/swarm/data/inventory';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatTimes, parseCron, timeZoneProblem } from '../../../../../core/swarm/schedules/cron';
 
 const read = (expression: string): string => {

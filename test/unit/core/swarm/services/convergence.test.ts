@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ApiService, ApiTask } from '../../../../../core/docker/types';
 import { judgeConvergence } from '../../../../../core/swarm/services/rollout/convergence';
 import { Progress } from '../../../../../core/swarm/services/rollout/progress';

@@ -1,5 +1,5 @@
 /** What the crashes of a new version mean. Times are seconds since the start of the deployment. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ApiTask } from '../../../../../core/docker/types';
 import {
   type Circumstances,

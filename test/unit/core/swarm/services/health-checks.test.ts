@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Healthcheck, ServiceSpec } from '../../../../../core/docker/types';
 import { hasTimeToStart, withoutTimeToStart, withTimeToStart } from '../../../../../core/swarm/services/health-checks';
 

@@ -1,5 +1,5 @@
 /** How long a deployment waits, and for what, told by looks at its services and the times of these. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ApiService, ApiTask } from '../../../../../core/docker/types';
 import { judgeConvergence } from '../../../../../core/swarm/services/rollout/convergence';
 import { type Outcome, Progress, type ProgressOptions } from '../../../../../core/swarm/services/rollout/progress';

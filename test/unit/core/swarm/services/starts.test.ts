@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { serverFault } from '../../../../../core/swarm/releases/servers';
 import { startOf, unmetReservations } from '../../../../../core/swarm/releases/starts';
 import { parseListeners } from '../../../../../operations/tunnel/container-port';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ApiNode, ApiService } from '../../../../../core/docker/types';
 import { canonical } from '../../../../../core/swarm/services/tasks';
 import { rankNodes } from '../../../../../core/swarm/data/volumes/choose-nodes';
