@@ -3,14 +3,19 @@ const { GLOBALS, names } = require('./test/support/packages/names');
 
 const support = (file) => `<rootDir>/test/support/jest/${file}`;
 
+/** Packages that only come as ES modules, which Jest can't require. */
+const ES_MODULES = 'commander|fast-check';
+
 /** What all projects share: TypeScript by swc (types are checked by tsc), no mocks left over between tests. */
 const base = {
   testEnvironment: support('steps.js'),
   testRunner: support('runner.js'),
   transform: {
     '\\.ts$': ['@swc/jest', { jsc: { target: 'es2024', parser: { syntax: 'typescript' } } }],
+    [`/node_modules/(${ES_MODULES})/.*\\.js$`]: ['@swc/jest', { jsc: { target: 'es2024' } }],
     '\\.(sh|pl|py)$': support('text-transform.js'),
   },
+  transformIgnorePatterns: [`/node_modules/(?!(${ES_MODULES})/)`],
   restoreMocks: true,
 };
 

@@ -24,6 +24,7 @@ const names = [
   '@pulumi/pulumi/proto/resource_pb',
   '@pulumi/pulumi/proto/status_pb',
   '@pulumi/pulumi/runtime',
+  'commander',
   'fast-check',
   'google-protobuf/google/protobuf/any_pb',
   'google-protobuf/google/protobuf/empty_pb',
