@@ -3,7 +3,7 @@ import { isDeferred } from '../../components/deferred';
 import type { ComposeSpecificationArgs } from '../../components/stacks/specification';
 import { isRecord } from '../../core/records';
 import { serviceOverride, stack as definition } from '../../core/settings/stack';
-import { about, file, input, orReference, passedInput, reference, text } from './values';
+import { about, file, input, orReference, passedInput, reference, text, programType } from './values';
 
 const { replicas, constraints, schedule, timeZone } = serviceOverride.properties;
 const { variables, profiles, envFileFormat, stableHostnames, mounts, pull } = definition.inputs;
@@ -32,9 +32,9 @@ const variable = orReference(
 export const NO_PATH = 'must be the path of a compose file, or a list of them';
 
 /** The parser of compose files checks what is in it. */
-const composeObject = z
-  .custom<ComposeSpecificationArgs>((value) => isRecord(value) && !isDeferred(value))
-  .meta({ programType: 'ComposeSpecificationArgs' });
+const composeObject = programType<ComposeSpecificationArgs>((value) => isRecord(value) && !isDeferred(value)).meta({
+  programType: 'ComposeSpecificationArgs',
+});
 
 function composeError({ input: given }: { input?: unknown }): string {
   if (isDeferred(given)) return 'can’t be an output as a whole; pass a plain object, with the outputs as values in it';

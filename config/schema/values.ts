@@ -24,9 +24,19 @@ export const host = text
     error: 'contains a port; set it separately, as `port`',
   });
 
+/**
+ * A type that only a program can give. With a function in `z.custom` itself, a union would take any value for one of this
+ * type, and drop the complaints of its other choices.
+ */
+export function programType<Type>(isOfType: (value: unknown) => boolean, message?: string): z.ZodCustom<Type, Type> {
+  return z.custom<Type>().check(({ value, issues }) => {
+    if (!isOfType(value)) issues.push({ code: 'custom', message, input: value });
+  });
+}
+
 /** Accepts outputs and promises. Its message marks it among the choices of a setting. */
 export const NOT_DEFERRED = 'is no output or promise';
-const deferred = z.custom<Deferred<string>>(isDeferred, NOT_DEFERRED).meta({ programType: 'Input<string>' });
+const deferred = programType<Deferred<string>>(isDeferred, NOT_DEFERRED).meta({ programType: 'Input<string>' });
 
 /** Lets a program give an output or a promise in place of a text. The provider checks such a value once it is known. */
 export function input<Text extends z.ZodType<string>>(schema: Text): z.ZodUnion<[Text, typeof deferred]> {

@@ -10,13 +10,13 @@ import {
   LogSeverity,
   SetRootResourceResponse,
 } from '@pulumi/pulumi/proto/engine_pb';
-import { InvokeResponse } from '@pulumi/pulumi/proto/provider_pb';
 import { ResourceMonitorService } from '@pulumi/pulumi/proto/resource_grpc_pb';
 import {
   type RegisterResourceOutputsRequest,
   type RegisterResourceRequest,
   RegisterResourceResponse,
   type ResourceInvokeRequest,
+  ResourceInvokeResponse,
   type SupportsFeatureRequest,
   SupportsFeatureResponse,
 } from '@pulumi/pulumi/proto/resource_pb';
@@ -128,11 +128,11 @@ export class Recorder {
     return new Empty();
   }
 
-  private lookUp(request: ResourceInvokeRequest): InvokeResponse {
+  private lookUp(request: ResourceInvokeRequest): ResourceInvokeResponse {
     this.lookups.push(request);
     const find = { ...FINDINGS, ...this.circumstances.findings }[request.getTok()];
     if (!find) throw new Error(`no result is defined for the function ${request.getTok()}`);
-    return new InvokeResponse().setReturn(encode(find(decode(request.getArgs()).value), new Set()));
+    return new ResourceInvokeResponse().setReturn(encode(find(decode(request.getArgs()).value), new Set()));
   }
 
   private log(request: LogRequest): Empty {

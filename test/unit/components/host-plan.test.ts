@@ -99,6 +99,6 @@ describe('SSH keys among hosts', () => {
   it('are not known in a preview before they have been made', async () => {
     const recording = await hosts({ sshKeys: ['root'] }, {}, { preview: true });
     const [key] = inputsOf(recording, 'node1-members').sshKeys as { privateKey: unknown }[];
-    expect(JSON.stringify(key?.privateKey)).toBe(JSON.stringify(UNKNOWN));
+    expect(key?.privateKey).toEqual(secret(UNKNOWN));
   });
 });
