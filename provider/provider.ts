@@ -4,6 +4,7 @@ import { NOTES_VARIABLE } from '../core/failure-notes';
 import { withConnectionLines } from '../core/state/connection-encoding';
 import { type ReadSource } from '../core/state/import-source';
 import { type PropertyMap } from '../core/state/values';
+import { LIST_STACKS, type ListedStacks } from '../core/swarm/data/volumes/listed-stacks';
 import { type MachineEndpoint, type ManagerEndpoint } from '../core/swarm/endpoints';
 import { CHECK_EDIT, type Edit } from '../core/state/edit';
 import { DECLARE_APPLICATION, DECLARE_INTENT, type Intent } from '../core/swarm/takeover/intent';
@@ -113,6 +114,10 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
       },
       [DECLARE_APPLICATION]: ({ stacks }) => {
         run.firstContact.applications.push(JSON.parse(stacks as string) as Intent['stacks']);
+      },
+      [LIST_STACKS]: (args) => {
+        const { id, ...list } = args as unknown as ListedStacks & { id: string };
+        run.stacks.receiveList(id, list);
       },
       [CHECK_EDIT]: async (args) => {
         const edit = args as unknown as Edit;

@@ -712,10 +712,10 @@ export interface ClaimArgs {
   name: string;
   /** Name of the stack that has it. */
   stack: string;
-  /** All declared stacks, each with the names of the stacks that it depends on. */
-  stacks: Readonly<Record<string, readonly string[]>>;
-  /** All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: volumes are only compared within a stack. */
-  outlines?: unknown;
+  /** All declared stacks, each with the names of the stacks that it depends on. Needed without `lists`. */
+  stacks?: Readonly<Record<string, readonly string[]>>;
+  /** Set by `ComposeStack`: ids of the lists of declared stacks that it has sent to the provider. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. They aren’t stored. Default: volumes are only compared within a stack. */
+  lists?: pulumi.Input<pulumi.Input<string>[]>;
 }
 
 /** Inputs of the resource `Stack`. */
@@ -756,9 +756,9 @@ export interface StackArgs {
   rebalance?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Names of the claims of this stack, as their outputs give them. */
   claims?: pulumi.Input<pulumi.Input<string>[]>;
-  /** All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: volumes are only compared within a stack. */
-  outlines?: unknown;
-  /** Set by `ComposeStack`: `outlines` lacks the stacks of later rounds, which the program declares after an `await` or in an `apply`. Default: `outlines` has the stacks with the same type of parent. */
+  /** Set by `ComposeStack`: ids of the lists of declared stacks that it has sent to the provider. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. They aren’t stored. Default: volumes are only compared within a stack. */
+  lists?: pulumi.Input<pulumi.Input<string>[]>;
+  /** Set by `ComposeStack`: `lists` lack the stacks of later rounds, which the program declares after an `await` or in an `apply`. Default: `lists` have the stacks with the same type of parent. */
   round?: number;
   /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
   portRules?: PortRules;

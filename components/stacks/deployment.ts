@@ -4,20 +4,12 @@ import { mapValues } from '../../core/records';
 import { registryOf } from '../../core/registries';
 import { Image, ImageBuilder, type ImageOrigin, type OnNodesSettings, type Promotion, type ImageHost } from '../images';
 import type { ComponentOptions } from '../options';
+import { ListSender } from '../swarm/list-sender';
 import { ComposeStack, type ComposeStackArgs } from './stack';
 
 /** Arguments that are the same for all stacks. */
 type SharedArgs =
-  | 'clusterId'
-  | 'registries'
-  | 'managers'
-  | 'endpoints'
-  | 'limits'
-  | 'volumes'
-  | 'portRules'
-  | 'startFirst'
-  | 'stacks'
-  | 'outlines';
+  'clusterId' | 'registries' | 'managers' | 'endpoints' | 'limits' | 'volumes' | 'portRules' | 'startFirst' | 'list';
 
 /** A compose application of an environment, with the names of what it depends on. */
 export interface StackDeclaration extends Omit<ComposeStackArgs, SharedArgs | 'rebalance'> {
@@ -65,7 +57,7 @@ export function imagesRunBy({ images, serviceImages }: Pick<StackDeclaration, 'i
   return [...Object.values(images), ...Object.values(serviceImages)];
 }
 
-export interface DeploymentArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>, 'stacks' | 'outlines'> {
+export interface DeploymentArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>, 'list'> {
   stacks: readonly StackDeclaration[];
   images: readonly ImageDeclaration[];
   /** References of the images that the nodes have without a registry, by name. Default: none. */
@@ -88,8 +80,11 @@ export class Deployment {
   private readonly images = new Map<string, Image>();
   private readonly builders = new Map<string, ImageBuilder>();
   /** Resolved after the constructor, when all stacks exist. */
-  private readonly outlines = Promise.resolve().then(() =>
-    Object.fromEntries([...this.stacks].map(([name, { outline }]) => [name, outline])),
+  private readonly list = new ListSender(
+    Promise.resolve().then(() => ({
+      outlines: Object.fromEntries([...this.stacks].map(([name, { outline }]) => [name, outline])),
+      dependencies: this.stackDependencies(),
+    })),
   );
 
   /** @param options of every stack and image; only stacks wait for `dependsOn` */
@@ -144,8 +139,7 @@ export class Deployment {
           volumes,
           portRules,
           startFirst,
-          stacks: this.stackDependencies(),
-          outlines: this.outlines,
+          list: this.list,
         },
         // With the images among the dependencies, another stack releases its exclusive resources only when they are
         // pushed.
@@ -163,7 +157,7 @@ export class Deployment {
   }
 
   /** Returns the dependencies between stacks, including those of their images. */
-  private stackDependencies(): ComposeStackArgs['stacks'] {
+  private stackDependencies(): Record<string, string[]> {
     const dependencies = (stack: StackDeclaration): string[] => [
       ...stack.dependsOn,
       ...imagesRunBy(stack).flatMap((image) => find(this.args.images, image).dependsOn),

@@ -10,13 +10,12 @@ import { registriesOf } from '../../core/registries';
 import { pickUnchanged, type UnchangedKey } from '../../core/settings/stack';
 import type { EnvFileFormat, MountKind } from '../../core/settings/values';
 import { isDatabasePort } from '../../core/swarm/data/database-ports';
-import { outlineOf, type StackOutline, type StackOutlines } from '../../core/swarm/data/volumes/outline';
+import { outlineOf, type StackOutline } from '../../core/swarm/data/volumes/outline';
 import { guestStackRefusal } from '../../core/swarm/owner';
 import { knownOverrides, knownTexts, namesFiles, ownText } from '../deferred';
 import { ALWAYS_DELETABLE, resourceName, type ComponentOptions } from '../options';
 import {
   Claim,
-  type ClaimArgs,
   type Limits,
   Stack,
   type StackArgs,
@@ -29,6 +28,7 @@ import {
   Scheduler,
 } from '../resources';
 import { bracketed } from '../swarm';
+import type { ListSender } from '../swarm/list-sender';
 import { programAsOwner } from '../swarm/owner';
 import { StackList } from '../swarm/stack-list';
 import {
@@ -113,12 +113,10 @@ export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volume
   claims?: readonly string[];
   /**
    * @internal
-   * Names of all declared stacks, with those that each depends on. With them, a renamed stack doesn't start on empty
-   * volumes. Default: the stacks with the same `clusterId`.
+   * The stacks of its application, with their dependencies. With them, a renamed stack doesn't start on empty volumes.
+   * Default: only the stacks with the same `clusterId` are known.
    */
-  stacks?: ClaimArgs['stacks'];
-  /** @internal The `outline` of each declared stack, by which services are recognised in another one. Default: as for `stacks`. */
-  outlines?: Promise<StackOutlines>;
+  list?: ListSender;
   /** @internal URLs of the sites that each service is behind. Default: none. */
   sites?: StackArgs['sites'];
   /** @internal The options of an application's `backup` for this stack's volumes. Default: none. */
@@ -162,19 +160,17 @@ export class ComposeStack extends pulumi.ComponentResource {
     if (unread !== undefined) throw new pulumi.RunError(`stack ${name}: ${unread}`);
     const { model, isUnknown, dependents, compose } = sources.now;
     this.outline = isUnknown ? null : outlineOf(name, model, dependents(compose.unknown ?? []));
-    const own = { [name]: this.outline };
     const list = StackList.of(clusterId);
     const round = list?.add(name, this.outline);
-    const named = args.outlines ?? (args.stacks && { ...mapValues(args.stacks, () => null), ...own });
-    const outlines = round?.outlines.then(async (listed) => ({ ...(await named), ...listed })) ?? named;
+    const lists = [args.list, round?.list].flatMap((one) => one?.idFor(this) ?? []);
     // Deployment gives its stacks their dependencies and claims.
-    const isSeparate = list !== undefined && args.outlines === undefined;
+    const isSeparate = list !== undefined && args.list === undefined;
     const { dependsOn } = pulumi.mergeOptions(
       { dependsOn: given },
       isSeparate ? { dependsOn: [...list.prerequisites] } : {},
     );
     const claims = (args.claims ?? []).map((claimed) => {
-      const claim = { name: claimed, stack: name, stacks: args.stacks ?? { [name]: [] }, outlines: outlines ?? own };
+      const claim = { name: claimed, stack: name, lists };
       return new Claim(resourceName(claimed, options), claim, { parent: this, dependsOn, ...ALWAYS_DELETABLE }).name;
     });
     const stack = new Stack(
@@ -204,7 +200,7 @@ export class ComposeStack extends pulumi.ComponentResource {
         ...((isSeparate || round?.number !== 0) && { round: round?.number }),
         ...(isSeparate && { claims: ifAny(meshPortsOf(model)) }),
         ...(claims.length > 0 && { claims }),
-        outlines,
+        ...(lists.length > 0 && { lists }),
         portRules: args.portRules,
         startFirst: args.startFirst,
         sites: args.sites,

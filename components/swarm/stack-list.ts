@@ -1,5 +1,6 @@
 import * as pulumi from '@pulumi/pulumi';
-import type { StackOutline, StackOutlines } from '../../core/swarm/data/volumes/outline';
+import type { StackOutline } from '../../core/swarm/data/volumes/outline';
+import { ListSender } from './list-sender';
 
 const LIST = Symbol('the stacks of the swarm');
 
@@ -8,7 +9,7 @@ interface Round {
   /** 0 for the round in which the swarm is declared. */
   number: number;
   /** The stacks of this round and of the earlier ones. */
-  outlines: Promise<StackOutlines>;
+  list: ListSender;
 }
 
 /**
@@ -45,10 +46,10 @@ export class StackList {
   }
 
   private beginRound(): Round {
-    const outlines = Promise.resolve().then(() => {
+    const list = Promise.resolve().then(() => {
       this.current = undefined;
-      return Object.fromEntries(this.outlines);
+      return { outlines: Object.fromEntries(this.outlines) };
     });
-    return { number: this.rounds++, outlines };
+    return { number: this.rounds++, list: new ListSender(list) };
   }
 }

@@ -3,7 +3,7 @@ import { type SshConnection } from '../ssh/session';
 import { type CallOptions, type ClientOptions, EngineClient } from './engine-client';
 import { jsonLines } from './engine-streams';
 import { ImageApi } from './image-api';
-import { type ServiceLogOptions, type SwarmRotation } from './requests';
+import { type ServiceLogOptions, type SwarmInitOptions, type SwarmJoinOptions, type SwarmRotation } from './requests';
 import { type LogLine, logLines } from './service-log';
 import {
   type ApiContainer,

@@ -78,10 +78,10 @@ export const registryLogin = object(
   ['username', 'password'],
 );
 
-const outlines = setting(
-  any,
-  'All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service ' +
-    'is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: ' +
+const lists = setting(
+  list(text),
+  'Set by `ComposeStack`: ids of the lists of declared stacks that it has sent to the provider. With these, a service ' +
+    'is recognised under a new name or in another stack, and doesn’t start on an empty volume. They aren’t stored. Default: ' +
     'volumes are only compared within a stack.',
 );
 
@@ -89,16 +89,20 @@ export const claim = {
   description:
     'Something that only one stack can have at a time, such as a published port. When it moves to another stack and the ' +
     'old one is no longer declared, the old stack is removed first. A stack lists it in `claims`.',
-  required: ['name', 'stack', 'stacks'],
+  required: ['name', 'stack'],
   echoed: {
     name: setting(text, 'What is reserved, such as `port 8080/tcp`.', { plain: true }),
     stack: setting(text, 'Name of the stack that has it.', { plain: true }),
   },
   inputs: {
-    stacks: setting(map(list(text)), 'All declared stacks, each with the names of the stacks that it depends on.', {
-      plain: true,
-    }),
-    outlines,
+    stacks: setting(
+      map(list(text)),
+      'All declared stacks, each with the names of the stacks that it depends on. Needed without `lists`.',
+      {
+        plain: true,
+      },
+    ),
+    lists,
   },
   outputs: {},
 } satisfies ResourceDefinition;
@@ -219,11 +223,11 @@ export const stack = {
       'Triggers for rebalancing: when a value is added or changes, running tasks are redistributed over the nodes.',
     ),
     claims: setting(list(text), 'Names of the claims of this stack, as their outputs give them.'),
-    outlines,
+    lists,
     round: setting(
       integer,
-      'Set by `ComposeStack`: `outlines` lacks the stacks of later rounds, which the program declares after an `await` or ' +
-        'in an `apply`. Default: `outlines` has the stacks with the same type of parent.',
+      'Set by `ComposeStack`: `lists` lack the stacks of later rounds, which the program declares after an `await` or ' +
+        'in an `apply`. Default: `lists` have the stacks with the same type of parent.',
       { plain: true },
     ),
     portRules: setting(

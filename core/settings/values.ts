@@ -747,10 +747,10 @@ export interface ClaimInputs {
   name: string;
   /** Name of the stack that has it. */
   stack: string;
-  /** All declared stacks, each with the names of the stacks that it depends on. */
-  stacks: Record<string, string[]>;
-  /** All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: volumes are only compared within a stack. */
-  outlines?: unknown;
+  /** All declared stacks, each with the names of the stacks that it depends on. Needed without `lists`. */
+  stacks?: Record<string, string[]>;
+  /** Set by `ComposeStack`: ids of the lists of declared stacks that it has sent to the provider. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. They aren’t stored. Default: volumes are only compared within a stack. */
+  lists?: string[];
 }
 
 /** Inputs of the resource `Stack`. */
@@ -789,9 +789,9 @@ export interface StackInputs {
   rebalance?: Record<string, string>;
   /** Names of the claims of this stack, as their outputs give them. */
   claims?: string[];
-  /** All declared stacks with the images and volumes of their services, as `ComposeStack` gives them. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. It isn’t stored. Default: volumes are only compared within a stack. */
-  outlines?: unknown;
-  /** Set by `ComposeStack`: `outlines` lacks the stacks of later rounds, which the program declares after an `await` or in an `apply`. Default: `outlines` has the stacks with the same type of parent. */
+  /** Set by `ComposeStack`: ids of the lists of declared stacks that it has sent to the provider. With these, a service is recognised under a new name or in another stack, and doesn’t start on an empty volume. They aren’t stored. Default: volumes are only compared within a stack. */
+  lists?: string[];
+  /** Set by `ComposeStack`: `lists` lack the stacks of later rounds, which the program declares after an `await` or in an `apply`. Default: `lists` have the stacks with the same type of parent. */
   round?: number;
   /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
   portRules?: PortRules;

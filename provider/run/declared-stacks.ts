@@ -1,11 +1,9 @@
 import { type ServicePort } from '../../core/hosts/published-ports';
-import { type StackOutline } from '../../core/swarm/data/volumes/outline';
+import { type ListedStacks } from '../../core/swarm/data/volumes/listed-stacks';
+import { type StackOutline, type StackOutlines } from '../../core/swarm/data/volumes/outline';
 import { type SwarmTarget } from '../../operations/access/access';
 import { type StackLimits } from '../../operations/access/limits';
 import { type Logins } from '../../operations/access/registry-logins';
-
-/** Outlines by stack name; null if only the name of a stack is known. */
-type Outlines = Readonly<Record<string, StackOutline | null>>;
 
 /** What it takes to change a stack's services from another resource. */
 type StackAccess = SwarmTarget & StackLimits & { registries?: Logins };
@@ -25,6 +23,10 @@ interface StackPorts {
  */
 export class DeclaredStacks {
   private readonly outlines = new Map<string, StackOutline | null>();
+  /** Cached, as guards ask for it once for each service. */
+  private outlinesAsRecord?: StackOutlines;
+  private readonly lists = new Map<string, ListedStacks>();
+  private readonly usedLists = new Set<ListedStacks>();
   private readonly dependencies = new Map<string, readonly string[]>();
   private readonly settings = new Map<string, StackAccess>();
   private readonly ports = new Map<string, StackPorts>();
@@ -34,11 +36,27 @@ export class DeclaredStacks {
   /** Adds a stack from its own `check`. */
   add(stack: string, outline: StackOutline | null): void {
     this.outlines.set(stack, outline);
+    this.outlinesAsRecord = undefined;
   }
 
-  /** Adds the program's list of stacks. Known outlines stay, as a stack's own `check` knows more than the program. */
-  addList(outlines: Outlines): void {
-    for (const [stack, outline] of Object.entries(outlines)) this.add(stack, this.outlines.get(stack) ?? outline);
+  /** Keeps a list of the program. It only counts once a resource names it: a destroy may run the program too. */
+  receiveList(id: string, list: ListedStacks): void {
+    this.lists.set(id, list);
+  }
+
+  /** Adds the stacks of these lists. Known outlines stay, as a stack's own `check` knows more than the program. */
+  useLists(ids: readonly string[]): ListedStacks[] {
+    const lists = ids.map((id) => {
+      const list = this.lists.get(id);
+      if (!list) throw new Error('its list of stacks went to another provider; set the provider on its component');
+      return list;
+    });
+    for (const list of lists.filter((one) => !this.usedLists.has(one))) {
+      this.usedLists.add(list);
+      for (const [stack, outline] of Object.entries(list.outlines))
+        this.add(stack, this.outlines.get(stack) ?? outline);
+    }
+    return lists;
   }
 
   /** Records that the stack with this URN came with the list of all stacks. */
@@ -51,8 +69,8 @@ export class DeclaredStacks {
     return this.urnsWithList.has(urn);
   }
 
-  get outlinesSoFar(): Outlines {
-    return Object.fromEntries(this.outlines);
+  get outlinesSoFar(): StackOutlines {
+    return (this.outlinesAsRecord ??= Object.fromEntries(this.outlines));
   }
 
   has(stack: string): boolean {

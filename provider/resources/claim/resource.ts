@@ -1,7 +1,7 @@
 /** `swarm:index:Claim`: an exclusive resource, such as a published port, which only one stack at a time can use. */
 import { StepError } from '../../../core/errors';
 import { isOfEnvironment } from '../../../core/state/urn';
-import { type StackOutlines } from '../../../core/swarm/data/volumes/outline';
+import { type ListedStacks } from '../../../core/swarm/data/volumes/listed-stacks';
 import { stackOf } from '../../../core/swarm/specs';
 import { pollUntilDone, type Observation } from '../../../operations/access/wait';
 import {
@@ -15,7 +15,7 @@ import {
   type Resource,
   type WithUnknowns,
 } from '../../protocol/resource';
-import { getResolved, isResolved, isPresent, valueDiff } from '../../run/inputs';
+import { getResolved, isResolved, valueDiff } from '../../run/inputs';
 import { dataAccess } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 import { Interims } from '../stack/hand-over/interim';
@@ -33,9 +33,9 @@ export interface ClaimOutputs {
 
 export interface ClaimInputs extends ClaimOutputs {
   /** All declared stacks, each with the names of the stacks that it depends on. */
-  stacks: Record<string, string[]>;
-  /** Only in `check`. */
-  outlines?: StackOutlines;
+  stacks?: Record<string, string[]>;
+  /** Only in `check`. One of them may take the place of `stacks`. */
+  lists?: string[];
 }
 
 /**
@@ -47,20 +47,26 @@ export interface ClaimInputs extends ClaimOutputs {
  */
 export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
   readonly token = 'swarm:index:Claim';
+  /** The declared stacks by each stack whose claim was checked. */
+  private readonly declaredWith = new Map<string, ListedStacks['dependencies']>();
 
   constructor(
     private readonly run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'stacks'>,
   ) {}
 
-  check({ name, stacks, outlines }: PreviewInputs<ClaimInputs>): CheckResult {
+  check({ name, stack, stacks, lists }: PreviewInputs<ClaimInputs>): CheckResult {
+    if (stacks === undefined && lists === undefined)
+      return { failures: [{ property: 'stacks', reason: 'is missing' }] };
     if (isResolved(name)) this.run.stacks.addClaim(name);
-    if (isPresent(stacks)) {
-      this.run.stacks.addDependencies(stacks);
-      this.run.handOver.expect(Object.keys(stacks));
-    }
     // The old stack is deleted before its successor is checked.
-    this.run.stacks.addList(getResolved(outlines) ?? {});
-    return { failures: [], derived: { outlines: undefined } };
+    const listed = this.run.stacks.useLists(getResolved(lists) ?? []);
+    const declared = getResolved(stacks) ?? listed.find(({ dependencies }) => dependencies)?.dependencies;
+    if (declared) {
+      this.run.stacks.addDependencies(declared);
+      this.run.handOver.expect(Object.keys(declared));
+    }
+    if (isResolved(stack)) this.declaredWith.set(stack, declared);
+    return { failures: [], derived: { lists: undefined } };
   }
 
   diff(
@@ -68,7 +74,8 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     { stack, stacks }: PreviewInputs<ClaimInputs>,
     { urn }: DiffContext,
   ): Diff {
-    const isHolderGone = isResolved(stacks) && !Object.hasOwn(stacks, outputs.stack);
+    const declared = getResolved(stacks) ?? this.declaredWith.get(getResolved(stack) ?? '');
+    const isHolderGone = declared !== undefined && !Object.hasOwn(declared, outputs.stack);
     const replace = isHolderGone && !isTakenByRelease(outputs.name, urn);
     if (isHolderGone && isResolved(stack)) {
       if (replace) this.run.handOver.addSuccessor(outputs.stack, stack);

@@ -132,7 +132,7 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
     const derived = {
       model: model as unknown as PropertyMap,
       replicas: declaredReplicas(model, read.secretPaths),
-      outlines: undefined,
+      lists: undefined,
       guest: this.run.guests.nameIn(urn),
       application: this.run.guests.declared?.application,
       ...(hiddenValues.length > 0 && { hiddenValues }),
@@ -318,12 +318,12 @@ export class StackResource implements Resource<StackInputs, StackOutputs> {
   }
 
   /** Tells the other stacks of this run about this one, and about those that the program lists. */
-  private declare({ name, outlines }: PreviewInputs<StackInputs>, model: unknown, urn: string): void {
+  private declare({ name, lists }: PreviewInputs<StackInputs>, model: unknown, urn: string): void {
     const { run } = this;
     if (isResolved(name)) run.stacks.add(name, outlineOf(name, model));
-    const listed = getResolved(outlines);
+    const listed = getResolved(lists);
     if (!listed) return;
-    run.stacks.addList(listed);
+    run.stacks.useLists(listed);
     run.stacks.markCompleteFor(urn);
   }
 

@@ -132,13 +132,13 @@ describe('a stack with a database behind HTTPS', () => {
     expect(gateway?.Spec.TaskTemplate.Networks).toHaveLength(1);
   });
 
-  it('starts empty if that is allowed for its environment, and stores no outlines', async () => {
+  it('starts empty if that is allowed for its environment, and stores no lists', async () => {
     configure({ stack: 'bazaar' });
     Object.assign(environment.variables, { SWARM_ALLOW_EMPTY_VOLUMES: 'another' });
     expect((await environment.up()).succeeded).toBe(false);
     Object.assign(environment.variables, { SWARM_ALLOW_EMPTY_VOLUMES: NAME });
     expect(succeed(await environment.up()).text).toContain('continuing as requested: bazaar_db would start');
     expect(copies().sort()).toEqual(['bazaar_data', 'shop_data']);
-    expect(JSON.stringify(await environment.state())).not.toContain('"outlines":{');
+    expect(JSON.stringify(await environment.state())).not.toContain('"lists":[');
   });
 });

@@ -53,6 +53,7 @@ function foundMachines({ machines }: PropertyMap): PropertyMap {
 const FINDINGS: Record<string, (inputs: PropertyMap) => PropertyMap> = {
   'aws:ec2/getInstances:getInstances': () => ({ ids: [] }),
   'swarm:index:checkEdit': () => ({}),
+  'swarm:index:listStacks': () => ({}),
   'aws:ssm/getParameter:getParameter': ({ name }) => ({ insecureValue: `<image of ${JSON.stringify(name)}>` }),
 };
 

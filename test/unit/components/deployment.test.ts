@@ -89,14 +89,13 @@ describe('a registry, images that are pushed to it, and a stack that runs them',
   });
 
   it('claim a stack’s ports only after everything else that the stack waits for', async () => {
-    const recording = await run({});
+    const lookups = jest.fn((_token: string, _list: Record<string, unknown>) => ({}));
+    const recording = await run({ lookups });
     const { inputs, dependsOn } = recording.get('Claim port 8080/tcp');
-    expect(inputs).toMatchObject({
-      name: 'port 8080/tcp',
-      stack: 'home',
-      stacks: { home: ['registry'], registry: [] },
-    });
-    expect(inputs).toHaveProperty('outlines.registry.registry.mounts.0.volume', 'registry_data');
+    const lists = lookups.mock.calls.map(([, list]) => list);
+    expect(lists).toMatchObject([{ dependencies: { home: ['registry'], registry: [] } }]);
+    expect(lists[0]).toHaveProperty('outlines.registry.registry.mounts.0.volume', 'registry_data');
+    expect(inputs).toEqual({ name: 'port 8080/tcp', stack: 'home', lists: [lists[0]?.id] });
     expect(dependsOn).toEqual([
       ...['Claim port 5000/tcp', 'Stack registry', 'Stack swarm'],
       ...['index/image:Image httpd', 'index/image:Image visualizer'],

@@ -210,7 +210,17 @@ describe('machines on AWS', () => {
 
 describe('a separate stack', () => {
   it('knows the stacks of its swarm up to its own round, as do those of the environment', async () => {
-    const mocks = new SwarmMocks();
+    const sent: { id: string; outlines: object }[] = [];
+    const mocks = new SwarmMocks({
+      call: ({ token, inputs }) => {
+        if (token === 'swarm:index:listStacks') sent.push(inputs as (typeof sent)[number]);
+        return undefined;
+      },
+    });
+    const stacksIn = (ids: unknown): string[] => {
+      const lists = sent.filter(({ id }) => (ids as string[]).includes(id));
+      return [...new Set(lists.flatMap(({ outlines }) => Object.keys(outlines)))].sort();
+    };
     await mocks.run(async () => {
       const { clusterId, managers, endpoints } = home({ stacks: { shop: { compose } } }).target;
       new ComposeStack('memo', { clusterId, managers, endpoints, compose, name: 'notes' });
@@ -219,7 +229,9 @@ describe('a separate stack', () => {
     });
     const known = mocks.resources
       .filter(({ type }) => type === 'swarm:index:Stack')
-      .map(({ name, inputs }) => [name, inputs.round, Object.keys(inputs.outlines as object).sort()]);
+      .map(({ name, inputs }) => [name, inputs.round, stacksIn(inputs.lists)]);
+    // The environment's provider gets its own list and round 0, and the default provider both rounds.
+    expect(sent).toHaveLength(4);
     expect(known.sort()).toEqual([
       ['home-shop', undefined, ['notes', 'shop']],
       ['late', 1, ['late', 'notes', 'shop']],

@@ -2,7 +2,6 @@
 import { type StackModel } from '../../../../core/compose/model';
 import { type StackInputs as StackSettings } from '../../../../core/settings/values';
 import { type PropertyMap } from '../../../../core/state/values';
-import { type StackOutlines } from '../../../../core/swarm/data/volumes/outline';
 import { type Fingerprint } from '../../../../core/swarm/releases/fingerprint';
 import { type Triggers } from '../../../../core/swarm/releases/rebalance';
 import { type Checked } from '../../../run/outages/unchecked';
@@ -11,8 +10,6 @@ import { type Replicas } from './replicas';
 
 export interface StackInputs extends StackSettings {
   compose: string | PropertyMap;
-  /** Only in `check`. */
-  outlines?: StackOutlines;
   /** Computed by `check` from the compose file, so that a diff can name services and keys. */
   model?: StackModel;
   /** Computed by `check`: secret values of `.env` files, each by itself, so that they are masked in messages and logs. */

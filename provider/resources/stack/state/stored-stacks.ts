@@ -20,7 +20,7 @@ export class StoredStacks {
   ) {}
 
   /**
-   * Returns the swarm's stacks that would be among the `outlines` of the stack `urn` if the program still declared them.
+   * Returns the swarm's stacks that would be in the `lists` of the stack `urn` if the program still declared them.
    * @param round the input of the stack `urn`
    */
   async beside(urn: string, clusterId: string, round?: number): Promise<StackOutlines> {

@@ -174,7 +174,8 @@ describe('a stack that is replaced', () => {
   const replace = (from: string, to: string, text: string, stack = new StackRun(scene, to)): Promise<string[]> => {
     scene.beginRun();
     for (const name of claims) diffOf(name, from, to);
-    return stack.up(text, { claims, outlines: { [to]: outlineOf(to, modelOf(text)) } as never });
+    scene.run.stacks.receiveList('all', { outlines: { [to]: outlineOf(to, modelOf(text)) } });
+    return stack.up(text, { claims, lists: ['all'] });
   };
   beforeEach(async () => {
     // The guard of renames reads the state, which Pulumi would have.
