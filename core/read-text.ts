@@ -4,7 +4,7 @@ import { MOST_BYTES, MOST_TEXT_BYTES, tooLarge } from './input-limits';
 /** Why a file can't be read; `failure` continues a sentence that starts with the file's name. */
 export interface Unread {
   failure: string;
-  kind?: 'missing' | 'folder';
+  kind?: 'missing' | 'folder' | 'too large';
 }
 
 /** A file's text, or why it can't be read. */
@@ -53,7 +53,7 @@ export function readBytes(file: string, most = MOST_BYTES): ReadBytes {
     // Counted while it is read, as a device or a pipe has no size.
     for (const chunk of chunksOf(file)) {
       size += chunk.length;
-      if (size > most) return { failure: tooLarge(most) };
+      if (size > most) return { failure: tooLarge(most), kind: 'too large' };
       chunks.push(chunk);
     }
     return { bytes: Buffer.concat(chunks) };

@@ -151,8 +151,8 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
 
 /**
  * Wraps a resource: records failures per machine, so that other resources don't wait for what can no longer happen
- * there; returns the last known state in a refresh if no manager works; and ignores failed removals if the machines are
- * deleted too.
+ * there; returns the last known state in a refresh if no manager works; and skips needless removals and ignores failed
+ * ones if the machines are deleted too.
  */
 function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck): AnyResource {
   const note = async <T>(inputs: PropertyMap, work: Promise<T>): Promise<T> =>
@@ -193,6 +193,7 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
         });
     },
     delete: async (old, context) => {
+      if (resource.endsWithMachines && areMachinesDeleted(context.urn)) return;
       // Each layer of resources would wait for a quorum until its time is up.
       if (areMachinesDeleted(context.urn) && (await power.areMostOff(managersOf(old), context))) {
         if (run.notices.isFirstTime(MANAGERS_OFF)) context.info(MANAGERS_OFF);

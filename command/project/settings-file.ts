@@ -123,14 +123,16 @@ export const MAX_VARIABLE_BYTES = 128 * 1024;
  * too long".
  * @throws Failure (`environment-file`)
  */
-export function assertFits(environment: unknown): void {
+export function assertFits(
+  environment: unknown,
+  fix = 'remove host keys that are in known_hosts, and addresses that can be detected',
+): void {
   const variable = `PULUMI_CONFIG=${JSON.stringify({ [CONFIG_KEY]: JSON.stringify(environment) })}`;
   const kilobytes = Math.ceil(Buffer.byteLength(variable) / 1024);
   if (process.platform !== 'linux' || kilobytes * 1024 < MAX_VARIABLE_BYTES) return;
   throw new Failure({
     code: 'environment-file',
     cause:
-      `${CONFIG_KEY} has ${kilobytes} KB, but Pulumi can only pass on less than 128 KB; remove host keys that are in ` +
-      'known_hosts, and addresses that can be detected',
+      `${CONFIG_KEY} has ${kilobytes} KB, but Pulumi can only pass on less than 128 KB; ${fix}`,
   });
 }

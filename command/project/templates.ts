@@ -1,6 +1,7 @@
 /** The files of temporary guests, and the copies that `--like` makes of them. */
 import { valueAt } from '../../config/file/edit';
 import { namesTarget } from '../../config/file/environment-name';
+import { commandLine } from '../../core/command-line';
 import { requireText } from '../../core/read-text';
 import type { NamedEnvironment } from '../target';
 
@@ -15,8 +16,9 @@ export function isTemporary({ project, environment }: NamedEnvironment): boolean
 
 /** Lists the subcommands with which a person tries out an environment's file. */
 export function deploySteps(environment: string, isTemplate: boolean): string[] {
-  if (!isTemplate) return [`preview ${environment}`, `up ${environment}`];
-  return ['up', 'down'].map((command) => `${command} ${PREVIEW_PREFIX}0 --like ${environment}`);
+  if (!isTemplate) return [commandLine('preview', environment), commandLine('up', environment)];
+  const copy = `${PREVIEW_PREFIX}0`;
+  return [commandLine('up', copy, '--like', environment), commandLine('down', copy, '--like', environment)];
 }
 
 /** Returns the first line of a copy. */

@@ -23,8 +23,11 @@ export async function reportDrift({ project, environment }: Target): Promise<voi
   await project.setUp();
   const unset = unsetIn(project.folder, environment);
   const env = { ...process.env, ...substitutesVariable(unset, { project, environment }) };
-  const stored = await preview(project.folder, environment, [], env);
-  const { lines, unknown } = findDrift(stored, await preview(project.folder, environment, ['--refresh'], env));
+  const refreshed = await preview(project.folder, environment, ['--refresh'], env);
+  // A preview without a refresh only tells which changes and warnings come from the program itself.
+  const isQuiet = refreshed.changes.length === 0 && refreshed.warnings.length === 0;
+  const stored = isQuiet ? refreshed : await preview(project.folder, environment, [], env);
+  const { lines, unknown } = findDrift(stored, refreshed);
   // No reason for status 2: a change by hand is a difference from the deployed value.
   for (const { keys, variable } of unset)
     console.log(`${pathText(keys)}: unknown, as ${variable} is not set; the swarm is compared with what was deployed`);

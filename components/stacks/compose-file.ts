@@ -10,9 +10,10 @@ import {
 import { listingsOf, type TextKind, textsOf } from '../../core/compose/load/reading';
 import type { FileObjectModel } from '../../core/compose/model';
 import { contentText } from '../../core/compose/objects/content';
+import { readContent } from '../../core/compose/objects/sizes';
 import type { ComposeFile, ParsedCompose } from '../../core/compose/parse';
 import { formatProblem } from '../../core/compose/yaml/source';
-import { readBytes, readSource } from '../../core/read-text';
+import { readSource } from '../../core/read-text';
 
 /** Contents by name; see {@link contentText}. */
 export type Contents = Record<string, string>;
@@ -86,7 +87,7 @@ export function readContents({ now, later }: ComposeSources, kind: Kind): pulumi
   const unknownPlaces = now.dependents(now.compose.unknown ?? []).filter(([section = kind]) => section === kind);
   const objectsOf = ({ model }: Parsed): Record<string, FileObjectModel> => model?.[kind] ?? {};
   if (unknownPlaces.some((place) => place.length < 2) || areMountsUnknown(now))
-    return later((whole) => contentsIn(whole.compose, objectsOf(whole)));
+    return later((whole) => contentsIn(whole.compose, kind, objectsOf(whole)));
   const unknownKeys = new Set(unknownPlaces.filter(([, , part = 'file']) => part === 'file').map(([, key]) => key));
   const objects = Object.entries(objectsOf(now));
   const unknown = objects
@@ -95,22 +96,22 @@ export function readContents({ now, later }: ComposeSources, kind: Kind): pulumi
       key,
       later((whole) => {
         const file = objectsOf(whole)[key]?.file;
-        return file === undefined ? '' : contentOf(whole.compose, key, file);
+        return file === undefined ? '' : contentOf(whole.compose, kind, key, file);
       }),
     ]);
   const known = Object.fromEntries(objects.filter(([key]) => !unknownKeys.has(key)));
-  return { ...contentsIn(now.compose, known), ...Object.fromEntries(unknown) };
+  return { ...contentsIn(now.compose, kind, known), ...Object.fromEntries(unknown) };
 }
 
-function contentsIn(compose: ComposeFile, objects: Readonly<Record<string, FileObjectModel>>): Contents {
+function contentsIn(compose: ComposeFile, kind: Kind, objects: Readonly<Record<string, FileObjectModel>>): Contents {
   const entries = Object.entries(objects).flatMap(([name, { file }]): [string, string][] =>
-    file === undefined ? [] : [[name, contentOf(compose, name, file)]],
+    file === undefined ? [] : [[name, contentOf(compose, kind, name, file)]],
   );
   return Object.fromEntries(entries);
 }
 
-function contentOf(compose: ComposeFile, name: string, file: string): string {
-  const read = readBytes(besideCompose(compose, file));
+function contentOf(compose: ComposeFile, kind: Kind, name: string, file: string): string {
+  const read = readContent(kind === 'configs' ? 'config' : 'secret', besideCompose(compose, file));
   if ('bytes' in read) return contentText(read.bytes);
   throw fileError(compose, name, file, read.failure);
 }

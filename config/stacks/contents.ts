@@ -1,11 +1,10 @@
 /** Checks the contents of configs and secrets. */
 import { besideCompose } from '../../core/compose/files';
 import { neededContents } from '../../core/compose/objects';
-import { contentsWithProblems, sizeProblem } from '../../core/compose/objects/sizes';
+import { contentsWithProblems, readContent, sizeProblem } from '../../core/compose/objects/sizes';
 import type { ComposeFile } from '../../core/compose/parse';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
 import type { Problem } from '../../core/problem';
-import { readBytes } from '../../core/read-text';
 import type { ParsedStack } from './checks';
 import { type StackInFile, withSecretFileFix } from './missing-files';
 
@@ -24,7 +23,7 @@ export function contentProblems(
   const inFiles = (['config', 'secret'] as const).flatMap((kind) =>
     Object.entries(model[`${kind}s`]).flatMap(([key, { file }]) => {
       if (file === undefined || root.source.dependsOnUnknown([`${kind}s`, key, 'file'])) return [];
-      const read = readBytes(besideCompose(compose, file));
+      const read = readContent(kind, besideCompose(compose, file));
       const problem = 'bytes' in read ? sizeProblem(kind, read.bytes.length) : read.failure;
       if (problem === undefined) return [];
       const cause = `${compose.file}: ${kind}s.${key}: ${file}: ${problem}`;

@@ -141,6 +141,11 @@ export interface Resource<Inputs, Outputs> {
   isPartlyUpdated?(old: Existing<Inputs, Outputs>): boolean;
   /** True if `read` asks the machine in the inputs `name` and `connection`, and needs no manager. Default: false. */
   readonly readsOwnMachine?: boolean;
+  /**
+   * True if `delete` changes nothing that outlasts the machines, so that it is skipped when they are all deleted.
+   * Default: false, as for stacks and backups, which may be writing to storage elsewhere.
+   */
+  readonly endsWithMachines?: boolean;
   /** Returns the outputs to store while no manager of the swarm can be reached. Default: the last known state. */
   outputsWhenUnreachable?(old: Existing<Inputs, Outputs>): Outputs;
   /** Returns the outputs to store while all managers wait for the unlock key. Default: the last known state. */

@@ -1,5 +1,5 @@
 /** Plain Pulumi in a clone that has its npm packages and nothing else. package.test.ts has the same for the package. */
-import { appendFileSync, rmSync, symlinkSync } from 'node:fs';
+import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { expectPlainPulumiToWork } from '../support/pulumi/plain-pulumi';
 import { projectRoot } from '../support/plugin';
@@ -15,7 +15,9 @@ afterAll(() => {
 
 test('a clone with an edited index.ts runs preview, up and destroy by plain pulumi, with none of our variables', async () => {
   symlinkSync(path.join(projectRoot, 'node_modules'), path.join(clone, 'node_modules'));
-  appendFileSync(path.join(clone, 'index.ts'), "export const edited: string = 'yes';\n");
+  const index = path.join(clone, 'index.ts');
+  const edited = "export = { ...$1, edited: 'yes' as string };";
+  writeFileSync(index, readFileSync(index, 'utf8').replace(/^export = (.*);$/m, edited));
   simulation.addMachines(2);
   await lan.connect();
   const nodes = new Map<string, SimulatedNode>([

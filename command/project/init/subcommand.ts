@@ -323,7 +323,7 @@ function nextSteps(
 ): string {
   const aws = traitsOf(kind).needsAws ? `  npm install @pulumi/aws      # and log in to AWS: aws configure\n` : '';
   const password = sudo ? `  npx ${PACKAGE} secret set ${environment} ssh.sudoPassword  # if sudo needs one\n` : '';
-  const steps = deploySteps(environment, isTemplate).map((step) => `  npx ${PACKAGE} ${step}`);
+  const steps = deploySteps(environment, isTemplate).map((step) => `  ${step}`);
   return `
 Next: ${verb} Pulumi.${environment}.yaml, then
 ${sdkStep(process.cwd())}${aws}${password}${steps.join('\n')}`;

@@ -86,7 +86,8 @@ export class Secrets {
     const encrypted = this.encrypt(await getValue());
     this.file.edit((text) => {
       const changed = withValue(this.withSiteAsMapping(text, keys), this.inFile(keys), encrypted);
-      assertFits(environmentIn(parseEnvironmentFile(changed)));
+      const fix = 'keep a large secret in a file that git ignores, and name it under `secrets` of the compose file';
+      assertFits(environmentIn(parseEnvironmentFile(changed)), fix);
       return changed;
     });
   }

@@ -1,4 +1,5 @@
 /** Size limits of configs and secrets. */
+import { readBytes, type ReadBytes } from '../../read-text';
 import type { StackModel } from '../model';
 import { contentBytes } from './content';
 
@@ -9,6 +10,13 @@ const LIMITS = { config: 1000 * 1024, secret: 500 * 1024 };
 export function sizeProblem(kind: 'config' | 'secret', bytes: number): string | undefined {
   if (bytes === 0) return 'is empty, but swarm needs at least one byte';
   return bytes < LIMITS[kind] ? undefined : `has ${bytes} bytes, but swarm only accepts less than ${LIMITS[kind]}`;
+}
+
+/** Reads the file of a config or secret, and names swarm's limit if it is too large to be read. */
+export function readContent(kind: 'config' | 'secret', file: string): ReadBytes {
+  const read = readBytes(file);
+  if (!('failure' in read) || read.kind !== 'too large') return read;
+  return { failure: `is too large, as swarm only accepts less than ${LIMITS[kind]} bytes` };
 }
 
 export interface ContentProblem {

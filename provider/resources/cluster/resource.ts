@@ -73,6 +73,7 @@ import { expectedSpec, settingsToApply, swarmSpec } from './spec';
 /** A swarm. The id of the resource is that of the swarm. */
 export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> {
   readonly token = 'swarm:index:Cluster';
+  readonly endsWithMachines = true;
 
   constructor(
     private readonly run: RunParts<

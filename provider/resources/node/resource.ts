@@ -49,6 +49,7 @@ import { Removals } from './removals';
 /** A node of the swarm. The id of the resource is the node id. */
 export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   readonly token = 'swarm:index:Node';
+  readonly endsWithMachines = true;
   private readonly removals: Removals;
 
   constructor(

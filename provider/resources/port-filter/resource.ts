@@ -68,6 +68,7 @@ const NO_FILTER = { rules: NO_RULES, ports: [] } as unknown as FilterState;
  */
 export class PortFilterResource implements Resource<PortFilterInputs, PortFilterOutputs> {
   readonly token = 'swarm:index:PortFilter';
+  readonly endsWithMachines = true;
 
   /** The filters in this run's program, by machine; none in a destroy. */
   private readonly declared = new Map<string, PreviewInputs<PortFilterInputs>>();

@@ -41,6 +41,7 @@ export interface SchedulerOutputs extends Checked {
 
 export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOutputs> {
   readonly token = 'swarm:index:Scheduler';
+  readonly endsWithMachines = true;
 
   constructor(private readonly run: RunParts<'access' | 'downNodes' | 'failures' | 'notices'>) {}
 

@@ -35,7 +35,7 @@ export async function expectPlainPulumiToWork(
     HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
   };
   const pulumi = async (...args: string[]): Promise<string> =>
-    (await promisify(execFile)('pulumi', args, { cwd: folder, env })).stdout;
+    (await promisify(execFile)('pulumi', args, { cwd: folder, env }).catch(withOutput)).stdout;
   const members = (): string[] => simulation.machines.filter(({ membership }) => membership).map(({ name }) => name);
   const file = path.join(folder, 'Pulumi.plain.yaml');
   const shared = path.join(folder, 'plain-shared.yaml');
@@ -62,4 +62,10 @@ export async function expectPlainPulumiToWork(
     proxy.close();
     for (const made of [home, file, shared]) rmSync(made, { recursive: true, force: true });
   }
+}
+
+/** Pulumi prints the errors of a program on standard output. */
+function withOutput(error: unknown): never {
+  const { message, stdout } = error as Error & { stdout: string };
+  throw new Error(`${message}\n${stdout}`);
 }

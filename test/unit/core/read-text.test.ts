@@ -15,7 +15,7 @@ it('a file is read up to its limit, and refused from one byte more', () => {
 });
 
 it('an endless device is refused, and an empty one is read as empty', () => {
-  expect(readBytes('/dev/zero')).toEqual({ failure: 'larger than the limit of 16 MB' });
+  expect(readBytes('/dev/zero')).toEqual({ failure: 'larger than the limit of 16 MB', kind: 'too large' });
   expect(readSource('/dev/null')).toEqual({ text: '' });
 });
 

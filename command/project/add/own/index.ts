@@ -50,7 +50,7 @@ const MEANINGS: Readonly<Record<MountKind, string>> = {
 
 /**
  * @param place a compose file or its folder, from the current folder
- * @param lastSteps the subcommands that it suggests at its end
+ * @param lastSteps the commands that it suggests at its end
  */
 export async function addOwn(
   target: NamedEnvironment,
@@ -164,7 +164,7 @@ export async function addOwn(
       ...secrets
         .filter((one) => one.file === undefined)
         .map(({ key }) => secretSetLine(environment, ['stacks', written, 'secrets', key])),
-      ...lastSteps.map((step) => commandLine(step)),
+      ...lastSteps,
     ]),
   ];
   print(lines.join('\n'));
