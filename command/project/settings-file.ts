@@ -132,7 +132,6 @@ export function assertFits(
   if (process.platform !== 'linux' || kilobytes * 1024 < MAX_VARIABLE_BYTES) return;
   throw new Failure({
     code: 'environment-file',
-    cause:
-      `${CONFIG_KEY} has ${kilobytes} KB, but Pulumi can only pass on less than 128 KB; ${fix}`,
+    cause: `${CONFIG_KEY} has ${kilobytes} KB, but Pulumi can only pass on less than 128 KB; ${fix}`,
   });
 }

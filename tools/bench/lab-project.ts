@@ -1,6 +1,7 @@
 /** The project as `init` writes it, on machines of the lab that have Docker. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
+import { stringify } from 'yaml';
 import { type Keys, withValue } from '../../config/file/edit';
 import { CONFIG_KEY } from '../../config/file/environment-file';
 import { labCache, labKeyFile, type LabMachine } from '../../test/support/lab';
@@ -22,15 +23,27 @@ export async function withLabProject<T>(
   { nodes, ports = [] }: { nodes: number; ports?: readonly number[] },
   use: (project: LabProject) => Promise<T>,
 ): Promise<T> {
-  const original = readFileSync(fileOf(context));
   await removeLab(context.root);
   try {
     context.say(`booting ${nodes} machines`);
     const settings = { MACHINE_PORTS: [443, ...ports].join(' '), MACHINE_MEMORY: String(MEMORY_MIB) };
     const machines = await bootMachines(devConfig.nodes.slice(0, nodes), 'docker', settings);
-    return await use(new LabProject(context, machines, ports));
+    return await withProject(context, { machines, ports }, use);
   } finally {
     await removeLab(context.root);
+  }
+}
+
+/** Like {@link withLabProject}, but boots nothing: previews need no machine. */
+export async function withProject<T>(
+  context: Context,
+  { machines, ports = [] }: { machines: readonly LabMachine[]; ports?: readonly number[] },
+  use: (project: LabProject) => Promise<T>,
+): Promise<T> {
+  const original = readFileSync(fileOf(context));
+  try {
+    return await use(new LabProject(context, machines, ports));
+  } finally {
     writeFileSync(fileOf(context), original);
     rmSync(path.join(context.project, '.state'), { recursive: true, force: true });
   }
@@ -59,6 +72,13 @@ export class LabProject {
   set(keys: Keys, value: unknown): void {
     const file = fileOf(this.context);
     writeFileSync(file, withValue(readFileSync(file, 'utf8'), ['config', CONFIG_KEY, ...keys], value));
+  }
+
+  /** Writes a file of the project; an object as YAML. */
+  write(file: string, content: string | object): void {
+    const target = path.join(this.context.project, file);
+    mkdirSync(path.dirname(target), { recursive: true });
+    writeFileSync(target, typeof content === 'string' ? content : stringify(content));
   }
 
   /** Runs `pulumi-swarm`. @returns seconds */

@@ -78,7 +78,7 @@ export async function measurePreviews(
 ): Promise<StackFigures['previews']> {
   const folder = mkdtempSync(path.join(tmpdir(), 'services-'));
   const file = path.join(folder, 'compose.yaml');
-  writeFileSync(file, manyServices(SERVICES));
+  writeFileSync(file, stringify(manyServices(SERVICES)));
   const many = (tag: string): ((config: LabConfig) => LabConfig) =>
     withStacks({ many: { compose: file, variables: { TAG: tag } } });
   const previews: StackFigures['previews'] = { none: [], new: [], same: [], changed: [] };
@@ -108,22 +108,23 @@ export async function measurePreviews(
  * Returns a compose file with typical services, but twice as many settings as those in test/corpus. They have no
  * replicas, as the work of the machines isn't measured.
  */
-export function manyServices(count: number): string {
+export function manyServices(count: number, firstPort = 10_000): { configs: Record<string, { content: string }> } {
   const names = Array.from({ length: count }, (_, index) => `service${index + 1}`);
-  return stringify({
-    services: Object.fromEntries(names.map((name, index) => [name, service(name, index)])),
+  const compose = {
+    services: Object.fromEntries(names.map((name, index) => [name, service(name, firstPort + index)])),
     networks: { front: {}, back: { driver: 'overlay', attachable: true } },
     volumes: { data: {} },
     configs: Object.fromEntries(names.map((name) => [name, { content: `name = ${name}\nlevel = info\n` }])),
-  });
+  };
+  return compose;
 }
 
-function service(name: string, index: number): object {
+function service(name: string, port: number): object {
   return {
     image: 'registry.lab:5000/swarm/httpd:${TAG}',
     command: '/bin/httpd -f -p 80 -h /www',
-    environment: { NAME: name, LEVEL: '${LEVEL:-info}', WORKERS: String(index) },
-    ports: [`${10_000 + index}:80`],
+    environment: { NAME: name, LEVEL: '${LEVEL:-info}', WORKERS: String(port % 100) },
+    ports: [`${port}:80`],
     networks: ['front', 'back'],
     volumes: ['data:/data'],
     configs: [{ source: name, target: '/etc/service.conf' }],

@@ -119,14 +119,17 @@ describe('a removal from a swarm of which no manager answers', () => {
     expect(context.said.join('\n')).toContain('skipped: its machines are being deleted too');
   });
 
-  it.each(['Node', 'Cluster', 'PortFilter', 'Scheduler'])('of a %s is not tried if the machines are deleted', async (type) => {
-    const own = contextOf('dev');
-    const resource = resources.find(({ token }) => token === `swarm:index:${type}`);
-    const removal = jest.spyOn(Object.getPrototypeOf(resource) as { delete: () => Promise<void> }, 'delete');
-    process.env.SWARM_MACHINES_GO = 'dev';
-    await resource?.delete({ id: 'node1', inputs, outputs: {} }, own);
-    expect([resource?.token, removal.mock.calls, own.said]).toEqual([`swarm:index:${type}`, [], []]);
-  });
+  it.each(['Node', 'Cluster', 'PortFilter', 'Scheduler'])(
+    'of a %s is not tried if the machines are deleted',
+    async (type) => {
+      const own = contextOf('dev');
+      const resource = resources.find(({ token }) => token === `swarm:index:${type}`);
+      const removal = jest.spyOn(Object.getPrototypeOf(resource) as { delete: () => Promise<void> }, 'delete');
+      process.env.SWARM_MACHINES_GO = 'dev';
+      await resource?.delete({ id: 'node1', inputs, outputs: {} }, own);
+      expect([resource?.token, removal.mock.calls, own.said]).toEqual([`swarm:index:${type}`, [], []]);
+    },
+  );
 
   it.each([
     [3, true],

@@ -7,7 +7,7 @@ import { CONFIG_KEY } from '../../../../config/file/environment-file';
 import { namesTarget, withEnvironmentName } from '../../../../config/file/environment-name';
 import { secretSetLine } from '../../../../config/file/secret-names';
 import { stackName } from '../../../../config/schema/stack';
-import { commandLine, page } from '../../../../core/command-line';
+import { page } from '../../../../core/command-line';
 import { socketWarnings } from '../../../../core/compose/check/socket';
 import { envFileReferences } from '../../../../core/compose/env-files';
 import { besideCompose, type ComposeFiles, loadComposeFiles, parseWithFiles } from '../../../../core/compose/files';

@@ -18,6 +18,7 @@ beforeAll(async () => {
     none: '',
     binary: '\0',
     long: 'x'.repeat(500 * 1024),
+    'endless.yaml': "services: { web: { image: 'web:1' } }\nconfigs: { zero: { file: /dev/zero } }\n",
     'empty/readme': '',
   });
   await record(() => undefined);
@@ -51,6 +52,11 @@ describe('the compose files of a stack', () => {
       'compose: HOME/contents.yaml',
       `${at}stacks.home.compose: HOME/contents.yaml: configs.none: none: is empty, but swarm needs at least one byte\n` +
         `${at}stacks.home.compose: HOME/contents.yaml: secrets.long: long: has 512000 bytes, but swarm only accepts less than 512000`,
+    ],
+    [
+      'one with a config that is too large to be read',
+      'compose: HOME/endless.yaml',
+      `${at}stacks.home.compose: HOME/endless.yaml: configs.zero: /dev/zero: is too large, as swarm only accepts less than 1024000 bytes`,
     ],
     [
       'one of several with a problem',
