@@ -52,7 +52,11 @@ describe('the report about stacks', () => {
 });
 
 it('the large stack has 50 services and no settings that swarm ignores', () => {
-  const parsed = parseCompose({ text: manyServices(SERVICES), file: 'compose.yaml', variables: { TAG: '1' } });
+  const parsed = parseCompose({
+    text: JSON.stringify(manyServices(SERVICES)),
+    file: 'compose.yaml',
+    variables: { TAG: '1' },
+  });
   expect([parsed.problems, parsed.warnings]).toEqual([[], []]);
   expect(Object.keys(parsed.model?.services ?? {})).toHaveLength(50);
 });
