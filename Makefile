@@ -56,7 +56,7 @@ reliability: ## inject faults into a running swarm, and write the results to doc
 reference: ## generate docs/environments.md, its JSON schema and docs/compose.md from the program's own schema
 	@exec tools/run node --import tsx tools/reference/main.ts
 
-bench: ## measure speed, and write the results to docs/measurements.md: PARTS='service stacks release clients scale setup'
+bench: ## measure speed, and write the results to docs/measurements.md; all parts, or some: PARTS='release backup'
 	@exec tools/run tools/bench/run $(PARTS)
 
 clean: ## remove build results and npm packages of this clone; state and environments stay

@@ -26,11 +26,5 @@ export function mapValues<Key extends string, From, To>(
 
 /** Groups values by a key, keeping their order. */
 export function grouped<T>(values: readonly T[], key: (value: T) => string): Map<string, [T, ...T[]]> {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const value of values) {
-    const group = groups.get(key(value));
-    if (group) group.push(value);
-    else groups.set(key(value), [value]);
-  }
-  return groups;
+  return Map.groupBy(values, key) as Map<string, [T, ...T[]]>;
 }

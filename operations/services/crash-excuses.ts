@@ -3,7 +3,7 @@ import type { ApiTask } from '../../core/docker/types';
 import { wasKilled } from '../../core/swarm/causes/container';
 import { readinessOf } from '../../core/swarm/releases/first-start';
 import { listensForOthers, type SiteRoute } from '../../core/swarm/releases/servers';
-import { groupTasks, hasContainer, isEnded, isFailed, isWanted, lastOf } from '../../core/swarm/services/tasks';
+import { hasContainer, isEnded, isFailed, isWanted, lastOf } from '../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { Investigation } from '../access/on-node';
 import { serversOf, tryServers } from './servers';
@@ -48,7 +48,7 @@ export class CrashExcuses {
     const hadReason = (crash?: ApiTask): boolean =>
       sound.some(({ ID }) => this.awaited.get(crash?.ID ?? '')?.includes(ID));
     const replicas = [
-      ...groupTasks(crashes, ({ ServiceID, Slot, NodeID = '' }) => `${ServiceID} ${Slot ?? NodeID}`).values(),
+      ...Map.groupBy(crashes, ({ ServiceID, Slot, NodeID = '' }) => `${ServiceID} ${Slot ?? NodeID}`).values(),
     ];
     this.excused.clear();
     // The database may have opened its port between a task's attempt to connect and its end.

@@ -104,7 +104,7 @@ export function isTemplate({ source }: Place): boolean {
 
 /** Returns a node's volumes with this name. The template `data-{{.Task.Slot}}` matches `data-1` and `data-2`. */
 export function copiesOf(volume: string, disk: Disk | undefined): ApiVolume[] {
-  const parts = volume.split(/\{\{.*?\}\}/).map((part) => part.replaceAll(/[^\w-]/g, '\\$&'));
+  const parts = volume.split(/\{\{.*?\}\}/).map((part) => RegExp.escape(part));
   const pattern = new RegExp(`^${parts.join('.+')}$`);
   return disk?.volumes.filter(({ Name }) => pattern.test(Name)) ?? [];
 }

@@ -102,12 +102,6 @@ export function lastOf(tasks: readonly ApiTask[]): ApiTask | undefined {
   return [...tasks].sort((one, other) => (one.CreatedAt < other.CreatedAt ? 1 : -1))[0];
 }
 
-export function groupTasks(tasks: readonly ApiTask[], key: (task: ApiTask) => string): Map<string, ApiTask[]> {
-  const groups = new Map<string, ApiTask[]>();
-  for (const task of tasks) groups.set(key(task), [...(groups.get(key(task)) ?? []), task]);
-  return groups;
-}
-
 /** Restart delays from this length, in nanoseconds, are a schedule, and not a pause after a failure. */
 const SCHEDULE = 60e9;
 

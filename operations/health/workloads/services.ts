@@ -20,7 +20,6 @@ import { updateOf } from '../../../core/swarm/services/rollout/updates';
 import { runningTasks } from '../../../core/swarm/services/running-tasks';
 import {
   changedAt,
-  groupTasks,
   hasContainer,
   isComplete,
   isFailed,
@@ -98,7 +97,7 @@ export function judgeServices(declared: readonly DeclaredService[], surroundings
   const { snapshot } = surroundings;
   const byName = new Map(declared.map((service) => [service.name, service]));
   const stateful = new Map(statefulServices(snapshot).map((one) => [one.service, one]));
-  const tasks = groupTasks(snapshot.tasks, ({ ServiceID }) => ServiceID);
+  const tasks = Map.groupBy(snapshot.tasks, ({ ServiceID }) => ServiceID);
   const found = snapshot.services.flatMap((service) => {
     const own = byName.get(service.Spec.Name);
     if (isScheduled(service.Spec)) return changedSchedule(service, own);
@@ -216,7 +215,7 @@ function hasDoneItsWork(
   if (isJob(Spec.Mode)) return desired > 0 && running >= desired;
   const mayEnd = (Spec.TaskTemplate.RestartPolicy?.Condition ?? 'any') !== 'any';
   // A completed task counts even if its node has gone down since.
-  const replicas = groupTasks(tasks, ({ Slot, NodeID }) => String(Slot ?? NodeID));
+  const replicas = Map.groupBy(tasks, ({ Slot, NodeID }) => String(Slot ?? NodeID));
   const ended = [...replicas.values()].flatMap((history) => lastOf(history) ?? []).filter(isComplete).length;
   return mayEnd && running < desired && running + ended >= desired;
 }

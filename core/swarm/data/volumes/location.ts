@@ -3,7 +3,7 @@ import type { ApiNode, ApiService, ApiTask, ServiceSpec } from '../../../docker/
 import { compareNames, isReady, nameOf, takesTasks } from '../../nodes';
 import { matchesConstraints } from '../../services/constraints';
 import { isAnyJob, isGlobal } from '../../services/mode';
-import { groupTasks, isWanted, lastOf } from '../../services/tasks';
+import { isWanted, lastOf } from '../../services/tasks';
 import type { SwarmSnapshot } from '../../snapshot';
 import { localNames, volumeMounts, volumesText, writesTo } from './local';
 import { disposableOf, liveLabel, ownConstraints, pinConstraints, pinOf } from './marks';
@@ -37,7 +37,7 @@ export function nodesWithDataOf({ ID, Spec }: ApiService, { tasks, nodes }: Swar
   const pins = pinConstraints(Spec);
   if (pins.length > 0) return nodes.filter((node) => matchesConstraints(node, pins));
   const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
-  const replicas = groupTasks(own, ({ NodeID, Slot }) => String(isGlobal(Spec.Mode) ? NodeID : Slot));
+  const replicas = Map.groupBy(own, ({ NodeID, Slot }) => String(isGlobal(Spec.Mode) ? NodeID : Slot));
   const wanted = [...replicas.values()].filter((history) => history.some(isWanted));
   const ids = new Set((wanted.length > 0 ? wanted : [own]).map((history) => lastStarted(history)?.NodeID));
   return nodes.filter((node) => ids.has(node.ID));

@@ -7,7 +7,6 @@ import { isGlobal, isJob } from '../mode';
 import { isStoppedForUpdate, withoutUpdateStop } from '../stop-for-update';
 import {
   isScheduledRestart,
-  groupTasks,
   isComplete,
   isCurrent,
   isFailed,
@@ -235,7 +234,7 @@ function isRunning({ Status }: ApiTask): boolean {
  * were added later don't count, nor do nodes that were drained in the meantime.
  */
 function begunBy(run: readonly ApiTask[], onReady: (task: ApiTask) => boolean): number {
-  const last = [...groupTasks(run, ({ NodeID = '' }) => NodeID).values()].flatMap((tasks) => lastOf(tasks) ?? []);
+  const last = [...Map.groupBy(run, ({ NodeID = '' }) => NodeID).values()].flatMap((tasks) => lastOf(tasks) ?? []);
   const counts = (task: ApiTask): boolean => {
     if (isComplete(task)) return true;
     return onReady(task) && (isWanted(task) || isFailed(task));
@@ -275,7 +274,7 @@ interface TaskCounts {
 }
 
 function lineOf(service: ApiService, { desired, running, waiting, old, byId, updating }: TaskCounts): string {
-  const groups = groupTasks(waiting, (task) => {
+  const groups = Map.groupBy(waiting, (task) => {
     const node = nodeNameOf(task, byId);
     const reason = node === undefined && task.Status.Err ? ` (${task.Status.Err})` : '';
     return `${task.Status.State}${node === undefined ? reason : ` on ${node}`}`;
@@ -290,6 +289,6 @@ function lineOf(service: ApiService, { desired, running, waiting, old, byId, upd
 }
 
 function countStates(tasks: readonly ApiTask[]): Record<string, number> {
-  const groups = groupTasks(tasks, (task) => task.Status.State);
+  const groups = Map.groupBy(tasks, (task) => task.Status.State);
   return Object.fromEntries([...groups].map(([state, inState]) => [state, inState.length]));
 }

@@ -6,7 +6,6 @@ import { isGlobal, isJob } from '../mode';
 import {
   changedAt,
   endedWithItsNode,
-  groupTasks,
   hasHealthCheck,
   isComplete,
   isEnded,
@@ -27,8 +26,8 @@ export type TasksBySlot = ReadonlyMap<string, readonly ApiTask[]>;
 
 /** Groups tasks by replica number, which starts at 0 for a job, or by node for a global service. */
 export function placesOf({ Spec }: ApiService, tasks: readonly ApiTask[], nodes: NodesById): TasksBySlot {
-  if (isGlobal(Spec.Mode)) return groupTasks(tasks, (task) => `the task on ${nodeNameOf(task, nodes) ?? 'no node'}`);
-  return groupTasks(tasks, ({ Slot = 0 }) => `replica ${Slot}`);
+  if (isGlobal(Spec.Mode)) return Map.groupBy(tasks, (task) => `the task on ${nodeNameOf(task, nodes) ?? 'no node'}`);
+  return Map.groupBy(tasks, ({ Slot = 0 }) => `replica ${Slot}`);
 }
 
 export function crashLoops({ Spec }: ApiService, places: TasksBySlot): string[] {

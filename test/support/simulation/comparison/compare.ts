@@ -125,7 +125,7 @@ function essence({ refused, body }: Answer, memory: Memory, known: ReadonlySet<s
 
 /** Matches only whole words, as short names of machines can occur inside an id. */
 function wholeWord(text: string): RegExp {
-  return new RegExp(`(?<![\\w-])${text.replaceAll(/[^\w-]/g, '\\$&')}(?![\\w-])`, 'g');
+  return new RegExp(`(?<![\\w-])${RegExp.escape(text)}(?![\\w-])`, 'g');
 }
 
 function byText(one: unknown, other: unknown): number {
