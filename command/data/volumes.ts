@@ -22,7 +22,7 @@ export function addVolumes(program: Command): void {
   volumes
     .command('move')
     .description(
-      'move a volume and its services to another node; the services pause meanwhile, and the old copy is kept',
+      'move a volume and its services to another node; the services pause near the end, and the old copy is kept',
     )
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<volume>', 'name of the volume, including its stack, as in shop_database')

@@ -1,9 +1,7 @@
 # shellcheck shell=bash
-# Inspects, copies and moves the files of volumes. The first argument names the function to run.
+# Inspects and moves the files of volumes within a machine. The first argument names the function to run.
 set -euo pipefail
 export LC_ALL=C
-
-TAR_OPTIONS=(--numeric-owner --xattrs --xattrs-include='*' --acls --sparse)
 
 # sizes FOLDER...: prints the bytes that each takes on the disk; an empty line if that is unknown. du also fails if a
 # service deletes a file meanwhile, and its sum is still right then.
@@ -32,24 +30,6 @@ discard() { rm -rf --one-file-system -- "$1"; }
 
 # empty FOLDER: deletes all that is in it. The folder keeps its owner and mode.
 empty() { find -H "$1" -xdev -mindepth 1 -delete; }
-
-# pack FOLDER
-pack() { tar --create --format=posix "${TAR_OPTIONS[@]}" --directory "$1" --file - .; }
-
-# unpack FOLDER
-unpack() {
-  mkdir -- "$1"
-  tar --extract --same-owner --same-permissions --ignore-zeros "${TAR_OPTIONS[@]}" --directory "$1" --file -
-}
-
-# digest FOLDER: prints a hash of all names, types, owners, modes, links and contents. Sockets can't be copied.
-digest() {
-  cd -- "$1"
-  {
-    find . ! -type s -printf '%p\t%y %U:%G %m %l\0' | sort -z
-    find . -type f -print0 | sort -z | xargs -0 --no-run-if-empty sha256sum
-  } | sha256sum
-}
 
 # folder_beside FOLDER: creates a folder for replaced files, and prints its path.
 folder_beside() { mktemp --directory -- "$1.before-move-$(date +%Y%m%d-%H%M%S).XXX"; }

@@ -5,7 +5,8 @@ import { imageOf } from '../../core/swarm/specs';
 import type { ConnectedMachine } from '../access/access';
 import type { Logins } from '../access/registry-logins';
 import type { StepContext } from '../context';
-import { inspectPaths, runOnFiles } from './files';
+import { digestOf } from './copy';
+import { inspectPaths } from './files';
 import type { NodeReader } from './reader';
 import { withIdleContainer } from './secure';
 
@@ -36,7 +37,7 @@ async function hashOfFiles(
   const mount = { Type: 'volume', Target: path };
   const hash = await withIdleContainer(machine, { image, mount, logins }, path, context, async (folder) => {
     const found = await inspectPaths(ssh, new Map([[folder, '']]), context.signal);
-    return found.get(folder)?.content === 'files' ? runOnFiles(ssh, 'digest', [folder], context.signal) : '';
+    return found.get(folder)?.content === 'files' ? digestOf({ ssh, path: folder }, context.signal) : '';
   });
   return hash ?? '';
 }

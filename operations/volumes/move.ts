@@ -6,12 +6,14 @@ import { removeCommand } from '../../core/swarm/data/volumes/advice';
 import { type Handover, planHandover, refusal, sourceOf, usersOf } from '../../core/swarm/data/volumes/handover';
 import { isLocal } from '../../core/swarm/data/volumes/local';
 import { liveNodes } from '../../core/swarm/data/volumes/location';
+import { replicasBeforeStop } from '../../core/swarm/data/volumes/marks';
 import { nameOf } from '../../core/swarm/nodes';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { sizeText } from '../../core/text/sizes';
 import { nearest } from '../../core/text/suggest';
 import { type ConnectedMachine } from '../access/access';
-import { copyFolder, runOnFiles, sizesOf } from '../data/files';
+import { finishCopy, type Folder, startCopy } from '../data/copy';
+import { runOnFiles, sizesOf } from '../data/files';
 import { NodeReader } from '../data/reader';
 import { type Relocation } from '../update/relocation';
 import { prepareUsers, secureUsers, startUsers, stopUsers, switchCopies } from './handover';
@@ -25,8 +27,31 @@ export interface Move {
   from?: string;
 }
 
-/** @throws StepError; if the copying fails, the services run on the old copy again */
-export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move): Promise<void> {
+interface MovePlan {
+  snapshot: SwarmSnapshot;
+  source: ApiNode;
+  target: ApiNode;
+  originals: readonly ApiVolume[];
+  handover: Handover;
+  relocation: Relocation;
+}
+
+/** @throws StepError; if the copying fails, the services run on the old copy */
+export async function moveVolume(swarm: VolumeSwarm, move: Move): Promise<void> {
+  let plan = await prepareMove(swarm, move);
+  warnOfOldCopy(swarm, plan.source, liveNodes(move.volume, plan.snapshot));
+  if (plan.source === plan.target) {
+    swarm.context.info(`is on ${move.to}`);
+    if (plan.handover.moving.length > 0) await stopUsers(swarm, plan.handover, plan.snapshot);
+  } else {
+    plan = await copyAndStop(swarm, move, plan);
+  }
+  await switchCopies(swarm, plan.handover, plan.target);
+  await startUsers(swarm, plan.handover, plan.relocation);
+}
+
+/** Refuses the move, or brings the services' images to the target. Stops no service. */
+async function prepareMove(swarm: VolumeSwarm, { volume, to, from }: Move): Promise<MovePlan> {
   const snapshot = await swarm.snapshot();
   const target = swarm.nodeNamed(to, snapshot);
   const found = await swarm.volumesOn(snapshot.nodes);
@@ -42,17 +67,8 @@ export async function moveVolume(swarm: VolumeSwarm, { volume, to, from }: Move)
   if (inUse) throw refusal(inUse, `${to} has another copy that is in use`, 'choose another node');
   const relocation = await prepareUsers(swarm, handover, snapshot);
   // The services may have further volumes afterwards.
-  if (await secureUsers(swarm, handover)) return moveVolume(swarm, { volume, to, from });
-  warnOfOldCopy(swarm, source, liveNodes(volume, snapshot));
-  if (source === target) {
-    swarm.context.info(`is on ${to}`);
-    if (handover.moving.length > 0) await stopUsers(swarm, handover, snapshot);
-  } else {
-    const [sender, receiver] = await Promise.all([swarm.connect(source), swarm.connect(target)]);
-    await stopAndCopy(swarm, { sender, receiver, originals }, handover, snapshot, relocation);
-  }
-  await switchCopies(swarm, handover, target);
-  await startUsers(swarm, handover, relocation);
+  if (await secureUsers(swarm, handover)) return prepareMove(swarm, { volume, to, from });
+  return { snapshot, source, target, originals, handover, relocation };
 }
 
 function warnOfOldCopy(swarm: VolumeSwarm, source: ApiNode, live: readonly ApiNode[]): void {
@@ -114,32 +130,68 @@ interface Transfer {
   sender: ConnectedMachine;
   receiver: ConnectedMachine;
   originals: readonly ApiVolume[];
+  /** The receiver's folder for unfinished copies. No container mounts it, and no backup reads it. */
+  stage: string;
 }
 
-async function stopAndCopy(
-  swarm: VolumeSwarm,
-  transfer: Transfer,
-  handover: Handover,
-  snapshot: SwarmSnapshot,
-  relocation: Relocation,
-): Promise<void> {
-  const { sender, receiver, originals } = transfer;
+/** Copies the volumes while their services run, stops those, and sends the rest. @returns the plan by which they were stopped */
+async function copyAndStop(swarm: VolumeSwarm, move: Move, first: MovePlan): Promise<MovePlan> {
   const { context } = swarm;
   const { signal } = context;
+  const { originals } = first;
+  const [sender, receiver] = await Promise.all([swarm.connect(first.source), swarm.connect(first.target)]);
   // Beside the volumes, so that putting a copy in place is a rename.
   const stage = `${(await receiver.api.info({ signal })).DockerRootDir}/moving`;
-  const bytes = await assertRoom(transfer, stage, signal);
+  const transfer = { sender, receiver, originals, stage };
+  const bytes = await assertRoom(transfer, signal);
+  let plan = first;
+  // A killed move may have left them stopped.
+  let areStopped = first.handover.stopping.some(({ Spec }) => replicasBeforeStop(Spec) !== undefined);
   try {
-    await stopUsers(swarm, handover, snapshot);
-    context.info(`copying ${handover.volumes.join(', ')} from ${sender.name} to ${receiver.name}, ${sizeText(bytes)}`);
-    for (const { Name, Mountpoint } of originals) {
-      for (const machine of [sender, receiver]) await assertUnused(machine, Name, signal);
-      await copyFolder({ ssh: sender.ssh, path: Mountpoint }, { ssh: receiver.ssh, path: `${stage}/${Name}` }, context);
+    const names = first.handover.volumes.join(', ');
+    context.info(`copying ${names} from ${sender.name} to ${receiver.name}, ${sizeText(bytes)}`);
+    for (const original of originals) await startCopy(...foldersOf(original, transfer), context);
+    // That may have taken hours, in which swarm has replaced tasks, or a node has lost an image.
+    plan = await prepareMove(swarm, move);
+    assertSameOriginals(first, plan);
+    areStopped = true;
+    await stopUsers(swarm, plan.handover, plan.snapshot);
+    context.info('sending what has changed meanwhile');
+    for (const original of originals) {
+      await Promise.all([sender, receiver].map((machine) => assertUnused(machine, original.Name, signal)));
+      await finishCopy(...foldersOf(original, transfer), context);
     }
   } catch (error) {
-    await undo(swarm.uninterrupted(), handover, relocation, receiver, stage);
+    await undo(swarm.uninterrupted(), transfer, areStopped ? plan : undefined);
     throw error;
   }
+  await placeCopies(swarm, transfer);
+  return plan;
+}
+
+function foldersOf({ Name, Mountpoint }: ApiVolume, { sender, receiver, stage }: Transfer): [Folder, Folder] {
+  return [
+    { ssh: sender.ssh, path: Mountpoint },
+    { ssh: receiver.ssh, path: `${stage}/${Name}` },
+  ];
+}
+
+function assertSameOriginals(first: MovePlan, next: MovePlan): void {
+  const [before, now] = [first, next].map(
+    ({ handover, source }) => `${handover.volumes.toSorted().join(', ')} on ${nameOf(source)}`,
+  );
+  if (before === now) return;
+  const cause = `its services have changed during the copy: they now use ${now} instead of ${before}`;
+  throw refusal(
+    first.handover.volumes.join(', '),
+    cause,
+    'check the copies with `volumes`, then run this command again',
+  );
+}
+
+async function placeCopies(swarm: VolumeSwarm, { sender, receiver, originals, stage }: Transfer): Promise<void> {
+  const { context } = swarm;
+  const { signal } = context;
   for (const original of originals) {
     const { Name, Mountpoint } = await receiver.api.volumeCreate(original, { signal });
     const kept = await runOnFiles(receiver.ssh, 'place', [`${stage}/${Name}`, Mountpoint], signal);
@@ -152,11 +204,7 @@ async function stopAndCopy(
 }
 
 /** @returns the bytes to copy */
-async function assertRoom(
-  { sender, receiver, originals }: Transfer,
-  stage: string,
-  signal: AbortSignal,
-): Promise<number> {
+async function assertRoom({ sender, receiver, originals, stage }: Transfer, signal: AbortSignal): Promise<number> {
   const sizes = await sizesOf(
     sender.ssh,
     originals.map(({ Mountpoint }) => Mountpoint),
@@ -184,20 +232,18 @@ async function assertUnused({ name, api }: ConnectedMachine, volume: string, sig
   });
 }
 
-/** Reports its own failures as warnings, so that the user sees the first error last. */
-async function undo(
-  swarm: VolumeSwarm,
-  handover: Handover,
-  relocation: Relocation,
-  { ssh }: ConnectedMachine,
-  stage: string,
-): Promise<void> {
+/**
+ * Reports its own failures as warnings, so that the user sees the first error last.
+ * @param stopped the plan by which services were stopped, if any were
+ */
+async function undo(swarm: VolumeSwarm, { receiver, stage }: Transfer, stopped: MovePlan | undefined): Promise<void> {
   const { context } = swarm;
-  const { signal } = context;
-  context.info('was not moved: starting its services on their previous nodes');
+  context.info(
+    `was not moved: ${stopped ? 'starting its services on their previous nodes' : 'no service was stopped'}`,
+  );
   const results = await Promise.allSettled([
-    startUsers(swarm, handover, relocation),
-    runOnFiles(ssh, 'discard', [stage], signal),
+    stopped && startUsers(swarm, stopped.handover, stopped.relocation),
+    runOnFiles(receiver.ssh, 'discard', [stage], context.signal),
   ]);
   for (const result of results) if (result.status === 'rejected') context.warn(messageOf(result.reason));
 }

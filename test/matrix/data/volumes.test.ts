@@ -116,7 +116,12 @@ describe('a database with a local volume', () => {
       2,
       `head -c 50M /dev/urandom >${DATA}/large; chown 33:44 ${DATA}/large; chmod 2750 ${DATA}/large`,
     );
-    const text = await environment.cutOff('volumes move', /copying shop_data/, 'SIGINT', 'shop_data', '--to', 'node3');
+    const move = ['shop_data', '--to', 'node3'];
+    const task = await machines.run(1, DATABASE_TASK);
+    const early = await environment.cutOff('volumes move', /copying shop_data/, 'SIGINT', ...move);
+    expect(early).toMatch(/no service was stopped\n[^]*interrupted/);
+    expect(await machines.run(1, DATABASE_TASK)).toEqual(task);
+    const text = await environment.cutOff('volumes move', /sending what has changed/, 'SIGINT', ...move);
     expect(text).toMatch(/shop_db runs on node2\n[^]*interrupted/);
   });
 

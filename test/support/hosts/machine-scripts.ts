@@ -27,6 +27,7 @@ import { PROGRAM_TEXT as scheduler } from '../../../operations/schedules/program
 import relay from '../../../operations/tunnel/relay.sh';
 import { validateDaemonFile } from '../../../operations/access/daemon';
 import { managePackages } from '../../../operations/update/packages';
+import volumeCopy from '../../../operations/data/copy.sh';
 import volumeFiles from '../../../operations/data/files.sh';
 import { backupPart, noBackup, trySettings } from '../../../provider/resources/backup/settings';
 import raftState from '../../../provider/resources/cluster/raft-state.sh';
@@ -116,6 +117,7 @@ export async function machineScripts(): Promise<Record<string, string>> {
     'starting a backup': START_SCRIPT,
     'state of backups': STATE_SCRIPT,
     'files of volumes': volumeFiles,
+    'copy of a volume': volumeCopy,
     relay,
     reachability: withVariables(empty('WAIT_SECONDS'), reachability),
     'port counters': portCounters,

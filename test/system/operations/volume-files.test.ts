@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConnectionPool } from '../../../core/ssh/pool';
 import { type SshConnection } from '../../../core/ssh/session';
-import { copyFolder, runOnFiles, sizesOf } from '../../../operations/data/files';
+import { finishCopy, type Folder, startCopy } from '../../../operations/data/copy';
+import { runOnFiles, sizesOf } from '../../../operations/data/files';
 import { SshServer, until } from '../../unit/ssh/server';
 
 const FILES = `mkdir -m 750 from; cd from
@@ -22,8 +23,16 @@ describe('the files of a volume', () => {
   let folder: string;
 
   const shell = (script: string): string => execFileSync('sh', ['-ec', script], { cwd: folder, encoding: 'utf8' });
-  const copy = (from: string, to: string, status: () => unknown = () => undefined): Promise<void> =>
-    copyFolder({ ssh, path: join(folder, from) }, { ssh, path: join(folder, to) }, { signal, status });
+  const copyFolder = async (
+    from: Folder,
+    to: Folder,
+    status: (text: string) => unknown = () => undefined,
+  ): Promise<void> => {
+    await startCopy(from, to, { signal, status: () => undefined });
+    await finishCopy(from, to, { signal, status });
+  };
+  const copy = (from: string, to: string, status?: () => unknown): Promise<void> =>
+    copyFolder({ ssh, path: join(folder, from) }, { ssh, path: join(folder, to) }, status);
 
   beforeAll(async () => {
     server = await new SshServer().start();
@@ -71,14 +80,14 @@ describe('the files of a volume', () => {
   );
 
   it('fail with the cause if they can’t be read or written', async () => {
-    await expect(copy('missing', 'to')).rejects.toThrow(/missing: Cannot open/);
+    await expect(copy('missing', 'to')).rejects.toThrow(/missing: No such file/);
     await expect(copy('from', 'missing/to')).rejects.toThrow(/cannot create directory/);
   });
 
   it('fail with the cause if one machine fails before the other has begun', async () => {
     const converse: SshConnection['converse'] = (...args) => sleep(500).then(() => ssh.converse(...args));
     const slow = { ssh: { machine: 'slow', run: ssh.run.bind(ssh), converse }, path: join(folder, 'from') };
-    const copying = copyFolder(slow, { ssh, path: join(folder, 'missing/to') }, { signal, status: () => undefined });
+    const copying = copyFolder(slow, { ssh, path: join(folder, 'missing/to') });
     await expect(copying).rejects.toThrow(/cannot create directory/);
   });
 
@@ -87,7 +96,7 @@ describe('the files of a volume', () => {
     const failing = await new SshServer().start();
     const lost = await pool.get(side, failing.connection);
     const at = (name: string) => ({ ssh: name === side ? lost : ssh, path: join(folder, name) });
-    const outcome = copyFolder(at('from'), at('to'), { signal, status: () => undefined }).catch(String);
+    const outcome = copyFolder(at('from'), at('to')).catch(String);
     await until(() => existsSync(join(folder, 'to/large')));
     await failing.stop();
     expect(await outcome).toMatch(/copying the files from \w+ failed/);

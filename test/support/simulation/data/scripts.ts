@@ -1,10 +1,11 @@
-/** Simulates the functions of operations/data/files.sh that work within one machine. */
+/** Simulates the functions of operations/data/files.sh and copy.sh that work within one machine. */
 import { posix } from 'node:path';
 import { type SimulatedMachine } from '../machines/machine';
 import { Folder } from './file-tree';
 
 /** What `stat` prints for ext4. */
 const DISK = 'ext2/ext3';
+const FREE_BYTES = 10 ** 10;
 
 /** Each returns the lines that it prints. */
 const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => string[]> = {
@@ -14,6 +15,17 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
       [...(files.folder(`${root}/${path}`)?.entries.keys() ?? [])].sort().map((name) => `${path}/${name}`);
     const paths = [...namesIn('volumes').flatMap(namesIn), ...namesIn('restore')];
     return paths.filter((path) => /\.before-(restore|move)-/.test(path));
+  },
+  prepare: (files, path) => {
+    files.put(path, new Folder());
+    return [String(FREE_BYTES)];
+  },
+  place: (files, copy, path) => {
+    const old = existing(files, path);
+    const kept = old.hasFiles() ? [keepBeside(files, path, old)] : [];
+    files.put(path, existing(files, copy));
+    files.remove(copy);
+    return kept;
   },
   discard: (files, path) => {
     files.remove(path);
@@ -57,7 +69,8 @@ const FUNCTIONS: Record<string, (files: Folder, ...parameters: string[]) => stri
 
 export const FILE_SCRIPTS = Object.entries(FUNCTIONS).map(([name, run]) => ({
   name,
-  matches: (_command: string, stdin: string) => stdin.includes(`\nset -- '${name}'`) && stdin.includes('\nsizes() '),
+  matches: (_command: string, stdin: string) =>
+    stdin.includes(`\nset -- '${name}'`) && /\n(sizes|digest)\(\) /.test(stdin),
   run: ({ files }: SimulatedMachine, stdin: string) =>
     run(files, ...parametersIn(stdin).slice(1))
       .map((line) => `${line}\n`)
