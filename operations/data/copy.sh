@@ -111,7 +111,8 @@ sent_files() {
 digest_listed() {
   cd -- "$1"
   {
-    hash_listed
+    # Only the hashes: GNU and uutils print names differently that aren't UTF-8.
+    hash_listed | cut -z -b -64
     find . ! -type s -printf '%p\t%y %U:%G %m %l\0' | sort -z
     folder_attributes
   } | sha256sum

@@ -42,6 +42,7 @@ const STEPS = {
 
 /** A function of copy.sh, and the folder that it works on. */
 type Call = readonly [keyof typeof STEPS, Folder];
+type Calls = [Call, ...Call[]];
 
 const PROGRESS_MILLISECONDS = 10_000;
 
@@ -86,7 +87,7 @@ function copying(from: Folder, to: Folder): { subject: string; step: string } {
 }
 
 /** Returns {@link runPipeline} with errors that name the two machines. */
-function pipeBetween(from: Folder, to: Folder, context: Context): (...calls: Call[]) => Promise<string> {
+function pipeBetween(from: Folder, to: Folder, context: Context): (...calls: Calls) => Promise<string> {
   return (...calls) =>
     runPipeline(calls, context).catch((error: unknown) => {
       throw error instanceof StepError ? error : new StepError({ ...copying(from, to), cause: messageOf(error) });
@@ -94,18 +95,18 @@ function pipeBetween(from: Folder, to: Folder, context: Context): (...calls: Cal
 }
 
 /** Gives each call the output of the one before. @returns the output of the last one */
-async function runPipeline(calls: readonly Call[], { signal, status }: Context): Promise<string> {
-  const streams = await Promise.all(calls.map((call) => start(call, signal)));
+async function runPipeline([first, ...others]: Calls, { signal, status }: Context): Promise<string> {
+  const streams = await Promise.all([start(first, signal), ...others.map((call) => start(call, signal))]);
   const earlyFailure = streams.find(({ errored }) => errored)?.errored;
   if (earlyFailure) {
     for (const stream of streams) stream.destroy();
     throw earlyFailure;
   }
-  const isArchive = calls.at(-1)?.[0] === 'unpack';
-  const stages = isArchive ? streams.toSpliced(-1, 0, progress(status)) : streams;
+  const [source, ...stages] = streams;
+  if (others.at(-1)?.[0] === 'unpack') stages.splice(-1, 0, progress(status));
   // The exit status of a call arrives with the end of its output.
   const output = new PassThrough({ signal });
-  const [printed] = await Promise.all([text(output), pipeline([...stages, output])]);
+  const [printed] = await Promise.all([text(output), pipeline([source, ...stages, output])]);
   return printed;
 }
 

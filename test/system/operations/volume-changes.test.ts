@@ -146,9 +146,9 @@ describe('a copy in two passes', () => {
 
   it('leaves a file to the second pass if its ctime is too recent to show the next write', () => {
     folder = mkdtempSync(join(onDisk, 'recent-'));
-    // The script's clock stands still at the time of the write.
+    // The script's clock stands still in the second after the write.
     const script = join(__dirname, '../../../operations/data/copy.sh');
-    const list = `mkdir from; echo new >from/file; now=$(date +%s); date() { echo "$now"; }; export now; export -f date`;
+    const list = `mkdir from; echo new >from/file; now=$(($(stat -c %Z from/file) + 1)); date() { echo "$now"; }; export now; export -f date`;
     expect(shell(`${list}; bash "${script}" list_settled from`)).toBe('');
   });
 
