@@ -9,6 +9,7 @@ import common from './program/common.sh';
 import definition from './program/definition.sh';
 import hooks from './program/hooks.sh';
 import main from './program/main.sh';
+import pause from './program/pause.sh';
 import repository from './program/repository.sh';
 import restore from './program/restore.sh';
 import run from './program/run.sh';
@@ -32,6 +33,7 @@ export const PROGRAM_TEXT = [
   selection,
   tags,
   hooks,
+  pause,
   save,
   run,
   restore,

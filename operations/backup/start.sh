@@ -11,7 +11,10 @@ tail --pid=$$ --sleep-interval=0.2 --lines=0 --follow progress >&2 2>/dev/null &
 ! is_running || echo 'waiting for the backup that is running' >&2
 while is_running; do sleep 2; done
 previous=$(stat --format=%y result 2>/dev/null)
+# Tells the program that somebody waits for it. A service takes no arguments.
+: >requested
 messages=$(systemctl start --wait swarm-backup 2>&1)
+rm -f requested
 if [ "$(stat --format=%y result 2>/dev/null)" = "$previous" ]; then
   echo "the backup has left no result. $messages" >&2
   exit 1

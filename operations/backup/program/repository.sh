@@ -49,9 +49,13 @@ repository() { when_unlocked restic "$@"; }
 restic_within() { timeout --signal INT --kill-after 2 "$1" restic "${@:2}"; }
 
 # open_repository: fails soon, with the reason, unless the repository can be read.
-open_repository() {
+open_repository() { first_answer cat config >/dev/null; }
+
+# first_answer ARG...: open_repository with a short query, whose answer it prints. That saves a start of restic, each of
+# which derives the key again.
+first_answer() {
   local status messages fix='check the storage, backup.repository and the credentials for it'
-  reconnecting restic_within "$ANSWER_SECONDS" cat config --no-lock >/dev/null 2>"$scratch/open" && return
+  reconnecting restic_within "$ANSWER_SECONDS" "$@" --no-lock 2>"$scratch/open" && return
   status=$?
   messages=$(sed '/^Is there a repository/,$d' "$scratch/open" | last_lines)
   case $messages in

@@ -24,19 +24,27 @@ require_room() {
   [ "$1" -lt "$free" ] || stop "$(($1 / 1000000)) MB are needed, but $2 has only $((free / 1000000)) MB free" 'make room there'
 }
 
+# has_ample_room DESCRIPTION FOLDER: true if a snapshot fits twice by its tag, which was counted before its files were read.
+# For the exact size, restic has to read the list of all files.
+has_ample_room() {
+  local size
+  size=$(grep -oP '"size:\K\d+' <<<"$1") && (require_room "$((size * 2))" "$2") 2>/dev/null
+}
+
 # download SNAPSHOT SOURCE STAGE: reads a snapshot into a new folder, and compares the files with the repository.
 download() {
-  local size taken holes=()
-  open_repository
+  local description size taken holes=()
+  description=$(first_answer snapshots --json "$1") || exit
   rm -rf "$3" && mkdir -p "$3" || exit
-  size=$(reconnecting restic stats --no-lock --json --mode restore-size "$1" | field total_size) ||
-    stop 'the backup could not be read'
   # restic has --sparse since 0.15. Other backups don't get it, as a database may have written zeros to reserve room.
-  if [[ $(restic restore --help) == *--sparse* ]] &&
-    taken=$(reconnecting restic snapshots --no-lock --json "$1" | grep -oP '"sparse:\K\d+'); then
-    size=$taken holes=(--sparse)
+  if taken=$(grep -oP '"sparse:\K\d+' <<<"$description") && [[ $(restic restore --help) == *--sparse* ]]; then
+    holes=(--sparse)
+    require_room "$taken" "$3"
+  elif ! has_ample_room "$description" "$3"; then
+    size=$(reconnecting restic stats --no-lock --json --mode restore-size "$1" | field total_size) ||
+      stop 'the backup could not be read'
+    require_room "$size" "$3"
   fi
-  require_room "$size" "$3"
   reconnecting restic restore "$1" --no-lock --quiet --verify "${holes[@]}" --target "$3" >/dev/null ||
     stop 'the backup could not be read'
   if [ -L "$3$2" ] || [ ! -d "$3$2" ]; then

@@ -106,11 +106,10 @@ await_claims() {
   done
 }
 
+# save_everything timer|command: the argument says what has started the backup.
 save_everything() {
   local start index first='' mounted=() unmounted=() expected=()
   start=$(date +%s)
-  # Other machines can't tell for half an hour that a lock of this one is stale.
-  restic_within "$ANSWER_SECONDS" unlock >/dev/null 2>&1
   step 'marking incomplete snapshots' reject_incomplete
   if docker info >/dev/null 2>&1; then
     if is_first; then first=yes; fi
@@ -125,7 +124,8 @@ save_everything() {
     attempt "folder ${FOLDERS[index]}" save_folder "${FOLDERS[@]:index:3}"
   done
   settle_others "$start" "${expected[@]}"
-  [ -z "$first" ] || step 'deleting old backups' tidy
+  # Nobody waits for the timer's backup, so that one does the slow work.
+  if [ -n "$first" ] && [ "$1" = timer ]; then step 'deleting old backups' tidy; fi
 }
 
 # finish: stores and reports the result.
@@ -137,14 +137,26 @@ finish() {
   [ "$failures" = 0 ]
 }
 
+# has_ended_well: true if the previous backup was complete, and so has left no lock behind.
+has_ended_well() { [ ! -e "$state/running" ] && [ "$(sed -n 2p "$state/result" 2>/dev/null)" = 0 ]; }
+
 run() {
+  local started_by=timer locks=possible
+  # See ../start.sh.
+  if rm "$state/requested" 2>/dev/null; then started_by='command'; fi
+  if has_ended_well; then locks=none; fi
   : >"$state/progress"
   if [ -e "$state/running" ]; then
     add_result 'continued the backup that was interrupted'
     clean_up
   fi
   : >"$state/running" && sync "$state/running"
-  if step 'opening the repository' open_repository; then save_everything; fi
+  if step 'opening the repository' first_answer list snapshots; then
+    mv "$scratch/output" "$scratch/snapshot-ids"
+    # Other machines can't tell for half an hour that a lock of this one is stale.
+    [ "$locks" = none ] || restic_within "$ANSWER_SECONDS" unlock >/dev/null 2>&1
+    save_everything "$started_by"
+  fi
   finish
 }
 

@@ -5,10 +5,11 @@
 SHARES=/run/swarm-backup-shares
 SWARM_ARCHIVE=swarm.tar.gz.enc
 
-# snapshot SECONDS TAGS PATH...: one try to store paths, with a time limit unless SECONDS is 0.
+# snapshot VOLUME TAGS PATH...: one try to store paths. Pauses the containers of VOLUME, unless that is empty.
 snapshot() {
-  local status=0
-  restic_within "$1" backup --json --quiet --host "$MACHINE" --tag "$ENVIRONMENT,$2,format:$FORMAT" -- "${@:3}" \
+  local backup=(restic backup) status=0
+  [ -z "$1" ] || backup=(backup_in_pause "$1")
+  "${backup[@]}" --json --quiet --host "$MACHINE" --tag "$ENVIRONMENT,$2,format:$FORMAT" -- "${@:3}" \
     >"$scratch/summary" 2>"$scratch/errors" || status=$?
   sed -E 's/^\{.*"item":"(.*)"\}$/\1 could not be read/; s/^\{.*"message":"(.*)"\}$/\1/' "$scratch/errors" >&2
   # restic has stored a snapshot without the files that it couldn't read.
@@ -36,33 +37,6 @@ save() {
   esac
 }
 
-unpause() {
-  local container status=0
-  [ -e "$state/paused" ] || return 0
-  while read -r container; do
-    docker unpause "$container" >/dev/null 2>&1 || [ -z "$(docker ps --quiet --filter "id=$container" --filter status=paused)" ] ||
-      { echo "the container $container is still paused" >&2 && status=1; }
-  done <"$state/paused"
-  [ "$status" = 0 ] && rm "$state/paused"
-}
-
-# paused_snapshot NAME TAGS PATH...: one try to store a volume while its containers are paused. Nothing is waited for
-# during the pause.
-paused_snapshot() {
-  local containers status=0
-  # Proves that the storage takes data, and leaves only the latest changes for the pause. Files may vanish meanwhile.
-  snapshot 0 unfinished "${@:3}" || [ $? = 3 ] || return 1
-  containers=$(containers_of "$1") || return
-  [ -n "$containers" ] || stop 'its containers have ended during the backup'
-  echo "$containers" >>"$state/paused" || return
-  xargs docker pause <<<"$containers" >/dev/null && snapshot "$PAUSE_SECONDS" "${@:2}" 2>"$scratch/paused" || status=$?
-  unpause || return
-  ! is_timeout "$status" || stop "it could not be saved within a pause of $PAUSE_SECONDS s" \
-    'check the storage, raise backup.pauseSeconds, or save a dump with pause: false'
-  cat "$scratch/paused" >&2
-  return "$status"
-}
-
 # save_volume NAME [FOLDER]: FOLDER is where this program has mounted the volume.
 save_volume() {
   local folder=${2:-$(volume_folder "$1")} options
@@ -86,12 +60,12 @@ save_unmounted() {
 
 # read_volume NAME FOLDER PAUSE
 read_volume() {
-  local definition=$state/definitions/$1 unused=$state/saved-unused/$1 own_files=1 tags size take=(snapshot 0)
+  local definition=$state/definitions/$1 unused=$state/saved-unused/$1 own_files=1 tags size take=(snapshot '')
   mkdir -p "${definition%/*}" "${unused%/*}" && volume_definition "$1" >"$definition" || return
   tags=volume:$1$(usage_tags "$1" "$2")$(size_tags "$2")$(image_tags "$1")
   tags+=$(lineage_tags "$1" "$2") || return
   if [ "$3" = yes ] && [ -n "$(containers_of "$1")" ] && [ -n "$(find "$2" -type f -print -quit)" ]; then
-    take=(paused_snapshot "$1")
+    take=(paused_snapshot "$1" "$(fingerprint "$2")")
   fi
   size=$(save "${take[@]}" "$tags" "$2" "$definition") || return
   if [[ $2 != "$SHARES"/* ]] && ! is_mounted "$1"; then
@@ -119,7 +93,7 @@ read_folder() {
   ! findmnt --fstab --mountpoint "$folder" >/dev/null 2>&1 || mountpoint --quiet "$folder" ||
     stop 'it is in /etc/fstab, but not mounted'
   require_storage "$folder"
-  save snapshot 0 "folder:$1$(size_tags "$folder")$(image_tags "$1")" "$folder"
+  save snapshot '' "folder:$1$(size_tags "$folder")$(image_tags "$1")" "$folder"
 }
 
 # save_swarm: stores the state of the swarm, with its keys. The engine stands still for the moment in which its files are
@@ -137,7 +111,7 @@ save_swarm() {
   kill -STOP "$engine" && cp -a "$root/swarm" "$copy/" || status=1
   kill -CONT "$engine"
   [ "$status" = 0 ] && tar --create --gzip --remove-files --directory "$copy" swarm | for_managers >"$copy/$SWARM_ARCHIVE" &&
-    save snapshot 0 "swarm$(size_tags "$copy")" "$copy" || status=1
+    save snapshot '' "swarm$(size_tags "$copy")" "$copy" || status=1
   rm -rf "$copy"
   return "$status"
 }
@@ -157,7 +131,7 @@ store() {
   cat >"$archive"
   # Standard input also ends when the sender is interrupted. Half an archive must not become the newest backup.
   (gzip --test <"$archive" && open_repository && require_storage "$archive" &&
-    MACHINE=$ENVIRONMENT save snapshot 0 "project$(size_tags "$archive")" "$archive") || status=$?
+    MACHINE=$ENVIRONMENT save snapshot '' "project$(size_tags "$archive")" "$archive") || status=$?
   rm "$archive"
   return "$status"
 }

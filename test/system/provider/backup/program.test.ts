@@ -20,6 +20,17 @@ function failedRun(command = 'swarm-backup run'): string {
   return stdout;
 }
 
+/** Adds each start of restic to the log of pauses, with the kind of snapshot that it makes. @param before runs first */
+function recordStarts(before = ''): void {
+  root.install(
+    'restic',
+    `echo $1 $(echo "$*" | grep -owE 'inventory|unfinished|volume' | head -n 1) >>$LOG/pauses
+    case "$*" in backup*volume:*) echo $$ >$LOG/process; echo $PPID >$LOG/parent ;; esac
+    ${before}
+    exec ${root.shell('command -v restic')} "$@"`,
+  );
+}
+
 describe('a backup', () => {
   it('saves a volume between its hooks with containers paused, although a folder is missing', () => {
     const hooks = { before: 'cat; echo before >>$LOG/pauses', after: 'echo after >>$LOG/pauses # done' };
@@ -86,6 +97,35 @@ describe('a backup', () => {
   });
 });
 
+describe('a further backup', () => {
+  /** @returns the starts of restic and the pauses of a backup that follows a change */
+  const stepsAfter = (change: string): string[] => {
+    root.setUp();
+    root.shell(`swarm-backup run; rm $LOG/pauses; ${change}`);
+    recordStarts();
+    root.shell('swarm-backup run');
+    return root.log('pauses');
+  };
+
+  it('starts restic once for an unchanged volume, and not during the pause', () => {
+    expect(stepsAfter('')).toEqual(['list', 'backup inventory', 'backup volume', 'pause', 'unpause']);
+  });
+
+  it.each([
+    ['a file has changed', `echo more >>${VOLUME}/_data/table`],
+    ['the repository has lost the last backup', 'rm /var/lib/repository/snapshots/*'],
+  ])('stores the files before the pause if %s', (_, change) => {
+    expect(stepsAfter(change).slice(2)).toEqual(['backup unfinished', 'backup volume', 'pause', 'unpause']);
+  });
+
+  it.each([
+    ['was interrupted', ': >/var/lib/pulumi-swarm/backup/running'],
+    ['has failed', 'sed -i 2s/0/1/ /var/lib/pulumi-swarm/backup/result'],
+  ])('removes stale locks if the last one %s', (_, change) => {
+    expect(stepsAfter(change)).toContain('unlock');
+  });
+});
+
 describe('a hook', () => {
   const runWith = (before: string, hookSeconds?: number): string[] => {
     const hooks = { before, after: 'echo after >>$LOG/hooks' };
@@ -118,26 +158,52 @@ describe('containers', () => {
 
   it('go on at the limit if the storage stops answering during the pause', () => {
     root.setUp({ pauseSeconds: 1 });
-    root.install(
-      'on-pause',
-      `printf '#!/bin/sh\\ntrap "" INT; sleep 100' | install /dev/stdin $LOG/bin/restic; date +%s >>$LOG/times`,
-    );
+    recordStarts();
+    root.install('on-pause', 'kill -STOP $(cat $LOG/process); date +%s >>$LOG/times');
     root.install('on-unpause', 'date +%s >>$LOG/times');
     expect(failedRun()).toContain('failed: it could not be saved within a pause of 1 s');
     const [paused, unpaused] = root.log('times');
     expect(Number(unpaused) - Number(paused)).toBeLessThan(10);
   });
 
-  it('run while the backup waits for a lock that appeared during the pause', () => {
+  it('run while the backup waits for a lock that appeared just before the pause', () => {
     root.setUp();
     root.shell(`cd /var/lib/repository
       until compgen -G "$LOG/locks/$(printf '?%.0s' {1..64})"; do
         rm -rf $LOG/locks; swarm-backup restic check & until [ -n "$(ls locks)" ] || ! kill -0 $!; do :; done
         sleep 0.05; cp -r locks $LOG/ || true; wait
       done`);
-    root.install('on-pause', 'mv $LOG/locks/* /var/lib/repository/locks; rm $0');
+    recordStarts(`case "$*" in backup*volume:*) mv $LOG/locks/* /var/lib/repository/locks 2>/dev/null ;; esac`);
     expect(root.shell('swarm-backup run')).toContain('saved');
-    expect(root.log('pauses')).toEqual(['pause', 'unpause', 'pause', 'unpause']);
+    expect(root.log('pauses').filter((line) => /backup volume|pause/.test(line))).toEqual([
+      'backup volume',
+      'backup volume',
+      'pause',
+      'unpause',
+    ]);
+  });
+
+  it('are paused once restic has its lock, and before it reads their files', () => {
+    root.setUp();
+    root.install(
+      'on-pause',
+      `ls /var/lib/repository/locks >$LOG/locks; sleep 1; echo last >${VOLUME}/_data/table; echo new >${VOLUME}/_data/log`,
+    );
+    root.shell('swarm-backup run');
+    expect(root.log('locks')).toHaveLength(1);
+    const dump = `swarm-backup restic dump ${root.newest().snapshot} ${VOLUME}/_data`;
+    expect(root.shell(`${dump}/table; ${dump}/log`)).toBe('last\nnew');
+  });
+
+  it.each([
+    ['Docker refuses the pause', 'exit 1'],
+    ['the shell that should pause them is killed', 'kill -KILL $(cat $LOG/parent); exit 1'],
+  ])('leave no backup if %s', (_, fault) => {
+    root.setUp();
+    recordStarts();
+    root.install('on-pause', fault);
+    root.shell('! swarm-backup run; timeout 60 tail --pid=$(cat $LOG/process) --follow /dev/null');
+    expect(root.snapshots()).toEqual([]);
   });
 });
 
@@ -210,6 +276,18 @@ describe('old backups', () => {
     done`);
     tidy();
     expect(root.snapshots().map(({ tags }) => tags[2])).toEqual(['written:47', 'written:1', 'written:0']);
+  });
+
+  it('are deleted by the timer’s backup, and not while the command waits', () => {
+    root.install('docker', 'true');
+    root.setUp({ volumes: {} });
+    root.install('systemctl', '[ "$1" != start ] || bash swarm-backup run');
+    root.install('start', START_SCRIPT);
+    recordStarts();
+    root.shell('bash $LOG/bin/start 2>&1 | cat');
+    expect(root.log('pauses')).toEqual(['list', 'unlock']);
+    root.shell('swarm-backup run');
+    expect(root.log('pauses')).toContain('prune');
   });
 
   it('are not replaced by an incomplete snapshot', () => {

@@ -45,6 +45,16 @@ describe('the restore of a volume', () => {
     );
   });
 
+  it('starts restic twice, and counts the files only if the room is scarce', async () => {
+    const backup = backUp();
+    root.install('restic', `echo $1 >>$LOG/starts; exec ${root.shell('command -v restic')} "$@"`);
+    await fetchVolume(root.ssh, 'today', backup, signal);
+    expect(root.log('starts')).toEqual(['snapshots', 'restore']);
+    root.install('df', 'echo 9');
+    await expect(fetchVolume(root.ssh, 'tomorrow', backup, signal)).rejects.toThrow('make room there');
+    expect(root.log('starts').slice(2)).toEqual(['snapshots', 'stats']);
+  });
+
   it('downloads while a container runs, replaces the files only without one, and only once', async () => {
     const backup = backUp();
     root.shell(`echo damaged >${VOLUME}/_data/table`);
