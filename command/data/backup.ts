@@ -73,11 +73,17 @@ export function addBackup(program: Command): void {
 async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
   const screen = await createScreen(fleet.running, 'backing up');
   const data = await screen.during('listing the volumes', () => updateNotes(fleet, screen));
-  const results = await screen.during('saving the data', () =>
-    Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node, screen))),
+  const [results, projectFailures] = await screen.during('saving the data and the project', () =>
+    Promise.all([
+      Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node, screen))),
+      // A project that can't be packed must not keep the nodes from saving their data.
+      storeProject(fleet, screen).catch((error: unknown) => {
+        screen.printResult('failed', messageOf(error));
+        return 1;
+      }),
+    ]),
   );
-  let failed = reportFailures(fleet, results, data, screen);
-  failed += await screen.during('saving the project', () => storeProject(fleet, screen));
+  let failed = reportFailures(fleet, results, data, screen) + projectFailures;
   if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, results, data, screen));
   screen.endSteps();
   if (failed > 0) throw new Failure({ cause: `${failed} of the steps failed, see above`, fix: page('backups.md') });
