@@ -14,8 +14,18 @@ function load(name) {
   return require(isPackaged ? `../../dist/${name}.js` : require('./bundle').bundle(name));
 }
 
+/** npm only warns of an old Node.js, which would then fail somewhere in a run. */
+function requireNode() {
+  const lowest = require('../../package.json').engines.node.replace('>=', '');
+  if (Number.parseInt(process.versions.node) >= Number(lowest)) return;
+  console.error(`error: this project needs Node.js ${lowest} or later, but found ${process.versions.node}`);
+  console.error('  fix: install it from https://nodejs.org/en/download');
+  process.exit(1);
+}
+
 /** Runs an entry point that has the process to itself, and returns its exports. */
 function run(name) {
+  requireNode();
   if (process.env.SWARM_DEBUG) process.setSourceMapsEnabled(true);
   return load(name);
 }

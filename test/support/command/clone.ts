@@ -35,6 +35,8 @@ export class Clone {
     this.write('Pulumi.yaml', 'name: swarm\n');
     this.pulumi('');
     this.program('pulumi-language-nodejs', 'true');
+    // /usr/bin may have an older one.
+    this.program('node', `exec '${process.execPath}' "$@"`);
   }
 
   /** Where the pulumi of this clone records its arguments. */

@@ -2,6 +2,9 @@
 import mayUseDocker from '../../../components/images/scripts/may-use-docker.sh';
 import pushIndex from '../../../components/images/scripts/push-index.sh';
 import { type HostScript, joinScripts } from '../../../core/hosts/script';
+import httpsParts from '../../../core/https/parts.sh';
+import httpsRoutes from '../../../core/https/routes.sh';
+import httpsProxy from '../../../core/https/serve.sh';
 import { type SshConnection } from '../../../core/ssh/session';
 import { CHECKS } from '../../../core/swarm/examination/checks';
 import { surroundingsOf } from '../../../core/swarm/examination/judge';
@@ -118,6 +121,9 @@ export async function machineScripts(): Promise<Record<string, string>> {
     'state of backups': STATE_SCRIPT,
     'files of volumes': volumeFiles,
     'copy of a volume': volumeCopy,
+    // Both source the fragment from a file in their container.
+    'routes of a stack': httpsParts + httpsRoutes,
+    'HTTPS proxy': httpsParts + httpsProxy,
     relay,
     reachability: withVariables(empty('WAIT_SECONDS'), reachability),
     'port counters': portCounters,
