@@ -66,6 +66,8 @@ export function pulumiSettings(folder: string, { searchPath, ownPlugin }: Toolch
     PULUMI_OPTION_SKIP_PLUGIN_PRE_INSTALL: 'true',
     // Program, provider and Pulumi communicate on this computer, so a proxy must not be used.
     no_grpc_proxy: '127.0.0.1,localhost',
+    // Saves the program and the provider a tenth of the processor time of a small preview.
+    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(cache, 'node'),
     SWARM_CACHE: cache,
     TMPDIR: temporary,
     ...stateSettings(folder),
