@@ -1,7 +1,7 @@
 /**
  * Prints the result of a test run from the files that tools/test writes: one line for each part, what was skipped, the
  * names of failed tests, and as the last line `N passed, N failed, N skipped`. The exit status is 1 if anything failed.
- * In CI, which sets the variable CI, a skip is a failure.
+ * With TEST_MAY_SKIP=no, as in the project's CI, a skip is a failure.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -223,7 +223,7 @@ export function readResults(file: string): string | undefined {
 
 function main(folder = '.'): void {
   const parts = readParts(folder);
-  const { text, failed } = renderReport(parts, { maySkip: !process.env.CI });
+  const { text, failed } = renderReport(parts, { maySkip: process.env.TEST_MAY_SKIP !== 'no' });
   console.log(`${parts.map(goOutput).join('')}\n${text}`);
   process.exitCode = failed > 0 ? 1 : 0;
 }

@@ -1,4 +1,4 @@
-# All tests but those of test-all.yml. GitHub sets the variable CI, which makes a skipped test a failure.
+# All tests but those of test-all.yml.
 name: test
 on:
   push:
@@ -7,6 +7,9 @@ on:
 
 permissions:
   contents: read
+
+env:
+  TEST_MAY_SKIP: 'no'
 
 concurrency:
   group: test-${{ github.ref }}

@@ -46,6 +46,8 @@ check_computer() {
     fail 'check this computer' 'the lab needs root to create network namespaces' "run it as root, or $elsewhere"
   elif [ ! -c /dev/net/tun ]; then
     cause='/dev/net/tun is missing (run modprobe tun, or start the container with that device)'
+  elif ! unshare --mount --net true 2>/dev/null; then
+    cause='root may not create namespaces (start the container with --privileged)'
   fi
   [ -z "$cause" ] || fail 'check this computer' "the lab can't run here: $cause" "$elsewhere"
 }

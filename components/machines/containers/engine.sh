@@ -38,8 +38,15 @@ require_swarm_support() {
   [ "$ipvs" != missing ] || fail "the engine's kernel has no IPVS (module ip_vs), which the routing mesh of a swarm needs" \
     "install the modules of the running kernel, or boot your distribution's standard kernel"
   [ "$(docker info --format '{{.CgroupVersion}}')" = 2 ] ||
-    fail "the engine has version 1 of control groups, but the machines' systemd needs version 2" \
-      'boot its kernel with systemd.unified_cgroup_hierarchy=1'
+    fail "the engine has version 1 of control groups, but the machines' systemd needs version 2" "$(cgroup_fix)"
+}
+
+# WSL mounts the control groups itself, whatever systemd is told (microsoft/WSL, issue 6662).
+cgroup_fix() {
+  case $(docker info --format '{{.KernelVersion}}') in
+    *[Mm]icrosoft*) echo 'run wsl --update, or set kernelCommandLine = cgroup_no_v1=all in .wslconfig' ;;
+    *) echo 'boot its kernel with systemd.unified_cgroup_hierarchy=1' ;;
+  esac
 }
 
 provide_image() {

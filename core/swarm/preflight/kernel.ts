@@ -125,10 +125,13 @@ export function kernelFindings(
       severity,
       cause: `its kernel ${kernel} lacks ${anyOf.map((set) => set.join(' and ')).join(' or ')}`,
       why: `needed for ${why}`,
-      fix: encrypted ? `${fix}; ${WITHOUT_ENCRYPTION}` : fix,
+      fix: encrypted ? `${UNBLOCK}, or ${fix}; ${WITHOUT_ENCRYPTION}` : fix,
     };
   });
 }
+
+/** Some server images block the modules of IPsec. */
+const UNBLOCK = 'remove any line in /etc/modprobe.d that blocks it';
 
 const OTHER_KERNEL = 'boot a kernel that has it built in or as a module, such as the distribution’s own';
 

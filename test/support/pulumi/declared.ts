@@ -3,7 +3,8 @@ import { CheckRequest } from '@pulumi/pulumi/proto/provider_pb';
 import { Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { type PlannedResource, type Resources } from '../../../command/review/plan';
 import { mapValues, isRecord } from '../../../core/records';
-import { type Value } from '../../../core/state/values';
+import { type PropertyMap, type Value } from '../../../core/state/values';
+import { LIST_STACKS } from '../../../core/swarm/data/volumes/listed-stacks';
 import { Environment, type EnvironmentArgs } from '../../../environment';
 import { encode } from '../../../provider/protocol/encode';
 import { type EngineLog } from '../../../provider/protocol/engine';
@@ -14,10 +15,14 @@ import { record, Secret, UNKNOWN } from '../record';
 
 /** @throws Error if the program or the provider refuses the settings */
 export async function declaredBy(settings: unknown, options?: { namePrefix: string }): Promise<Resources> {
+  const definition = provider('', () => Promise.reject(new Error('nothing is imported')));
   const { registrations } = await record(() => new Environment('test', settings as EnvironmentArgs, options), {
     preview: true,
+    lookups: (token, inputs) => {
+      if (token === LIST_STACKS) void definition.functions?.[token]?.(inputs as PropertyMap);
+      return {};
+    },
   });
-  const definition = provider('', () => Promise.reject(new Error('nothing is imported')));
   const operations = new Operations(definition, { warn: () => undefined } as unknown as EngineLog);
   const resources = registrations
     .filter(({ inputs }) => Object.keys(inputs).length > 0)

@@ -39,6 +39,12 @@ it.each([
   expect(existsSync(path.join(folder, 'others'))).toBe(false);
 });
 
+it('on WSL, version 1 of control groups gets the fix that works there', () => {
+  write('docker', 'case $* in *KernelVersion*) echo 5.15.0-microsoft-standard-WSL2 ;; info*) echo 1 ;; esac');
+  const { stderr } = run(path.join(projectRoot, 'components/machines/containers/containers'), 'group', 'up');
+  expect(stderr).toContain('fix: run wsl --update');
+});
+
 describe('the default environment of a clone', () => {
   const choose = (...args: string[]) => run(path.join(folder, 'setup/default-environment'), ...args);
 
@@ -53,6 +59,15 @@ describe('the default environment of a clone', () => {
     write('docker', '');
     expect(choose().stdout).toBe('containers\n');
     expect(choose('--explain').stderr).toContain('taking the environment containers');
+  });
+
+  it.each([
+    ['Go', { unshare: '' }],
+    ['the right to create namespaces', { go: '', unshare: 'exit 1' }],
+  ])('is containers for root without %s', (_, programs) => {
+    write('id', 'echo 0');
+    for (const [name, script] of Object.entries<string>(programs)) write(name, script);
+    expect(choose().stdout).toBe('containers\n');
   });
 
   it('says what to install without Docker', () => {

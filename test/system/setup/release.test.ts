@@ -100,3 +100,12 @@ test('without published checksums, the release is not used and Pulumi has to be 
     /the download of \S+checksums.txt failed[^]*building it needs Go [\d.]+ or later, but found 1.19.0\n  fix: ./,
   );
 });
+
+test('a missing curl is named, and not taken for a closed network', () => {
+  const withoutCurl = 'command() { [ "$2" != curl ] && builtin command "$@"; }; export -f command; setup/toolchain';
+  const { status, stderr } = clone.bash(withoutCurl, { SWARM_PULUMI_RELEASES: 'http://127.0.0.1:9' });
+  expect([status, stderr]).toEqual([
+    1,
+    expect.stringMatching(/^error: downloading Pulumi needs curl\n {2}fix: .* curl\n$/),
+  ]);
+});
