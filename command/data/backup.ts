@@ -33,7 +33,8 @@ import { createScreen } from '../screen';
 import type { Screen } from '../screen/screen';
 import { type StoredNode } from '../stored';
 import { environmentCommand, targetOf } from '../target';
-import { print } from '../terminal/print';
+import { print, printError } from '../terminal/print';
+import { INTERRUPTED } from '../terminal/process';
 import { type BackupNode, nodesWithBackups, readSnapshots } from './backup-nodes';
 import { packProject, sealProject } from './project-archive';
 
@@ -60,7 +61,6 @@ export function addBackup(program: Command): void {
     )
     .addOption(new Option('--list', 'only list the existing backups').conflicts('verify'))
     .action(async (name: string | undefined, { verify, list }: { verify?: true; list?: true }) => {
-      // Ctrl-C ends the process: the nodes finish their backups on their own.
       await withEnvironment(targetOf(name), {}, async (running) => {
         const fleet = { nodes: nodesWithBackups(running), running };
         // The list is needed most when the swarm is gone.
@@ -73,6 +73,14 @@ export function addBackup(program: Command): void {
 async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
   const screen = await createScreen(fleet.running, 'backing up');
   const data = await screen.during('listing the volumes', () => updateNotes(fleet, screen));
+  const leave = (): never => {
+    screen.endSteps();
+    printError(
+      `interrupted; the nodes finish their backups by themselves, see: ${commandLine('backup', fleet.running.environment, '--list')}`,
+    );
+    process.exit(INTERRUPTED);
+  };
+  process.once('SIGINT', leave);
   const [results, projectFailures] = await screen.during('saving the data and the project', () =>
     Promise.all([
       Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node, screen))),
@@ -83,6 +91,7 @@ async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
       }),
     ]),
   );
+  process.off('SIGINT', leave);
   let failed = reportFailures(fleet, results, data, screen) + projectFailures;
   if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, results, data, screen));
   screen.endSteps();

@@ -1,5 +1,5 @@
 /** Connects to an environment's swarm for the commands that list or change volumes. */
-import { Failure } from '../../core/errors';
+import { withFix } from '../../core/errors';
 import { type Snapshot } from '../../operations/backup/snapshots';
 import { loggingContext } from '../../operations/context';
 import { listVolumes, type VolumeList } from '../../operations/volumes/list';
@@ -8,7 +8,8 @@ import { readOwnVolumes, requireOwnVolume } from '../guests/volumes';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { stacksAmong } from '../stored';
 import { type Target } from '../target';
-import { interruption } from '../terminal/process';
+import { printError } from '../terminal/print';
+import { INTERRUPTED, interruption, ProgramFailure } from '../terminal/process';
 import { backupNodesAmong, readSnapshots } from './backup-nodes';
 
 /** Runs a move, restore, reset or removal with the swarm's lock. */
@@ -48,7 +49,8 @@ export async function withVolumes<T>(
     });
   } catch (error) {
     if (!signal.aborted) throw error;
-    throw new Failure({ cause: 'interrupted', fix: 'to continue, run the same command again' }, { cause: error });
+    printError(withFix('error: interrupted', 'run the same command again'));
+    throw new ProgramFailure(INTERRUPTED);
   }
 }
 

@@ -1,4 +1,5 @@
 import * as pulumi from '@pulumi/pulumi';
+import { isKnown } from '../known-outputs';
 import type { Machine } from '../machines';
 import type { ComponentOptions } from '../options';
 import type { NfsService, Preflight } from '../resources';
@@ -51,6 +52,8 @@ async function declareMachines(preflight: Preflight, machines: readonly Machine[
     return { name, connection: { host, port, hostKey } };
   });
   const args = { machines: reached, found: preflight.found };
+  // If one of the outputs fails, `invoke` would print that error once more, with a stack trace.
+  await isKnown(pulumi.output(args));
   await pulumi.runtime.invoke('swarm:index:tellMachines', args, { parent: preflight });
   return preflight;
 }

@@ -6,6 +6,7 @@ import {
   type StatefulService,
   statefulServices,
 } from '../../../core/swarm/data/volumes/location';
+import { volumeMounts } from '../../../core/swarm/data/volumes/local';
 import { replicasBeforeStop } from '../../../core/swarm/data/volumes/marks';
 import { compareNames, isReady } from '../../../core/swarm/nodes';
 import { needsDownNode } from '../../../core/swarm/releases/outage';
@@ -83,8 +84,6 @@ const STOPPED_FIX = 'wait for its new task; the last one has ended without an er
 
 const PAUSED = 'its update is paused';
 
-const STOPPED_FOR_VOLUMES = 'is stopped for a move or restore of its volumes; if that was interrupted, run it again';
-
 interface Surroundings {
   snapshot: SwarmSnapshot;
   nodes: readonly NodeHealth[];
@@ -144,7 +143,7 @@ function judgeTasks(
   const { name, running, desired, line, errors, suspect, places, states } = judged;
   const restarts = recentRestarts(places, now);
   const base = { name, running, desired, nodes: nodeNames(judged, nodes), ...(restarts && { restarts }) };
-  if (replicasBeforeStop(Spec) !== undefined) return { ...base, problems: [STOPPED_FOR_VOLUMES] };
+  if (replicasBeforeStop(Spec) !== undefined) return { ...base, problems: [stoppedForVolumes(service)] };
   if (isStoppedJob(Spec)) return { ...base, ...stoppedJobProblem(tasks) };
   if (hasDoneItsWork(service, judged, tasks)) return { ...base, state: 'complete', problems: [] };
   const withProblems = (problems: string[]): ServiceHealth => ({
@@ -173,6 +172,15 @@ function judgeTasks(
   const health = { ...failing([line.replace(`${name} `, ''), ...errors]), ...volumeProblem(judged, stateful) };
   const drained = inMaintenance(health, service, snapshot, nodes);
   return drained ?? (needsDownNode(Spec, snapshot.nodes) ? { ...health, waitsFor: 'node' } : health);
+}
+
+/** The swarm doesn't record which command has stopped the service. */
+function stoppedForVolumes({ Spec }: ApiService): string {
+  const volumes = volumeMounts(Spec).map(({ volume }) => volume);
+  return (
+    `is stopped for a move or restore of ${volumes.join(', ') || 'its volumes'}; if that was interrupted, run it again, ` +
+    'or start on a node’s copy as it is: `volumes move` with that node as --from and --to'
+  );
 }
 
 function noNodeText({ Spec }: ApiService): string {

@@ -60,7 +60,8 @@ describe('a run in which one machine fails', () => {
     const engine = { daemon: { 'max-download-attempts': 7 } };
     configure({ n1: manager, n3: worker, n4: worker }, { engine, cluster: { protect: false, subnetSize: 25 } });
     fail('n1', 'exec daemon');
-    expect((await environment.up({ continueOnError: true })).text).toContain('replacing it failed: refused, because');
+    const { succeeded, text } = await environment.up({ continueOnError: true });
+    expect([succeeded, text]).toEqual([false, expect.stringContaining('n1: no space left')]);
     expect([simulation.swarm.id, members()]).toEqual([before, ['n1', 'n3', 'n4']]);
   });
 

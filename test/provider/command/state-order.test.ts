@@ -1,4 +1,4 @@
-/** A run in which Pulumi stores an excluded resource before its former dependency, on a simulated machine. */
+/** A run in which Pulumi 3.259 stored an excluded resource before its former dependency, on a simulated machine. */
 import { stringify } from 'yaml';
 import { Installation } from '../../support/installation';
 import { simulatedEnvironment } from '../../support/simulation/environment';
@@ -38,7 +38,7 @@ afterAll(() => {
   installation.remove();
 });
 
-it('the state is sorted, and the next run goes on', async () => {
+it('the state stays readable, and the next run goes on', async () => {
   writeRelease(1, 'note({ dependsOn: environment });');
   expect(await installation.command(['up'], variables)).toMatchObject({ status: 0 });
 
@@ -48,8 +48,8 @@ it('the state is sorted, and the next run goes on', async () => {
     installation.write('updating', '');
   };
   simulation.faults.add({ request: /^POST \/services\/\w+\/update/, when: 'after', happens });
-  const { text } = await installation.command(['up', 'home', '--yes', '--', '--exclude', '**::note'], variables);
-  expect(text).toContain('Pulumi has stored its state in a wrong order; that is repaired');
+  const { status } = await installation.command(['up', 'home', '--yes', '--', '--exclude', '**::note'], variables);
+  expect(status).toBe(0);
 
   expect(await installation.command(['up'], variables)).toMatchObject({ status: 0 });
 });

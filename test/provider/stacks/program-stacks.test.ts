@@ -138,7 +138,9 @@ describe('a separate stack', () => {
       ] as const) {
         writeFileSync(other.file('args.json'), JSON.stringify({ target, separate: NOTES }));
         const error = await other.run(command).then(() => '', String);
-        expect(error).toContain('fix: declare the stack in the program of swarm/own');
+        expect(error).toContain(
+          'fix: declare the stack in an Application, with the output `target` that swarm/own has',
+        );
         expect(error).not.toMatch(/SWARM_TAKE_FROM|--leave/);
       }
     } finally {
