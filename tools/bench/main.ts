@@ -154,7 +154,7 @@ async function measure(context: Context, parts: string[], rounds: number, nodes:
   for (const [part, measureFeature] of Object.entries(FEATURES)) {
     if (!parts.includes(part)) continue;
     const comparisons = await measureFeature(context, rounds);
-    await write(featuresSection(readFileSync(PAGE, 'utf8'), originNow(), comparisons));
+    await write(featuresSection(readFileSync(PAGE, 'utf8'), originNow(), rounds, comparisons));
   }
 }
 

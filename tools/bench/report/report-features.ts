@@ -8,13 +8,18 @@ const TITLE = 'Beside the plain way';
 const HEAD = ['feature', 'size', 'plain way', 'ours', 'plain', 'ratio'];
 
 /** @param page the page so far */
-export function featuresSection(page: string, origin: Origin, comparisons: readonly Comparison[]): string {
+export function featuresSection(
+  page: string,
+  origin: Origin,
+  rounds: number,
+  comparisons: readonly Comparison[],
+): string {
   const rows = Map.groupBy(rowsIn(page), ([feature]) => feature);
   for (const [feature, measured] of Map.groupBy(comparisons.map(rowOf), ([name]) => name)) rows.set(feature, measured);
   return section(TITLE, [
-    'The installed package and the plain way work on the same lab machines with the same data. Figures are medians of ' +
-      'alternating rounds; a ratio below 1 means that the package needs less.',
-    originLine(origin),
+    'The installed package and the plain way work on the same lab machines with the same data, in turn. A ratio below 1 ' +
+      'means that the package needs less. Previewed stacks have five services, a volume, configs, a secret and a site each.',
+    `${originLine(origin)} ${rounds === 1 ? 'Single runs' : `Medians of ${rounds} alternating rounds`}.`,
     table(HEAD, [...rows.values()].flat()),
   ]);
 }
