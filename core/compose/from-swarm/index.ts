@@ -7,7 +7,6 @@ import { environmentOf, serviceEntry } from './service';
 import { composeText } from './text';
 import { Variables } from './variables';
 
-
 /** The files of a stack. */
 export interface WrittenStack {
   compose: string;
