@@ -2,6 +2,7 @@
 // connection, and hide the client's address.
 const http = require('node:http');
 const net = require('node:net');
+const { Duplex } = require('node:stream');
 const { setTimeout: sleep } = require('node:timers/promises');
 const tls = require('node:tls');
 
@@ -29,7 +30,11 @@ async function ask({ url, addresses, roots, method, body, headers, delayMs = 0, 
     if (socket.destroyed) return { error: `${address}: closed before the request`, detours };
     const servername = net.isIP(hostname) ? undefined : hostname;
     const stream = isPlain ? socket : tls.connect({ socket, host: hostname, servername, ca: roots });
-    const options = { method, headers: { host: hostname, ...headers }, createConnection: () => stream };
+    // http refuses a socket with unread bytes, and takes the server's quick part of the handshake for such.
+    const wrapped = Duplex.from({ readable: stream, writable: stream }).on('error', () => undefined);
+    let serial;
+    stream.once('secureConnect', () => (serial = stream.getPeerCertificate().serialNumber));
+    const options = { method, headers: { host: hostname, ...headers }, createConnection: () => wrapped };
     const plainUrl = url.replace(/^https/, 'http');
     const answer = await (ending ? keepOpen(plainUrl, options, ending) : send(plainUrl, options, body)).catch(
       (error) => ({
@@ -37,7 +42,7 @@ async function ask({ url, addresses, roots, method, body, headers, delayMs = 0, 
       }),
     );
     socket.destroy();
-    return { ...answer, detours, waitedMs };
+    return { ...answer, serial, detours, waitedMs };
   }
   return { error: 'no address takes connections', detours: addresses.length };
 }
@@ -45,11 +50,10 @@ async function ask({ url, addresses, roots, method, body, headers, delayMs = 0, 
 function send(url, options, body) {
   return new Promise((resolve, reject) => {
     const request = http.request(url, { ...options, signal: AbortSignal.timeout(ANSWER_MS) }, (response) => {
-      const { statusCode: status, headers, socket } = response;
-      const serial = socket.getPeerCertificate?.().serialNumber;
+      const { statusCode: status, headers } = response;
       let text = '';
       response.on('data', (chunk) => (text += chunk)).on('error', reject);
-      response.on('end', () => resolve({ status, headers, text, serial }));
+      response.on('end', () => resolve({ status, headers, text }));
     });
     request.on('upgrade', ({ statusCode: status }, socket) => {
       socket.on('error', reject).once('data', (chunk) => resolve({ status, text: String(chunk) }));
