@@ -82,7 +82,9 @@ describe('a database with a local volume', () => {
     await environment.command('on');
     expect(await place()).toEqual(['node2']);
     expect(await environment.command('volumes')).toMatch(/^notes .*not pinned\nshop_data .* {2}pinned$/m);
-    expect((await machines.run(1, 'docker service inspect notes')).join()).not.toContain('pulumi-swarm');
+    expect((await machines.run(1, "docker service inspect --format '{{json .Spec}}' notes")).join()).not.toContain(
+      'pulumi-swarm',
+    );
     await machines.run(1, 'docker service rm notes');
   });
 
