@@ -60,7 +60,8 @@ async function deploy(project: LabProject): Promise<void> {
   });
   await project.ssh(
     WORKER,
-    `set -e; modprobe loop; truncate --size 256M /srv/many.img; mkfs.ext4 -q -N 320000 /srv/many.img
+    `set -e; apt-get install --yes --quiet --no-install-recommends e2fsprogs
+    modprobe loop; truncate --size 256M /srv/many.img; mkfs.ext4 -q -N 320000 /srv/many.img
     mkdir /srv/many; mount -o loop /srv/many.img /srv/many; mkdir ${MANY}`,
   );
   project.context.say('deploying');
