@@ -1,6 +1,6 @@
 /** Sets and removes keys in the text of a YAML file. Comments, layout and all other lines stay as they are. */
 import { isDeepStrictEqual } from 'node:util';
-import { isCollection, isMap, isNode, isPair, isScalar, isSeq, stringify, type Pair, type YAMLMap } from 'yaml';
+import { Document, isCollection, isMap, isNode, isPair, isScalar, isSeq, type Pair, visit, type YAMLMap } from 'yaml';
 import { isRecord, isRecordOrList, ownValue } from '../../core/records';
 import { parseEnvironmentDocument, parseEnvironmentFile } from './environment-file';
 
@@ -144,7 +144,14 @@ function removed(text: string, map: YAMLMap, pair: Pair): string {
 }
 
 function inBlockStyle(text: string, column: number, entry: unknown): string {
-  const lines = stringify(entry, { lineWidth: 0, singleQuote: true, blockQuote: false, version: '1.1' }).trimEnd();
+  const document = new Document(entry, { version: '1.1' });
+  // When Pulumi adds its salt, it rewrites a text of several lines in single quotes so that our parser refuses it.
+  visit(document, {
+    Scalar: (_, scalar) => {
+      if (String(scalar.value).includes('\n')) scalar.type = 'QUOTE_DOUBLE';
+    },
+  });
+  const lines = document.toString({ lineWidth: 0, singleQuote: true, doubleQuotedAsJSON: true }).trimEnd();
   return lines.replaceAll('\n', `${newlineOf(text)}${' '.repeat(column)}`);
 }
 

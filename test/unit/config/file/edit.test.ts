@@ -123,3 +123,7 @@ describe('the name of a secret', () => {
     );
   });
 });
+
+it('writes a text of several lines in one line, which Pulumi keeps when it adds its salt', () => {
+  expect(withValue('a: 1\n', ['key'], 'first\nsecond\n')).toBe('a: 1\nkey: "first\\nsecond\\n"\n');
+});
