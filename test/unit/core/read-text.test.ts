@@ -11,7 +11,7 @@ it('a file is read up to its limit, and refused from one byte more', () => {
   fs.appendFileSync(file, 'a');
   const beyond = readSource(file);
   fs.rmSync(folder, { recursive: true });
-  expect([atLimit, beyond]).toEqual([{ text }, { failure: 'larger than the limit of 2 MB' }]);
+  expect([atLimit, beyond]).toEqual([{ text }, { failure: 'larger than the limit of 2 MB', kind: 'too large' }]);
 });
 
 it('an endless device is refused, and an empty one is read as empty', () => {

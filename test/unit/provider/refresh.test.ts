@@ -3,6 +3,10 @@ import { type PropertyMap } from '../../../core/state/values';
 import { importSource } from '../../../environment/import-source';
 import { type ProviderDefinition } from '../../../provider/protocol/definition';
 import { provider } from '../../../provider/provider';
+import { ClusterResource } from '../../../provider/resources/cluster/resource';
+import { NodeResource } from '../../../provider/resources/node/resource';
+import { PortFilterResource } from '../../../provider/resources/port-filter/resource';
+import { SchedulerResource } from '../../../provider/resources/scheduler/resource';
 import { Run } from '../../../provider/run/run';
 import { StoredState } from '../../../provider/run/stored-state';
 import { MemoryAccess } from '../../support/simulation/in-process';
@@ -119,17 +123,19 @@ describe('a removal from a swarm of which no manager answers', () => {
     expect(context.said.join('\n')).toContain('skipped: its machines are being deleted too');
   });
 
-  it.each(['Node', 'Cluster', 'PortFilter', 'Scheduler'])(
-    'of a %s is not tried if the machines are deleted',
-    async (type) => {
-      const own = contextOf('dev');
-      const resource = resources.find(({ token }) => token === `swarm:index:${type}`);
-      const removal = jest.spyOn(Object.getPrototypeOf(resource) as { delete: () => Promise<void> }, 'delete');
-      process.env.SWARM_MACHINES_GO = 'dev';
-      await resource?.delete({ id: 'node1', inputs, outputs: {} }, own);
-      expect([resource?.token, removal.mock.calls, own.said]).toEqual([`swarm:index:${type}`, [], []]);
-    },
-  );
+  it.each<[string, { delete: (...args: never[]) => Promise<void> }]>([
+    ['Node', NodeResource.prototype],
+    ['Cluster', ClusterResource.prototype],
+    ['PortFilter', PortFilterResource.prototype],
+    ['Scheduler', SchedulerResource.prototype],
+  ])('of a %s is not tried if the machines are deleted', async (type, prototype) => {
+    const own = contextOf('dev');
+    const resource = resources.find(({ token }) => token === `swarm:index:${type}`);
+    const removal = jest.spyOn(prototype, 'delete');
+    process.env.SWARM_MACHINES_GO = 'dev';
+    await resource?.delete({ id: 'node1', inputs, outputs: {} }, own);
+    expect([resource?.token, removal.mock.calls.length, own.said]).toEqual([`swarm:index:${type}`, 0, []]);
+  });
 
   it.each([
     [3, true],

@@ -27,7 +27,11 @@ export const measureDown: Feature = async (context, rounds) => {
     await make('down');
     return seconds;
   };
-  const row = { feature: '`make down`', size: `${devConfig.nodes.length} machines`, plainWay: 'deleting the machines' };
+  const row = {
+    feature: '`down` of created machines',
+    size: `${devConfig.nodes.length} machines`,
+    plainWay: 'deleting the machines',
+  };
   try {
     const ways = { ours: () => up().then(() => make('down')), plain: () => up().then(deleteMachines) };
     return [await compare(context, rounds, row, ways)];
