@@ -167,7 +167,10 @@ const HOST_KEYS: Row[] = [
 const SERVERS: Row[] = [
   { name: 'AllowTcpForwarding no', login: { sshd: 'AllowTcpForwarding no' } },
   { name: '`restrict` before the key', isRare: true, login: { keyOptions: 'restrict' }, also: tryRefusedTerminal },
-  { name: 'key exchange by ML-KEM only', login: { sshd: 'KexAlgorithms mlkem768x25519-sha256' } },
+  {
+    name: 'post-quantum key exchange only',
+    login: { sshd: 'KexAlgorithms mlkem768x25519-sha256,sntrup761x25519-sha512@openssh.com' },
+  },
   {
     name: 'key exchange by NTRU Prime only',
     login: { sshd: 'KexAlgorithms sntrup761x25519-sha512@openssh.com' },

@@ -133,7 +133,7 @@ describe('a removal from a swarm of which no manager answers', () => {
     const resource = resources.find(({ token }) => token === `swarm:index:${type}`);
     const removal = jest.spyOn(prototype, 'delete');
     process.env.SWARM_MACHINES_GO = 'dev';
-    await resource?.delete({ id: 'node1', inputs, outputs: {} }, own);
+    await resource?.delete({ id: 'node1', inputs: { ...inputs, connection: { host: 'node1' } }, outputs: {} }, own);
     expect([resource?.token, removal.mock.calls.length, own.said]).toEqual([`swarm:index:${type}`, 0, []]);
   });
 
