@@ -1,8 +1,7 @@
 /** Backups and restores beside restic. The volumes are on the worker, and the manager is the SFTP server. */
-import { readFileSync, writeFileSync } from 'node:fs';
-import * as path from 'node:path';
-import { stringify } from 'yaml';
+import { readFileSync } from 'node:fs';
 import { labKeyFile } from '../../../test/support/lab';
+import { labImage } from '../../../test/support/labs/stack-trial';
 import { ENVIRONMENT, LIMIT_SECONDS, type LabProject, withLabProject } from '../lab-project';
 import { compare, type Comparison, type Feature } from './comparison';
 
@@ -40,7 +39,7 @@ async function deploy(project: LabProject): Promise<void> {
   const [manager] = project.machines;
   if (!manager) throw new Error('the lab has no machine');
   const serviceWith = (volume: string): object => ({
-    image: 'registry.lab:5000/swarm/demo:1',
+    image: labImage('demo:1'),
     volumes: [`${volume}:/data`],
     deploy: { placement: { constraints: [`node.hostname == ${WORKER}`] } },
   });
@@ -48,7 +47,7 @@ async function deploy(project: LabProject): Promise<void> {
     services: { many: serviceWith('many'), large: serviceWith('large') },
     volumes: { many: { driver_opts: { type: 'none', o: 'bind', device: MANY } }, large: {} },
   };
-  writeFileSync(path.join(project.context.project, 'data.yaml'), stringify(compose));
+  project.write('data.yaml', compose);
   project.set(['stacks'], { data: { compose: 'data.yaml' } });
   project.set(['volumes'], { default: 'pinned' });
   project.set(['backup'], {

@@ -1,7 +1,4 @@
 /** Measures how long `volumes move` keeps a writing service away, beside a copy of its volume by tar. */
-import { writeFileSync } from 'node:fs';
-import * as path from 'node:path';
-import { stringify } from 'yaml';
 import { quote } from '../../../core/ssh/shell';
 import { labImage } from '../../../test/support/labs/stack-trial';
 import { ENVIRONMENT, type LabProject, LIMIT_SECONDS, withLabProject } from '../lab-project';
@@ -45,8 +42,7 @@ class Store {
 
   static async deploy(lab: LabProject): Promise<Store> {
     const writer = { image: labImage('demo:1'), entrypoint: ['sh', '-c', WRITER], volumes: ['data:/data'] };
-    const compose = stringify({ services: { writer }, volumes: { data: {} } });
-    writeFileSync(path.join(lab.context.project, 'store.yaml'), compose);
+    lab.write('store.yaml', { services: { writer }, volumes: { data: {} } });
     lab.set(['stacks', 'store'], { compose: 'store.yaml' });
     await lab.command(['up', ENVIRONMENT, '--yes']);
     return new Store(lab, await lineOf(lab, 'node1', "docker service ps --format '{{.Node}}' store_writer"));
