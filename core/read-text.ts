@@ -1,5 +1,5 @@
 import * as fs from 'node:fs';
-import { MOST_BYTES, MOST_TEXT_BYTES, tooLarge } from './input-limits';
+import { MAX_BYTES, MAX_TEXT_BYTES, tooLarge } from './input-limits';
 
 /** Why a file can't be read; `failure` continues a sentence that starts with the file's name. */
 export interface Unread {
@@ -14,7 +14,7 @@ export type Read = { text: string } | Unread;
 export type ReadBytes = { bytes: Buffer } | Unread;
 
 /** Reads a text file. @param most maximum size in bytes */
-export function readText(file: string, most = MOST_BYTES): Read {
+export function readText(file: string, most = MAX_BYTES): Read {
   const read = readBytes(file, most);
   if ('failure' in read) return read;
   return decodeText(read.bytes);
@@ -42,11 +42,11 @@ const NOT_TEXT: Unread = { failure: 'not UTF-8 text; save it with that encoding'
 
 /** Reads a text file that is going to be parsed, for which the limit of size is lower. */
 export function readSource(file: string): Read {
-  return readText(file, MOST_TEXT_BYTES);
+  return readText(file, MAX_TEXT_BYTES);
 }
 
 /** Reads a file. @param most maximum size in bytes */
-export function readBytes(file: string, most = MOST_BYTES): ReadBytes {
+export function readBytes(file: string, most = MAX_BYTES): ReadBytes {
   try {
     const chunks: Buffer[] = [];
     let size = 0;

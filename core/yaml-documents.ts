@@ -16,7 +16,7 @@ import {
   type SchemaOptions,
   YAMLParseError,
 } from 'yaml';
-import { expansionProblem, MOST_LEVELS, MOST_TEXT_BYTES, MOST_TOKENS, TOO_DEEP, tooLarge } from './input-limits';
+import { expansionProblem, MAX_LEVELS, MAX_TEXT_BYTES, MAX_TOKENS, TOO_DEEP, tooLarge } from './input-limits';
 
 /** A text that can't be converted to values. The message quotes no value, as it may be secret. */
 export class YamlError extends Error {
@@ -46,7 +46,7 @@ export interface ParsedYaml {
  * @throws YamlError if the text is beyond a limit, or an alias refers to a value that contains it
  */
 export function parseYaml(text: string, options: Pick<SchemaOptions, 'merge' | 'customTags'>): ParsedYaml {
-  if (Buffer.byteLength(text) > MOST_TEXT_BYTES) throw new YamlError(tooLarge(MOST_TEXT_BYTES), 1);
+  if (Buffer.byteLength(text) > MAX_TEXT_BYTES) throw new YamlError(tooLarge(MAX_TEXT_BYTES), 1);
   const lineCounter = new LineCounter();
   const lineOf = (offset: number): number => lineCounter.linePos(offset).line;
   // A carriage return alone ends a line too (YAML 1.2, 5.4), which the library overlooks.
@@ -90,7 +90,7 @@ function lexemesOf(text: string): string[] {
     const type = CST.tokenType(lexeme);
     if (type === 'doc-start' || type === 'doc-end') count += TOKENS_OF_DOCUMENT;
     else if (type !== null && type !== 'space') count += 1;
-    if (count > MOST_TOKENS) throw new YamlError(`more than the limit of ${MOST_TOKENS} YAML tokens`, line);
+    if (count > MAX_TOKENS) throw new YamlError(`more than the limit of ${MAX_TOKENS} YAML tokens`, line);
     if (lexeme.includes('\n')) line += lexeme.split('\n').length - 1;
   }
   return lexemes;
@@ -103,7 +103,7 @@ function* tokensOf(text: string, lineCounter: LineCounter): Generator<CST.Token>
   for (const lexeme of lexemesOf(text)) {
     yield* parser.next(lexeme);
     // The stack also has the document and the current scalar.
-    if (parser.stack.length > MOST_LEVELS + 2) throw new YamlError(TOO_DEEP, lineCounter.lineStarts.length);
+    if (parser.stack.length > MAX_LEVELS + 2) throw new YamlError(TOO_DEEP, lineCounter.lineStarts.length);
   }
   yield* parser.end();
 }
@@ -181,7 +181,7 @@ class Survey {
   }
 
   private add(node: Node, { values, characters, levels }: Size): void {
-    if (this.path.length + levels > MOST_LEVELS) throw new YamlError(TOO_DEEP, this.line(node));
+    if (this.path.length + levels > MAX_LEVELS) throw new YamlError(TOO_DEEP, this.line(node));
     this.total.values += values;
     this.total.characters += characters;
     const problem = expansionProblem(this.total);

@@ -25,7 +25,7 @@ import type { NamedEnvironment } from '../target';
 import { stateWithoutExport } from '../verdict-state';
 
 /** In a larger swarm, the logins would compete with those of the provider, and the time saved hardly counts. */
-const MOST_NODES = 8;
+const MAX_NODES = 8;
 
 /** Longer than swarm's watch of 5 s and the end of Pulumi take together. */
 const RECENT_MS = 15_000;
@@ -58,7 +58,7 @@ export class HeadStart {
   /** Does nothing for a state that is in no folder, as only an export would tell its size. */
   begin(target: NamedEnvironment): void {
     const nodes = stateInFile(target)?.deployment?.resources?.filter(({ type }) => type === 'swarm:index:Node') ?? [];
-    if (nodes.length === 0 || nodes.length > MOST_NODES) return;
+    if (nodes.length === 0 || nodes.length > MAX_NODES) return;
     this.opened = open(target, this.ended.signal).catch(() => undefined);
     this.ask();
   }

@@ -34,7 +34,7 @@ const TITLE = `${MARK}\n## What this changes in the swarm`;
 /** Maximum length of a comment. GitHub allows 65,536 characters, GitLab a million. */
 const LONGEST = 60_000;
 const LONGEST_ERRORS = 4000;
-const MOST_EFFECTS = 25;
+const MAX_EFFECTS = 25;
 /** Reserve for the markup around the collapsed block, in characters. */
 const FRAME = 150;
 
@@ -100,8 +100,8 @@ function headOf({
   }
   const effects = effectsOf({ before, after, changes });
   if (secrets.length > 0) effects.push(md`**Secrets that change**: ${secrets}`);
-  const rest = effects.length - MOST_EFFECTS;
-  const list = effects.slice(0, MOST_EFFECTS).map((line) => `- ${line}`);
+  const rest = effects.length - MAX_EFFECTS;
+  const list = effects.slice(0, MAX_EFFECTS).map((line) => `- ${line}`);
   if (rest > 0) list.push(`- and ${String(rest)} more, see below`);
   if (settings.length > 0) list.push(md`- **Settings that change**: ${settings}`);
   if (unset.length > 0) list.push(unknownLine(unset));

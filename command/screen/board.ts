@@ -4,7 +4,7 @@ import { grouped } from '../../core/records';
 import { subjectOf } from '../../core/state/subject';
 import { type Message } from '../project/pulumi/messages';
 import { plannedBy, type Step } from '../project/pulumi/steps';
-import { MOST_NOTES, noteLines } from './messages';
+import { MAX_NOTES, noteLines } from './messages';
 import { byRank, joinTitles, stepLine, type Title, titleInState, titleOf } from './wording';
 
 /** A step, or a part of a step, such as one service of a release. */
@@ -146,8 +146,8 @@ export class Board {
 
   private notesUnder(group: readonly Task[]): string[] {
     const all = noteLines(group.flatMap(({ notes }) => notes));
-    const rest = all.length > MOST_NOTES ? [`and ${all.length - MOST_NOTES} more in ${this.saveNotes(all)}`] : [];
-    return [...all.slice(0, MOST_NOTES), ...rest].map((text) => stepLine('', text));
+    const rest = all.length > MAX_NOTES ? [`and ${all.length - MAX_NOTES} more in ${this.saveNotes(all)}`] : [];
+    return [...all.slice(0, MAX_NOTES), ...rest].map((text) => stepLine('', text));
   }
 }
 

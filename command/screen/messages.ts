@@ -9,7 +9,7 @@ import { type Message } from '../project/pulumi/messages';
 import { listNames } from './wording';
 
 /** Notes under one line. More would hide the other lines. */
-export const MOST_NOTES = 6;
+export const MAX_NOTES = 6;
 
 /** The tags of a built image are hashes of its sources, which say nothing to a reader. */
 export const NEW_BUILD = new RegExp(`${NO_REGISTRY}/(\\S+):[\\w.-]+ => ${NO_REGISTRY}/\\1:\\w[\\w.-]*`);

@@ -3,7 +3,7 @@ import { grouped } from '../../core/records';
 import { removalsIn } from '../deploy/removals';
 import { type Message } from '../project/pulumi/messages';
 import { type Planned } from '../project/pulumi/steps';
-import { MOST_NOTES, noteLines, withoutHashes } from './messages';
+import { MAX_NOTES, noteLines, withoutHashes } from './messages';
 import { byRank, joinTitles, titleOf } from './wording';
 
 const SIGNS = { create: '+', update: '~', replace: '-+', delete: '-' };
@@ -32,7 +32,7 @@ export function planLines(resources: readonly Planned[], notes: readonly Message
 
 function limited(notes: readonly Message[]): string[] {
   const lines = noteLines(notes);
-  const rest = lines.splice(2 * MOST_NOTES);
+  const rest = lines.splice(2 * MAX_NOTES);
   return rest.length > 0 ? [...lines, `and ${rest.length} more, which --verbose shows`] : lines;
 }
 

@@ -181,7 +181,7 @@ export function parseEnvFile(text: string): EnvLine[] {
 }
 
 /** Maximum length of a quoted value in lines: more than any key or certificate has. */
-const MOST_LINES = 200;
+const MAX_LINES = 200;
 
 /** A line with a name and a value. The last line of a base64-encoded key can contain = too, but only at its end. */
 const ASSIGNMENT = /^[A-Za-z_]\w*=["']?[^"'=]/;
@@ -190,7 +190,7 @@ const ASSIGNMENT = /^[A-Za-z_]\w*=["']?[^"'=]/;
 function endOfQuoted(lines: readonly string[], index: number): number {
   const quote = /^[^#=]*=(["'])(?!.*\1)/.exec(lines[index] ?? '')?.[1];
   if (quote === undefined) return index;
-  const length = lines.slice(index + 1, index + MOST_LINES).findIndex((line) => line.includes(quote));
+  const length = lines.slice(index + 1, index + MAX_LINES).findIndex((line) => line.includes(quote));
   if (length === -1) return index;
   const end = index + 1 + length;
   const last = lines[end] ?? '';

@@ -3,7 +3,7 @@ import { grouped } from '../records';
 import { listFirst } from '../text/list-first';
 import type { ComposeProblem } from './yaml/source';
 
-const MOST_PLACES = 5;
+const MAX_PLACES = 5;
 
 /** Joins the problems that have the same message, such as those of a variable or an anchor that several services use. */
 export function joinRepeated(problems: readonly ComposeProblem[]): ComposeProblem[] {
@@ -18,5 +18,5 @@ export function joinRepeated(problems: readonly ComposeProblem[]): ComposeProble
 
 /** Returns ` (also line 7, line 9)`, or nothing for no places. */
 export function alsoAt(places: readonly string[]): string {
-  return places.length === 0 ? '' : ` (also ${listFirst([...new Set(places)], MOST_PLACES)})`;
+  return places.length === 0 ? '' : ` (also ${listFirst([...new Set(places)], MAX_PLACES)})`;
 }

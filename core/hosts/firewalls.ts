@@ -13,7 +13,7 @@ export const UFW_COMMENT = "comment 'pulumi-swarm'";
 export const FIREWALLD_PRIORITY = 'priority="-2377"';
 
 /** With more addresses, commands for users have a placeholder. */
-const MOST_LISTED = 16;
+const MAX_LISTED = 16;
 
 /**
  * Returns the rules that let other nodes in, exactly as `ufw show added` and `firewall-cmd --list-rich-rules` print them.
@@ -37,7 +37,7 @@ export function commandsFor(
   const ofDevice = device === undefined ? '' : `firewall-cmd --get-zone-of-interface=${device} 2>/dev/null || `;
   const loops = [...grouped(addresses, familyOf)].flatMap(([family, own]) => {
     const rules = rulesOfOne(firewall, '$node', family, dataPathPort);
-    const loop = `for node in ${own.length > MOST_LISTED ? '<network of the nodes>' : own.join(' ')}; do`;
+    const loop = `for node in ${own.length > MAX_LISTED ? '<network of the nodes>' : own.join(' ')}; do`;
     if (firewall === 'ufw') return [loop, ...rules.map((rule) => `  ufw prepend ${rule}`), 'done'];
     const options = rules.map((rule) => `--add-rich-rule="${rule.replaceAll('"', '')}"`).join(' \\\n    ');
     // A reload would apply the permanent rules too, but it also drops those of a running Docker.

@@ -20,7 +20,7 @@ const CALL_SECONDS = 20;
 const JOIN_MS = 20_000;
 
 /** On busy lab machines with one core, 8 of 37 unlocks left the manager without networks, once three in a row. */
-const MOST_RESTARTS = 5;
+const MAX_RESTARTS = 5;
 
 /** Returns the key that unlocks managers (secret); undefined without autolock. */
 export async function readUnlockKey(
@@ -46,7 +46,7 @@ export async function unlockIfLocked(
     const fault = wasLocked ? await faultAfterUnlock(machine, limitSeconds, context) : undefined;
     if (fault === undefined) return;
     const problem = `${machine.name}: unlocked, but ${fault}`;
-    if (restarts === MOST_RESTARTS) {
+    if (restarts === MAX_RESTARTS) {
       context.warn(withFix(problem, 'see `journalctl -u docker` there; restart Docker, then run this again'));
       return;
     }

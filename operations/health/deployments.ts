@@ -21,7 +21,7 @@ export interface ReleaseNotice {
 }
 
 /** More would hide the other findings. */
-const MOST_NAMED = 8;
+const MAX_NAMED = 8;
 
 const NO_CAUSE = 'no cause is recorded, as after an interrupted run';
 
@@ -99,11 +99,11 @@ export function deploymentFindings(
 }
 
 function problem(code: FindingCode, cause: string, fix: string, errors: readonly string[] = []): Finding {
-  const details = [...new Set(errors)].slice(0, MOST_NAMED).flatMap((error) => error.split('\n'));
+  const details = [...new Set(errors)].slice(0, MAX_NAMED).flatMap((error) => error.split('\n'));
   return { severity: 'problem', code, cause, details, fix };
 }
 
 function listOf(steps: readonly UnfinishedStep[]): string {
   const names = [...new Set(steps.map(({ urn }) => describeResource(urn)))];
-  return listFirst(names, MOST_NAMED);
+  return listFirst(names, MAX_NAMED);
 }

@@ -34,7 +34,7 @@ export interface TriedServer extends Server {
 }
 
 /** Tasks of one version on further nodes would show nothing new. */
-const MOST_NODES = 10;
+const MAX_NODES = 10;
 
 /** Time for a login and the script, besides the wait for answers. */
 const NODE_SECONDS = 20;
@@ -48,7 +48,7 @@ export function serversOf(service: ApiService, { tasks, nodes }: SwarmSnapshot):
     )
     .sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt))
     .flatMap((task) => runningTasks([task], nodes).map((running) => ({ ...running, service, task })));
-  return [...new Map(servers.map((server) => [server.node.ID, server])).values()].slice(0, MOST_NODES);
+  return [...new Map(servers.map((server) => [server.node.ID, server])).values()].slice(0, MAX_NODES);
 }
 
 /** Lists one task of each service that one of the routes leads to. */

@@ -14,7 +14,7 @@ const ENVIRONMENT = 'scale';
 /** Timeout of a single command, in seconds. */
 const LIMIT_SECONDS = 900;
 /** Largest swarm with checkpoints, whose time grows with the square of the number of nodes. */
-const MOST_IF_QUADRATIC = 200;
+const MAX_IF_QUADRATIC = 200;
 /** Repetitions of the short runs, which other work on the computer can make a third longer. */
 const ROUNDS = 3;
 
@@ -41,7 +41,7 @@ export async function measureSize(context: Context, nodes: number): Promise<Size
   const baseline = (checkpoints: boolean): Promise<number> =>
     withNodes(context, nodes, (environment) => environment.plainUp({ zone: 'a' }, checkpoints));
   const savedOnceSeconds = await baseline(false);
-  const checkpointsSeconds = nodes <= MOST_IF_QUADRATIC ? await baseline(true) : undefined;
+  const checkpointsSeconds = nodes <= MAX_IF_QUADRATIC ? await baseline(true) : undefined;
   return { nodes, ...figures, savedOnceSeconds, checkpointsSeconds };
 }
 

@@ -13,7 +13,7 @@ import { ProgramFailure } from '../../terminal/process';
 import { notDeployed, select } from './select';
 
 /** Maximum number of postponed changes to name. More would hide the rest of the output. */
-const MOST_NAMED = 8;
+const MAX_NAMED = 8;
 
 export function onlyOption(): Option {
   const description = 'only this stack, with its images and sites; repeatable';
@@ -55,7 +55,7 @@ export async function limitTo(
     throw new ProgramFailure(1);
   }
   const { excluded, postponed } = select(stacks, planned);
-  if (postponed.length > 0) screen.say(`left for a run without --only: ${listFirst(postponed, MOST_NAMED)}`);
+  if (postponed.length > 0) screen.say(`left for a run without --only: ${listFirst(postponed, MAX_NAMED)}`);
   const left = new Set(excluded);
   // A refresh rejects the URN of a resource that is still to be created, but no pattern.
   const options = excluded.flatMap((urn) => ['--exclude', `*${urn}`]);

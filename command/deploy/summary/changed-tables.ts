@@ -11,7 +11,7 @@ import { type CheckedSites, summarizeHttps } from './https-summary';
 import { nodesTable } from './summary';
 
 /** A longer table would push the steps off the screen. */
-const MOST_NODES = 10;
+const MAX_NODES = 10;
 
 export function printChangedTables(
   running: RunningEnvironment,
@@ -26,7 +26,7 @@ export function printChangedTables(
   if (changed.some(({ kind }) => kind === 'node')) {
     const managers = nodes.filter(({ role }) => role === 'manager').length;
     tables.push(
-      nodes.length > MOST_NODES ? `Nodes: ${nodes.length}; managers among them: ${managers}` : nodesTable(nodes),
+      nodes.length > MAX_NODES ? `Nodes: ${nodes.length}; managers among them: ${managers}` : nodesTable(nodes),
     );
   }
   // A stack has a record for each port that it publishes.

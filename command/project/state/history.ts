@@ -32,7 +32,7 @@ export interface Deployment {
 }
 
 /** A bucket needs a request for each update. */
-const MOST_UPDATES = 20;
+const MAX_UPDATES = 20;
 
 const LIMITING_FLAGS = ['pulumi.flag.target', 'pulumi.flag.exclude'];
 const CHANGES = ['create', 'update', 'replace', 'delete'];
@@ -40,7 +40,7 @@ const CHANGES = ['create', 'update', 'replace', 'delete'];
 /** @throws Error if the history can't be read */
 export function deploymentsOf(stack: NamedEnvironment): Deployment[] {
   const newest = readUpdates(stack, 1);
-  return deploymentsAmong(newest.every(isComplete) ? newest : readUpdates(stack, MOST_UPDATES));
+  return deploymentsAmong(newest.every(isComplete) ? newest : readUpdates(stack, MAX_UPDATES));
 }
 
 /**
@@ -65,7 +65,7 @@ export function hasSucceededSince(stack: NamedEnvironment, time: number, { withC
     secondsOf(update.startTime) >= Math.floor(time / 1000) &&
     (!withChanges || hasDeployedPart(update));
   try {
-    return readUpdates(stack, MOST_UPDATES).some(counts);
+    return readUpdates(stack, MAX_UPDATES).some(counts);
   } catch {
     return false;
   }

@@ -22,8 +22,8 @@ export interface ChangeContext {
 const SECTIONS = ['services', 'networks', 'volumes', 'configs', 'secrets'];
 
 /** Maximum numbers of names and lines. The rest is only counted. */
-const MOST_NAMES = 20;
-const MOST_LINES = 40;
+const MAX_NAMES = 20;
+const MAX_LINES = 40;
 
 /** Longest value that is shown completely, in characters. */
 const LONGEST_VALUE = 80;
@@ -71,9 +71,9 @@ export function creationLine(
 
 /** Shortens a list of changes to a readable length, and adds the number of the others. */
 export function limited(lines: readonly string[]): string[] {
-  if (lines.length <= MOST_LINES) return [...lines];
-  const rest = lines.length - MOST_LINES;
-  return [...lines.slice(0, MOST_LINES), `and ${rest} more changes; \`pulumi preview --diff\` shows all of them`];
+  if (lines.length <= MAX_LINES) return [...lines];
+  const rest = lines.length - MAX_LINES;
+  return [...lines.slice(0, MAX_LINES), `and ${rest} more changes; \`pulumi preview --diff\` shows all of them`];
 }
 
 /**
@@ -234,7 +234,7 @@ function shownEntry(entry: unknown): string {
 }
 
 function listed(names: readonly string[]): string {
-  return listFirst(names, MOST_NAMES);
+  return listFirst(names, MAX_NAMES);
 }
 
 function inParentheses(text: string): string {

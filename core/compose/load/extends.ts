@@ -1,6 +1,6 @@
 /** Resolves `extends` of services. Source: Compose specification, 05-services.md. */
 import * as path from 'node:path';
-import { MOST_LEVELS, TOO_DEEP } from '../../input-limits';
+import { MAX_LEVELS, TOO_DEEP } from '../../input-limits';
 import { grouped, isRecord } from '../../records';
 import { hintAt } from '../../text/suggest';
 import type { Layer } from '../merge';
@@ -108,7 +108,7 @@ class Resolver {
     if (!found || 'problem' in found) return undefined;
     const base = this.resolve(found.file, found.name);
     if (!base) return undefined;
-    if (base.bases.length >= MOST_LEVELS) throw new LimitError(at.problem(TOO_DEEP));
+    if (base.bases.length >= MAX_LEVELS) throw new LimitError(at.problem(TOO_DEEP));
     const { values, characters } = sizeOf(base.tree);
     this.reading.budget.spend(at, Math.max(values, base.uses.length), characters);
     const removed = (file.removed.get(name) ?? []).map((place) => place.slice(2));
@@ -134,7 +134,7 @@ class Resolver {
       const place = file === own ? 'this file' : base.source.file;
       return { at: named, problem: `there is no service ${name} in ${place} (${hint})` };
     }
-    if (this.chain.length > MOST_LEVELS) throw new LimitError(at.problem(TOO_DEEP));
+    if (this.chain.length > MAX_LEVELS) throw new LimitError(at.problem(TOO_DEEP));
     const start = this.chain.findIndex((link) => link.file === file && link.name === name);
     if (start === -1) return { file, name };
     const cycle = [...this.chain.slice(start).map((link) => link.name), name].join(' → ');

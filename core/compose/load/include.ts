@@ -1,7 +1,7 @@
 /** Resolves `include`. Source: Compose specification, 14-include.md. */
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { MOST_INCLUDES, MOST_LEVELS, TOO_DEEP } from '../../input-limits';
+import { MAX_INCLUDES, MAX_LEVELS, TOO_DEEP } from '../../input-limits';
 import { isRecord } from '../../records';
 import type { Layer } from '../merge';
 import { inheritFile } from '../merge/inherit';
@@ -77,9 +77,9 @@ function readFile(
   chain: readonly string[],
 ): Document | undefined {
   reading.included += 1;
-  if (reading.included > MOST_INCLUDES)
-    throw new LimitError(at.problem(`the stack includes more than the limit of ${MOST_INCLUDES} files; split it`));
-  if (chain.length > MOST_LEVELS) throw new LimitError(at.problem(TOO_DEEP));
+  if (reading.included > MAX_INCLUDES)
+    throw new LimitError(at.problem(`the stack includes more than the limit of ${MAX_INCLUDES} files; split it`));
+  if (chain.length > MAX_LEVELS) throw new LimitError(at.problem(TOO_DEEP));
   if (chain.includes(file)) {
     const cycle = [...chain.slice(chain.indexOf(file)), file].join(' → ');
     reading.failAt(at, `the files include each other in a cycle: ${cycle}; remove one of these entries`);

@@ -1,5 +1,5 @@
 import * as path from 'node:path';
-import { MOST_TEXT_BYTES, tooLarge } from '../../input-limits';
+import { MAX_TEXT_BYTES, tooLarge } from '../../input-limits';
 import { type Problem } from '../../problem';
 import type { Read, Unread } from '../../read-text';
 import { ownValue } from '../../records';
@@ -156,7 +156,7 @@ export class Reading {
 
   /** Parses a file with variables, and counts them. @throws LimitError */
   variablesIn<Entry>(at: Cursor, text: string, parse: (text: string) => Entry[]): Entry[] {
-    if (Buffer.byteLength(text) > MOST_TEXT_BYTES) throw new LimitError(at.problem(tooLarge(MOST_TEXT_BYTES)));
+    if (Buffer.byteLength(text) > MAX_TEXT_BYTES) throw new LimitError(at.problem(tooLarge(MAX_TEXT_BYTES)));
     // Empty lines and comments take time too.
     this.budget.spend(at, text.split(/\r\n?|\n/).length / LINES_PER_VALUE, text.length);
     const entries = parse(text);

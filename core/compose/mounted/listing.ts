@@ -14,8 +14,8 @@ export type Listing = { files: Readonly<Record<string, FileKind>> } | Unread;
 export const ITSELF = '.';
 
 /** Each file is a mount in the container, and every manager keeps its content in memory. */
-const MOST_FILES = 200;
-const MOST_BYTES = 10_000_000;
+const MAX_FILES = 200;
+const MAX_BYTES = 10_000_000;
 
 /** Entries that differ between checkouts, and that no container needs. */
 const SKIPPED = ['.git', '.DS_Store', STATE_FOLDER];
@@ -58,8 +58,8 @@ function listFolder(folder: string): Listing {
         files.push([file, read.fileKind]);
         bytes += read.size;
       }
-      if (entries > MOST_FILES || bytes > MOST_BYTES) {
-        const limit = `${MOST_FILES} entries or ${MOST_BYTES / 1e6} MB`;
+      if (entries > MAX_FILES || bytes > MAX_BYTES) {
+        const limit = `${MAX_FILES} entries or ${MAX_BYTES / 1e6} MB`;
         return {
           failure: `more than ${limit}; copy the folder into an image with build, and declare it as source under mounts`,
         };
@@ -76,7 +76,7 @@ function readKind(file: string): { fileKind: FileKind; size: number } | Unread {
   const found = fs.existsSync(file) ? fs.statSync(file) : undefined;
   if (found && !found.isFile() && !found.isDirectory())
     return { failure: 'a socket, pipe or device, which cannot be sent' };
-  const read = readBytes(file, MOST_BYTES);
+  const read = readBytes(file, MAX_BYTES);
   if ('failure' in read) return read;
   const size = read.bytes.length;
   if (size === 0) return { fileKind: 'empty', size };

@@ -1,4 +1,4 @@
-import { expansionProblem, MOST_LEVELS, TOO_DEEP } from '../../input-limits';
+import { expansionProblem, MAX_LEVELS, TOO_DEEP } from '../../input-limits';
 import { ownValue } from '../../records';
 import { suggest } from '../../text/suggest';
 
@@ -122,7 +122,7 @@ function closingBrace(template: string, from: number): number | undefined {
     if (template.startsWith('$$', position)) position += 1;
     else if (template.startsWith('${', position)) {
       depth += 1;
-      if (depth > MOST_LEVELS) return undefined;
+      if (depth > MAX_LEVELS) return undefined;
       position += 1;
     } else if (template[position] === '}') {
       depth -= 1;

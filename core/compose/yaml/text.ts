@@ -14,7 +14,7 @@ const TAGS: Tags = [RESET, OVERRIDE].flatMap((tag): Tags => [
 ]);
 
 /** After so many errors of syntax, the text is most likely no YAML at all. */
-const MOST_ERRORS = 20;
+const MAX_ERRORS = 20;
 
 /** Parsed YAML with at most one document, or the problems that prevent the file from being read. */
 export type ComposeYaml = ParsedYaml | { problems: YamlError[] };
@@ -32,7 +32,7 @@ export function parseComposeYaml(text: string): ComposeYaml {
 
 function problemsOf({ documents: [first, second], slip, lineOf }: ParsedYaml): YamlError[] {
   if (slip) return [slip];
-  const errors = [...(first?.errors ?? []), ...(first?.warnings ?? [])].slice(0, MOST_ERRORS);
+  const errors = [...(first?.errors ?? []), ...(first?.warnings ?? [])].slice(0, MAX_ERRORS);
   const problems = errors.map((error) => new YamlError(describeError(error), lineOf(error.pos[0])));
   if (!second) return problems;
   const message =

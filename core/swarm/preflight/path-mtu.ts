@@ -21,7 +21,7 @@ const SIZES_PER_ROUND = 10;
 const PARTNERS = 3;
 
 /** A note names this many machines at most, and counts more. */
-const MOST_NAMES = 3;
+const MAX_NAMES = 3;
 
 /**
  * Returns the pairs to measure. Each member sends to the next one, so that every boundary between two groups of machines
@@ -69,7 +69,7 @@ export function mtuFindings(mtus: ReadonlyMap<string, MeasuredMtu>): Finding[] {
   return [
     {
       subject:
-        narrowest.length > MOST_NAMES ? `${narrowest.length} machines` : narrowest.map(([name]) => name).join(', '),
+        narrowest.length > MAX_NAMES ? `${narrowest.length} machines` : narrowest.map(([name]) => name).join(', '),
       severity: 'note',
       cause: `the MTU of the network is ${least}${sendsTooLarge ? ', less than that of the interface' : ''}`,
       why: 'larger packets are lost; a new swarm gets this MTU, unless `cluster.mtu` sets another',

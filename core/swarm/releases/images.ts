@@ -26,7 +26,7 @@ export interface ImageNeeds {
 export type Holdings = ReadonlyMap<string, 'present' | 'absent'>;
 
 /** In a large swarm, only the least busy nodes are likely to get a task. */
-const MOST_FURTHER_NODES = 8;
+const MAX_FURTHER_NODES = 8;
 
 /** How registries deny that they have an image. Docker Hub answers an unknown name by refusing the login. */
 const NOT_IN_REGISTRY = /(manifest|name) unknown|not found|does not exist|denied|unauthorized|no basic auth/i;
@@ -60,7 +60,7 @@ export function isPulledEarly({ spec, stopsOn }: Start): boolean {
 /** Lists the nodes that should have a service's image. For a service that doesn't stop first, any one node is enough. */
 export function nodesToPullOn({ spec, nodes, stopsOn }: Start, swarm: SwarmSnapshot, holdings: Holdings): ApiNode[] {
   const ranked = rankNodes(nodes, spec, loadIn(swarm), [(node) => stopsOn.includes(node)]);
-  if (stopsOn.length > 0) return ranked.slice(0, stopsOn.length + MOST_FURTHER_NODES);
+  if (stopsOn.length > 0) return ranked.slice(0, stopsOn.length + MAX_FURTHER_NODES);
   return [...holdings.values()].includes('present') ? [] : ranked.slice(0, 1);
 }
 

@@ -28,7 +28,7 @@ export interface ServerReading extends TaskSockets {
 }
 
 /** Each request starts processes on the node. */
-const MOST_ROUTES = 10;
+const MAX_ROUTES = 10;
 
 /** Returns the routes on which to try a service; one for each of its ports comes first. */
 export function routesTo(service: string, routes: readonly SiteRoute[]): SiteRoute[] {
@@ -36,7 +36,7 @@ export function routesTo(service: string, routes: readonly SiteRoute[]): SiteRou
     .filter((route) => route.service === service)
     .sort((one, other) => compareNames(urlOf(one), urlOf(other)));
   const firstOfPorts = [...grouped(own, ({ port }) => String(port)).values()].map(([first]) => first);
-  return [...new Set([...firstOfPorts, ...own])].slice(0, MOST_ROUTES);
+  return [...new Set([...firstOfPorts, ...own])].slice(0, MAX_ROUTES);
 }
 
 export function urlOf({ name, path }: SiteRoute): string {

@@ -119,7 +119,7 @@ export function unmetReservations(
       const each = describeReplicas(spec);
       const left = listFirst(
         rooms.map(({ node, free }) => `${text(free)} on ${nameOf(node)}`),
-        MOST_NAMED,
+        MAX_NAMED,
       );
       return [
         {
@@ -132,7 +132,7 @@ export function unmetReservations(
   );
 }
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 /** @param places number of tasks for which each node has room */
 function hasRoom(spec: ServiceSpec, places: readonly number[]): boolean {

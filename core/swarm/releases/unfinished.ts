@@ -96,7 +96,7 @@ export function stillUnfinished(
 }
 
 const LONGEST_LINE = 400;
-const MOST_LINES = 20;
+const MAX_LINES = 20;
 
 /** Returns what to record of an error. @param text the whole error, without secrets */
 export function recordedFailure(text: string, { summary, ...facts }: Partial<FailureFacts> = {}): RecordedFailure {
@@ -113,7 +113,7 @@ function causeLines(text: string): string[] {
 function shortened(lines: readonly string[]): string {
   // The last lines say what has become of the services.
   const kept =
-    lines.length > MOST_LINES ? [...lines.slice(0, MOST_LINES / 2), '…', ...lines.slice(-MOST_LINES / 2)] : lines;
+    lines.length > MAX_LINES ? [...lines.slice(0, MAX_LINES / 2), '…', ...lines.slice(-MAX_LINES / 2)] : lines;
   return kept
     .filter((line) => line.trim() !== '')
     .map((line) => printable(stripVTControlCharacters(line)))

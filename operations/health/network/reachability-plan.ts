@@ -18,9 +18,9 @@ import { meshAddressOf } from '../../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../../core/swarm/snapshot';
 
 /** Limits for one node, as each test connection starts a process there. */
-const MOST_PORTS = 50;
-const MOST_TASK_NODES = 10;
-const MOST_TASKS_OF_PORT = 3;
+const MAX_PORTS = 50;
+const MAX_TASK_NODES = 10;
+const MAX_TASKS_OF_PORT = 3;
 
 export interface Port extends ServicePort, PortTarget {
   /** The rule that lets other nodes in; undefined if they are kept out on purpose. */
@@ -62,7 +62,7 @@ export function plansOf(
     const tried = sample(
       ports.filter(({ canBeTried }) => canBeTried),
       index,
-      MOST_PORTS,
+      MAX_PORTS,
     );
     const remote = tried
       .filter(({ mode }) => mode !== 'host')
@@ -70,7 +70,7 @@ export function plansOf(
       .filter(({ task }) => task.address && task.node !== node);
     const onePerNode = [...new Map(remote.map((probe) => [probe.task.node, probe])).values()];
     const neighbour = nodes.length > 1 ? nodes[(index + 1) % nodes.length] : undefined;
-    return { node, ports, tried, neighbour, direct: sample(onePerNode, index, MOST_TASK_NODES) };
+    return { node, ports, tried, neighbour, direct: sample(onePerNode, index, MAX_TASK_NODES) };
   });
 }
 
@@ -122,7 +122,7 @@ function sample<Item>(items: readonly Item[], part: number, size: number): Item[
 /** Returns some tasks that a connection to the node may reach, each on another node. */
 export function tasksBehind({ mode, tasks }: Port, node: ApiNode): PortTask[] {
   const reached = tasks.filter((task) => mode !== 'host' || task.node === node);
-  return [...new Map(reached.map((task) => [task.node, task])).values()].slice(0, MOST_TASKS_OF_PORT);
+  return [...new Map(reached.map((task) => [task.node, task])).values()].slice(0, MAX_TASKS_OF_PORT);
 }
 
 /** Returns the target of reachability.sh for a node's own port. */

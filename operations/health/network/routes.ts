@@ -35,7 +35,7 @@ export interface RouteHealth {
 }
 
 /** Maximum number of nodes to test for each service. Every connection takes three processes on the proxy's node. */
-const MOST_NODES = 10;
+const MAX_NODES = 10;
 
 /** @param answerSeconds time for a server to begin its answer */
 export async function readRoutes(
@@ -128,7 +128,7 @@ function probesOf(
   const attachmentsOf = ({ container }: RunningTask): NonNullable<ApiTask['NetworksAttachments']> =>
     snapshot.tasks.find(({ Status }) => Status.ContainerStatus?.ContainerID === container)?.NetworksAttachments ?? [];
   const networks = new Set(attachmentsOf(gateway).map(({ Network }) => Network.ID));
-  const onePerNode = [...new Map(tasks.map((task) => [task.node.ID, task])).values()].slice(0, MOST_NODES);
+  const onePerNode = [...new Map(tasks.map((task) => [task.node.ID, task])).values()].slice(0, MAX_NODES);
   const direct = onePerNode.flatMap((task) => {
     const [address] = attachmentsOf(task).find(({ Network }) => networks.has(Network.ID))?.Addresses ?? [];
     return address === undefined ? [] : { to: `${address.replace(/\/.*/, '')}:${route.port}`, task };

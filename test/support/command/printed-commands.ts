@@ -7,7 +7,7 @@ type Node = Record<string, unknown> & { type?: string };
 /** Stands for a value that is only known at run time. */
 const UNKNOWN = 'x';
 /** Limits the combinations of a text with many conditions. */
-const MOST_VARIANTS = 32;
+const MAX_VARIANTS = 32;
 
 interface Scope {
   /** Constants and functions of the file, and exported functions of all files, by name. */
@@ -78,7 +78,7 @@ function nameOf(node: unknown): string {
 
 function joined(parts: readonly string[][], separator = ''): string[] {
   return parts.reduce((texts, part) =>
-    texts.flatMap((text) => part.map((one) => [text, one].filter(Boolean).join(separator))).slice(0, MOST_VARIANTS),
+    texts.flatMap((text) => part.map((one) => [text, one].filter(Boolean).join(separator))).slice(0, MAX_VARIANTS),
   );
 }
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { type Layout, LAYOUTS } from './database';
 import { required } from './files';
-import { KINDS, MOST_NODES, Situation, type Start, type Step } from './steps';
+import { KINDS, MAX_NODES, Situation, type Start, type Step } from './steps';
 
 /** The steps come after a first `up`. */
 export interface History extends Start {
@@ -34,7 +34,7 @@ export function historyOf(seed: number): History {
     let rest = random() * all.reduce((sum, one) => sum + weightOf(one), 0);
     return all.find((one) => (rest -= weightOf(one)) < 0);
   };
-  const size = between(1, MOST_NODES);
+  const size = between(1, MAX_NODES);
   const managers = size >= 3 && random() < 0.6 ? 3 : 1;
   const start = { managers, workers: size - managers, layout: required(pick(Object.keys(LAYOUTS) as Layout[])) };
   const now = new Situation(start);

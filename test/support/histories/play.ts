@@ -19,7 +19,7 @@ import { EarlyEnd, Violation } from './violation';
 import { type Container, serviceWithRole, type World } from './world';
 
 /** One fix may uncover the next problem, but a user shouldn't need more commands than this. */
-const MOST_FIXES = 2;
+const MAX_FIXES = 2;
 
 export interface Outcome {
   /** Number of the history's steps that were begun. */
@@ -120,7 +120,7 @@ class Player {
     await this.observe('world');
     let [result, isDeployed] = [await this.status(), rules.isDeployed];
     for (let fixes = 0; result.status !== 0 || !isDeployed;) {
-      if (result.status !== 0 && ++fixes > MOST_FIXES) throw new Violation(6, 'the printed fixes don’t help');
+      if (result.status !== 0 && ++fixes > MAX_FIXES) throw new Violation(6, 'the printed fixes don’t help');
       const { words, startsEmpty } = result.status === 0 ? { words: ['up'], startsEmpty: false } : fixIn(result.text);
       now.agreesToTakeover ||= result.text.includes(`${TAKE_OVER}=${ENVIRONMENT} `);
       const [command = '', ...options] = words.filter((word) => word !== ENVIRONMENT);

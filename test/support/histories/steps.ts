@@ -24,7 +24,7 @@ import {
 /** A kind and its arguments, such as `replicas web 3`. */
 export type Step = string;
 
-export const MOST_NODES = 5;
+export const MAX_NODES = 5;
 
 /** What the first `up` deploys. */
 export interface Start {
@@ -277,7 +277,7 @@ const EDITS: Record<string, Omit<Kind, 'group'>> = {
   },
   'add-node': {
     weight: 2,
-    choices: ({ files }) => when(files.nodes.length < MOST_NODES),
+    choices: ({ files }) => when(files.nodes.length < MAX_NODES),
     apply: (now) => now.files.nodes.push({ name: `node${++now.machines}`, role: 'worker', availability: 'active' }),
   },
   // A worker takes the place of a manager.

@@ -16,7 +16,7 @@ const MEMORY = 1e9;
 const OLD_TASK_TIMEOUT = 60_000;
 
 /** After this number of failed tasks of a service on a node, swarm prefers the others (swarmkit scheduler.go, maxFailures). */
-const MOST_FAILURES = 5;
+const MAX_FAILURES = 5;
 
 /** The programs in the containers of a test. With them, updates replace one task at a time, and restarts take a while. */
 export interface Programs {
@@ -245,7 +245,7 @@ export class Workload {
       this.tasksOf(service).filter((other) => other.member === one && other.endsAt === undefined).length;
     const isFaulty = (one: Member): boolean =>
       this.tasksOf(service).filter((other) => other.member === one && other.hasFailed && !other.isStale).length >=
-      MOST_FAILURES;
+      MAX_FAILURES;
     const [member] = fitting
       .filter((one) => limit === 0 || replicasOn(one) < limit)
       .filter(
