@@ -4,7 +4,7 @@ import { type EnvironmentFile } from '../config/schema';
 import { HostKeys } from '../config/ssh/host-keys';
 import { Failure, hasCode } from '../core/errors';
 import { type StoredResource } from '../core/state/exported';
-import { holdingsIn, ifLostForGood, unfinishedRestore } from '../core/swarm/data/restore/loss';
+import { ifLostForGood, storedEnvironmentIn, unfinishedRestore } from '../core/swarm/data/restore/loss';
 import { type Access, type AccessContext } from '../operations/access/access';
 import { findLoss } from '../operations/data/loss';
 import { NoManager } from '../operations/no-manager';
@@ -71,7 +71,7 @@ export async function explainLoss(
     return new Failure({ cause, fix }, { cause: error });
   }
   if (!(hasCode(error, 'no-nodes') || (error instanceof NoManager && !error.isLoginRefused))) return error;
-  const holdings = holdingsIn(agreementsOf(running), resources);
+  const holdings = storedEnvironmentIn(agreementsOf(running), resources);
   if (hasCode(error, 'no-nodes') && holdings.data.length === 0) return error;
   const machines = presentMachines(running, resources);
   const isOff = error instanceof NoManager && error.areAllOff && !machines.some(({ hasMoved }) => hasMoved);

@@ -13,7 +13,7 @@ export interface NamedEnvironment {
 }
 
 /** What the arguments of a subcommand name. */
-export interface Target extends NamedEnvironment {
+export interface CommandTarget extends NamedEnvironment {
   /** Additional options for Pulumi. */
   options: string[];
 }
@@ -39,7 +39,7 @@ export function collect(value: string, earlier: string[] = []): string[] {
  * Parses the arguments of such a subcommand. @throws Failure (`usage`) if the name is missing and there isn't exactly one
  * environment, or if an option would wipe the environment file
  */
-export function targetOf(first: string | undefined, rest: readonly string[] = []): Target {
+export function targetOf(first: string | undefined, rest: readonly string[] = []): CommandTarget {
   const project = Project.find();
   const isName = first !== undefined && !first.startsWith('-');
   const environment = isName ? first : onlyEnvironment(project.environments);

@@ -3,7 +3,7 @@ import { messageOf } from '../core/errors';
 import { withDefaultLimits } from '../operations/access/limits';
 import { ForeignSwarm } from '../operations/access/ownership';
 import { type Finding, findingText, isProblem } from '../operations/health/findings';
-import { awaitHealth, type WaitOptions, type Scope, type Settled } from '../operations/health/settle';
+import { awaitHealth, type HealthScope, type WaitOptions, type Settled } from '../operations/health/settle';
 import { declaredIn } from './declared';
 import { recordSuccess } from './deploy/unfinished-steps';
 import { explainLoss } from './loss';
@@ -16,7 +16,11 @@ interface SettleOptions extends Partial<Pick<WaitOptions, 'isBeingIssued' | 'ask
 }
 
 /** Waits for services and ports that may still be starting. @throws Error if no manager answers */
-export async function settle(running: RunningEnvironment, scope: Scope, options: SettleOptions = {}): Promise<Settled> {
+export async function settle(
+  running: RunningEnvironment,
+  scope: HealthScope,
+  options: SettleOptions = {},
+): Promise<Settled> {
   const { isBeingIssued, ask, finished, status = printError } = options;
   const { downSeconds: nodeSeconds } = withDefaultLimits(running.nodes[0]?.limits);
   try {

@@ -13,7 +13,7 @@ import type { BuilderNode } from './stacks/images';
 import { swarmSettingsOf, type TargetSettings } from './swarm-settings';
 
 /** Where an application runs. This differs between an application in the environment's own program and a guest. */
-export interface Surroundings {
+export interface ApplicationSurroundings {
   target: TargetSettings;
   /** Unique among the applications of the swarm. */
   uniqueName: string;
@@ -26,7 +26,7 @@ export interface Surroundings {
 /** @throws EnvironmentError with every problem found, one a line */
 export function readApplication(
   valid: ValidSettings<ApplicationEntry>,
-  { target, uniqueName, nodes, reserve, check }: Surroundings,
+  { target, uniqueName, nodes, reserve, check }: ApplicationSurroundings,
 ): ApplicationSettings {
   const { startFirst = target.startFirst, backup, registries } = valid.written;
   const written = { ...valid.written, ...swarmSettingsOf(target), startFirst };

@@ -47,7 +47,7 @@ export interface ApplicationSettings {
 }
 
 /** A complete environment (one Pulumi stack, from machines to compose stacks). Its own stacks are its first application. A source in its firewall rules may be an output. */
-export interface Environment extends ApplicationSettings {
+export interface ParsedEnvironment extends ApplicationSettings {
   /** The key that machines share, if it is known before any resource exists. */
   login?: ProviderArgs['login'];
   engine: EnvironmentFile['engine'];

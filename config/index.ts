@@ -1,3 +1,3 @@
-export type { ApplicationSettings, Environment } from './environment';
+export type { ApplicationSettings, ParsedEnvironment } from './environment';
 export { loadEnvironment, openArguments, openEnvironmentFile } from './load';
 export { EnvironmentError } from './problems';

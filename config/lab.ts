@@ -3,14 +3,14 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import type { Problem } from '../core/problem';
 import { readText } from '../core/read-text';
-import type { Environment } from './environment';
+import type { ParsedEnvironment } from './environment';
 import { cacheFolder } from './file/paths';
 
 /**
  * Reports nodes that take the address of an existing lab machine with another name. Pulumi creates the new machine
  * before it deletes the old one, and two machines can't have the same address.
  */
-export function labProblems({ nodes }: Pick<Environment, 'nodes'>): Problem[] {
+export function labProblems({ nodes }: Pick<ParsedEnvironment, 'nodes'>): Problem[] {
   return nodes.flatMap(({ machine }) => {
     if (machine.kind !== 'uml') return [];
     const { name, address, lab } = machine;

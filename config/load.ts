@@ -1,14 +1,14 @@
 import * as pulumi from '@pulumi/pulumi';
 import { warn } from '../components/under-mocks';
 import { readSource } from '../core/read-text';
-import type { Environment } from './environment';
+import type { ParsedEnvironment } from './environment';
 import { CONFIG_KEY } from './file/environment-file';
 import { labProblems } from './lab';
 import { exampleProblems } from './machines/aws';
 import { packageProblems } from './package';
 import { agentWarnings, pluginProblems } from './plugins';
 import { EnvironmentError } from './problems';
-import { readEnvironment, type Check } from './read';
+import { type EnvironmentCheck, readEnvironment } from './read';
 import { environmentSchema } from './schema';
 import { guestSchema } from './schema/application';
 import { OpenedSource } from './source';
@@ -53,7 +53,7 @@ export function openArguments(component: 'environment' | 'application', name: st
  * Reads an environment, checks that this computer can run it, and logs its warnings.
  * @throws EnvironmentError with every problem found, one a line, before any resource is registered
  */
-export function loadEnvironment(source: OpenedSource = openEnvironmentFile()): Environment {
+export function loadEnvironment(source: OpenedSource = openEnvironmentFile()): ParsedEnvironment {
   const environment = readEnvironment(source, checkHere);
   for (const warning of environment.warnings) warn(warning);
   // These are about the computer, so a unit test of the program doesn't get them.
@@ -61,7 +61,7 @@ export function loadEnvironment(source: OpenedSource = openEnvironmentFile()): E
   return environment;
 }
 
-function checkHere(environment: Environment): ReturnType<Check> {
+function checkHere(environment: ParsedEnvironment): ReturnType<EnvironmentCheck> {
   const problems = [...packageProblems(environment), ...pluginProblems(environment), ...labProblems(environment)];
   const examples = exampleProblems(environment);
   // A preview creates nothing, and may show what an example would make.

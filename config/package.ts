@@ -3,10 +3,10 @@ import { createRequire } from 'node:module';
 import { isPackaged } from '../core/command-line';
 import type { Problem } from '../core/problem';
 import { devDependencies } from '../package.json';
-import type { Environment } from './environment';
+import type { ParsedEnvironment } from './environment';
 import { traitsOf } from './machines/kinds';
 
-export function packageProblems({ nodes }: Pick<Environment, 'nodes'>): Problem[] {
+export function packageProblems({ nodes }: Pick<ParsedEnvironment, 'nodes'>): Problem[] {
   const { needsLab, needsAws } = traitsOf(nodes[0]?.machine.kind);
   if (isPackaged() && needsLab) {
     const message =

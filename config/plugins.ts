@@ -4,13 +4,13 @@ import * as path from 'node:path';
 import { version as dockerVersion } from '@pulumi/docker/package.json';
 import type { Problem } from '../core/problem';
 import { isBuiltOnNodes } from '../core/registries';
-import type { Environment } from './environment';
+import type { ParsedEnvironment } from './environment';
 
 /**
  * Reports official plugins that the environment needs but that are neither installed nor can be downloaded
  * automatically, as on a computer that reaches only package registries.
  */
-export function pluginProblems({ images }: Pick<Environment, 'images'>): Problem[] {
+export function pluginProblems({ images }: Pick<ParsedEnvironment, 'images'>): Problem[] {
   if (process.env.PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION !== 'true') return [];
   const pushed = images.filter(({ repository, from }) => !isBuiltOnNodes(repository) && !from);
   if (pushed.length === 0 || hasPlugin('docker', dockerVersion)) return [];

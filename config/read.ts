@@ -5,7 +5,7 @@ import type { Problem } from '../core/problem';
 import { addressWarnings } from './addresses';
 import { backupProblems, backupSettings } from './backup';
 import { checkpointWarnings } from './checkpoints';
-import type { Environment, NodeSettings } from './environment';
+import type { NodeSettings, ParsedEnvironment } from './environment';
 import { neededNames } from './file/names';
 import { dockerDiskOf, firewallOf, hostSettings, unusualDataRoot } from './hosts';
 import { declareHttps } from './https';
@@ -24,10 +24,10 @@ import { withOutputs } from './stand-ins';
 import { swarmSettingsOf } from './swarm-settings';
 
 /** Finds further problems of a valid environment. */
-export type Check = (environment: Environment) => { problems: Problem[]; warnings: Problem[] };
+export type EnvironmentCheck = (environment: ParsedEnvironment) => { problems: Problem[]; warnings: Problem[] };
 
 /** Validates an environment, with the settings of its shared files, and fills in its defaults. @throws EnvironmentError */
-export function readEnvironment(given: EnvironmentSource | OpenedSource, check?: Check): Environment {
+export function readEnvironment(given: EnvironmentSource | OpenedSource, check?: EnvironmentCheck): ParsedEnvironment {
   const source = given instanceof OpenedSource ? given : new OpenedSource(given);
   const { name } = source;
   const valid = source.validate(environmentSchema);
@@ -82,7 +82,7 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
   const { protect, rotateJoinTokens, rotateUnlockKey, encryptNetworks, ...others } = entries.cluster;
   const { defaultAddressPools, subnetSize, dataPathPort, mtu, ...spec } = others;
   const [first] = nodes.sort(byName).map(({ machine }) => machine);
-  const environment: Environment = {
+  const environment: ParsedEnvironment = {
     ...application,
     // Keys of created machines aren't known in time.
     login: first?.kind === 'existing' ? secrets.knownKeyOf(first.connection) : undefined,

@@ -7,7 +7,7 @@ import type { PortRules } from '../core/hosts/published-ports';
 import type { HttpsAccess } from '../core/https/sites';
 import { isRecord } from '../core/records';
 import type { Connection } from '../core/ssh/connection';
-import { type Environment } from './environment';
+import { type ParsedEnvironment } from './environment';
 import type { TargetSettings } from './swarm-settings';
 
 /** @internal Rises with a change that an older package would misread. */
@@ -56,7 +56,12 @@ export interface Target {
 }
 
 /** @internal Returns the settings of an environment that its applications depend on. */
-export function targetSettingsOf({ swarm, https, backup, startFirst }: Environment): Omit<TargetSettings, 'name'> {
+export function targetSettingsOf({
+  swarm,
+  https,
+  backup,
+  startFirst,
+}: ParsedEnvironment): Omit<TargetSettings, 'name'> {
   const settings = { ...swarm, hasBackups: backup !== undefined, startFirst };
   if (!https) return settings;
   const { image, issuer, http, count, directory, hasAuthority, clientPort } = https;

@@ -1,7 +1,7 @@
 /** Declares the images and stacks of an application, on a swarm of the same program or as a guest. */
 import type * as pulumi from '@pulumi/pulumi';
 import type { ComponentOptions } from '../components/options';
-import type { Deployment } from '../components/stacks';
+import type { StackDeployer } from '../components/stacks';
 import { warn } from '../components/under-mocks';
 import type { ApplicationSettings } from '../config';
 import { declareApplication } from './intent';
@@ -26,7 +26,7 @@ export function deployApplication(
   settings: ApplicationSettings,
   swarm: DeclaredSwarm,
   options: ChildOptions,
-): Deployment {
+): StackDeployer {
   const { target, hosts, provider, resource, portFilters, proxies, architectures } = swarm;
   for (const warning of settings.warnings) warn(warning);
   const steps = new ImagesAndStacks(settings, architectures, target.limits, { ...options, provider });

@@ -4,7 +4,7 @@ import type { Machine } from '../components/machines';
 import type { FoundMachine, Preflight } from '../components/resources';
 import type { NodeSummary, Swarm } from '../components/swarm';
 import { programAsOwner } from '../components/swarm/owner';
-import type { Environment } from '../config';
+import type { ParsedEnvironment } from '../config';
 import { type Target, TARGET_FORMAT, targetSettingsOf } from '../config/target';
 import type { EnvironmentAccess } from './access';
 import { withoutUnknowns } from '../components/known-outputs';
@@ -20,7 +20,7 @@ interface Parts {
  * It depends on no stack, and leaves out a node that has failed to join. So guests go on after a failure of the owner.
  * @returns undefined if the environment takes no guests
  */
-export function exportTarget(environment: Environment, parts: Parts): pulumi.Output<Target> | undefined {
+export function exportTarget(environment: ParsedEnvironment, parts: Parts): pulumi.Output<Target> | undefined {
   const { guests, limits, portRules } = environment;
   const { swarm, preflight, machines, https } = parts;
   if (!guests) return undefined;

@@ -4,13 +4,13 @@ import type { Machine } from '../components/machines';
 import { keepingKey, resourceName, type ComponentOptions } from '../components/options';
 import { KeyPair } from '../components/resources';
 import type { StackDeclaration } from '../components/stacks';
-import type { Environment } from '../config';
+import type { ParsedEnvironment } from '../config';
 import { FILES, HTTPS_STACK } from '../core/https/sites';
 import type { EnvironmentAccess } from './access';
 
 /** @returns the environment's stacks, with the authority among the proxies' secrets; and the output `access.https` */
 export function serveHttps(
-  { name, https, stacks }: Pick<Environment, 'name' | 'https' | 'stacks'>,
+  { name, https, stacks }: Pick<ParsedEnvironment, 'name' | 'https' | 'stacks'>,
   machines: readonly Machine[],
   options: ComponentOptions,
 ): { stacks: StackDeclaration[]; access?: EnvironmentAccess['https'] } {

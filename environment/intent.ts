@@ -2,7 +2,7 @@
 import * as pulumi from '@pulumi/pulumi';
 import { isDeferred, knownTexts } from '../components/deferred';
 import { valueOr } from '../components/known-outputs';
-import type { ApplicationSettings, Environment } from '../config';
+import type { ApplicationSettings, ParsedEnvironment } from '../config';
 import { besideCompose, type ComposeFiles } from '../core/compose/files';
 import type { StackModel } from '../core/compose/model';
 import { type ConfigDigests, digestOf } from '../core/compose/objects/kept';
@@ -17,7 +17,7 @@ import { DECLARE_APPLICATION, DECLARE_INTENT, type Intent } from '../core/swarm/
  * @returns an empty list for Preflight's `dependsOn`, which resolves once the provider has the intent
  */
 export async function declareIntent(
-  environment: Environment,
+  environment: ParsedEnvironment,
   provider: pulumi.ProviderResource,
 ): Promise<pulumi.Resource[]> {
   if (pulumi.runtime.isDryRun()) return [];

@@ -1,5 +1,5 @@
 /** Lets the applications of a program find the environment whose `target` they are given. */
-import type { ApplicationSettings, Environment } from '../config';
+import type { ApplicationSettings, ParsedEnvironment } from '../config';
 import { readApplication } from '../config/application';
 import type { ApplicationEntry } from '../config/schema/application';
 import type { ValidSettings } from '../config/source';
@@ -13,7 +13,7 @@ const LOCAL = Symbol('the environment of this target');
 /** An environment as the applications of its own program see it. */
 export class LocalTarget {
   constructor(
-    private readonly environment: Environment,
+    private readonly environment: ParsedEnvironment,
     readonly swarm: DeclaredSwarm,
   ) {}
 

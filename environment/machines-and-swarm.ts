@@ -7,7 +7,7 @@ import { type ComponentOptions, resourceName } from '../components/options';
 import { Provider } from '../components/resources';
 import type { ComposeStackArgs } from '../components/stacks';
 import { dockerHost, managerEndpoints, Swarm } from '../components/swarm';
-import type { Environment } from '../config';
+import type { ParsedEnvironment } from '../config';
 import { restoreRequest } from '../core/restore-request';
 import { checkEdit } from './check-edit';
 import { exportTarget } from './exported-target';
@@ -34,7 +34,7 @@ export interface OwnSwarm {
 
 /** @internal @param options `aliases` are those of the provider */
 export function declareEnvironment(
-  environment: Environment,
+  environment: ParsedEnvironment,
   parent: pulumi.Resource,
   { namePrefix = '', aliases }: Pick<ComponentOptions, 'namePrefix' | 'aliases'>,
 ): OwnSwarm {

@@ -1,6 +1,6 @@
 /** Keeps the resources of a renamed environment. */
 import * as pulumi from '@pulumi/pulumi';
-import type { Environment } from '../config';
+import type { ParsedEnvironment } from '../config';
 import { traitsOf } from '../config/machines/kinds';
 import { Agreements } from '../core/agreements';
 import { isRecord } from '../core/records';
@@ -10,7 +10,7 @@ import { isRecord } from '../core/records';
  * if a resource's name begins with its parent's, and no longer once a refused run has stored the parent's new name.
  */
 export function followRenames(
-  environment: Pick<Environment, 'name' | 'nodes'>,
+  environment: Pick<ParsedEnvironment, 'name' | 'nodes'>,
   { aliases = [] }: pulumi.ComponentResourceOptions,
 ): pulumi.ResourceTransformation {
   const { name } = environment;
@@ -28,7 +28,7 @@ export function followRenames(
 }
 
 /** The run after `pulumi stack rename` has the former name in `SWARM_TAKE_FROM`. */
-function formerStackName({ name, nodes }: Pick<Environment, 'name' | 'nodes'>): string | undefined {
+function formerStackName({ name, nodes }: Pick<ParsedEnvironment, 'name' | 'nodes'>): string | undefined {
   if (name !== pulumi.getStack()) return undefined;
   // Machines that the program creates are named after the environment too, and no alias would keep them.
   if (nodes.some(({ machine }) => traitsOf(machine.kind).isCreated)) return undefined;

@@ -2,7 +2,7 @@
 import type * as pulumi from '@pulumi/pulumi';
 import { type BuiltOnNodes, buildOnNodes, type ImageHost, promoteImages, type Promotion } from '../components/images';
 import type { ComponentOptions } from '../components/options';
-import { type ComposeStackArgs, Deployment, type DeploymentArgs, imagesRunBy } from '../components/stacks';
+import { type ComposeStackArgs, type DeploymentArgs, imagesRunBy, StackDeployer } from '../components/stacks';
 import type { Swarm } from '../components/swarm';
 import type { ApplicationSettings } from '../config';
 import { isBuiltOnNodes } from '../core/registries';
@@ -61,9 +61,9 @@ export class ImagesAndStacks {
   deploy(
     { target, hosts, activeNodeIds, ready }: SwarmParts,
     more: Partial<Pick<DeploymentArgs, 'stacks' | 'routes'>>,
-  ): Deployment {
+  ): StackDeployer {
     const { name, images, stacks, registries, volumes, startFirst } = this.settings;
-    return new Deployment(
+    return new StackDeployer(
       {
         ...target,
         registries,

@@ -8,7 +8,7 @@ import { isJob } from '../../core/swarm/services/mode';
 import { stackOf } from '../../core/swarm/specs';
 import { type Emptying, emptyVolume, planEmptying } from '../../operations/volumes/empty';
 import type { VolumeSwarm } from '../../operations/volumes/swarm';
-import { ENVIRONMENT_HELP, type Target, targetOf } from '../target';
+import { type CommandTarget, ENVIRONMENT_HELP, targetOf } from '../target';
 import { endInterruption } from '../terminal/process';
 import { confirm } from '../terminal/question';
 import { consequences } from './remove-volume';
@@ -34,7 +34,7 @@ export function addEmpty(volumes: Command): void {
     });
 }
 
-async function ask(target: Target, volume: string): Promise<Emptying> {
+async function ask(target: CommandTarget, volume: string): Promise<Emptying> {
   const { emptying, list } = await withVolumes(target, console.error, async (swarm, running) => ({
     emptying: await planEmptying(swarm, volume),
     list: await listWithBackups(swarm, running, volume),

@@ -8,7 +8,7 @@ import { type StoredResource } from '../../core/state/exported';
 import { withoutMachines } from '../../core/state/forget';
 import { stackEncoding } from '../../core/state/stack-encoding';
 import { digestKey } from '../../core/swarm/data/restore/images';
-import { emptyStartCommand, holdingsIn, otherKeysText } from '../../core/swarm/data/restore/loss';
+import { emptyStartCommand, otherKeysText, storedEnvironmentIn } from '../../core/swarm/data/restore/loss';
 import { parseRestored, type RestoredData } from '../../core/swarm/data/restore/restored';
 import { restoreCommand } from '../../core/swarm/data/volumes/advice';
 import { readSwarm } from '../../operations/access/services';
@@ -24,14 +24,18 @@ import { exportState, importState, resourcesOf } from '../project/pulumi/state';
 import { requireState, stackExists } from '../project/state/presence';
 import { recover } from '../project/state/recover';
 import { type Screen } from '../screen/screen';
-import { agreementsOf, type Target } from '../target';
+import { agreementsOf, type CommandTarget } from '../target';
 import { print, printError } from '../terminal/print';
 import { readRestoreRecord, type RestoreRecord, writeRestoreRecord } from './restore-record';
 
 /** Prints "active" on a machine that is in a swarm, or "locked" while it waits for the unlock key. */
 const SWARM_STATE = "docker info --format '{{.Swarm.LocalNodeState}}'";
 
-export async function restoreEnvironment(target: Target, screen: Screen, before: Date | undefined): Promise<void> {
+export async function restoreEnvironment(
+  target: CommandTarget,
+  screen: Screen,
+  before: Date | undefined,
+): Promise<void> {
   const { project, environment } = target;
   const record = await begin(target, before);
   Object.assign(process.env, restoreVariables(environment, record));
@@ -70,7 +74,7 @@ export async function restoreEnvironment(target: Target, screen: Screen, before:
 }
 
 /** Records the restore, and removes the lost machines from the state. A refusal leaves both as they were. */
-async function begin(target: Target, before: Date | undefined): Promise<RestoreRecord> {
+async function begin(target: CommandTarget, before: Date | undefined): Promise<RestoreRecord> {
   requireState(target);
   const earlier = readRestoreRecord(target);
   if (earlier) {
@@ -99,7 +103,7 @@ async function inspect(
 ): Promise<Pick<RestoreRecord, 'digests' | 'surviving'> | undefined> {
   const { environment, agreements, resources, storedNodes } = running;
   const machines = presentMachines(running, resources).filter(({ isDeclared }) => isDeclared);
-  const holdings = holdingsIn(agreements, resources);
+  const holdings = storedEnvironmentIn(agreements, resources);
   const [results, sightings] = await Promise.all([
     // A machine may only have got another address or host key.
     runOn(running, [...storedNodes, ...machines], SWARM_STATE),
@@ -148,7 +152,7 @@ function stillExists(environment: string, members: readonly string[]): Error {
 }
 
 /** Removes what was done on lost machines from the state. A copy of the whole state stays in the project's folder. */
-function forgetMachines(target: Target, isContinued: boolean): void {
+function forgetMachines(target: CommandTarget, isContinued: boolean): void {
   const { project, environment } = target;
   const copy = project.statePath(`before-restore-${environment}.json`);
   const state = exportState(target);
@@ -175,7 +179,7 @@ function digestsIn(resources: readonly StoredResource[]): Record<string, string>
   return Object.fromEntries(digests);
 }
 
-function restoredIn(target: Target): RestoredData[] {
+function restoredIn(target: CommandTarget): RestoredData[] {
   return resourcesOf(target)
     .filter(({ type }) => type === 'swarm:index:Backup')
     .map(({ outputs }) => parseRestored((outputs as { restoredData?: string }).restoredData));

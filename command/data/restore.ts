@@ -8,7 +8,7 @@ import { restoreVolume, type VolumeRestore } from '../../operations/volumes/rest
 import { Project } from '../project/project';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { stacksAmong } from '../stored';
-import { environmentCommand, targetOf, type Target } from '../target';
+import { type CommandTarget, environmentCommand, targetOf } from '../target';
 import { reportVerdict, settle } from '../verdict';
 import { nodesWithBackups, readSnapshots } from './backup-nodes';
 import { restoreEnding } from './restore-ending';
@@ -71,7 +71,7 @@ function requireProject(environment: string | undefined): void {
   }
 }
 
-async function restoreOneVolume(target: Target, request: VolumeRestore): Promise<void> {
+async function restoreOneVolume(target: CommandTarget, request: VolumeRestore): Promise<void> {
   await changeVolume(target, 'restore', request.volume, async (swarm, running) => {
     const snapshots = await readSnapshots(nodesWithBackups(running), running);
     const stacks = stacksAmong(running.resources);

@@ -7,14 +7,14 @@ import { VolumeSwarm } from '../../operations/volumes/swarm';
 import { readOwnVolumes, requireOwnVolume } from '../guests/volumes';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { stacksAmong } from '../stored';
-import { type Target } from '../target';
+import { type CommandTarget } from '../target';
 import { printError } from '../terminal/print';
 import { INTERRUPTED, interruption, ProgramFailure } from '../terminal/process';
 import { backupNodesAmong, readSnapshots } from './backup-nodes';
 
 /** Runs a move, restore, reset or removal with the swarm's lock. */
 export async function changeVolume(
-  target: Target,
+  target: CommandTarget,
   change: 'move' | 'restore' | 'reset' | 'removal',
   volume: string,
   work: (swarm: VolumeSwarm, running: RunningEnvironment) => Promise<void>,
@@ -31,7 +31,7 @@ export async function changeVolume(
 }
 
 export async function withVolumes<T>(
-  target: Target,
+  target: CommandTarget,
   print: (message: string) => void,
   work: (swarm: VolumeSwarm, running: RunningEnvironment) => Promise<T>,
 ): Promise<T> {

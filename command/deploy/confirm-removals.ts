@@ -9,7 +9,7 @@ import { allResourcesOf, encryptedResourcesOf } from '../project/pulumi/state';
 import { type Planned } from '../project/pulumi/steps';
 import { type Screen } from '../screen/screen';
 import { guestAmong } from '../stored';
-import type { Target } from '../target';
+import type { CommandTarget } from '../target';
 import { ProgramFailure } from '../terminal/process';
 import { AGREE_FIX, confirm } from '../terminal/question';
 import { givenUpVolumeLines } from './given-up-volumes';
@@ -36,7 +36,7 @@ function isDeployJob(): boolean {
  * @throws Error if `pulumi up` would remove nodes or stacks or undo a commit, and the user doesn't agree
  */
 export async function confirmUp(
-  target: Target,
+  target: CommandTarget,
   screen: Screen,
   checkout: CheckoutStatus,
   planned?: readonly Planned[],
@@ -58,21 +58,21 @@ function fixesFor(checkout: CheckoutStatus): [string, ...string[]] {
 }
 
 /** True if file and state show that a run removes nothing. A preview would take as long as a run without changes. */
-function removesNothing(target: Target): boolean {
+function removesNothing(target: CommandTarget): boolean {
   if (target.options.length > 0 || !runsOnlyItsFile(target)) return false;
   const { value } = target.project.fileOf(target.environment).merged;
   return keepsEverything(value, encryptedResourcesOf(target));
 }
 
 /** @throws Error if `pulumi destroy` would remove something, and the user doesn't agree */
-export async function confirmDestroy(target: Target, screen: Screen): Promise<void> {
+export async function confirmDestroy(target: CommandTarget, screen: Screen): Promise<void> {
   const lines = await removalLines(target, screen, 'destroy');
   if (lines.length > 0) await confirm(target.environment, lines.join('\n'));
 }
 
 /** Describes what a run removes; no lines if it removes nothing. @param known the preview of the run, if there is one already */
 async function removalLines(
-  target: Target,
+  target: CommandTarget,
   screen: Screen,
   operation: 'up' | 'destroy',
   known?: readonly Planned[],
@@ -88,7 +88,7 @@ async function removalLines(
 }
 
 /** @param resources the whole state @throws Error unless the user agrees */
-export async function confirmDeletion(target: Target, resources: readonly StoredResource[]): Promise<void> {
+export async function confirmDeletion(target: CommandTarget, resources: readonly StoredResource[]): Promise<void> {
   const owner = guestAmong(resources)?.owner;
   const extent = owner === undefined ? 'with its swarm and its state' : `from the swarm of ${owner}, with its state`;
   const lines = [
@@ -100,7 +100,7 @@ export async function confirmDeletion(target: Target, resources: readonly Stored
 }
 
 /** @throws ProgramFailure if the preview fails, as the run could still remove something */
-async function previewRemovals(target: Target, screen: Screen, operation: 'up' | 'destroy'): Promise<Planned[]> {
+async function previewRemovals(target: CommandTarget, screen: Screen, operation: 'up' | 'destroy'): Promise<Planned[]> {
   const status = 'checking whether nodes or stacks would be removed';
   const planned = await screen.during(status, () => previewRun(target, screen.tell, operation));
   if (planned) return planned;

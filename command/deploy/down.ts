@@ -31,7 +31,7 @@ import { forgetState, removeState } from '../project/state/stack';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { type Screen } from '../screen/screen';
 import { stacksAmong, nodesAmong, ofOneSwarm } from '../stored';
-import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
+import { type CommandTarget, environmentCommand, targetOf, withPulumiOptions } from '../target';
 import { print, printError } from '../terminal/print';
 import { interruption, ProgramFailure } from '../terminal/process';
 import { yesOption } from '../terminal/question';
@@ -65,7 +65,7 @@ export function addDown(program: Command): void {
 }
 
 /** With options, only runs `pulumi destroy`: they may select some resources, or ask for a preview. */
-async function down(target: Target, { yes, leave: leaves, verbose }: DownOptions): Promise<void> {
+async function down(target: CommandTarget, { yes, leave: leaves, verbose }: DownOptions): Promise<void> {
   const { project, environment, options } = target;
   if (leaves && options.length > 0) throw usageError('--leave takes no options for Pulumi', 'remove them');
   const settings = project.fileOf(environment).settings;
@@ -146,7 +146,7 @@ async function secureData(running: RunningEnvironment): Promise<void> {
 }
 
 /** Lets Pulumi delete the shared files on AWS, which it retains in every other run. */
-function releaseSharedFiles(target: Target): void {
+function releaseSharedFiles(target: CommandTarget): void {
   const { deployment, ...state } = exportState(target);
   const stored = deployment?.resources ?? [];
   const resources = withDeletableFiles(stored);
@@ -156,7 +156,7 @@ function releaseSharedFiles(target: Target): void {
 
 /** Lab machines are removed even if `pulumi destroy` fails, unless another run has the swarm's lock. */
 async function deleteEnvironment(
-  target: Target,
+  target: CommandTarget,
   screen: Screen,
   { machines, lab }: CommandSettings,
   ownsLab: boolean,

@@ -7,7 +7,7 @@ import { readSwarm } from '../../operations/access/services';
 import { declaredSettings } from '../loss';
 import { withEnvironment } from '../open';
 import { nodesAmong } from '../stored';
-import { agreementsOf, type Target } from '../target';
+import { agreementsOf, type CommandTarget } from '../target';
 
 const AGREEMENT = 'SWARM_ALLOW_VOLUME_LOSS';
 
@@ -15,7 +15,7 @@ const AGREEMENT = 'SWARM_ALLOW_VOLUME_LOSS';
  * Asks the swarm, as the state doesn't know of volumes that were moved or restored since the last run.
  * @param going the resources that the run removes or replaces
  */
-export async function givenUpVolumeLines(target: Target, going: readonly StoredResource[]): Promise<string[]> {
+export async function givenUpVolumeLines(target: CommandTarget, going: readonly StoredResource[]): Promise<string[]> {
   const leaving = nodesAmong(going);
   if (leaving.length === 0 || !agreementsOf(target).has(AGREEMENT)) return [];
   try {

@@ -11,12 +11,12 @@ import { withEnvironment, type RunningEnvironment, ownerNamed } from '../open';
 import { allResourcesOf } from '../project/pulumi/state';
 import { removeState } from '../project/state/stack';
 import { guestAmong, stacksAmong, nodesAmong, ofOneSwarm } from '../stored';
-import type { Target } from '../target';
+import type { CommandTarget } from '../target';
 import { print } from '../terminal/print';
 import { confirm } from '../terminal/question';
 
 /** @throws Error if something would be lost with the state */
-export async function leave(target: Target, { asks }: { asks: boolean }): Promise<void> {
+export async function leave(target: CommandTarget, { asks }: { asks: boolean }): Promise<void> {
   const { environment } = target;
   const resources = allResourcesOf(target);
   assertOnlySwarm(environment, resources);
@@ -43,7 +43,7 @@ function assertOnlySwarm(environment: string, resources: readonly StoredResource
   });
 }
 
-function stillGuest(target: Target, owner: string): string {
+function stillGuest(target: CommandTarget, owner: string): string {
   const remove = commandLine('guests remove', owner.replace(/.*\//, ''), ownerName(ownerNamed(target)));
   return `It stays a guest of ${owner}. To remove it, run in that project: ${remove}`;
 }

@@ -13,7 +13,7 @@ import { findStack, requirePassphrase, stackExists } from '../project/state/pres
 import { hasSalt, needsKeyOfState } from '../project/state/salt';
 import { initStack } from '../project/state/stack';
 import { copyHeading, isCopy, isTemporary } from '../project/templates';
-import type { NamedEnvironment, Target } from '../target';
+import type { CommandTarget, NamedEnvironment } from '../target';
 import { printError } from '../terminal/print';
 
 const IF_STATE_IS_LOST = 'If it still runs, the owner of the swarm can remove it with `guests remove`.';
@@ -36,7 +36,7 @@ export async function prepareLike(target: NamedEnvironment, template: string): P
  * Runs `down` with a copy of the template, and then removes the Pulumi stack and the copy.
  * @throws Failure if the environment exists, and is no copy of a template
  */
-export async function downLike(target: Target, template: string, down: () => Promise<void>): Promise<void> {
+export async function downLike(target: CommandTarget, template: string, down: () => Promise<void>): Promise<void> {
   const { project, environment, options } = target;
   if (options.length > 0) throw usageError('down --like takes no options for Pulumi', 'remove them');
   const { hasState } = writeCopy(target, template);

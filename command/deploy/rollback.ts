@@ -7,7 +7,7 @@ import { isReady, isStaleJoin, nameOf } from '../../core/swarm/nodes';
 import { currentRelease, type History, type Release } from '../../core/swarm/releases/history';
 import { planRollback, releaseBefore, type RollbackPlan } from '../../core/swarm/releases/rollback';
 import { align } from '../../core/text/columns';
-import { type Scope } from '../../operations/health/settle';
+import { type HealthScope } from '../../operations/health/settle';
 import { readHistory } from '../../operations/release/history';
 import { limitDowngrades, readRunningStack } from '../../operations/release/rollback';
 import { withHeading } from '../../operations/release/rollout';
@@ -52,7 +52,7 @@ export function addRollback(program: Command): void {
         const screen = await createScreen(target, `rolling back ${name}`);
         await running.withLock(rollbackWork(name), async () => {
           await rollBack(running, stack, options, screen);
-          const scope: Scope = { hasService: (_, other) => other === name };
+          const scope: HealthScope = { hasService: (_, other) => other === name };
           const settled = await screen.during('checking the services', () =>
             settle(running, scope, { status: screen.showWait }),
           );

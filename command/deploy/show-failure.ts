@@ -15,7 +15,7 @@ import { type RunningEnvironment, withEnvironment } from '../open';
 import type { Screen } from '../screen/screen';
 import { listNames } from '../screen/wording';
 import { ofOneSwarm, stacksAmong } from '../stored';
-import type { Target } from '../target';
+import type { CommandTarget } from '../target';
 import { endInterruption, interruption } from '../terminal/process';
 import { exportForVerdict } from '../verdict-state';
 import type { Outcome } from './passes';
@@ -30,7 +30,7 @@ const ASKING_SECONDS = 15;
 const ASKING = 'finding out what runs now';
 
 /** Also records the failure in the swarm, or else in this checkout, for `status`. */
-export async function showFailure(target: Target, screen: Screen, outcome: Outcome): Promise<void> {
+export async function showFailure(target: CommandTarget, screen: Screen, outcome: Outcome): Promise<void> {
   const { environment } = target;
   const unknown = `${outcome.isInterrupted ? 'not checked' : 'unknown'}; to see what runs: ${commandLine('status', environment)}`;
   let now = [screen.hasChanged ? unknown : 'this run has changed nothing'];

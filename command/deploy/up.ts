@@ -24,7 +24,7 @@ import { createStack } from '../project/state/stack';
 import { withPendingRun, saveUnfinished } from '../project/state/unfinished';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import type { Screen } from '../screen/screen';
-import { environmentCommand, targetOf, withPulumiOptions, type Target } from '../target';
+import { type CommandTarget, environmentCommand, targetOf, withPulumiOptions } from '../target';
 import { yesOption } from '../terminal/question';
 import { confirmUp, mustAskBeforeUp } from './confirm-removals';
 import { HeadStart } from './head-start';
@@ -33,7 +33,7 @@ import { checkOptions, limitTo, onlyOption } from './only';
 import { upInPasses, type Outcome, type Pass } from './passes';
 import { copyPrunedImages } from './pruned-images';
 import { showFailure } from './show-failure';
-import { type Run, showSummary } from './summary/show-summary';
+import { type EndedRun, showSummary } from './summary/show-summary';
 import { isExclusionError } from './unsafe-exclusion';
 
 /** The summary replaces Pulumi's outputs. Pulumi doesn't ask, so it needs no preview. */
@@ -62,7 +62,7 @@ export function addUp(program: Command): void {
 }
 
 async function upAndSummarize(
-  target: Target,
+  target: CommandTarget,
   { only, refresh, yes, verbose }: UpOptions,
   headStart: HeadStart,
 ): Promise<void> {
@@ -94,7 +94,11 @@ interface RunOptions {
 }
 
 /** Creates or updates an environment, which stays marked as unfinished. Prints the errors of a failed run. */
-export async function up(target: Target, screen: Screen, { only, headStart }: RunOptions = {}): Promise<Run> {
+export async function up(
+  target: CommandTarget,
+  screen: Screen,
+  { only, headStart }: RunOptions = {},
+): Promise<EndedRun> {
   const { project, environment } = target;
   const settings = project.fileOf(environment).settings;
   requireUntrackedPassphrase(project);
@@ -155,14 +159,14 @@ export async function up(target: Target, screen: Screen, { only, headStart }: Ru
 }
 
 /** Starts machines on this computer again, as after its restart. @returns true if any was off */
-async function bootLocalMachines(target: Target, { kind, lab }: CommandSettings): Promise<boolean> {
+async function bootLocalMachines(target: CommandTarget, { kind, lab }: CommandSettings): Promise<boolean> {
   if (kind === 'containers' && stackExists(target)) return startContainers(allResourcesOf(target), home);
   return lab !== '' && bootLab(lab);
 }
 
 /** Runs `pulumi up` once. */
 async function pulumiUp(
-  target: Target,
+  target: CommandTarget,
   screen: Screen,
   options: readonly string[],
   env: Record<string, string>,
@@ -188,7 +192,10 @@ async function pulumiUp(
 }
 
 /** Readies plugins and state for `pulumi up` or `preview`. */
-export async function prepareState(target: Target, { machines, lab }: CommandSettings): Promise<{ isNew: boolean }> {
+export async function prepareState(
+  target: CommandTarget,
+  { machines, lab }: CommandSettings,
+): Promise<{ isNew: boolean }> {
   const { project, environment } = target;
   if (machines.needsAws) await installAwsPlugin(project);
   const sharer = lab === '' ? undefined : labSharer(target, lab);

@@ -7,7 +7,7 @@ import { readGuestRecords } from '../../operations/guests/records';
 import { removeGuest } from '../../operations/guests/remove';
 import { guestsTable, type ListedGuest, listGuests } from '../../operations/health/guests';
 import { type RunningEnvironment, withEnvironment } from '../open';
-import { ENVIRONMENT_HELP, environmentCommand, type Target, targetOf } from '../target';
+import { type CommandTarget, ENVIRONMENT_HELP, environmentCommand, targetOf } from '../target';
 import { print, printError } from '../terminal/print';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
@@ -38,7 +38,7 @@ async function readGuests({ onManager, signal }: RunningEnvironment): Promise<Li
   return listGuests(records, historiesAmong(releases));
 }
 
-async function remove(target: Target, name: string, asks: boolean): Promise<void> {
+async function remove(target: CommandTarget, name: string, asks: boolean): Promise<void> {
   const { environment } = target;
   const guests = await withEnvironment(target, {}, readGuests);
   const guest = guests.find((one) => one.name === name);

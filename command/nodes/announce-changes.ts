@@ -4,12 +4,17 @@ import { messagesIn } from '../project/pulumi/messages';
 import { type Preview, previewWithNotes } from '../project/pulumi/preview';
 import { planLines } from '../screen/plan';
 import type { Screen } from '../screen/screen';
-import type { Target } from '../target';
+import type { CommandTarget } from '../target';
 import { print } from '../terminal/print';
 import { canAsk, confirm } from '../terminal/question';
 
 /** Names what the files would change. Asks only on a terminal, as a start after a power cut must need nobody. */
-export async function announceChanges(subcommand: string, target: Target, screen: Screen, yes?: true): Promise<void> {
+export async function announceChanges(
+  subcommand: string,
+  target: CommandTarget,
+  screen: Screen,
+  yes?: true,
+): Promise<void> {
   const preview = await tryPreview(target, screen);
   const changes = preview ? changeLines(preview) : ['  the changes are unknown, as their preview has failed'];
   if (changes.length === 0) return;
@@ -26,7 +31,7 @@ function changeLines({ resources, diagnostics }: Preview): string[] {
 }
 
 /** Returns undefined after an error in the files. It must not keep the machines off, and the run reports it. */
-async function tryPreview(target: Target, screen: Screen): Promise<Preview | undefined> {
+async function tryPreview(target: CommandTarget, screen: Screen): Promise<Preview | undefined> {
   const { project, environment } = target;
   try {
     await project.setUp();

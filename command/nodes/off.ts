@@ -22,7 +22,7 @@ import { allowsGuests } from '../guests/refusals';
 import { withEnvironment, type RunningEnvironment } from '../open';
 import { resourcesOf } from '../project/pulumi/state';
 import { stackOrders, nodesAmong } from '../stored';
-import { agreementsOf, environmentCommand, type Target, targetOf } from '../target';
+import { agreementsOf, type CommandTarget, environmentCommand, targetOf } from '../target';
 import { machineLog } from '../terminal/node-lines';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
@@ -52,7 +52,7 @@ export function addOff(program: Command): void {
     });
 }
 
-function mustAsk({ project, environment }: Target): boolean {
+function mustAsk({ project, environment }: CommandTarget): boolean {
   const file = project.fileOf(environment);
   const read = readText(file.path);
   if ('failure' in read) return true;
@@ -64,7 +64,7 @@ function mustAsk({ project, environment }: Target): boolean {
   }
 }
 
-function consequences(target: Target, resources: StoredResource[]): string {
+function consequences(target: CommandTarget, resources: StoredResource[]): string {
   const services = stackOrders(resources).flatMap(({ startGroups }) => startGroups.flat());
   const machines = nodesAmong(resources).map(({ name }) => name);
   return [

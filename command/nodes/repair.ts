@@ -14,7 +14,7 @@ import { up } from '../deploy/up';
 import { type RunningEnvironment, withEnvironment } from '../open';
 import { openScreen, type ScreenChoice, verboseOption } from '../screen';
 import { showStatus } from '../services/status';
-import { environmentCommand, type Target, targetOf } from '../target';
+import { type CommandTarget, environmentCommand, targetOf } from '../target';
 import { print, printError } from '../terminal/print';
 import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
@@ -43,7 +43,7 @@ export function addRepair(program: Command): void {
     .action((name: string | undefined, options: RepairOptions) => repair(targetOf(name), options));
 }
 
-async function repair(target: Target, options: RepairOptions): Promise<void> {
+async function repair(target: CommandTarget, options: RepairOptions): Promise<void> {
   // Ctrl-C ends the process at once, also at a question. A machine finishes its step by itself.
   const last = await withEnvironment(target, {}, (running) =>
     running.access.lock.during('a repair', { signal: running.signal, status: printError }, () =>
@@ -145,7 +145,7 @@ async function take({ step, machines }: Repair, running: RunningEnvironment): Pr
 }
 
 /** Lets Pulumi join the nodes, form the swarm, or unlock it. */
-async function joinByRun(target: Target, { yes, verbose }: RepairOptions): Promise<void> {
+async function joinByRun(target: CommandTarget, { yes, verbose }: RepairOptions): Promise<void> {
   const screen = await openScreen(target, { verbose }, 'completing the swarm');
   await announceChanges('repair', target, screen, yes);
   const run = await up({ ...target, options: ['--refresh', ...(yes ? ['--yes'] : [])] }, screen);

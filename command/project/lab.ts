@@ -5,7 +5,7 @@ import { type } from 'node:os';
 import * as path from 'node:path';
 import { commandLine, home, isPackaged } from '../../core/command-line';
 import { Failure } from '../../core/errors';
-import type { Target } from '../target';
+import type { CommandTarget } from '../target';
 import { runProgram, statusUnlessInterrupted, supervise } from '../terminal/process';
 import { type Project } from './project';
 import { stackExists } from './state/presence';
@@ -13,7 +13,7 @@ import { stackExists } from './state/presence';
 const LAB_SCRIPT = path.join(home, 'lab/lab');
 
 /** @throws Error if this computer can't run the lab, with the environments that it can run */
-export function requireLabSupport({ project, environment }: Target): void {
+export function requireLabSupport({ project, environment }: CommandTarget): void {
   if (isPackaged()) {
     throw new Failure({
       cause: `environment ${environment} needs the lab, which is only part of the pulumi-swarm repository`,
@@ -32,7 +32,7 @@ export function requireLabSupport({ project, environment }: Target): void {
 }
 
 /** Returns another existing environment that uses the same lab, if there is one. */
-export function labSharer({ project, environment }: Target, lab: string): string | undefined {
+export function labSharer({ project, environment }: CommandTarget, lab: string): string | undefined {
   return project.environments.find(
     (other) => other !== environment && labOf(project, other) === lab && stackExists({ project, environment: other }),
   );
@@ -53,7 +53,7 @@ export async function bootLab(lab: string): Promise<boolean> {
   return statusUnlessInterrupted(exit) !== 0 || booted.trim() !== '';
 }
 
-export async function removeLab({ environment }: Target, lab: string): Promise<void> {
+export async function removeLab({ environment }: CommandTarget, lab: string): Promise<void> {
   if (isPackaged() || type() !== 'Linux') return;
   if ((await runProgram(LAB_SCRIPT, ['down'], { env: { ...process.env, LAB: lab } })) === 0) return;
   const fix = `run this again: ${commandLine('down', environment)}`;

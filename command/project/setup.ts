@@ -4,7 +4,7 @@ import * as path from 'node:path';
 import type { Command } from 'commander';
 import { Failure } from '../../core/errors';
 import { devDependencies } from '../../package.json';
-import { environmentCommand, targetOf, type Target } from '../target';
+import { type CommandTarget, environmentCommand, targetOf } from '../target';
 import { runProgram } from '../terminal/process';
 import { type CommandSettings } from './settings-file';
 import { requireLabSupport } from './lab';
@@ -25,7 +25,7 @@ export function addSetup(program: Command): void {
     });
 }
 
-export async function prepareComputer(target: Target, { machines }: CommandSettings): Promise<void> {
+export async function prepareComputer(target: CommandTarget, { machines }: CommandSettings): Promise<void> {
   if (machines.needsLab) requireLabSupport(target);
   process.env.LAB_IMAGES_FOR = target.project.fileOf(target.environment).path;
   await target.project.setUp(...(machines.needsLab ? ['lab'] : []));

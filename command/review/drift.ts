@@ -7,7 +7,7 @@ import { pathText } from '../../config/file/places';
 import { commandLine } from '../../core/command-line';
 import { withFix } from '../../core/errors';
 import { substitutesVariable } from '../project/substitutes';
-import type { Target } from '../target';
+import type { CommandTarget } from '../target';
 import { diffLines, worthShowing } from './changes';
 import { forgeOf } from './forge';
 import { codeBlock } from './markdown';
@@ -19,7 +19,7 @@ import { unsetIn } from './settings';
 /** Maximum length of an issue. GitHub allows 65,536 characters. */
 const LONGEST = 60_000;
 
-export async function reportDrift({ project, environment }: Target): Promise<void> {
+export async function reportDrift({ project, environment }: CommandTarget): Promise<void> {
   await project.setUp();
   const unset = unsetIn(project.folder, environment);
   const env = { ...process.env, ...substitutesVariable(unset, { project, environment }) };

@@ -29,17 +29,17 @@ export interface Forge {
 }
 
 /** Environment variables of the CI job. */
-export type Variables = Readonly<Record<string, string | undefined>>;
+export type CiVariables = Readonly<Record<string, string | undefined>>;
 
 const PER_PAGE = 100;
 const LONGEST_MS = 30_000;
 
 /** @throws Error with the name of a missing variable */
-export function forgeOf(variables: Variables): Forge {
+export function forgeOf(variables: CiVariables): Forge {
   return variables.GITLAB_CI ? gitLab(variables) : gitHub(variables);
 }
 
-function gitHub(variables: Variables): Forge {
+function gitHub(variables: CiVariables): Forge {
   const server = variables.GITHUB_API_URL ?? 'https://api.github.com';
   const repository = `${server}/repos/${needed(variables, 'GITHUB_REPOSITORY')}`;
   const call = caller({ authorization: `Bearer ${needed(variables, 'GITHUB_TOKEN')}` });
@@ -56,7 +56,7 @@ function gitHub(variables: Variables): Forge {
   };
 }
 
-function gitLab(variables: Variables): Forge {
+function gitLab(variables: CiVariables): Forge {
   const project = `${needed(variables, 'CI_API_V4_URL')}/projects/${needed(variables, 'CI_PROJECT_ID')}`;
   const call = caller({ 'private-token': needed(variables, 'GITLAB_TOKEN') });
   const notes = (): string => `${project}/merge_requests/${needed(variables, 'CI_MERGE_REQUEST_IID')}/notes`;
@@ -78,7 +78,7 @@ function gitLab(variables: Variables): Forge {
   };
 }
 
-function needed(variables: Variables, name: string): string {
+function needed(variables: CiVariables, name: string): string {
   const value = variables[name];
   if (!value) throw new Error(`${name} is not set; see ${page('teams.md#pull-requests-and-ci')}`);
   return value;

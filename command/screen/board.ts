@@ -3,7 +3,7 @@ import { type PartProgress } from '../../core/progress';
 import { grouped } from '../../core/records';
 import { subjectOf } from '../../core/state/subject';
 import { type Message } from '../project/pulumi/messages';
-import { plannedBy, type Step } from '../project/pulumi/steps';
+import { plannedBy, type PreviewStep } from '../project/pulumi/steps';
 import { MAX_NOTES, noteLines } from './messages';
 import { byRank, joinTitles, stepLine, type Title, titleInState, titleOf } from './wording';
 
@@ -38,7 +38,7 @@ export class Board {
   constructor(private readonly saveNotes: (lines: readonly string[]) => string) {}
 
   /** @returns true if the step gets a line */
-  begin(step: Step, now: number): boolean {
+  begin(step: PreviewStep, now: number): boolean {
     const planned = plannedBy(step);
     const title = titleOf(planned, planned.deletesOld);
     // The step `replace` only stands between the creation and the deletion that do the work.

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { Option } from 'commander';
-import type { NamedEnvironment, Target } from '../target';
+import type { CommandTarget, NamedEnvironment } from '../target';
 import { openLiveLines } from './live-lines';
 import { Screen } from './screen';
 
@@ -19,7 +19,7 @@ export function verboseOption(): Option {
 }
 
 /** @param activity what the command does, such as `deploying`; undefined for a preview */
-export async function openScreen(target: Target, { verbose }: ScreenChoice, activity?: string): Promise<Screen> {
+export async function openScreen(target: CommandTarget, { verbose }: ScreenChoice, activity?: string): Promise<Screen> {
   const isVerbose =
     Boolean(verbose ?? process.env.SWARM_VERBOSE) || target.options.some((option) => NEEDS_PULUMIS_SCREEN.test(option));
   return createScreen(target, activity, isVerbose);

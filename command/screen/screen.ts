@@ -4,7 +4,7 @@ import { type Subject, subjectOf } from '../../core/state/subject';
 import type { StepContext } from '../../operations/context';
 import type { RunEvent } from '../project/pulumi/events';
 import type { Message } from '../project/pulumi/messages';
-import { actionOf, isChanged, plannedIn, type Step } from '../project/pulumi/steps';
+import { actionOf, isChanged, plannedIn, type PreviewStep } from '../project/pulumi/steps';
 import { printError } from '../terminal/print';
 import { Board } from './board';
 import type { LiveLines } from './live-lines';
@@ -41,7 +41,7 @@ export class Screen {
   readonly changed = new Map<string, Subject>();
   private readonly begin = Date.now();
   private readonly board: Board;
-  private readonly planned: Step[] = [];
+  private readonly planned: PreviewStep[] = [];
   /** URNs of the resources whose machine couldn't be reached. */
   private readonly skipped = new Set<string>();
   private readonly printed = new Set<string>();
@@ -219,7 +219,7 @@ export class Screen {
     if (text !== this.status.text) this.status = { text, since: Date.now() };
   }
 
-  private onBegin(step: Step): void {
+  private onBegin(step: PreviewStep): void {
     if (step.op === 'refresh') this.setStatus('reading the machines and the swarm');
     if (!actionOf(step)) return;
     this.changed.set(step.urn, subjectOf(step.urn));

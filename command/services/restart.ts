@@ -7,7 +7,7 @@ import { isScheduled } from '../../core/swarm/schedules/marks';
 import { isJob } from '../../core/swarm/services/mode';
 import { isStoppedForUpdate } from '../../core/swarm/services/stop-for-update';
 import { stackOf } from '../../core/swarm/specs';
-import type { Scope } from '../../operations/health/settle';
+import type { HealthScope } from '../../operations/health/settle';
 import { restartServices } from '../../operations/release/restart';
 import { withHeading } from '../../operations/release/rollout';
 import { type RunningEnvironment, withEnvironment } from '../open';
@@ -40,7 +40,7 @@ export function addRestart(program: Command): void {
         });
         if (!outcome) throw new Error(`${name} was removed during its restart`);
       });
-      const scope: Scope = { hasService: (other) => other === service.Spec.Name };
+      const scope: HealthScope = { hasService: (other) => other === service.Spec.Name };
       const settled = await screen.during('checking the service', () =>
         settle(running, scope, { status: screen.showWait }),
       );

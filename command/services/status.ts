@@ -17,7 +17,7 @@ import { withEnvironment } from '../open';
 import { resourcesOf } from '../project/pulumi/state';
 import { hasEndedSince } from '../project/state/history';
 import { hasJournal } from '../project/state/journal';
-import { environmentCommand, type Target, targetOf } from '../target';
+import { type CommandTarget, environmentCommand, targetOf } from '../target';
 import { formatFor, isTerminal, print } from '../terminal/print';
 import { interruption, ProgramFailure, quietlyInterruptible } from '../terminal/process';
 import { printWait, tellingOfWait } from '../terminal/waiting';
@@ -63,19 +63,24 @@ export function addStatus(program: Command): void {
 }
 
 /** @param since when the user has asked, as `performance.now()` counts. Default: now */
-export async function showStatus(target: Target, signal: AbortSignal, json?: true, since?: number): Promise<void> {
+export async function showStatus(
+  target: CommandTarget,
+  signal: AbortSignal,
+  json?: true,
+  since?: number,
+): Promise<void> {
   const status = await withHealth(target, signal, (read) => read(printWait, since));
   printStatus(target, status, json);
   if (!status.health.isHealthy) process.exitCode = 1;
 }
 
-function printStatus({ environment }: Target, { health, tables }: Status, json?: true): void {
+function printStatus({ environment }: CommandTarget, { health, tables }: Status, json?: true): void {
   if (json) console.log(JSON.stringify({ ...health, findings: health.findings.map(findingJson) }, undefined, 2));
   else print('machines' in health ? leaderlessText(environment, health) : healthText(environment, health, tables));
 }
 
 /** Shows failures and goes on, until the user interrupts it. @throws Error if the first read of the state fails */
-async function watchStatus(target: Target, signal: AbortSignal, json?: true): Promise<void> {
+async function watchStatus(target: CommandTarget, signal: AbortSignal, json?: true): Promise<void> {
   const showFrame = (draw: () => void): void => {
     if (signal.aborted) return;
     if (!json && isTerminal(process.stdout)) process.stdout.write(CLEAR_SCREEN);
@@ -114,7 +119,7 @@ function clockTime(): string {
 
 /** Reads the state, and runs `work` with a function that asks the swarm. */
 function withHealth<T>(
-  target: Target,
+  target: CommandTarget,
   signal: AbortSignal,
   work: (read: ReadStatus) => Promise<T>,
   isSecondRead = false,

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { Failure, isConnectionFailure, messageOf, usageError } from '../../core/errors';
 import { whenAborted } from '../../core/time-limit';
 import { type ContainerNetwork, listenersOf, networkOf, portsOf, relay } from '../../operations/tunnel/container-port';
-import { Listener, LOOPBACK } from '../../operations/tunnel/listener';
+import { LOOPBACK, TunnelListener } from '../../operations/tunnel/listener';
 import { withEnvironment } from '../open';
 import { ENVIRONMENT_HELP, targetOf } from '../target';
 import { interruption } from '../terminal/process';
@@ -71,7 +71,7 @@ export async function serveTunnel(
     return network;
   };
   assertListening({ service, port }, portsOf(await listenersOf(await currentNetwork(), signal)));
-  const listener = new Listener(
+  const listener = new TunnelListener(
     async (socket) => relay(await currentNetwork(), port, socket),
     (error) => {
       console.error(`warning: a connection to ${service} failed: ${messageOf(error)}`);

@@ -27,7 +27,7 @@ export interface ImageOrigin {
   repository: string;
 }
 
-export interface Source extends OnNodesSettings, Omit<ImageArgs, 'platforms' | 'tag' | 'login' | 'builtOn'> {
+export interface NodeImageSource extends OnNodesSettings, Omit<ImageArgs, 'platforms' | 'tag' | 'login' | 'builtOn'> {
   name: string;
   /** Names of other sources, by the name that the Dockerfile has for their images. Default: none. */
   builtOn?: Readonly<Record<string, string>>;
@@ -69,7 +69,7 @@ interface Surroundings {
  */
 export function buildOnNodes<Host extends ImageHost>(
   hosts: readonly Host[],
-  sources: readonly Source[],
+  sources: readonly NodeImageSource[],
   { registries = {}, managers = [], promoted = [], limits }: Surroundings,
   optionsOn: (host: Host) => Pick<ComponentOptions, 'parent' | 'provider' | 'namePrefix'>,
 ): BuiltOnNodes {
@@ -125,9 +125,9 @@ export function buildOnNodes<Host extends ImageHost>(
   return { references, builds: new Map(hosts.map((host) => [host, bringTo(host)])) };
 }
 
-export function basesFirst(sources: readonly Source[]): Source[] {
-  const ordered = new Set<Source>();
-  const add = (source: Source): void => {
+export function basesFirst(sources: readonly NodeImageSource[]): NodeImageSource[] {
+  const ordered = new Set<NodeImageSource>();
+  const add = (source: NodeImageSource): void => {
     if (ordered.has(source)) return;
     const bases = Object.values(source.builtOn ?? {});
     sources.filter(({ name }) => bases.includes(name)).forEach(add);

@@ -7,7 +7,7 @@ import { isBuiltOnNodes, registriesOf } from '../../core/registries';
 import { ALWAYS_DELETABLE, type ComponentOptions, resourceName } from '../options';
 import { type Limits, PromotedImage, type RegistryLoginArgs } from '../resources';
 import { tagOf } from './image';
-import { basesFirst, type ImageOnNodes, type ImageOrigin, type Source } from './on-nodes';
+import { basesFirst, type ImageOnNodes, type ImageOrigin, type NodeImageSource } from './on-nodes';
 
 export interface Promotion {
   resource: PromotedImage;
@@ -32,7 +32,7 @@ interface Surroundings {
  * @throws RunError if a context can't be read
  */
 export function promoteImages(
-  sources: readonly Source[],
+  sources: readonly NodeImageSource[],
   { architectures, used, registries, limits }: Surroundings,
   options: ComponentOptions,
 ): Map<string, Promotion> {
@@ -72,7 +72,7 @@ export function promoteImages(
 
 /** Returns what the origin makes the tag from. Only the tag of a pushed image depends on the platforms of its builders. */
 function asInOrigin(
-  source: Source,
+  source: NodeImageSource,
   from: ImageOrigin,
   originalNames: ReadonlyMap<string, string>,
 ): Parameters<typeof tagOf>[1] {

@@ -58,7 +58,7 @@ export class MachineFactory {
   }
 
   /** Returns how users can log in to the created machines. Empty if the environment file sets the login. */
-  get access(): Partial<Aws.Access> {
+  get access(): Partial<Aws.AwsAccess> {
     return this.aws?.access ?? {};
   }
 

@@ -16,7 +16,7 @@ import { formatProblem } from '../../core/compose/yaml/source';
 import { readSource } from '../../core/read-text';
 
 /** Contents by name; see {@link contentText}. */
-export type Contents = Record<string, string>;
+export type ContentTexts = Record<string, string>;
 
 type Texts = Record<string, pulumi.Input<string>>;
 
@@ -50,8 +50,11 @@ export function parseSources(now: ComposeFile, whole: pulumi.Output<ComposeFile>
  * the stack resource reports them.
  * @throws RunError if a file exists but can't be read
  */
-export function referencedTexts({ now, later }: ComposeSources, kind: TextKind): pulumi.Input<Contents | undefined> {
-  const textsIn = ({ referenced, compose }: Parsed): Contents | undefined => {
+export function referencedTexts(
+  { now, later }: ComposeSources,
+  kind: TextKind,
+): pulumi.Input<ContentTexts | undefined> {
+  const textsIn = ({ referenced, compose }: Parsed): ContentTexts | undefined => {
     for (const [file, read] of Object.entries(referenced[kind]))
       if ('failure' in read && read.kind === undefined) throw fileError(compose, file, read.failure);
     return ifAny(textsOf(referenced[kind]));
@@ -103,7 +106,11 @@ export function readContents({ now, later }: ComposeSources, kind: Kind): pulumi
   return { ...contentsIn(now.compose, kind, known), ...Object.fromEntries(unknown) };
 }
 
-function contentsIn(compose: ComposeFile, kind: Kind, objects: Readonly<Record<string, FileObjectModel>>): Contents {
+function contentsIn(
+  compose: ComposeFile,
+  kind: Kind,
+  objects: Readonly<Record<string, FileObjectModel>>,
+): ContentTexts {
   const entries = Object.entries(objects).flatMap(([name, { file }]): [string, string][] =>
     file === undefined ? [] : [[name, contentOf(compose, kind, name, file)]],
   );

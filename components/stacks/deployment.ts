@@ -75,7 +75,7 @@ export interface DeploymentArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>,
 }
 
 /** Deploys the stacks of an environment or an application, and builds their images, each after its dependencies. */
-export class Deployment {
+export class StackDeployer {
   private readonly stacks = new Map<string, ComposeStack>();
   private readonly images = new Map<string, Image>();
   private readonly builders = new Map<string, ImageBuilder>();

@@ -12,13 +12,13 @@ export type Model = StackModel | 'invalid' | 'unknown';
 export type Models = ReadonlyMap<string, Model>;
 
 /** Without a route, `problem` says why; it is absent if the cause is a problem of the stack. */
-export interface Resolved {
+export interface ResolvedRoute {
   route?: Route;
   problem?: string;
 }
 
 /** @param target such as `shop_web:8080` */
-export function resolveRoute(path: string, target: string, models: Models): Resolved {
+export function resolveRoute(path: string, target: string, models: Models): ResolvedRoute {
   const [service = '', digits] = target.split(':');
   const port = Number(digits);
   const services = [...models].flatMap(([stack, model]) =>

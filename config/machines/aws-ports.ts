@@ -1,5 +1,5 @@
 /** Makes the security groups of AWS and the rules on the hosts agree about published ports. */
-import type { PublishedPort } from '../../components/machines/aws/security-groups';
+import type { IngressRule } from '../../components/machines/aws/security-groups';
 import {
   describePorts,
   hasOwnRule,
@@ -17,11 +17,11 @@ import type { HttpsSettings } from '../https';
 import type { AwsMachines } from '../schema';
 import type { OutputSetting } from '../stand-ins';
 
-type Entry = Pick<PublishedPort, 'port' | 'protocol'>;
+type Entry = Pick<IngressRule, 'port' | 'protocol'>;
 
 export interface AwsPorts {
   /** The ports that the security groups open to networks. */
-  publish: PublishedPort[];
+  publish: IngressRule[];
   /** The ports that the security groups open to the other nodes. */
   amongNodes: Entry[];
   /** The rules for the hosts. */
@@ -89,7 +89,7 @@ export function awsPorts(
 }
 
 /** Moves the stand-ins out of `from`. */
-function withNetworksOfOutputs(entry: PublishedPort, sources: readonly OutputSetting[]): PublishedPort {
+function withNetworksOfOutputs(entry: IngressRule, sources: readonly OutputSetting[]): IngressRule {
   const own = sources.filter(({ standIn }) => entry.from.includes(standIn));
   if (own.length === 0) return entry;
   const from = entry.from.filter((source) => !hasStandIn(source));
@@ -97,7 +97,7 @@ function withNetworksOfOutputs(entry: PublishedPort, sources: readonly OutputSet
 }
 
 /** Each network of a security group is a resource, and a preview can't tell how many an intersection with an output has. */
-function outputProblems(entry: PublishedPort, rules: PortRules): Problem[] {
+function outputProblems(entry: IngressRule, rules: PortRules): Problem[] {
   const hasOutput = hasOwnRule(entry.port, entry.protocol, rules) && sourcesAt(entry, rules).some(hasStandIn);
   if (!hasOutput || isForEverybody(entry)) return [];
   const message =
@@ -106,7 +106,7 @@ function outputProblems(entry: PublishedPort, rules: PortRules): Problem[] {
   return [{ path: 'machines.publish', message }];
 }
 
-function isForEverybody({ from }: PublishedPort): boolean {
+function isForEverybody({ from }: IngressRule): boolean {
   return EVERYBODY.every((network) => from.includes(network));
 }
 
@@ -118,7 +118,7 @@ function asNetwork(source: string): string {
 function withProxyPorts(
   publish: AwsMachines['publish'],
   https: Pick<HttpsSettings, 'ports' | 'nodes'> | undefined,
-): PublishedPort[] {
+): IngressRule[] {
   const ofProxies = (https?.ports ?? []).map((port) => {
     const listed = publish.find((entry) => entry.port === port && entry.protocol === 'tcp');
     return { port, protocol: 'tcp' as const, from: listed?.from ?? EVERYBODY, machines: https?.nodes };
@@ -146,7 +146,7 @@ function sourcesAt({ port, protocol }: Entry, rules: PortRules): readonly string
  * Intersects the sources of a port with the sources that the rules allow. Two CIDR networks are either nested or
  * disjoint.
  */
-function narrowed(entry: PublishedPort, rules: PortRules): PublishedPort {
+function narrowed(entry: IngressRule, rules: PortRules): IngressRule {
   const sources = sourcesAt(entry, rules);
   const others = sources.filter((source) => source !== 'members' && !hasStandIn(source)).map(asNetwork);
   const outputs = isForEverybody(entry) ? sources.filter(hasStandIn) : [];

@@ -6,7 +6,7 @@ import type { Problem } from '../../core/problem';
 import { DATA_PATH_PORT } from '../../core/settings/cluster';
 import { movesForQuorum, zoneByName } from '../../core/swarm/membership/zones';
 import { isExample, isPrivate, parseNetwork } from '../../core/ip-addresses';
-import type { Environment } from '../environment';
+import type { ParsedEnvironment } from '../environment';
 import { isMostOfTheWorld } from '../networks';
 import { type AwsMachines } from '../schema';
 import type { EnvironmentFile, NodeEntry } from '../schema';
@@ -82,7 +82,7 @@ export const AWS_PREFLIGHT: Pick<PreflightArgs, 'bootSeconds' | 'unreachableHint
 };
 
 /** Reports an `sshFrom` that still has nothing but an example: machines would be created, and never be reached. */
-export function exampleProblems({ nodes: [first] }: Pick<Environment, 'nodes'>): Problem[] {
+export function exampleProblems({ nodes: [first] }: Pick<ParsedEnvironment, 'nodes'>): Problem[] {
   if (first?.machine.kind !== 'aws' || !first.machine.network.publicAddresses) return [];
   const usable = first.machine.network.sshFrom.filter((network) => reachesMachines(network, true));
   if (!usable.flatMap((network) => parseNetwork(network) ?? []).every(isExample)) return [];

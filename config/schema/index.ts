@@ -20,7 +20,7 @@ import { registries } from './registries';
 import { stack, stackName } from './stack';
 import { about, text } from './values';
 
-export type { JumpHostEntry, Login } from './login';
+export type { JumpHostEntry, LoginKeys } from './login';
 export type { NodeEntry } from './node';
 
 /** The value of `swarm:environment` in an environment file. Keys it doesn't know are errors. */

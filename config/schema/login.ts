@@ -106,4 +106,4 @@ export const reach = {
 export const REACH_KEYS = Object.keys(reach) as (keyof typeof reach)[];
 
 export type JumpHostEntry = z.output<typeof jumpHost>;
-export type Login = z.output<z.ZodObject<ReturnType<typeof login>>>;
+export type LoginKeys = z.output<z.ZodObject<ReturnType<typeof login>>>;

@@ -1,7 +1,7 @@
 /** Values that several parts of an environment file are made of. */
 import * as z from 'zod';
 import { isDeferred, type Deferred } from '../../components/deferred';
-import type { Rule } from '../../core/hosts/rules';
+import type { TextRule } from '../../core/hosts/rules';
 import { describe, type Property } from '../../core/settings/definition';
 
 export const port = z.int().min(1).max(65535);
@@ -92,6 +92,6 @@ export function about(setting: Property): { description: string; examples?: unkn
 }
 
 /** A text that keeps a rule of core/hosts. */
-export function textLike({ isGood, pattern, error }: Rule): z.ZodString {
+export function textLike({ isGood, pattern, error }: TextRule): z.ZodString {
   return pattern ? z.string().regex(pattern, { error }) : z.string().refine(isGood, { error });
 }

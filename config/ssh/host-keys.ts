@@ -10,11 +10,11 @@ import { expandHome } from '../file/paths';
 import { usesOfficialCommandPlugin } from '../plugins';
 import type { EnvironmentFile } from '../schema';
 
-export type Place = ConnectionArgs & { port?: number };
+export type HostKeyEndpoint = ConnectionArgs & { port?: number };
 
 /** A machine and how to log in to it. If the connection has no host key, the key is recorded on first contact. */
 export interface SshTarget {
-  connection: Place;
+  connection: HostKeyEndpoint;
   /** Host keys from known_hosts, the preferred one first. */
   knownHostKeys: string[];
 }
@@ -34,7 +34,7 @@ export class HostKeys {
    * Adds the host key to a connection. Keys from known_hosts are pinned here only if `recordHostKeys` is off; otherwise
    * each computer would pin a different one.
    */
-  pinned(target: Place, given: Place['hostKey'], name: string, at: string): SshTarget {
+  pinned(target: HostKeyEndpoint, given: HostKeyEndpoint['hostKey'], name: string, at: string): SshTarget {
     const place = { host: knownText(target.host) ?? '<its address>', port: target.port ?? DEFAULT_PORT };
     if (given !== undefined) {
       this.warnOfOldKey(knownText(given), `${at}.hostKey`, () => oldHostKey(name, place));

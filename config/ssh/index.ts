@@ -5,8 +5,8 @@ import type { Problem } from '../../core/problem';
 import { type Connection, DEFAULT_PORT, DEFAULT_USER, usesOpenSsh } from '../../core/ssh/connection';
 import { absentKey, isAbsentKey, publicHalf } from '../../core/ssh/keys/private-key';
 import { cacheFolder, expandHome } from '../file/paths';
-import type { EnvironmentFile, JumpHostEntry, Login, NodeEntry } from '../schema';
-import { HostKeys, type Place, type SshTarget } from './host-keys';
+import type { EnvironmentFile, JumpHostEntry, LoginKeys, NodeEntry } from '../schema';
+import { type HostKeyEndpoint, HostKeys, type SshTarget } from './host-keys';
 import { choosesAgentKey, KeyFiles } from './key-files';
 
 export type { SshTarget } from './host-keys';
@@ -105,7 +105,7 @@ export class Connections {
    * Combines a node's own login with the shared one. Key, password and agent are taken from one of them, never mixed. The
    * client `openssh` gets no defaults: its configuration has the user's own.
    */
-  private login(own: Login, name: string, at: string): Omit<Place, 'host'> {
+  private login(own: LoginKeys, name: string, at: string): Omit<HostKeyEndpoint, 'host'> {
     const { ssh: shared } = this;
     const proof = provesIdentity(own) ? own : shared;
     const proofAt = proof === own ? at : 'ssh';
@@ -126,7 +126,7 @@ export class Connections {
   }
 
   /** Returns the key itself; or only its file, if `ssh` or an agent has to use it. */
-  private key(proof: Login, name: string, at: string): Pick<Place, 'privateKey' | 'privateKeyFile'> {
+  private key(proof: LoginKeys, name: string, at: string): Pick<HostKeyEndpoint, 'privateKey' | 'privateKeyFile'> {
     const { privateKey, privateKeyPassword, agentSocketPath } = proof;
     if (privateKey !== undefined) return { privateKey };
     const isOpenSsh = usesOpenSsh(this.ssh);
@@ -153,7 +153,7 @@ function privileges(own: NodeEntry, shared: Ssh): Pick<ConnectionArgs, 'sudo' | 
   return { sudo: true, ...(sudoPassword === undefined ? {} : { sudoPassword }) };
 }
 
-function provesIdentity(login: Login): boolean {
+function provesIdentity(login: LoginKeys): boolean {
   return [login.privateKey, login.privateKeyFile, login.password, login.agentSocketPath].some(
     (value) => value !== undefined,
   );

@@ -10,7 +10,7 @@ import {
   withoutIndentation,
 } from '../../core/ssh/keys/private-key';
 import { expandHome } from '../file/paths';
-import type { Login } from '../schema';
+import type { LoginKeys } from '../schema';
 
 /**
  * Reads private key files, each once. Each unusable file results in one problem that lists the affected nodes. In a
@@ -53,7 +53,7 @@ export class KeyFiles {
   }
 
   /** Checks a key that is given as a text, and not as a file. @param at path of the login */
-  checkGiven({ privateKey, privateKeyFile, privateKeyPassword }: Login, name: string, at: string): void {
+  checkGiven({ privateKey, privateKeyFile, privateKeyPassword }: LoginKeys, name: string, at: string): void {
     const path = `${at}.privateKey`;
     const what =
       privateKeyFile === undefined ? unusableText(privateKey, privateKeyPassword) : 'remove it, or privateKeyFile';
@@ -104,7 +104,7 @@ function problemOf({ path, names, what }: Failure): Problem {
 }
 
 /** Returns why a given key can't be used; undefined if it can, or if it is only known later. */
-function unusableText(key: Login['privateKey'], passphrase: unknown): string | undefined {
+function unusableText(key: LoginKeys['privateKey'], passphrase: unknown): string | undefined {
   if (typeof key !== 'string') return undefined;
   if (!key.includes('PRIVATE KEY'))
     return 'is not a private key; give the content of the key file, or its path as privateKeyFile';

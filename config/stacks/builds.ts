@@ -8,7 +8,7 @@ import { contentText } from '../../core/compose/objects/content';
 import { parseCompose } from '../../core/compose/parse';
 import { planBuilds, type PlannedImage, settingsOf, type StackBuild } from '../../core/compose/plan-builds';
 import { buildsOf, type ServiceBuild } from '../../core/compose/read/build';
-import { type ComposeProblem, formatProblem, type Use } from '../../core/compose/yaml/source';
+import { type ComposeProblem, formatProblem, type VariableUse } from '../../core/compose/yaml/source';
 import { dockerfilePath } from '../../core/docker/build/build-context';
 import { isSamePlatform } from '../../core/docker/platform';
 import { readBytes, readText } from '../../core/read-text';
@@ -256,7 +256,7 @@ function withOrigin(image: DeclaredImage, repository: string, { from }: BuildSet
   };
 }
 
-function isArgumentFromFile({ path: [section, , key, part], names }: Use): boolean {
+function isArgumentFromFile({ path: [section, , key, part], names }: VariableUse): boolean {
   return section === 'services' && key === 'build' && part === 'args' && names.some(isEnvFileName);
 }
 

@@ -44,7 +44,7 @@ interface OtherFindings {
   warnings: readonly Problem[];
 }
 
-export interface DeclaredStacks<File, Sites> {
+export interface ApplicationStacks<File, Sites> {
   /** The settings with the generated stack, the built images and all dependencies. */
   entries: File;
   found: ComposeFindings;
@@ -57,7 +57,7 @@ export function declareStacks<File extends ApplicationFile, Sites extends SiteSe
   { source, written, outputs, load: loadFiles, secretPaths, mask }: ValidSettings<File>,
   declareSites: (file: File & BuiltEnvironment, load: LoadCompose) => DeclaredSites<File & BuiltEnvironment, Sites>,
   reserve?: SiteReader['reserve'],
-): DeclaredStacks<File, Sites> {
+): ApplicationStacks<File, Sites> {
   const { name, settings, isInFile } = source;
   const builds = declareBuilds(written, secretPaths, loadFiles);
   const { load, https, ...sites } = declareSites(builds.environment, loadFiles);

@@ -1,7 +1,7 @@
 /** Finds the parts of a stack's model that depend on a variable. */
 import { OLDER_KEYS } from './support/deploy';
 import { PathSet, startsWith } from './yaml/paths';
-import type { Path, Use } from './yaml/source';
+import type { Path, VariableUse } from './yaml/source';
 
 /** A path in a model; empty for all of it. Lists count as one value, because they are sorted. */
 export type ModelPlace = string[];
@@ -10,7 +10,7 @@ export type ModelPlace = string[];
  * Returns the paths in a model whose values depend on the given variables. A value that determines other keys, such as
  * a service's mode, results in a shorter path that includes them.
  */
-export function dependentPaths(uses: readonly Use[], names: ReadonlySet<string>): ModelPlace[] {
+export function dependentPaths(uses: readonly VariableUse[], names: ReadonlySet<string>): ModelPlace[] {
   return outermost(uses.filter((use) => use.names.some((name) => names.has(name))).flatMap(placesOf));
 }
 
@@ -23,7 +23,7 @@ export function outermost(places: readonly ModelPlace[]): ModelPlace[] {
 }
 
 /** Returns the paths in a model that one value of a compose file ends up in. */
-export function placesOf({ path, written }: Use): ModelPlace[] {
+export function placesOf({ path, written }: VariableUse): ModelPlace[] {
   const [section, name, key, ...inside] = path;
   if (section === undefined || (section === 'services' && name === undefined)) return [[]];
   if (section !== 'services') return [ofObject(path)];

@@ -1,12 +1,17 @@
 /** Compose keys that older engines ignore. Source: moby, daemon/cluster/convert, by tag. */
-import { isBefore, type Release, releaseOf } from '../engine/release';
+import { type EngineRelease, isBefore, releaseOf } from '../engine/release';
 import type { ServiceModel, StackModel } from './model';
 import type { Path } from './yaml/source';
 
-const SUBPATH_SINCE: Release = [26, 1];
+const SUBPATH_SINCE: EngineRelease = [26, 1];
 
 /** The keys, each with the first release that supports it. `part` names an option inside the key. */
-const NEWER: readonly { key: string; part?: string; since: Release; isUsed: (service: ServiceModel) => unknown }[] = [
+const NEWER: readonly {
+  key: string;
+  part?: string;
+  since: EngineRelease;
+  isUsed: (service: ServiceModel) => unknown;
+}[] = [
   { key: 'oom_score_adj', since: [27, 0], isUsed: ({ oom_score_adj }) => oom_score_adj },
   {
     key: 'volumes',
@@ -52,7 +57,7 @@ export function supportsSubpath(version = ''): boolean {
 }
 
 /** Returns false if the version is unknown. */
-function isOlder(version: string, since: Release): boolean {
+function isOlder(version: string, since: EngineRelease): boolean {
   const release = releaseOf(version);
   return release !== undefined && isBefore([release.major, release.minor ?? since[1]], since);
 }

@@ -37,7 +37,7 @@ export interface SwarmRotation {
   unlockKey?: boolean;
 }
 
-export interface LogOptions extends CallOptions {
+export interface LogRequestOptions extends CallOptions {
   /** Number of lines from the end. */
   tail: number;
 }

@@ -131,7 +131,7 @@ export interface LogDriver {
   Options?: Record<string, string>;
 }
 
-export interface ServiceMode {
+export interface ApiServiceMode {
   Replicated?: { Replicas?: number };
   Global?: object;
   ReplicatedJob?: { MaxConcurrent?: number; TotalCompletions?: number };
@@ -163,7 +163,7 @@ export interface ServiceSpec {
   Name: string;
   Labels?: Record<string, string>;
   TaskTemplate: TaskSpec;
-  Mode: ServiceMode;
+  Mode: ApiServiceMode;
   UpdateConfig?: UpdateConfig;
   RollbackConfig?: UpdateConfig;
   EndpointSpec?: { Mode?: string; Ports?: ApiPort[] };

@@ -1,7 +1,7 @@
 /** The part of the Engine API for workloads: services, tasks, networks, configs and secrets. */
 import { type CallOptions, type EngineClient } from './engine-client';
 import { unpackLog } from './engine-streams';
-import { type LogOptions, type NetworkRequest, type ServiceLogOptions, type ServiceUpdate } from './requests';
+import { type LogRequestOptions, type NetworkRequest, type ServiceLogOptions, type ServiceUpdate } from './requests';
 import { logLines, type LogLine } from './service-log';
 import {
   type ApiDistribution,
@@ -123,7 +123,7 @@ export class WorkloadApi {
     await this.client.bytes({ step: 'removing a config', method: 'DELETE', path: `/configs/${id}` }, options);
   }
 
-  async taskLogs(id: string, options: LogOptions): Promise<string> {
+  async taskLogs(id: string, options: LogRequestOptions): Promise<string> {
     return this.logs(`/tasks/${id}/logs`, options);
   }
 
@@ -133,7 +133,7 @@ export class WorkloadApi {
     return logLines(this.client.stream({ step: 'reading a log', path: `/services/${id}/logs`, query }, signal));
   }
 
-  private async logs(path: string, { tail, ...options }: LogOptions): Promise<string> {
+  private async logs(path: string, { tail, ...options }: LogRequestOptions): Promise<string> {
     const query = { stdout: true, stderr: true, tail };
     return unpackLog(await this.client.bytes({ step: 'reading a log', path, query }, options));
   }

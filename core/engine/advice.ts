@@ -1,5 +1,5 @@
 /** Says how to get another version of Docker, in a way that works on the machine's system and with its settings. */
-import { isBefore, type Release } from './release';
+import { type EngineRelease, isBefore } from './release';
 import { type EngineSource } from './source';
 
 /** What is known of an engine. */
@@ -14,13 +14,16 @@ export interface EngineOrigin {
  * Systems for which Docker has stopped making packages, with the first version that they lack. Not checked against
  * Docker's repository.
  */
-const ENDED: readonly { system: RegExp; lacks: Release }[] = [
+const ENDED: readonly { system: RegExp; lacks: EngineRelease }[] = [
   { system: /^Amazon Linux/, lacks: [0, 0] },
   { system: /^Ubuntu (1\d|20)\./, lacks: [28, 2] },
   { system: /^Raspbian GNU\/Linux 1[012]\b/, lacks: [29, 0] },
 ];
 
-export function adviceFor(release: Release, { source, packages, operatingSystem = '' }: EngineOrigin = {}): string {
+export function adviceFor(
+  release: EngineRelease,
+  { source, packages, operatingSystem = '' }: EngineOrigin = {},
+): string {
   const version = release.join('.');
   const pin = `\`version: '${version}'\``;
   if (source?.kind === 'apt' || source?.kind === 'rpm')
@@ -34,6 +37,6 @@ export function adviceFor(release: Release, { source, packages, operatingSystem 
 }
 
 /** True if Docker has no packages of a release for a system. */
-export function lacksRelease(operatingSystem: string, release: Release): boolean {
+export function lacksRelease(operatingSystem: string, release: EngineRelease): boolean {
   return ENDED.some(({ system, lacks }) => system.test(operatingSystem) && !isBefore(release, lacks));
 }

@@ -1,15 +1,15 @@
 /** Versions of Docker with bugs that affect a swarm. */
 import { withFix } from '../errors';
 import { adviceFor, type EngineOrigin } from './advice';
-import { isBefore, type Release, releaseOf } from './release';
+import { type EngineRelease, isBefore, releaseOf } from './release';
 
 interface Fault {
   /** First version with the bug; default: all before `until`. */
-  since?: Release;
+  since?: EngineRelease;
   /** First version without the bug. */
-  until: Release;
+  until: EngineRelease;
   /** The version to advise, if not `until`. */
-  take?: Release;
+  take?: EngineRelease;
   /** What happens in the swarm. */
   effect: string;
   /** Minimum number of nodes for the bug to appear. Default 1. */
@@ -17,7 +17,7 @@ interface Fault {
 }
 
 /** It fixes two more bugs of service discovery, whose first versions are unknown (moby pull requests 53688, 53663). */
-export const GOOD_RELEASE: Release = [29, 9];
+export const GOOD_RELEASE: EngineRelease = [29, 9];
 
 /** These versions number their IPsec flows differently from all others. Source: release notes of Docker 29.2.1. */
 const OWN_IPSEC: readonly Pick<Fault, 'since' | 'until' | 'take'>[] = [
@@ -77,26 +77,26 @@ export function losesDnsOnReload(version = ''): boolean {
 }
 
 /** A version that lacks numbers, as a pin may, stands for the newest that begins with it. */
-function newestRelease(version: string): Release {
+function newestRelease(version: string): EngineRelease {
   const { major = Infinity, minor = Infinity, patch = Infinity } = releaseOf(version) ?? {};
   return [major, minor, patch];
 }
 
-function isAmong(release: Release, { since = [0, 0], until }: Pick<Fault, 'since' | 'until'>): boolean {
+function isAmong(release: EngineRelease, { since = [0, 0], until }: Pick<Fault, 'since' | 'until'>): boolean {
   return !isBefore(release, since) && isBefore(release, until);
 }
 
-function faultsOf(release: Release, nodes: number): Fault[] {
+function faultsOf(release: EngineRelease, nodes: number): Fault[] {
   return FAULTS.filter((fault) => nodes >= (fault.nodes ?? 1) && isAmong(release, fault));
 }
 
 /** Returns the first version to advise from this one on: the fix of one bug may be a version with another. */
-function nextGood(release: Release, nodes: number): Release {
+function nextGood(release: EngineRelease, nodes: number): EngineRelease {
   const found = faultsOf(release, nodes);
   return found.length === 0 ? release : nextGood(newestOf(found), nodes);
 }
 
-function newestOf(faults: readonly Fault[]): Release {
+function newestOf(faults: readonly Fault[]): EngineRelease {
   return faults.map(({ until, take = until }) => take).reduce((one, other) => (isBefore(one, other) ? other : one));
 }
 

@@ -1,7 +1,7 @@
 /** Releases of Docker. */
 
 /** Without `patch`: the first release of that minor version. */
-export type Release = readonly [major: number, minor: number, patch?: number];
+export type EngineRelease = readonly [major: number, minor: number, patch?: number];
 
 /**
  * Parses the numbers of a version.
@@ -24,8 +24,8 @@ export function shortVersion(version: string): string {
 }
 
 export function isBefore(
-  [major, minor, patch = 0]: Release,
-  [otherMajor, otherMinor, otherPatch = 0]: Release,
+  [major, minor, patch = 0]: EngineRelease,
+  [otherMajor, otherMinor, otherPatch = 0]: EngineRelease,
 ): boolean {
   if (major !== otherMajor) return major < otherMajor;
   return minor === otherMinor ? patch < otherPatch : minor < otherMinor;

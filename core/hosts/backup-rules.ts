@@ -1,44 +1,47 @@
 /** Rules for the settings of backups, shared by the environment file and the provider. */
 import { type Problem } from '../problem';
 import { type BackupInputs } from '../settings/values';
-import { folder, oneLine as anyLine, type Rule } from './rules';
+import { folder, oneLine as anyLine, type TextRule } from './rules';
 
 const DAY = '(Mon|Tue|Wed|Thu|Fri|Sat|Sun)';
 
 /** The part of systemd.time(7) that needs no explanation. */
-export const schedule: Rule = {
+export const schedule: TextRule = {
   isGood: (text) => new RegExp(`^(hourly|(${DAY}(,${DAY})* )?([01]\\d|2[0-3]):[0-5]\\d)$`).test(text),
   error: 'must be hourly, or a time such as "03:00", optionally after days of the week: "Mon,Thu 03:00"',
 };
 
 /** Names that Docker accepts for volumes. */
-export const volumeName: Rule = {
+export const volumeName: TextRule = {
   isGood: (text) => /^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/.test(text),
   error: 'must be the name of a volume, as `docker volume ls` shows it',
 };
 
-const variableName: Rule = {
+const variableName: TextRule = {
   isGood: (text) => /^[A-Za-z_]\w*$/.test(text),
   error: 'must be the name of an environment variable',
 };
 
-const oneLine: Rule = { ...anyLine, error: 'must be one line, and not empty' };
-const url: Rule = { isGood: (text) => /^https?:\/\/[^\s"\\]+$/.test(text), error: 'must be a URL with http or https' };
+const oneLine: TextRule = { ...anyLine, error: 'must be one line, and not empty' };
+const url: TextRule = {
+  isGood: (text) => /^https?:\/\/[^\s"\\]+$/.test(text),
+  error: 'must be a URL with http or https',
+};
 
 /** Returns the broken rules. Values are not quoted, as most are secret. @param at path of the settings */
 export function checkBackup(settings: Partial<BackupInputs>, at: string): Problem[] {
   const { credentials = {}, volumes = {}, excludedVolumes = [], folders = {}, keep = {} } = settings;
-  const tried: [string, string | undefined, Rule][] = [
+  const tried: [string, string | undefined, TextRule][] = [
     ['repository', settings.repository, oneLine],
     ['password', settings.password, oneLine],
     ['hostKey', settings.hostKey, oneLine],
     ['schedule', settings.schedule, schedule],
     ['onFailure', settings.onFailure, url],
     ['onSuccess', settings.onSuccess, url],
-    ...Object.keys(credentials).map((name): [string, string, Rule] => [`credentials.${name}`, name, variableName]),
-    ...Object.keys(volumes).map((name): [string, string, Rule] => [`volumes.${name}`, name, volumeName]),
-    ...excludedVolumes.map((name): [string, string, Rule] => ['excludedVolumes', name, volumeName]),
-    ...Object.keys(folders).map((path): [string, string, Rule] => [`folders["${path}"]`, path, folder]),
+    ...Object.keys(credentials).map((name): [string, string, TextRule] => [`credentials.${name}`, name, variableName]),
+    ...Object.keys(volumes).map((name): [string, string, TextRule] => [`volumes.${name}`, name, volumeName]),
+    ...excludedVolumes.map((name): [string, string, TextRule] => ['excludedVolumes', name, volumeName]),
+    ...Object.keys(folders).map((path): [string, string, TextRule] => [`folders["${path}"]`, path, folder]),
   ];
   const broken = tried.filter(([, value, rule]) => value !== undefined && !rule.isGood(value));
   const counts = Object.entries(keep).filter(([, count]) => !Number.isInteger(count) || Number(count) < 0);

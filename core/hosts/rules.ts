@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { parseCidr } from '../ip-addresses';
 
-export interface Rule {
+export interface TextRule {
   isGood: (text: string) => boolean;
   /** The same rule as a regular expression, if there is one: editors get it with the schema. */
   pattern?: RegExp;
@@ -10,13 +10,13 @@ export interface Rule {
   error: string;
 }
 
-const like = (pattern: RegExp, error: string): Rule => ({
+const like = (pattern: RegExp, error: string): TextRule => ({
   isGood: (text) => pattern.test(text),
   pattern,
   error,
 });
 
-export const oneLine: Rule = { isGood: (text) => /^[^\n\r\0]+$/.test(text), error: 'must be one line' };
+export const oneLine: TextRule = { isGood: (text) => /^[^\n\r\0]+$/.test(text), error: 'must be one line' };
 
 /** Package names of Debian (Policy, section 5.6.1) and RPM, without versions and options. */
 export const packageName = like(
@@ -68,17 +68,17 @@ export const serverName = like(/^[A-Za-z0-9][A-Za-z0-9.:-]*$/, 'must be a host n
 export const nfsOption = like(/^[A-Za-z0-9_.:=/@+-]+$/, 'must be one option, such as no_root_squash');
 
 /** An address, or a network in CIDR form. */
-export const network: Rule = {
+export const network: TextRule = {
   isGood: (text) => (text.includes('/') ? parseCidr(text) !== undefined : isIP(text) !== 0 && !text.includes('%')),
   error: 'must be an address, or a network such as 10.0.0.0/24',
 };
 
-export const membersOrNetwork: Rule = {
+export const membersOrNetwork: TextRule = {
   isGood: (text) => text === 'members' || network.isGood(text),
   error: 'must be "members", an address, or a network such as 10.0.0.0/24',
 };
 
-export const portOrRange: Rule = {
+export const portOrRange: TextRule = {
   isGood: (text) => {
     if (!/^\d{1,5}(-\d{1,5})?$/.test(text)) return false;
     const [first = 0, last] = text.split('-').map(Number);

@@ -2,7 +2,7 @@
 import type { HostFirewall, HostFolders } from '../settings/values';
 
 export type { AllowedTraffic, DockerDisk, NfsExport, NfsMount, NfsService } from '../settings/values';
-export type NfsSettings = HostFolders;
+export type HostNfsSettings = HostFolders;
 
 /** A firewall with rules. */
 export type FirewallSettings = Required<Pick<HostFirewall, 'dataPathPort' | 'allow'>> &

@@ -5,7 +5,7 @@ import { sizeText } from '../text/sizes';
 import { wholeNumber } from './numbers';
 
 /** Sizes are bytes. */
-export interface Disk {
+export interface DiskUsage {
   /** Where it is mounted. */
   path: string;
   used: number;
@@ -19,7 +19,7 @@ export interface Usage {
   /** Bytes. `available` includes the caches that the kernel would give up. */
   memory?: { total: number; available: number };
   /** The fullest of the file systems with the system and with Docker's data. */
-  disk?: Disk;
+  disk?: DiskUsage;
   /** Average of five minutes. */
   load?: number;
   processors?: number;
@@ -76,7 +76,7 @@ function seconds(milliseconds: number): number {
   return Math.floor(milliseconds / 1000);
 }
 
-function disksIn(text: string): Disk[] {
+function disksIn(text: string): DiskUsage[] {
   return [...text.matchAll(/^disk= *(\d{1,15}) +(\d{1,15}) +(\d{1,3}%|-) +(.+)$/gm)].map(
     ([, used, free, inodes = '', path = '']) => ({
       path,
@@ -88,24 +88,24 @@ function disksIn(text: string): Disk[] {
 }
 
 /** As df counts: without the blocks that are reserved for root. */
-function usedShare({ used, free }: Disk): number {
+function usedShare({ used, free }: DiskUsage): number {
   return used === 0 ? 0 : used / (used + free);
 }
 
-function fullnessOf(disk: Disk): number {
+function fullnessOf(disk: DiskUsage): number {
   return usedShare(disk) + (isNearlyFull(disk) ? 1 : 0);
 }
 
-export function isNearlyFull(disk: Disk): boolean {
+export function isNearlyFull(disk: DiskUsage): boolean {
   return (usedShare(disk) >= NEARLY_FULL.share && disk.free < NEARLY_FULL.freeBytes) || lacksInodes(disk);
 }
 
-export function lacksInodes({ inodesUsed }: Disk): boolean {
+export function lacksInodes({ inodesUsed }: DiskUsage): boolean {
   return inodesUsed >= FEW_INODES;
 }
 
 /** Returns `8 MB of 5.2 GB free on /`. */
-export function freeSpaceText(disk: Disk): string {
+export function freeSpaceText(disk: DiskUsage): string {
   const { path, used, free, inodesUsed } = disk;
   const inodes = lacksInodes(disk) ? `, and ${percent(inodesUsed)} of its inodes in use` : '';
   return `${sizeText(free)} of ${sizeText(used + free)} free on ${path}${inodes}`;

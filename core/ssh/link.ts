@@ -2,16 +2,16 @@
 import { type Duplex, type Readable } from 'node:stream';
 import { untilAborted } from '../time-limit';
 import { type Connection } from './connection';
-import { type HostKey } from './keys/host-key';
+import { type PublicHostKey } from './keys/host-key';
 
 /** Each call is one attempt. Its errors are explained in errors/dial-errors.ts. */
-export interface SshClient {
+export interface SshDialer {
   logIn(connection: Connection, attempt: Attempt): Promise<Link>;
   /**
    * Returns the host key that a machine shows and proves to own, in wire format, without logging in.
    * @param known the key to ask for first; if the machine doesn't have it, it shows another one
    */
-  readHostKey(connection: Connection, attempt: Attempt, known?: HostKey): Promise<Buffer>;
+  readHostKey(connection: Connection, attempt: Attempt, known?: PublicHostKey): Promise<Buffer>;
 }
 
 export interface Attempt {
@@ -60,7 +60,7 @@ export interface Channel extends Duplex {
 }
 
 /** Handles an open channel. */
-export type Use<T> = (channel: Channel) => T | Promise<T>;
+export type ChannelHandler<T> = (channel: Channel) => T | Promise<T>;
 
 /**
  * @param use called with the channel before anything else is read: a short command's exit code can arrive in the same
@@ -71,7 +71,7 @@ export function openChannel<T>(
   link: Link,
   target: ChannelTarget,
   signal: AbortSignal | undefined,
-  use: Use<T>,
+  use: ChannelHandler<T>,
   onClosed: () => void = () => undefined,
 ): Promise<T> {
   const result = new Promise<T>((resolve, reject) => {

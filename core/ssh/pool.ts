@@ -5,8 +5,8 @@ import { isRecord } from '../records';
 import { untilAborted } from '../time-limit';
 import { builtIn } from './built-in';
 import { type Connection, usesOpenSsh } from './connection';
-import { type HostKey } from './keys/host-key';
-import { type Attempt, type Link, type SshClient } from './link';
+import { type PublicHostKey } from './keys/host-key';
+import { type Attempt, type Link, type SshDialer } from './link';
 import { openSsh } from './openssh';
 import { type GetOptions, withRetries } from './retries';
 import { SshConnection } from './session';
@@ -84,7 +84,12 @@ export class ConnectionPool {
    * @param known the key to ask for first
    * @throws StepError with the cause
    */
-  async hostKeyOf(machine: string, connection: Connection, options: GetOptions = {}, known?: HostKey): Promise<Buffer> {
+  async hostKeyOf(
+    machine: string,
+    connection: Connection,
+    options: GetOptions = {},
+    known?: PublicHostKey,
+  ): Promise<Buffer> {
     return this.dial(machine, connection, options, (client, attempt) => client.readHostKey(connection, attempt, known));
   }
 
@@ -152,7 +157,7 @@ export class ConnectionPool {
     machine: string,
     connection: Connection,
     options: GetOptions,
-    work: (client: SshClient, attempt: Attempt) => Promise<T>,
+    work: (client: SshDialer, attempt: Attempt) => Promise<T>,
   ): Promise<T> {
     const isOpenSsh = usesOpenSsh(connection);
     // ssh can only go through a login of its own kind.

@@ -1,7 +1,7 @@
 /** Shares the sessions that sshd allows among commands and streams. */
 import { Failure } from '../errors';
 import { pause, untilAborted } from '../time-limit';
-import { isRefused, type Link, openChannel, type SessionTarget, type Use } from './link';
+import { type ChannelHandler, isRefused, type Link, openChannel, type SessionTarget } from './link';
 
 /**
  * sshd allows 10 sessions per login by default (MaxSessions, sshd_config(5)); two are left for those that it hasn't
@@ -40,7 +40,7 @@ export class Sessions {
     this.logins.add({ link: Promise.resolve(first), command: 0, stream: 0 });
   }
 
-  async open<T>(kind: SessionKind, target: SessionTarget, signal: AbortSignal, use: Use<T>): Promise<T> {
+  async open<T>(kind: SessionKind, target: SessionTarget, signal: AbortSignal, use: ChannelHandler<T>): Promise<T> {
     for (let refusals = 0; ;) {
       const login = await this.reserve(kind, signal);
       const release = (): void => {

@@ -1,6 +1,6 @@
 /** What the program tells the provider before any machine changes, so that it can compare an edit with the state. */
 
-/** The provider's function that takes an {@link Edit}, and returns a {@link Verdict}. */
+/** The provider's function that takes an {@link Edit}, and returns a {@link EditVerdict}. */
 export const CHECK_EDIT = 'swarm:index:checkEdit';
 
 export interface Edit {
@@ -18,7 +18,7 @@ export interface ProxyChoice {
   passedOver: string[];
 }
 
-export interface Verdict {
+export interface EditVerdict {
   refusal?: string;
   warning?: string;
 }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineApi } from '../../core/docker/engine-api';
 import { type ApiSwarm } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
-import { type HostKey } from '../../core/ssh/keys/host-key';
+import { type PublicHostKey } from '../../core/ssh/keys/host-key';
 import { ConnectionPool, type GetOptions } from '../../core/ssh/pool';
 import { type SshConnection } from '../../core/ssh/session';
 import { type MachineEndpoint, type ManagerEndpoint } from '../../core/swarm/endpoints';
@@ -116,7 +116,11 @@ export class Access {
   }
 
   /** Returns the host key that a machine presents, in wire format. @param known the key to ask for first */
-  async hostKeyOf({ name, connection }: MachineEndpoint, context: AccessContext, known?: HostKey): Promise<Buffer> {
+  async hostKeyOf(
+    { name, connection }: MachineEndpoint,
+    context: AccessContext,
+    known?: PublicHostKey,
+  ): Promise<Buffer> {
     return this.pool.hostKeyOf(name, connection, retryOptions(context), known);
   }
 

@@ -8,7 +8,7 @@ import { type Cause } from '../../core/swarm/cause';
 import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import { homesOf, type Inventory, mountedData, workloadOf } from '../../core/swarm/data/inventory';
 import { hasPassedCheck, isLossAgreed } from '../../core/swarm/data/next-record';
-import { type DataPlan, planData, type StackChange } from '../../core/swarm/data/plan';
+import { type DataPlan, planData, type TaskChanges } from '../../core/swarm/data/plan';
 import { type DataRecord } from '../../core/swarm/data/record';
 import { type AttemptedChange, ruleOnData, type Ruling, type StackData } from '../../core/swarm/data/refusals';
 import { type InheritedVolume, inheritedVolumes } from '../../core/swarm/data/undecided';
@@ -41,7 +41,7 @@ export function enforce({ refusal, notices }: Ruling, context: Pick<StepContext,
   if (refusal) throw changeRefusal(refusal);
 }
 
-export interface GuardedChange extends StackChange {
+export interface GuardedChange extends TaskChanges {
   record: DataRecord;
   /** The whole swarm, if any service starts. */
   snapshot: SwarmSnapshot;

@@ -2,7 +2,12 @@
 import { StepError } from '../../core/errors';
 import { HostKeyError } from '../../core/ssh/errors/dial-errors';
 import { formatHostKey, parseHostKey } from '../../core/ssh/keys/host-key';
-import { type Holdings, judgeLoss, type Loss, type Sighting } from '../../core/swarm/data/restore/loss';
+import {
+  judgeLoss,
+  type MachineProbe,
+  type StoredEnvironment,
+  type SwarmLoss,
+} from '../../core/swarm/data/restore/loss';
 import { isFolder } from '../../core/swarm/data/volumes/local';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type Access, type AccessContext, type ConnectedMachine } from '../access/access';
@@ -15,10 +20,10 @@ const FIND_DOCKER = 'ls -d /var/lib/docker 2>/dev/null; command -v docker; comma
 export async function findLoss(
   access: Access,
   machines: readonly (MachineEndpoint & { role: string })[],
-  holdings: Holdings,
+  holdings: StoredEnvironment,
   context: AccessContext,
-): Promise<Loss | undefined> {
-  const look = (role: string): Promise<Sighting[]> =>
+): Promise<SwarmLoss | undefined> {
+  const look = (role: string): Promise<MachineProbe[]> =>
     Promise.all(machines.filter((one) => one.role === role).map((one) => lookAt(access, one, holdings, context)));
   const managers = await look('manager');
   return judgeLoss(managers, managers.every(({ kind }) => kind === 'no manager') ? await look('worker') : [], holdings);
@@ -27,13 +32,13 @@ export async function findLoss(
 export async function lookAt(
   access: Access,
   { name, connection }: MachineEndpoint,
-  { data }: Holdings,
+  { data }: StoredEnvironment,
   context: AccessContext,
-): Promise<Sighting> {
+): Promise<MachineProbe> {
   const machine = { name, connection: { ...connection, dialErrorLimit: 1 } };
   const sighting = access.connect(machine, { ...context, mayBeDown: true }).then(
     (connected) => readMachine(connected, data.filter(isFolder), context.signal),
-    async (error: unknown): Promise<Sighting> => {
+    async (error: unknown): Promise<MachineProbe> => {
       if (isUnreachable(error)) return { name, kind: 'unreachable' };
       const pinned = parseHostKey(connection.hostKey ?? '');
       if (!pinned || !(error instanceof StepError) || error.code !== 'host-key') throw error;
@@ -58,7 +63,7 @@ async function readMachine(
   { name, api, ssh }: ConnectedMachine,
   folders: readonly string[],
   signal: AbortSignal,
-): Promise<Sighting> {
+): Promise<MachineProbe> {
   const swarm = (await api.info({ signal }).catch(() => undefined))?.Swarm;
   const mayManage = swarm
     ? swarm.ControlAvailable || !['inactive', 'active'].includes(swarm.LocalNodeState)

@@ -12,7 +12,7 @@ import type { Investigation } from '../access/on-node';
 import { Examination, PATIENT } from '../examination';
 import { patienceFor } from '../examination/with-managers';
 import { Deadline } from './deadline';
-import type { DeclaredEnvironment, DeclaredNode } from './declared';
+import type { DeclaredEnvironment, ExpectedNode } from './declared';
 import { heldBy } from './guests';
 import { sparingSilent, withMachines } from './machines';
 import { type FilterProblem, undeclaredNodeProblems } from './network/ports';
@@ -94,7 +94,7 @@ export async function askMachines(
 }
 
 async function beginExamination(
-  nodes: readonly DeclaredNode[],
+  nodes: readonly ExpectedNode[],
   snapshot: SwarmSnapshot,
   access: HealthAccess,
 ): Promise<Examination> {

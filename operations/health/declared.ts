@@ -15,7 +15,7 @@ import type { StackLimits } from '../access/limits';
 import type { PendingChange } from './workloads/pending';
 import type { DeployedHttps } from './network/read-certificates';
 
-export interface DeclaredNode extends NodeEndpoint {
+export interface ExpectedNode extends NodeEndpoint {
   role: string;
   /** Default: active. */
   availability?: string;
@@ -47,7 +47,7 @@ export interface DeclaredEnvironment {
   guest?: string;
   /** For a guest, the name of the swarm's owner. */
   guestOf?: string;
-  nodes: readonly DeclaredNode[];
+  nodes: readonly ExpectedNode[];
   stacks: readonly DeclaredStack[];
   recordCopies: RecordCopies;
   exposures: readonly Exposure[];

@@ -5,7 +5,7 @@ import { isAt } from '../../core/swarm/nodes';
 import type { SwarmAccess } from '../access/access';
 import type { Investigation } from '../access/on-node';
 import type { Examination } from '../examination';
-import type { DeclaredNode } from './declared';
+import type { ExpectedNode } from './declared';
 import { type NodeHealth } from './nodes';
 
 /** Returns the nodes with their usage, and with the faults that their machines show. */
@@ -43,7 +43,7 @@ function withMachine(node: NodeHealth, machine: ExaminedMachine): NodeHealth {
 /** Returns an access that doesn't wait for a machine or an engine that the examination has found silent. */
 export function sparingSilent(
   access: SwarmAccess & Investigation,
-  nodes: readonly DeclaredNode[],
+  nodes: readonly ExpectedNode[],
   examination: Examination,
 ): SwarmAccess & Investigation {
   const { environment, agreements, guest, onManager, logins, signal } = access;

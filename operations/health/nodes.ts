@@ -8,13 +8,13 @@ import { quorumOf } from '../../core/swarm/membership/quorum';
 import { addressOf, compareNames, entryOf, isManager, isNamed, isReady, nameOf } from '../../core/swarm/nodes';
 import { align } from '../../core/text/columns';
 import { isDrainedByProvider } from '../update/drain';
-import type { DeclaredNode } from './declared';
+import type { ExpectedNode } from './declared';
 import type { Finding, FindingCode } from './findings';
 
 /** For a node that wasn't examined, as the environment has no login for it. */
 const START_FIX = 'start the machine, or remove the node from the swarm';
 
-type Declared = Omit<DeclaredNode, 'connection'>;
+type Declared = Omit<ExpectedNode, 'connection'>;
 
 export interface NodeHealth {
   /** Absent if the swarm has no entry for the node. */

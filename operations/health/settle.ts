@@ -34,7 +34,7 @@ const CRASH_WATCH_SECONDS = 600;
  * The part of an environment that a command is responsible for. Problems elsewhere are reported, but don't fail the
  * command.
  */
-export interface Scope {
+export interface HealthScope {
   /** Returns true for the name and stack of a declared service that has to work. */
   hasService: (name: string, stack: string) => boolean;
   /** `members`: each declared node has to be in the swarm, and may be down. `ready`: none may be down. Default: neither. */
@@ -62,7 +62,7 @@ export interface Settled extends Pick<Deployments, 'histories'> {
 export async function awaitHealth(
   declared: DeclaredEnvironment,
   access: HealthAccess,
-  scope: Scope,
+  scope: HealthScope,
   { nodeSeconds, isBeingIssued, ask, status }: WaitOptions,
 ): Promise<Settled> {
   const deployments = await readDeployments(declared, access);
@@ -136,7 +136,7 @@ export async function awaitHealth(
   });
 }
 
-function isInScope(finding: Finding, { nodes }: Scope, hasService: (name: string) => boolean): boolean {
+function isInScope(finding: Finding, { nodes }: HealthScope, hasService: (name: string) => boolean): boolean {
   if (!isProblem(finding)) return false;
   if (kindOf(finding) === 'membership') return nodes !== undefined;
   return kindOf(finding) === 'node' ? nodes === 'ready' : (finding.services?.some(hasService) ?? false);

@@ -11,7 +11,7 @@ export interface Stock {
   hasImage: boolean;
 }
 
-export interface Candidate extends Stock {
+export interface BuilderCandidate extends Stock {
   name: string;
   isManager: boolean;
   /** Only asked if the platform has no manager. */
@@ -23,7 +23,7 @@ export interface Candidate extends Stock {
  * only a builder's cache keeps unchanged layers identical: the first manager by name, else the first machine with an
  * earlier version. Other machines are passed over, as this run may still be setting up their engines.
  */
-export function defaultBuilder(asker: Candidate, others: readonly Candidate[]): Candidate {
+export function defaultBuilder(asker: BuilderCandidate, others: readonly BuilderCandidate[]): BuilderCandidate {
   const alike = [asker, ...others]
     .filter(({ platform }) => platform === asker.platform)
     .sort((one, other) => (one.name < other.name ? -1 : 1));

@@ -17,7 +17,7 @@ import { authenticationFor, type Logins } from '../access/registry-logins';
 import { asPart, type StepContext } from '../context';
 import { type Failures } from '../failures';
 import { type Build, buildImage, buildStep, limitCache, provideBuildKit } from './build';
-import { type Candidate, defaultBuilder, type Stock } from './plan';
+import { type BuilderCandidate, defaultBuilder, type Stock } from './plan';
 import { stockOf, versionsOf } from './stock';
 import { Original } from './transfer/copy';
 import { ImageStore } from './transfer/store';
@@ -43,7 +43,7 @@ interface Source {
   pruned?: Promise<void>;
 }
 
-export interface Machine extends MachineEndpoint {
+export interface ImageMachine extends MachineEndpoint {
   role?: string;
 }
 
@@ -54,7 +54,7 @@ export function lacks(stock: Stock, { platform }: Pick<Build, 'platform'>): bool
 
 /** The images of one run. */
 export class ImageSupply {
-  private readonly machines = new Map<string, Machine>();
+  private readonly machines = new Map<string, ImageMachine>();
   /** How each image is built, by its name and tag; undefined while a preview knows only the name. */
   private readonly declared = new Map<string, WantedImage | undefined>();
   private readonly sources = new Map<string, Promise<Source>>();
@@ -67,7 +67,7 @@ export class ImageSupply {
   ) {}
 
   /** Adds machines that may build images, or have them. */
-  declare(machines: readonly Machine[]): void {
+  declare(machines: readonly ImageMachine[]): void {
     for (const machine of machines) this.machines.set(machine.name, { ...this.machines.get(machine.name), ...machine });
   }
 
@@ -119,7 +119,7 @@ export class ImageSupply {
     await Promise.allSettled([...this.sources.values()].map(async (source) => (await source).original.close()));
   }
 
-  private async findOrBuild(asker: Candidate, wanted: WantedImage, context: StepContext): Promise<Source> {
+  private async findOrBuild(asker: BuilderCandidate, wanted: WantedImage, context: StepContext): Promise<Source> {
     const { image, seconds, builders = {} } = wanted;
     // Only a tag that is made from the content is known to stand for the same image on another machine.
     const others = isBuiltOnNodes(image) ? await this.survey(asker, image, context) : [];
@@ -173,11 +173,11 @@ export class ImageSupply {
   }
 
   private async logInToDefaultBuilder(
-    candidates: readonly [asker: Candidate, ...others: Candidate[]],
+    candidates: readonly [asker: BuilderCandidate, ...others: BuilderCandidate[]],
     image: string,
     context: StepContext,
   ): Promise<SshConnection> {
-    const ask = async (candidate: Candidate): Promise<void> => {
+    const ask = async (candidate: BuilderCandidate): Promise<void> => {
       const versions = await versionsOf(await this.logIn(candidate.name, context), image, context.signal);
       candidate.hasEarlierVersion = versions.length > 0;
     };
@@ -199,19 +199,21 @@ export class ImageSupply {
   }
 
   /** Lists the other machines with the asker's platform that answer, until one of them has the image. */
-  private async survey(asker: Candidate, image: string, context: StepContext): Promise<Candidate[]> {
+  private async survey(asker: BuilderCandidate, image: string, context: StepContext): Promise<BuilderCandidate[]> {
     const waiting = [...this.machines.values()].filter(({ name }) => name !== asker.name);
-    const found: Candidate[] = [];
-    const ask = async (machine: Machine): Promise<Candidate[]> => {
+    const found: BuilderCandidate[] = [];
+    const ask = async (machine: ImageMachine): Promise<BuilderCandidate[]> => {
       if (await this.downNodes.isDown(machine.name, context)) return [];
       const ssh = await this.access.ssh(machine, { signal: context.signal, status: () => undefined, mayBeDown: true });
       const stock = await stockOf(ssh, image, context.signal);
       return stock.platform === asker.platform ? [this.candidate(machine.name, stock)] : [];
     };
-    const hasImage = (candidate: Candidate): boolean => candidate.hasImage;
+    const hasImage = (candidate: BuilderCandidate): boolean => candidate.hasImage;
     while (waiting.length > 0 && !found.some(hasImage)) {
       // A machine may be off, or have no Docker yet.
-      const answers = waiting.splice(0, ASKED_AT_ONCE).map((machine) => ask(machine).catch((): Candidate[] => []));
+      const answers = waiting
+        .splice(0, ASKED_AT_ONCE)
+        .map((machine) => ask(machine).catch((): BuilderCandidate[] => []));
       const first = answers.map(async (answer) =>
         (await answer).some(hasImage) ? answer : Promise.reject(new Error('not there')),
       );
@@ -221,7 +223,7 @@ export class ImageSupply {
     return found;
   }
 
-  private candidate(name: string, stock: Stock): Candidate {
+  private candidate(name: string, stock: Stock): BuilderCandidate {
     return { ...stock, name, isManager: this.machines.get(name)?.role === 'manager' };
   }
 

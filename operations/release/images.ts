@@ -10,8 +10,8 @@ import { lacksImage, shortImage } from '../../core/swarm/missing-images';
 import { isReady, nameOf } from '../../core/swarm/nodes';
 import {
   blockingNodes,
-  type Holdings,
   type ImageNeeds,
+  type ImagePresence,
   isPulledEarly,
   judgeFailedPull,
   mayHaveMissed,
@@ -126,7 +126,7 @@ function describeMissing(image: string, lacking: readonly ApiNode[], environment
 
 async function updateLabels(
   image: string,
-  holdings: Holdings,
+  holdings: ImagePresence,
   needs: ImageNeeds,
   { onManager }: DataAccess,
   context: StepContext,
@@ -178,7 +178,7 @@ async function pullEarly(
   return obstacles;
 }
 
-function holdingsIn(stocks: readonly NodeStock[]): Holdings {
+function holdingsIn(stocks: readonly NodeStock[]): ImagePresence {
   return new Map(stocks.map(({ node, hasImage }) => [node.ID, hasImage ? 'present' : 'absent']));
 }
 

@@ -12,7 +12,7 @@ import { type ReleasePlan, startsOf } from '../../core/swarm/releases/plan';
 import { routeFault, routesTo, type SiteRoute } from '../../core/swarm/releases/servers';
 import { requiredPaths, type Start } from '../../core/swarm/releases/starts';
 import { runningSpecsOf, touchedBy } from '../../core/swarm/releases/touched';
-import type { Observation } from '../../core/swarm/releases/wanted';
+import type { ReleaseObservation } from '../../core/swarm/releases/wanted';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import { answerSecondsOf } from '../access/limits';
 import { type NodeAccess, onNode } from '../access/on-node';
@@ -31,7 +31,7 @@ import { tryLogins } from './try-logins';
 const ROUTE_SECONDS = 30;
 
 interface Observed {
-  seen: Observation;
+  seen: ReleaseObservation;
   /** Absent for a service that was deployed by hand. */
   guard?: DataGuard;
   baseline: Baseline;
@@ -121,9 +121,9 @@ export async function readMissingPaths(starts: readonly Start[], access: NodeAcc
 /** Asks the machines for their volumes, if new pins depend on them: those of a restore or of an earlier swarm have no labels. */
 export async function readCopies(
   request: ReleaseRequest,
-  known: Pick<Observation, 'swarm' | 'networkNames' | 'data'>,
+  known: Pick<ReleaseObservation, 'swarm' | 'networkNames' | 'data'>,
   { machineOf, signal }: NodeAccess,
-): Promise<Pick<Observation, 'copies' | 'listingFailure'>> {
+): Promise<Pick<ReleaseObservation, 'copies' | 'listingFailure'>> {
   if (!dependsOnCopies(request, known)) return {};
   const copies = new Map<string, ApiVolume[]>();
   const reads = known.swarm.nodes.filter(isReady).map(async (node) => {

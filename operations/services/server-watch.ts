@@ -6,7 +6,7 @@ import {
   convergenceOf,
   type ServiceConvergence,
 } from '../../core/swarm/services/rollout/convergence';
-import type { Outcome } from '../../core/swarm/services/rollout/progress';
+import type { RolloutOutcome } from '../../core/swarm/services/rollout/progress';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
 import type { NodeAccess } from '../access/on-node';
 import { type Server, serversOf, type TriedServer, tryServers } from './servers';
@@ -80,7 +80,7 @@ export class ServerWatch {
   }
 
   /** Judges services that have converged. */
-  judge(convergence: Convergence): Outcome {
+  judge(convergence: Convergence): RolloutOutcome {
     const { open } = this;
     if (open.length === 0) return { done: convergence };
     if (!this.isOver || open.some(({ task }) => !this.tried.has(task.ID)))

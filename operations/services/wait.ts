@@ -10,7 +10,7 @@ import {
   type ServiceConvergence,
 } from '../../core/swarm/services/rollout/convergence';
 import { isCrash } from '../../core/swarm/services/rollout/crashes';
-import { Progress, type ProgressOptions } from '../../core/swarm/services/rollout/progress';
+import { type ProgressOptions, RolloutProgress } from '../../core/swarm/services/rollout/progress';
 import { TaskHistory } from '../../core/swarm/services/rollout/task-history';
 import { lastOf, reasonOf } from '../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
@@ -84,7 +84,7 @@ export async function waitForServices(
   const { before } = terms;
   const statuses = new Map<string, ApiTask['Status']>();
   const excused = excuses?.excused ?? new Set<string>();
-  const progress = new Progress({ ...terms, excused });
+  const progress = new RolloutProgress({ ...terms, excused });
   let hasCrashed = false;
   const outcome = await pollUntilDone({ step: 'its services', intervalMs: POLL_INTERVAL_MS }, context, async () => {
     // A crashed service may be waiting for the database of another stack.

@@ -6,7 +6,7 @@ import { Failure, messageOf } from '../../core/errors';
 /** The only address that a tunnel listens on. */
 export const LOOPBACK = '127.0.0.1';
 
-export class Listener {
+export class TunnelListener {
   private readonly sockets = new Set<Socket>();
   /** A client may end its request and still wait for the answer. */
   private readonly server = createServer({ allowHalfOpen: true, noDelay: true });

@@ -51,7 +51,7 @@ export interface CommandOutput {
 }
 
 /** Everything needed to run a command. */
-export interface Run<Inputs> {
+export interface CommandRun<Inputs> {
   command: string;
   inputs: Inputs;
   /** Additional environment variables for the command. */
@@ -77,7 +77,7 @@ export interface Shell<Inputs extends CommandInputs> {
   kept?(inputs: PreviewInputs<Inputs>): Pick<CheckResult, 'derived' | 'derivedSecretPaths'>;
   /** Describes the place in messages. */
   place(inputs: Inputs): string;
-  run(run: Run<Inputs>): Promise<RunResult>;
+  run(run: CommandRun<Inputs>): Promise<RunResult>;
 }
 
 type Outputs<Inputs> = Inputs & CommandOutput;

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { Output } from '../../core/ssh/output';
 import { whenAborted } from '../../core/time-limit';
 import { type CheckFailure } from '../protocol/resource';
-import { COMMON_INPUTS, type CommandInputs, type Run, type RunResult, type Shell } from './command';
+import { type CommandRun, COMMON_INPUTS, type CommandInputs, type RunResult, type Shell } from './command';
 
 export interface LocalInputs extends CommandInputs {
   /** Default: Pulumi's working directory. */
@@ -31,7 +31,14 @@ export class LocalShell implements Shell<LocalInputs> {
     return 'on this computer';
   }
 
-  async run({ command, inputs, environment, onStdout, onStderr, context }: Run<LocalInputs>): Promise<RunResult> {
+  async run({
+    command,
+    inputs,
+    environment,
+    onStdout,
+    onStderr,
+    context,
+  }: CommandRun<LocalInputs>): Promise<RunResult> {
     const [program = '/bin/sh', ...args] = inputs.interpreter?.length ? inputs.interpreter : ['/bin/sh', '-c'];
     context.signal.throwIfAborted();
     // Without this check, the error would say that the interpreter is missing.

@@ -5,7 +5,7 @@ import { type Connection } from '../../core/ssh/connection';
 import { type ConnectionPool } from '../../core/ssh/pool';
 import { type SshConnection } from '../../core/ssh/session';
 import { type CheckFailure, type CheckResult, type PreviewInputs } from '../protocol/resource';
-import { COMMON_INPUTS, type CommandInputs, type Run, type RunResult, type Shell } from './command';
+import { type CommandRun, COMMON_INPUTS, type CommandInputs, type RunResult, type Shell } from './command';
 import { connectionProblems, keptConnection, withAgent } from './connection';
 import { OUTPUT_LIMIT } from './local';
 
@@ -35,7 +35,7 @@ export class RemoteShell implements Shell<RemoteInputs> {
     return `on ${connection.host}`;
   }
 
-  async run(run: Run<RemoteInputs>): Promise<RunResult> {
+  async run(run: CommandRun<RemoteInputs>): Promise<RunResult> {
     const { inputs, context } = run;
     const connection = await withAgent(inputs.connection);
     const connect = (): Promise<SshConnection> =>
@@ -52,7 +52,7 @@ export class RemoteShell implements Shell<RemoteInputs> {
 }
 
 /** Reconnects if the machine was restarted since the last command. A command that has started is never repeated. */
-async function execute(run: Run<RemoteInputs>, connect: () => Promise<SshConnection>): Promise<ExecResult> {
+async function execute(run: CommandRun<RemoteInputs>, connect: () => Promise<SshConnection>): Promise<ExecResult> {
   const options = {
     step: 'running a command',
     stdin: run.inputs.stdin,

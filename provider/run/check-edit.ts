@@ -1,7 +1,7 @@
 /** Compares an edit with the state, for the changes that no resource could refuse before others have begun. */
 import { withFix } from '../../core/errors';
 import { PROXY_LABEL } from '../../core/https/sites';
-import { type Edit, type ProxyChoice, type Verdict } from '../../core/state/edit';
+import { type Edit, type EditVerdict, type ProxyChoice } from '../../core/state/edit';
 import { type StoredResource } from '../../core/state/exported';
 import { deletionCommand, isSharedFiles, regionOf } from '../../core/state/shared-files';
 import { compareNames } from '../../core/swarm/nodes';
@@ -9,7 +9,7 @@ import { deletionRefusal } from '../old-formats/shared-files';
 import { type ExportedResource, isCurrent } from './stored-state';
 
 /** @param state of the whole Pulumi stack, which may have several environments */
-export function checkEdit({ environment, proxies, aws }: Edit, state: readonly ExportedResource[]): Verdict {
+export function checkEdit({ environment, proxies, aws }: Edit, state: readonly ExportedResource[]): EditVerdict {
   const resources = descendantsOf(environment, state).filter(isCurrent);
   const files = resources.find(isSharedFiles);
   const refusal = proxies && proxyRefusal(proxies, resources);

@@ -23,7 +23,7 @@ type Findings = Readonly<
 >;
 
 /** The environment without the methods that fill it. */
-export type ReadonlyEnvironment = Omit<DeclaredEnvironment, `record${string}`>;
+export type ReadonlyEnvironment = Omit<RunEnvironment, `record${string}`>;
 
 /**
  * The machines of the environment. Preflight fills this part in two steps: the declaration in `check`, and the findings
@@ -32,7 +32,7 @@ export type ReadonlyEnvironment = Omit<DeclaredEnvironment, `record${string}`>;
  * It stays empty if Pulumi doesn't check Preflight: in a destroy, in a refresh, with a `--target` that leaves Preflight
  * out, and in a program without Preflight. Each reader has to decide what `undefined` means for it.
  */
-export class DeclaredEnvironment {
+export class RunEnvironment {
   private declared: Declaration | undefined;
   private hosts: MemberHost[] | Unknown | undefined;
   private findings: Findings = {};

@@ -13,7 +13,7 @@ import { type Intent } from '../../core/swarm/takeover/intent';
 
 type Stacks = Intent['stacks'];
 
-export class FirstContact {
+export class FirstSwarmContact {
   /** Undefined if the program doesn't use the component Environment. */
   intent: Intent | undefined;
   /** The stacks of each Application of the program, as far as they depend on no output. */

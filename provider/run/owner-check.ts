@@ -7,7 +7,7 @@ import { guestStackRefusal } from '../../core/swarm/owner';
 import { type Caller, ForeignSwarm } from '../../operations/access/ownership';
 import { type AnyResource, type OperationContext } from '../protocol/resource';
 import { aroundChanges } from './changes/wrap';
-import { type FirstContact } from './first-contact';
+import { type FirstSwarmContact } from './first-contact';
 import { withLogins } from './inputs';
 import { type RunParts } from './run';
 
@@ -65,7 +65,7 @@ async function checkOnce(
 }
 
 /** Returns the managers to ask before a change of a resource. A destroy checks no resource, so only the inputs of the deleted resource name the managers. */
-export function knownManagers(inputs: PropertyMap, firstContact: FirstContact): readonly MachineEndpoint[] {
+export function knownManagers(inputs: PropertyMap, firstContact: FirstSwarmContact): readonly MachineEndpoint[] {
   const { managers, machines } = withLogins(inputs as { managers?: ManagerEndpoint[]; machines?: GuestMachine[] });
   return managers ?? machines?.filter(({ role }) => role === 'manager') ?? firstContact.managers;
 }

@@ -8,10 +8,10 @@ import { DownNodes } from '../../operations/access/down-nodes';
 import { Failures } from '../../operations/failures';
 import { ImageSupply } from '../../operations/images/supply';
 import { CheckedResources } from './checked-resources';
-import { DeclaredEnvironment, type ReadonlyEnvironment } from './declared-environment';
+import { type ReadonlyEnvironment, RunEnvironment } from './declared-environment';
 import { DeclaredStacks } from './declared-stacks';
 import { EngineLogs } from './engine-logs';
-import { FirstContact } from './first-contact';
+import { FirstSwarmContact } from './first-contact';
 import { GuestRun } from './guests';
 import { HandOver } from './hand-over';
 import { ManagedObjects } from './managed-objects';
@@ -21,13 +21,13 @@ import { Origins } from './origins';
 import { StoredState } from './stored-state';
 
 export class Run {
-  readonly environment = new DeclaredEnvironment();
+  readonly environment = new RunEnvironment();
   readonly checked = new CheckedResources();
   readonly stacks = new DeclaredStacks();
   readonly failures = new Failures();
   readonly handOver = new HandOver(this.stacks, this.failures);
   readonly membership = new Membership();
-  readonly firstContact = new FirstContact();
+  readonly firstContact = new FirstSwarmContact();
   readonly guests = new GuestRun();
   readonly notices = new Notices();
   readonly engineLogs = new EngineLogs();

@@ -4,7 +4,7 @@ import * as os from 'node:os';
 import * as path from 'node:path';
 import { parse } from 'yaml';
 import { readEnvironment } from '../../config/read';
-import type { Environment } from '../../config';
+import type { ParsedEnvironment } from '../../config';
 
 export const PRIVATE_KEY = '-----BEGIN OPENSSH PRIVATE KEY-----\n';
 
@@ -45,7 +45,7 @@ export function fileText(yaml: string, home: string): string {
 }
 
 /** Reads an environment without encrypted values. */
-export function readYaml(yaml: string, home: string): Environment {
+export function readYaml(yaml: string, home: string): ParsedEnvironment {
   const text = fileText(yaml, home);
   const { config } = parse(text) as { config: Record<string, unknown> };
   return readEnvironment({

@@ -8,7 +8,7 @@ import { type Planned } from '../../project/pulumi/steps';
 import { requireCompleteState } from '../../project/state/journal';
 import { substitutesVariable, unsetOutside } from '../../project/substitutes';
 import { type Screen } from '../../screen/screen';
-import { collect, type Target } from '../../target';
+import { collect, type CommandTarget } from '../../target';
 import { ProgramFailure } from '../../terminal/process';
 import { notDeployed, select } from './select';
 
@@ -21,7 +21,7 @@ export function onlyOption(): Option {
 }
 
 /** @throws Failure (`usage`) for a word that is probably a stack, or options for Pulumi that choose resources beside `--only` */
-export function checkOptions({ options }: Target, only: readonly string[] = []): void {
+export function checkOptions({ options }: CommandTarget, only: readonly string[] = []): void {
   const [first = '-'] = options;
   if (!first.startsWith('-')) {
     throw usageError(`unexpected argument '${first}'`, `for one stack, write: --only ${first}`);
@@ -38,7 +38,7 @@ export function checkOptions({ options }: Target, only: readonly string[] = []):
  */
 export async function limitTo(
   stacks: readonly string[],
-  target: Target,
+  target: CommandTarget,
   screen: Screen,
   { isNew }: { isNew: boolean },
 ): Promise<{ options: string[]; planned: Planned[] }> {

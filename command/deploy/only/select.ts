@@ -10,7 +10,7 @@ import { droppedDependencies, type DroppedDependency } from '../unsafe-exclusion
 import { changesPortRules, isProxies, ownersOfPortChanges, ownersOfSiteChanges, SETTINGS } from './shared';
 import { labelOf, needsOf, stacksOf, valuesOf } from './parts';
 
-export interface Selection {
+export interface StackSelection {
   /** URNs of the resources that Pulumi must leave as they are. */
   excluded: string[];
   /** The changes that wait for a whole run, such as `stack blog`. */
@@ -24,7 +24,7 @@ const WHOLE_RUN = 'run `up` without --only';
  * @param resources of a whole run, with those that change nothing
  * @throws Failure (`inseparable`); Failure (`usage`) for an unknown name
  */
-export function select(names: readonly string[], resources: readonly Planned[]): Selection {
+export function select(names: readonly string[], resources: readonly Planned[]): StackSelection {
   const stacks = resources.filter(({ kind }) => kind === 'stack');
   requireKnown(names, stacks);
   requireSameNodes(resources);

@@ -35,7 +35,7 @@ export function isWebUrl(url: string): boolean {
 }
 
 /** Results of requests by URL: `ok`, or a short reason for the failure. */
-export type Answers = ReadonlyMap<string, string>;
+export type UrlResults = ReadonlyMap<string, string>;
 
 interface Timeouts {
   /** Time for an answer, in ms. */
@@ -58,7 +58,7 @@ export async function askEndpoints(
   outputs: Outputs,
   timeouts = TIMEOUTS,
   downHosts: readonly string[] = [],
-): Promise<Answers> {
+): Promise<UrlResults> {
   const urls = Object.values(outputs.endpoints).flatMap((services) => Object.values(services).flat());
   const local = urls.filter((url) => isOnThisComputer(url));
   const until = Date.now() + timeouts.connect;

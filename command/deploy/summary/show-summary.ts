@@ -4,13 +4,13 @@ import { outputsIn, resourcesIn } from '../../../core/state/exported';
 import { currentRelease } from '../../../core/swarm/releases/history';
 import { declaredServices } from '../../../operations/health/declared';
 import { serviceOf } from '../../../operations/health/network/routes';
-import type { Scope, Settled } from '../../../operations/health/settle';
+import type { HealthScope, Settled } from '../../../operations/health/settle';
 import type { Health } from '../../../operations/health/verdict';
 import { tasksCell } from '../../../operations/health/workloads/service-findings';
 import { type RunningEnvironment, withEnvironment } from '../../open';
 import type { Screen } from '../../screen/screen';
 import { stacksAmong, ofOneSwarm, type StoredNode } from '../../stored';
-import type { Target } from '../../target';
+import type { CommandTarget } from '../../target';
 import { print } from '../../terminal/print';
 import { reportVerdict, settle } from '../../verdict';
 import { exportForVerdict } from '../../verdict-state';
@@ -23,7 +23,7 @@ import { renderSummary, type ServiceRow } from './summary';
 import { describeStackNow } from './what-runs';
 
 /** A run of Pulumi that has ended. */
-export interface Run {
+export interface EndedRun {
   /** Pulumi's exit status. */
   status: number;
   /** The options that Pulumi has got. */
@@ -45,9 +45,9 @@ interface SummaryOptions {
 
 /** Prints the summary that is shown after a successful run of Pulumi, and fails unless the services work. */
 export async function showSummary(
-  target: Target,
+  target: CommandTarget,
   screen: Screen,
-  run: Run,
+  run: EndedRun,
   options: SummaryOptions = {},
 ): Promise<void> {
   try {
@@ -67,7 +67,7 @@ async function summarize(
   running: RunningEnvironment,
   screen: Screen,
   all: Outputs,
-  run: Run,
+  run: EndedRun,
   options: SummaryOptions,
 ): Promise<void> {
   const { environment, storedNodes: nodes } = running;
@@ -84,7 +84,7 @@ async function summarize(
   }
   await options.repair?.(running);
   const conclusion = (await options.conclude?.(running)) ?? [];
-  const scope: Scope = {
+  const scope: HealthScope = {
     hasService: (_, stack) => only?.includes(stack) ?? true,
     ...(!only && { nodes: allNodes ? 'ready' : 'members' }),
   };

@@ -5,7 +5,7 @@
 import { align } from '../../../core/text/columns';
 import { commandLine } from '../../../core/command-line';
 import { type PortStatus, portsText } from '../../../operations/health/network/ports';
-import { type Answers, isWebUrl, NO_ANSWER, type Outputs } from './endpoints';
+import { isWebUrl, NO_ANSWER, type Outputs, type UrlResults } from './endpoints';
 
 export interface ServiceRow {
   name: string;
@@ -28,7 +28,7 @@ export interface SummaryDetails {
 export function renderSummary(
   environment: string,
   outputs: Outputs,
-  answers: Answers,
+  answers: UrlResults,
   managers: readonly boolean[] = [],
   details: SummaryDetails = {},
 ): string {
@@ -88,7 +88,7 @@ function nodeRow({ name, role, address, labels = {} }: NodeRow): string[] {
   return [name, role, address, pairs.join(' ')];
 }
 
-function serviceRows(answers: Answers, ports: readonly PortStatus[]) {
+function serviceRows(answers: UrlResults, ports: readonly PortStatus[]) {
   const publishing = new Set(ports.map(({ service }) => service));
   return ({ name, tasks, urls }: Service): string[][] =>
     urls.length === 0
@@ -97,7 +97,7 @@ function serviceRows(answers: Answers, ports: readonly PortStatus[]) {
 }
 
 /** Returns the first URL that answered, or else the first one. */
-function addressToOpen(urls: string[], answers: Answers): string {
+function addressToOpen(urls: string[], answers: UrlResults): string {
   return urls.find((url) => answers.get(url) === 'ok') ?? urls[0] ?? '';
 }
 

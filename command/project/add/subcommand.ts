@@ -11,7 +11,7 @@ import { commandLine, home, isPackaged } from '../../../core/command-line';
 import { Failure, usageError } from '../../../core/errors';
 import { requireBytes, requireText } from '../../../core/read-text';
 import { hintAt } from '../../../core/text/suggest';
-import { collect, ENVIRONMENT_HELP, targetOf, type Target } from '../../target';
+import { collect, type CommandTarget, ENVIRONMENT_HELP, targetOf } from '../../target';
 import { print } from '../../terminal/print';
 import { writeNewFiles, type NewFile } from '../new-files';
 import { CATALOG, RECEIVERS, type AddRequest, type ShippedStack } from './catalog';
@@ -69,7 +69,7 @@ export function addAdd(program: Command): void {
 }
 
 /** @throws Failure (`usage`) if a program has the settings, which `add` can't edit */
-function requireSettings({ project, environment }: Target): void {
+function requireSettings({ project, environment }: CommandTarget): void {
   if (project.fileOf(environment).merged.own !== undefined) return;
   throw usageError(
     `add edits swarm:environment, which Pulumi.${environment}.yaml lacks`,
@@ -77,7 +77,7 @@ function requireSettings({ project, environment }: Target): void {
   );
 }
 
-function add({ project, environment }: Target, name: keyof typeof CATALOG, alarms: AddRequest['alarms']): void {
+function add({ project, environment }: CommandTarget, name: keyof typeof CATALOG, alarms: AddRequest['alarms']): void {
   const merged = project.fileOf(environment).merged;
   const settings = merged.value;
   const stack = CATALOG[name]({ environment, manager: firstManager(settings, environment), alarms });

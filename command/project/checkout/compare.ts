@@ -1,7 +1,7 @@
 /** Asks git whether a checkout contains the deployed commit. Nothing is fetched. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { hasCode, Failure } from '../../../core/errors';
-import type { Deployment } from '../state/history';
+import type { DeployedCommit } from '../state/history';
 
 /** Whether a checkout contains the commit of a deployment. `unknown` says why git can't tell. */
 export type Comparison = 'has' | 'lacks' | { unknown: string };
@@ -10,7 +10,7 @@ export type Comparison = 'has' | 'lacks' | { unknown: string };
 const GIT_MS = 10_000;
 
 /** @param folder of the project */
-export function compareCheckout(folder: string, deployment: Deployment): Comparison {
+export function compareCheckout(folder: string, deployment: DeployedCommit): Comparison {
   try {
     return compare(new Checkout(folder), deployment);
   } catch (error) {
@@ -19,7 +19,7 @@ export function compareCheckout(folder: string, deployment: Deployment): Compari
   }
 }
 
-function compare(checkout: Checkout, { commit, startTime, isDirty }: Deployment): Comparison {
+function compare(checkout: Checkout, { commit, startTime, isDirty }: DeployedCommit): Comparison {
   const head = checkout.head();
   if (head === commit) {
     // A checkout that has deployed uncommitted changes still has them, or has committed them since.

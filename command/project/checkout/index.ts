@@ -2,7 +2,7 @@
 import { messageOf, withFix } from '../../../core/errors';
 import type { NamedEnvironment } from '../../target';
 import { printError } from '../../terminal/print';
-import { deploymentsOf, type Deployment } from '../state/history';
+import { type DeployedCommit, deploymentsOf } from '../state/history';
 import { compareCheckout } from './compare';
 
 export type CheckoutStatus = 'current' | 'behind' | 'unknown';
@@ -17,7 +17,7 @@ export function warnIfBehind(stack: NamedEnvironment): CheckoutStatus {
     printError(withFix(problem, 'if somebody else has deployed since your last pull: git pull'));
     return 'unknown';
   };
-  let deployments: Deployment[];
+  let deployments: DeployedCommit[];
   try {
     deployments = deploymentsOf(stack);
   } catch (error) {
@@ -44,7 +44,7 @@ export function warnIfBehind(stack: NamedEnvironment): CheckoutStatus {
   return 'current';
 }
 
-function describe({ commit, subject, author }: Deployment): string {
+function describe({ commit, subject, author }: DeployedCommit): string {
   const words = [commit.slice(0, 7), subject && `"${subject.slice(0, LONGEST_SUBJECT)}"`, author && `by ${author}`];
   return words
     .filter(Boolean)

@@ -4,13 +4,13 @@ import type { EngineEvent, StepEventMetadata } from '@pulumi/pulumi/automation';
 import { decodeFacts, type FailureFacts } from '../../../core/failure-facts';
 import { decodeProgress, type PartProgress } from '../../../core/progress';
 import { type Message, messagesIn } from './messages';
-import { type Step } from './steps';
+import { type PreviewStep } from './steps';
 
 export type RunEvent =
   /** `planned`: the step is part of a preview. */
-  | { type: 'planned' | 'begin'; step: Step }
+  | { type: 'planned' | 'begin'; step: PreviewStep }
   /** `skipped`: the change waits for a machine that can't be reached. */
-  | { type: 'end'; step: Step; outcome: 'done' | 'skipped' | 'failed' }
+  | { type: 'end'; step: PreviewStep; outcome: 'done' | 'skipped' | 'failed' }
   /** Holds until the next status of the resource. `urn` is empty for the status of the whole run. */
   | { type: 'status'; urn: string; text: string }
   | { type: 'progress'; urn: string; progress: Required<PartProgress> }
@@ -78,7 +78,7 @@ function messagesOf(event: EngineEvent & MoreEvents): Message[] {
   return messagesIn({ urn, severity, message: `policy ${policyName}: ${message}` });
 }
 
-function stepOf({ op, urn, type, old, new: next, diffs }: StepEventMetadata): Step & { type: string } {
+function stepOf({ op, urn, type, old, new: next, diffs }: StepEventMetadata): PreviewStep & { type: string } {
   // Pulumi writes null for a state that the step doesn't have.
   return { op, urn, type, oldState: old ?? undefined, newState: next ?? undefined, diffReasons: diffs };
 }

@@ -5,7 +5,7 @@ import * as path from 'node:path';
 import { withFix, type FailureCode } from '../../../core/errors';
 import { SCREEN_VARIABLE } from '../../../core/progress';
 import { type Screen } from '../../screen/screen';
-import type { Target } from '../../target';
+import type { CommandTarget } from '../../target';
 import { supervise, type Exit, wasKilled } from '../../terminal/process';
 import { explainLock } from '../state/lock';
 import { recordProcess } from '../state/recover';
@@ -34,7 +34,7 @@ export interface OperationExit extends Exit {
 
 /** The screen keeps the errors of the run, until the caller prints them. */
 export async function runOperation(
-  target: Target,
+  target: CommandTarget,
   screen: Screen,
   operation: 'up' | 'preview' | 'destroy',
   options: readonly string[],

@@ -1,10 +1,10 @@
 /** Asks Pulumi what a run would do. No other file reads the JSON of a preview. */
 import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
-import type { Target } from '../../target';
+import type { CommandTarget } from '../../target';
 import { explainLock } from '../state/lock';
 import { type Diagnostic, messagesIn, type Message } from './messages';
-import { type Planned, plannedIn, type Step } from './steps';
+import { type Planned, plannedIn, type PreviewStep } from './steps';
 
 /** Without the replacement steps, a stack that is deleted to make room for another stack would have no step at all. */
 export const PREVIEW_OPTIONS = ['--show-sames', '--show-replacement-steps', '--json'];
@@ -20,7 +20,7 @@ export interface Preview {
 /** @param output of a preview with {@link PREVIEW_OPTIONS} @throws SyntaxError if it contains no JSON */
 export function readPreview(output: string): Preview {
   const json = output.slice(Math.max(0, output.search(/^\{/m)));
-  const { steps = [], diagnostics = [] } = JSON.parse(json) as { steps?: Step[]; diagnostics?: Diagnostic[] };
+  const { steps = [], diagnostics = [] } = JSON.parse(json) as { steps?: PreviewStep[]; diagnostics?: Diagnostic[] };
   return { resources: plannedIn(steps), diagnostics };
 }
 
@@ -34,7 +34,7 @@ export async function previewRun(...parameters: Parameters<typeof previewWithNot
 
 /** As {@link previewRun}, with the diagnostics in which the resources describe their changes. */
 export async function previewWithNotes(
-  { project, environment, options }: Target,
+  { project, environment, options }: CommandTarget,
   tell: (error: Message) => void,
   operation: 'up' | 'destroy' = 'up',
 ): Promise<Preview | undefined> {

@@ -5,7 +5,7 @@ import { subjectOf, type Subject } from '../../../core/state/subject';
 export type StepState = Omit<StoredResource<Record<string, unknown>>, 'urn'>;
 
 /** A step as `pulumi preview --json` prints it. */
-export interface Step {
+export interface PreviewStep {
   op: string;
   urn: string;
   oldState?: StepState;
@@ -36,7 +36,7 @@ export interface Planned extends Subject {
 }
 
 /** Returns undefined for a step that changes nothing. An operation that is new in Pulumi counts as an update. */
-export function actionOf({ op }: Pick<Step, 'op'>): Action | undefined {
+export function actionOf({ op }: Pick<PreviewStep, 'op'>): Action | undefined {
   if (/^(same|refresh|read|discard|remove-pending)/.test(op)) return undefined;
   if (op.startsWith('delete')) return 'delete';
   if (op.includes('replace')) return 'replace';
@@ -44,7 +44,7 @@ export function actionOf({ op }: Pick<Step, 'op'>): Action | undefined {
 }
 
 /** Returns what a single step does. */
-export function plannedBy(step: Step): Planned {
+export function plannedBy(step: PreviewStep): Planned {
   const { op, urn, oldState: before, newState: after } = step;
   const action = actionOf(step);
   const isRetained = action === 'delete' && before?.retainOnDelete === true;
@@ -66,7 +66,7 @@ export function plannedBy(step: Step): Planned {
  * deletion, before the step that it really takes.
  * @param steps including those that change nothing
  */
-export function plannedIn(steps: readonly Step[]): Planned[] {
+export function plannedIn(steps: readonly PreviewStep[]): Planned[] {
   const resources = new Map<string, Planned>();
   for (const own of steps.filter(({ op }) => op !== 'refresh').map(plannedBy)) {
     const earlier = resources.get(own.urn);
@@ -84,7 +84,7 @@ export function isChanged({ action }: Planned): boolean {
   return action !== undefined;
 }
 
-function diffOf({ detailedDiff, diffReasons = [] }: Step): Planned['diff'] {
+function diffOf({ detailedDiff, diffReasons = [] }: PreviewStep): Planned['diff'] {
   const kinds = detailedDiff
     ? Object.entries(detailedDiff).map(([path, { kind = 'update' }]) => [path, { kind: kind.replace('-replace', '') }])
     : diffReasons.map((name) => [name, { kind: 'update' }]);

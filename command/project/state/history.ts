@@ -20,7 +20,7 @@ export interface Update {
   resourceChanges?: Record<string, number> | null;
 }
 
-export interface Deployment {
+export interface DeployedCommit {
   /** Full hash. */
   commit: string;
   subject: string;
@@ -38,7 +38,7 @@ const LIMITING_FLAGS = ['pulumi.flag.target', 'pulumi.flag.exclude'];
 const CHANGES = ['create', 'update', 'replace', 'delete'];
 
 /** @throws Error if the history can't be read */
-export function deploymentsOf(stack: NamedEnvironment): Deployment[] {
+export function deploymentsOf(stack: NamedEnvironment): DeployedCommit[] {
   const newest = readUpdates(stack, 1);
   return deploymentsAmong(newest.every(isComplete) ? newest : readUpdates(stack, MAX_UPDATES));
 }
@@ -48,7 +48,7 @@ export function deploymentsOf(stack: NamedEnvironment): Deployment[] {
  * had `--only`. Leaves out those that weren't made from a commit.
  * @param updates newest first
  */
-export function deploymentsAmong(updates: readonly Update[]): Deployment[] {
+export function deploymentsAmong(updates: readonly Update[]): DeployedCommit[] {
   const complete = updates.find(isComplete);
   const partial = updates.slice(0, complete && updates.indexOf(complete)).find(hasDeployedPart);
   return [partial, complete].flatMap((update) => (update?.kind === 'update' ? deploymentIn(update) : []));
@@ -94,7 +94,7 @@ function hasDeployedPart({ kind, resourceChanges }: Update): boolean {
   return kind === 'update' && CHANGES.some((change) => (resourceChanges?.[change] ?? 0) > 0);
 }
 
-function deploymentIn({ startTime, message = '', environment }: Update): Deployment[] {
+function deploymentIn({ startTime, message = '', environment }: Update): DeployedCommit[] {
   const { 'git.head': commit = '', 'git.author': author = '', 'git.dirty': dirty } = environment ?? {};
   if (!/^[\da-f]{40,64}$/.test(commit)) return [];
   return [{ commit, subject: message, author, startTime: secondsOf(startTime), isDirty: dirty === 'true' }];

@@ -8,23 +8,23 @@ import { commandLine } from '../../../core/command-line';
 import { Failure } from '../../../core/errors';
 import { CONTINUED } from '../../../core/failure-notes';
 import { isRecord } from '../../../core/records';
-import type { Target } from '../../target';
+import type { CommandTarget } from '../../target';
 import { printError } from '../../terminal/print';
 import { wasKilled, type Exit } from '../../terminal/process';
 import { type CommandSettings } from '../settings-file';
 import { isSelectionOption } from '../pulumi/selection';
 
 /** Returns the journal's folder, which exists as long as the state may lack something. */
-function journalOf({ project, environment }: Target): string {
+function journalOf({ project, environment }: CommandTarget): string {
   return project.statePath('journal', environment);
 }
 
-export function hasJournal(target: Target): boolean {
+export function hasJournal(target: CommandTarget): boolean {
   return existsSync(path.join(journalOf(target), 'parts'));
 }
 
 /** @throws Error if a deletion would miss what a killed run has created */
-export function requireCompleteState(target: Target): void {
+export function requireCompleteState(target: CommandTarget): void {
   if (!hasJournal(target)) return;
   const again = commandLine('up', target.environment);
   throw new Failure({
@@ -35,7 +35,7 @@ export function requireCompleteState(target: Target): void {
 
 /** @param run runs `pulumi up` with these options @returns its exit status */
 export async function upWithJournal(
-  target: Target,
+  target: CommandTarget,
   { checkpoints }: CommandSettings,
   run: (options: readonly string[]) => Promise<Exit>,
 ): Promise<number> {
@@ -59,7 +59,7 @@ export async function upWithJournal(
 }
 
 /** @throws Error if a node or stack has left the file and may be missing from the state: no run would remove it */
-function beginJournal(target: Target): void {
+function beginJournal(target: CommandTarget): void {
   const { project, environment } = target;
   const file = path.join(journalOf(target), 'parts');
   const parts = removableParts(project.fileOf(environment).merged.value);

@@ -6,7 +6,7 @@ import { formatAge } from '../../../operations/backup/snapshots';
 import type { NamedEnvironment } from '../../target';
 
 /** As in Pulumi's lock files. */
-export interface Lock {
+export interface StateLock {
   pid: number;
   hostname: string;
   username?: string;
@@ -15,7 +15,7 @@ export interface Lock {
 }
 
 /** @param error of Pulumi, with a line `… created by ann@laptop (pid 17781) at 2026-12-30T13:21:43Z` for each lock */
-function locksIn(error: string): Lock[] {
+function locksIn(error: string): StateLock[] {
   const lines = [...error.matchAll(/created by (.*)@(.*) \(pid (\d+)\)(?: at (\S+))?/g)];
   return lines.map(([, username, hostname = '', pid, timestamp]) => ({
     username,
@@ -26,7 +26,7 @@ function locksIn(error: string): Lock[] {
 }
 
 /** Lists the locks of a state in a folder or a bucket; undefined if the bucket doesn't answer. */
-export function readLocks({ project, environment }: NamedEnvironment): Lock[] | undefined {
+export function readLocks({ project, environment }: NamedEnvironment): StateLock[] | undefined {
   // Pulumi has no command that lists locks. This command names them in its error; without any, it refuses the name.
   const { stderr } = project.tryPulumi(['stack', 'rename', environment, '--stack', environment]);
   const locks = locksIn(stderr);
@@ -34,7 +34,10 @@ export function readLocks({ project, environment }: NamedEnvironment): Lock[] | 
 }
 
 /** Returns `ann on laptop (process 17781) since 2026-12-30 13:21 UTC, 5 min ago`. */
-export function describeLock({ username = 'a user', hostname, pid, timestamp = '' }: Lock, now = Date.now()): string {
+export function describeLock(
+  { username = 'a user', hostname, pid, timestamp = '' }: StateLock,
+  now = Date.now(),
+): string {
   const holder = `${username} on ${hostname} (process ${pid})`;
   const time = Date.parse(timestamp);
   if (Number.isNaN(time)) return holder;

@@ -7,17 +7,17 @@ import { commandLine } from '../../../core/command-line';
 import { Failure } from '../../../core/errors';
 import { FORMAT } from '../../../core/old-formats/format';
 import type { StoredResource } from '../../../core/state/exported';
-import type { Target } from '../../target';
+import type { CommandTarget } from '../../target';
 import { printError } from '../../terminal/print';
 import { describeProcess } from '../../terminal/process';
 import { removeRecord } from '../project';
 import { backendOf } from '../pulumi/settings';
 import { importState, tryExportState } from '../pulumi/state';
-import { describeLock, type Lock, readLocks } from './lock';
+import { describeLock, readLocks, type StateLock } from './lock';
 import { removeEmptyAttributes, stateFiles } from './presence';
 
 /** Removes the locks of this computer's dead processes, and interrupted creates. @throws Error if Pulumi still runs */
-export function recover(target: Target): void {
+export function recover(target: CommandTarget): void {
   const files = stateFiles(target);
   if (!files) {
     recoverInBucket(target);
@@ -36,7 +36,7 @@ export function recover(target: Target): void {
  * Records a Pulumi process that locks a state in a bucket, whose locks take a run of Pulumi to read. Pulumi Cloud has no such
  * locks. @returns a function that removes the record
  */
-export function recordProcess(target: Target, pid: number | undefined): () => void {
+export function recordProcess(target: CommandTarget, pid: number | undefined): () => void {
   if (pid === undefined || /^(file:|https?:|$)/.test(backendOf(target.project.folder))) return () => undefined;
   mkdirSync(recordsOf(target), { recursive: true });
   const file = path.join(recordsOf(target), String(pid));
@@ -47,7 +47,7 @@ export function recordProcess(target: Target, pid: number | undefined): () => vo
 }
 
 /** Only removes the locks of recorded processes: computers that share a bucket may have the same host name. */
-function recoverInBucket(target: Target): void {
+function recoverInBucket(target: CommandTarget): void {
   const { environment } = target;
   const pids = namesIn(recordsOf(target)).map(Number);
   if (pids.length === 0) return;
@@ -64,7 +64,7 @@ function recoverInBucket(target: Target): void {
 }
 
 /** @returns false if another computer has a lock; all stay then, as `pulumi cancel` can't remove single ones */
-function removeStaleLocks({ project, environment }: Target, locks: readonly Lock[]): boolean {
+function removeStaleLocks({ project, environment }: CommandTarget, locks: readonly StateLock[]): boolean {
   const own = locks.filter((lock) => lock.hostname === hostname());
   const pids = own.map(({ pid }) => pid);
   requireEnded(environment, own);
@@ -81,7 +81,7 @@ function removeStaleLocks({ project, environment }: Target, locks: readonly Lock
 }
 
 /** @param locks of this computer @throws Error if the Pulumi of a lock still runs */
-export function requireEnded(environment: string, locks: readonly Lock[]): void {
+export function requireEnded(environment: string, locks: readonly StateLock[]): void {
   // A killed process keeps its name until init has reaped it, but has no arguments any more.
   const running = locks.find(
     ({ pid }) => describeProcess(pid, 'comm').includes('pulumi') && describeProcess(pid, 'cmdline').some(Boolean),
@@ -99,7 +99,7 @@ export function requireEnded(environment: string, locks: readonly Lock[]): void 
  * Pulumi asks the user to check every interrupted create operation. For the types below this isn't needed, because creating
  * them again adopts what exists. Other types are left to the user.
  */
-export function clearPendingCreates(target: Target): void {
+export function clearPendingCreates(target: CommandTarget): void {
   const { project, environment } = target;
   const state = tryExportState(target);
   if (!state) return;
@@ -130,15 +130,15 @@ function asFailedResource(resource: StoredResource): StoredResource[] {
 }
 
 /** A lock that can't be read, such as one that is just being removed, counts as that of another computer. */
-function lockIn(file: string): Lock {
+function lockIn(file: string): StateLock {
   try {
-    return JSON.parse(readFileSync(file, 'utf8')) as Lock;
+    return JSON.parse(readFileSync(file, 'utf8')) as StateLock;
   } catch {
     return { pid: 0, hostname: '' };
   }
 }
 
-function recordsOf({ project, environment }: Target): string {
+function recordsOf({ project, environment }: CommandTarget): string {
   return project.statePath('running', environment);
 }
 

@@ -2,17 +2,17 @@
 import { hostname } from 'node:os';
 import { commandLine } from '../../../core/command-line';
 import { Failure } from '../../../core/errors';
-import type { Target } from '../../target';
+import type { CommandTarget } from '../../target';
 import { print } from '../../terminal/print';
 import { confirm } from '../../terminal/question';
 import { backendOf } from '../pulumi/settings';
 import { isPulumiCloud } from './backend-url';
-import { describeLock, type Lock, readLocks } from './lock';
+import { describeLock, readLocks, type StateLock } from './lock';
 import { requireState } from './presence';
 import { clearPendingCreates, requireEnded } from './recover';
 
 /** @throws Error if a running Pulumi of this computer has the lock, or the user doesn't agree */
-export async function unlock(target: Target, { yes }: { yes?: true }): Promise<void> {
+export async function unlock(target: CommandTarget, { yes }: { yes?: true }): Promise<void> {
   const { project, environment } = target;
   project.fileOf(environment).assertExists();
   requireState(target);
@@ -43,7 +43,7 @@ export async function unlock(target: Target, { yes }: { yes?: true }): Promise<v
   print(`${environment} is unlocked. To complete the interrupted run: ${commandLine('up', environment)}`);
 }
 
-function requireLocks(target: Target): Lock[] {
+function requireLocks(target: CommandTarget): StateLock[] {
   const locks = readLocks(target);
   if (locks) return locks;
   throw new Failure({

@@ -2,12 +2,12 @@ import * as pulumi from '@pulumi/pulumi';
 import type { ComponentOptions } from '../../options';
 import { AwsMachine, type AwsMachineArgs } from './machine';
 import { AwsNetwork, type AwsNetworkArgs } from './network';
-import type { NfsExport } from './shared-files';
+import type { SharedFilesExport } from './shared-files';
 
 export type AwsMachineDeclaration = { name: string; network: AwsNetworkArgs } & Omit<AwsMachineArgs, 'network'>;
 
 /** How users can reach the AWS machines that were created. */
-export interface Access {
+export interface AwsAccess {
   /** Secret. Private key for all machines, in OpenSSH format. */
   privateKey: pulumi.Output<string>;
   /** Content of a known_hosts file. */
@@ -15,7 +15,7 @@ export interface Access {
   /** DNS name at which the published ports answer. */
   loadBalancer?: pulumi.Output<string>;
   /** Shared file system that every node can mount. */
-  sharedFiles?: NfsExport;
+  sharedFiles?: SharedFilesExport;
 }
 
 /** Creates AWS machines, and once the resources that they share. */
@@ -33,7 +33,7 @@ export class AwsMachineFactory {
   }
 
   /** Undefined before the first machine is created. */
-  get access(): Access | undefined {
+  get access(): AwsAccess | undefined {
     if (!this.network) return undefined;
     const { privateKey, loadBalancer, sharedFiles } = this.network;
     const lines = pulumi.all(this.machines.map(({ knownHost }) => knownHost));

@@ -2,7 +2,7 @@ import * as lb from '@pulumi/aws/lb';
 import * as pulumi from '@pulumi/pulumi';
 import { ALWAYS_DELETABLE } from '../../options';
 import type { AwsChildOptions } from './options';
-import type { PublishedPort } from './security-groups';
+import type { IngressRule } from './security-groups';
 
 export interface AwsLoadBalancerArgs {
   vpcId: pulumi.Input<string>;
@@ -11,7 +11,7 @@ export interface AwsLoadBalancerArgs {
   routes: readonly pulumi.Resource[];
   securityGroupId: pulumi.Input<string>;
   /** Each port is forwarded to the same port of its machines; by default of all, as the routing mesh answers on all nodes. */
-  ports: readonly PublishedPort[];
+  ports: readonly IngressRule[];
   /** True if it is reachable from the internet, false if only from inside the VPC. */
   isPublic: boolean;
   /** The tag `Name`. */
@@ -34,7 +34,7 @@ function keepingName(name: string): pulumi.CustomResourceOptions {
 /** A network load balancer for the published TCP ports. Nodes that don't answer get no connections. */
 export class AwsLoadBalancer extends pulumi.ComponentResource {
   readonly dnsName: pulumi.Output<string>;
-  private readonly targetGroups: readonly (readonly [port: PublishedPort, group: lb.TargetGroup])[];
+  private readonly targetGroups: readonly (readonly [port: IngressRule, group: lb.TargetGroup])[];
 
   constructor(name: string, args: AwsLoadBalancerArgs, options: AwsChildOptions) {
     super('swarm:machines:AwsLoadBalancer', name, {}, options);

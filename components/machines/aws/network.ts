@@ -6,7 +6,7 @@ import { resourceName, type ComponentOptions } from '../../options';
 import { KeyPair } from '../../resources';
 import { AwsLoadBalancer } from './load-balancer';
 import type { AwsChildOptions } from './options';
-import { SecurityGroups, type MemberService, type PublishedPort, type SecurityGroupsArgs } from './security-groups';
+import { type IngressRule, SecurityGroups, type MemberService, type SecurityGroupsArgs } from './security-groups';
 import { AwsSharedFiles } from './shared-files';
 import { makeVpc, type Vpc } from './vpc';
 
@@ -25,7 +25,7 @@ export interface AwsNetworkArgs {
   /** Networks in CIDR notation that may connect over SSH. */
   sshFrom: readonly string[];
   /** Ports that are open to the outside. */
-  publish: readonly PublishedPort[];
+  publish: readonly IngressRule[];
   /** Published ports that are open to the other nodes. Default: none. */
   amongNodes?: SecurityGroupsArgs['amongNodes'];
   /** UDP port of overlay traffic. */
@@ -104,7 +104,7 @@ export class AwsNetwork extends pulumi.ComponentResource {
     return makeVpc(this.name, { cidr, region, zones, machines, title: this.title }, child);
   }
 
-  private get balancedPorts(): readonly PublishedPort[] {
+  private get balancedPorts(): readonly IngressRule[] {
     const { loadBalancer, publish } = this.args;
     return loadBalancer ? publish.filter(({ protocol }) => protocol === 'tcp') : [];
   }

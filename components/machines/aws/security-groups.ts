@@ -5,7 +5,7 @@ import { ALWAYS_DELETABLE } from '../../options';
 import type { AwsChildOptions } from './options';
 
 /** A port that is open to the outside. */
-export interface PublishedPort {
+export interface IngressRule {
   port: number;
   protocol: 'tcp' | 'udp';
   /** Networks in CIDR notation. */
@@ -31,9 +31,9 @@ export interface SecurityGroupsArgs {
   /** Networks in CIDR notation that may connect over SSH. */
   sshFrom: readonly string[];
   /** Published ports, by what receives the connections. */
-  publish: { nodes: readonly PublishedPort[]; loadBalancer: readonly PublishedPort[] };
+  publish: { nodes: readonly IngressRule[]; loadBalancer: readonly IngressRule[] };
   /** Published ports that are open to the other nodes. Default: none. */
-  amongNodes?: readonly Pick<PublishedPort, 'port' | 'protocol'>[];
+  amongNodes?: readonly Pick<IngressRule, 'port' | 'protocol'>[];
   /** UDP port of overlay traffic. */
   dataPathPort: number;
   /** Services that nodes may reach on each other, in addition to the swarm's own ports. */
@@ -116,7 +116,7 @@ export class SecurityGroups {
   }
 
   /** Opens the published ports on the load balancer only; nodes accept them from nowhere else. */
-  private throughLoadBalancer(ports: readonly PublishedPort[]): ec2.SecurityGroup {
+  private throughLoadBalancer(ports: readonly IngressRule[]): ec2.SecurityGroup {
     const group = this.group('load-balancer', 'Load balancer of the swarm');
     this.allowOut('load-balancer', group);
     this.allow(group, publishRules(ports));
@@ -164,7 +164,7 @@ export class SecurityGroups {
   }
 }
 
-function publishRules(ports: readonly PublishedPort[]): Rule[] {
+function publishRules(ports: readonly IngressRule[]): Rule[] {
   return ports.flatMap(({ port, protocol, from, fromOutputs = [] }) => {
     const sources = [
       ...from.map((source) => ({ name: nameOf(source), source })),

@@ -15,7 +15,7 @@ export interface AwsSharedFilesArgs {
 }
 
 /** An NFS export, with the options to mount it. */
-export interface NfsExport {
+export interface SharedFilesExport {
   server: pulumi.Output<string>;
   path: string;
   /** As in nfs(5). */
@@ -27,7 +27,7 @@ const MOUNT_OPTIONS = ['nfsvers=4.1', 'rsize=1048576', 'wsize=1048576', 'hard', 
 
 /** An EFS file system that nodes in every zone can mount; it replaces an NFS server. */
 export class AwsSharedFiles extends pulumi.ComponentResource {
-  readonly export: NfsExport;
+  readonly export: SharedFilesExport;
 
   constructor(name: string, args: AwsSharedFilesArgs, options: AwsChildOptions) {
     super('swarm:machines:AwsSharedFiles', name, {}, options);

@@ -6,7 +6,7 @@
  * target;
  * - the test of a healthcheck is replaced (docker joins the words of both into one command).
  */
-import type { Value } from '../yaml/value';
+import type { YamlValue } from '../yaml/value';
 import { OLDER_KEYS } from '../support/deploy';
 import type { Source } from '../yaml/source';
 import { hostList, portKey, sourceKey, targetKey, expandPortRange } from './entry-keys';
@@ -30,7 +30,7 @@ import { entriesOf, leaf, toDocument, type Tree } from './tree';
 /** A parsed compose file. */
 export interface Layer {
   source: Source;
-  value: Value;
+  value: YamlValue;
 }
 
 /** Merges compose files. Later ones take precedence. */

@@ -1,18 +1,26 @@
-import { type ComposeProblem, keyOf, type Path, type Scope, Source, type Typed, type Use } from '../yaml/source';
+import {
+  type ComposeProblem,
+  keyOf,
+  type Path,
+  type Scope,
+  Source,
+  type VariableUse,
+  type WrittenValue,
+} from '../yaml/source';
 
 /** The place in a compose file where a value of the merged document was written. */
-export interface Origin {
+export interface ValueOrigin {
   source: Source;
   path: Path;
 }
 
 /** The origin of a value, and whether the value is whole from there, or a mapping or list that the merge has made. */
-export type Part = Origin & { kind: 'whole' | 'mapping' | 'list' };
+export type MergedPart = ValueOrigin & { kind: 'whole' | 'mapping' | 'list' };
 
 /** A use of variables in a file, with the path that its value has in the merged document. */
 export interface UseIn {
   source: Source;
-  use: Use;
+  use: VariableUse;
 }
 
 /** Lists the uses of files whose values keep their paths. */
@@ -30,7 +38,7 @@ export class LayeredSource extends Source {
   /** @param parts by the key of a path */
   constructor(
     private readonly layers: readonly Source[],
-    private readonly parts: ReadonlyMap<string, Part>,
+    private readonly parts: ReadonlyMap<string, MergedPart>,
     private readonly root: Source,
     uses: readonly UseIn[],
   ) {
@@ -69,7 +77,7 @@ export class LayeredSource extends Source {
     return source.writtenAt(at);
   }
 
-  override typedAt(path: Path): Typed | undefined {
+  override typedAt(path: Path): WrittenValue | undefined {
     const { source, path: at } = this.originOf(path);
     return source.typedAt(at);
   }
@@ -98,13 +106,13 @@ export class LayeredSource extends Source {
     return source.problemAt(at, message);
   }
 
-  private originOf(path: Path): Origin {
+  private originOf(path: Path): ValueOrigin {
     const { part, below } = this.partAt(path);
     return { source: part.source, path: [...part.path, ...below] };
   }
 
   /** Returns the innermost part that contains a path, and the rest of the path. */
-  private partAt(path: Path): { part: Part; below: Path } {
+  private partAt(path: Path): { part: MergedPart; below: Path } {
     for (let length = path.length; length >= 0; length -= 1) {
       const part = this.parts.get(keyOf(path.slice(0, length)));
       if (part) return { part, below: path.slice(length) };

@@ -3,7 +3,7 @@
  * reported when the merged file is read.
  */
 import { ownValue } from '../../records';
-import type { Value } from '../yaml/value';
+import type { YamlValue } from '../yaml/value';
 import { entryOfPair } from './entry-keys';
 import { entriesOf, isEmpty, isList, itemsOf, textOf, type Tree } from './tree';
 
@@ -65,7 +65,7 @@ export function pairs(rule: Rule): Rule {
 }
 
 /** Accepts a list with `front` as a mapping with `front: value`. */
-export function named(rule: Rule, value: Value): Rule {
+export function named(rule: Rule, value: YamlValue): Rule {
   const entryOf = (item: Tree): [string, Tree] | undefined => {
     const name = textOf(item);
     return name === undefined ? undefined : [name, { from: item.from, value }];

@@ -1,17 +1,19 @@
-import type { Value } from '../yaml/value';
+import type { YamlValue } from '../yaml/value';
 import { keyOf, type Path, type Source } from '../yaml/source';
-import { LayeredSource, type Origin, type Part, type UseIn, usesIn } from './layered-source';
+import { LayeredSource, type MergedPart, type UseIn, usesIn, type ValueOrigin } from './layered-source';
 
 /** A value during the merge: taken from one file, or a mapping or list of such values. */
-export type Tree = { from: Origin } & ({ value: Value } | { entries: ReadonlyMap<string, Tree> } | { items: Tree[] });
+export type Tree = { from: ValueOrigin } & (
+  { value: YamlValue } | { entries: ReadonlyMap<string, Tree> } | { items: Tree[] }
+);
 
 /** Returns the value at a path in a file. */
-export function leaf(source: Source, path: Path, value: Value): Tree {
+export function leaf(source: Source, path: Path, value: YamlValue): Tree {
   return { from: { source, path }, value };
 }
 
 /** Returns a mapping that counts as written at the given place. */
-export function treeOf({ source, path }: Origin, entries: [string, Tree][] | Record<string, Tree>): Tree {
+export function treeOf({ source, path }: ValueOrigin, entries: [string, Tree][] | Record<string, Tree>): Tree {
   return { from: { source, path }, entries: new Map(Array.isArray(entries) ? entries : Object.entries(entries)) };
 }
 
@@ -20,7 +22,7 @@ export function withEntries(tree: Tree, entries: readonly [string, Tree][]): Tre
   return treeOf(tree.from, [...(entriesOf(tree) ?? []), ...entries]);
 }
 
-function inside({ from: { source, path } }: Tree, key: string | number, value: Value): Tree {
+function inside({ from: { source, path } }: Tree, key: string | number, value: YamlValue): Tree {
   return leaf(source, [...path, key], value);
 }
 
@@ -74,9 +76,9 @@ export function toDocument(
   tree: Tree,
   layers: readonly Source[],
   uses: readonly UseIn[] = usesIn(layers),
-): { value: Value; source: Source } {
-  const parts = new Map<string, Part>();
-  const valueOf = (part: Tree, path: Path): Value => {
+): { value: YamlValue; source: Source } {
+  const parts = new Map<string, MergedPart>();
+  const valueOf = (part: Tree, path: Path): YamlValue => {
     const made = 'items' in part ? 'list' : 'mapping';
     parts.set(keyOf(path), { ...part.from, kind: 'value' in part ? 'whole' : made });
     if ('value' in part) return part.value;

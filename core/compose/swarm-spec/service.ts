@@ -1,5 +1,5 @@
 /** Converts a service of a compose file to the Engine API's format. */
-import type { ServiceMode, ServiceSpec, TaskSpec, UpdateConfig } from '../../docker/types';
+import type { ApiServiceMode, ServiceSpec, TaskSpec, UpdateConfig } from '../../docker/types';
 import { normalImage } from '../image';
 import type {
   DeployModel,
@@ -116,7 +116,7 @@ function privilegesOf({ no_new_privileges, seccomp, apparmor, label }: SecurityM
   };
 }
 
-export function modeOf({ mode, replicas }: DeployModel): ServiceMode {
+export function modeOf({ mode, replicas }: DeployModel): ApiServiceMode {
   if (mode === 'global') return { Global: {} };
   if (mode === 'global-job') return { GlobalJob: {} };
   if (mode === 'replicated-job') return { ReplicatedJob: { MaxConcurrent: replicas, TotalCompletions: replicas } };

@@ -4,7 +4,7 @@ import { suggest } from '../../text/suggest';
 import type { SupportTable } from '../support';
 import { formatDuration, parseBytes, parseDuration } from '../units';
 import { type ComposeProblem, fileIn, type Path, type Scope, type Source } from './source';
-import type { Value } from './value';
+import type { YamlValue } from './value';
 
 /**
  * A value in a compose file, and its path. Every method that reads the value returns undefined if it is absent or
@@ -14,7 +14,7 @@ export class Cursor {
   constructor(
     readonly source: Source,
     readonly path: Path,
-    readonly value: Value | undefined,
+    readonly value: YamlValue | undefined,
   ) {}
 
   get present(): boolean {

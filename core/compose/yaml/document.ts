@@ -5,7 +5,7 @@ import type { Budget } from './budget';
 import { interpolate } from './interpolate';
 import type { Path, Source } from './source';
 import { OVERRIDE, RESET } from './text';
-import type { Value } from './value';
+import type { YamlValue } from './value';
 
 /**
  * Converts YAML to plain values. Resolves aliases and merge keys, replaces variables, and stores the line of each value in
@@ -13,7 +13,7 @@ import type { Value } from './value';
  * @returns the content without the values that have `!reset`, and the paths of those and of values with `!override`
  * @throws LimitError
  */
-export function readDocument(yaml: ParsedYaml, source: Source, budget: Budget): { value: Value; removed: Path[] } {
+export function readDocument(yaml: ParsedYaml, source: Source, budget: Budget): { value: YamlValue; removed: Path[] } {
   const reader = new YamlReader(yaml, source, budget);
   return { value: reader.value(yaml.documents[0]?.contents ?? null, []), removed: reader.removed };
 }
@@ -27,7 +27,7 @@ class YamlReader {
     private readonly budget: Budget,
   ) {}
 
-  value(node: unknown, path: Path): Value {
+  value(node: unknown, path: Path): YamlValue {
     const target = this.resolve(node, path);
     const at = { source: this.source, path };
     this.budget.spend(at, 1, String(path.at(-1)).length);
@@ -51,7 +51,7 @@ class YamlReader {
     return (isAlias(node) ? this.yaml.targets.get(node) : (node as Node | null))?.tag;
   }
 
-  private list(node: Node, path: Path): Value[] {
+  private list(node: Node, path: Path): YamlValue[] {
     const items = isSeq(node) ? node.items.filter((item) => this.tagOf(item) !== RESET) : [];
     return items.map((item, index) => {
       const at = [...path, index];
@@ -65,10 +65,10 @@ class YamlReader {
    * language). Leaves out extension keys (x-) of the file, and of each service, network and so on, so that variables in
    * them need no value.
    */
-  private mapping(node: YAMLMap, path: Path): Record<string, Value> {
+  private mapping(node: YAMLMap, path: Path): Record<string, YamlValue> {
     const isExtensible = path.length === 0 || path.length === 2;
     const wanted = [...this.pairs(node, path)].filter(([key]) => !isExtensible || !key.startsWith('x-'));
-    const entries = wanted.flatMap(([key, pair]): [string, Value][] => {
+    const entries = wanted.flatMap(([key, pair]): [string, YamlValue][] => {
       const at = [...path, key];
       const tag = this.tagOf(pair.value);
       if (tag === RESET || tag === OVERRIDE) this.removed.push(at);
@@ -104,7 +104,7 @@ class YamlReader {
     return new Map();
   }
 
-  private scalar({ value, source = '', type, tag }: Scalar, path: Path): Value {
+  private scalar({ value, source = '', type, tag }: Scalar, path: Path): YamlValue {
     // With a tag of its own, the parser takes every scalar for text.
     if (tag === OVERRIDE && type === 'PLAIN' && /^(?:|~|null)$/i.test(source)) return null;
     const number = type === 'PLAIN' ? readNumber(source) : undefined;

@@ -16,7 +16,7 @@ export interface ComposeProblem extends Problem {
 }
 
 /** A value that contains variables, or other values that the caller inserted by name. */
-export interface Use {
+export interface VariableUse {
   path: Path;
   names: readonly string[];
   /** The text before the replacement; undefined if the whole value was inserted. */
@@ -40,7 +40,7 @@ export function objectAt(place: string): string {
 }
 
 /** A value, and its text in the file. */
-export interface Typed {
+export interface WrittenValue {
   value: unknown;
   text: string;
 }
@@ -93,11 +93,11 @@ class Findings {
 export class Source {
   private readonly lines = new Map<string, number>();
   private readonly written = new Map<string, string>();
-  private readonly typed = new Map<string, Typed>();
+  private readonly typed = new Map<string, WrittenValue>();
   private readonly unusable = new Set<string>();
   private readonly found = new Findings();
   private readonly ignored = new Findings();
-  private readonly used: Use[] = [];
+  private readonly used: VariableUse[] = [];
   private readonly unknownValues = new PathSet();
 
   /** @param unknown names of variables, and of other inserted values, that are still unknown in this preview */
@@ -113,7 +113,7 @@ export class Source {
   }
 
   /** All values that contain variables. */
-  get uses(): readonly Use[] {
+  get uses(): readonly VariableUse[] {
     return this.used;
   }
 
@@ -128,7 +128,7 @@ export class Source {
     });
   }
 
-  protected record(use: Use): void {
+  protected record(use: VariableUse): void {
     this.used.push(use);
     if (use.names.some((name) => this.unknown.has(name))) this.unknownValues.add(use.path);
   }
@@ -168,11 +168,11 @@ export class Source {
   }
 
   /** Stores the text of a value that YAML parses as a number or similar: `1.10`, `0440`, `True`. */
-  setTyped(path: Path, typed: Typed): void {
+  setTyped(path: Path, typed: WrittenValue): void {
     this.typed.set(keyOf(path), typed);
   }
 
-  typedAt(path: Path): Typed | undefined {
+  typedAt(path: Path): WrittenValue | undefined {
     return this.typed.get(keyOf(path));
   }
 

@@ -1,2 +1,2 @@
 /** A YAML value after the replacement of variables. JSON can represent it. */
-export type Value = string | number | boolean | null | Value[] | { [key: string]: Value };
+export type YamlValue = string | number | boolean | null | YamlValue[] | { [key: string]: YamlValue };

@@ -4,11 +4,11 @@ import { Client, type ServerHostKeyAlgorithm } from 'ssh2';
 import { untilAborted } from '../../time-limit';
 import { type Connection } from '../connection';
 import { revocationOf } from '../errors/dial-errors';
-import { firstContactAlgorithms, type HostKey, hostKeyAlgorithms } from '../keys/host-key';
+import { firstContactAlgorithms, hostKeyAlgorithms, type PublicHostKey } from '../keys/host-key';
 import { type Attempt } from '../link';
 import { openTransport, revokedFor } from './transport';
 
-export async function readHostKey(connection: Connection, attempt: Attempt, known?: HostKey): Promise<Buffer> {
+export async function readHostKey(connection: Connection, attempt: Attempt, known?: PublicHostKey): Promise<Buffer> {
   const revoked = known ? [] : revokedFor(connection);
   // A machine whose key is revoked must not pass with its key of another type.
   const algorithms = known ? hostKeyAlgorithms(known) : firstContactAlgorithms(revoked.length > 0);

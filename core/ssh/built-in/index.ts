@@ -1,6 +1,6 @@
 /** The SSH client that needs nothing on this computer: the package ssh2. */
-import { type SshClient } from '../link';
+import { type SshDialer } from '../link';
 import { logIn } from './dial';
 import { readHostKey } from './first-contact';
 
-export const builtIn: SshClient = { logIn, readHostKey };
+export const builtIn: SshDialer = { logIn, readHostKey };

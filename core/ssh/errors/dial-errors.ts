@@ -2,7 +2,7 @@
 import { type Explanation, Failure, type FailureCode, hasCode, messageOf, StepError } from '../../errors';
 import { TimeLimitError } from '../../time-limit';
 import { addressOf, type Connection, DEFAULT_PER_DIAL_TIMEOUT, DEFAULT_PORT, usesOpenSsh } from '../connection';
-import { fingerprint, type HostKey, parseHostKey } from '../keys/host-key';
+import { fingerprint, parseHostKey, type PublicHostKey } from '../keys/host-key';
 import { isConnectFailure, isNotStarted, isProhibited } from '../link';
 import { type RevokedKey } from '../local-files';
 
@@ -44,7 +44,7 @@ export function revocationOf(key: Buffer, revoked: readonly RevokedKey[]): Error
 }
 
 /** @throws an error for {@link connectionFailure} if the key can't be parsed */
-export function pinnedKey({ hostKey }: Connection): HostKey | undefined {
+export function pinnedKey({ hostKey }: Connection): PublicHostKey | undefined {
   if (hostKey === undefined) return undefined;
   const key = parseHostKey(hostKey);
   if (!key)

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 
 /** A public key as in known_hosts. */
-export interface HostKey {
+export interface PublicHostKey {
   /** `ssh-ed25519`, `ssh-rsa`, `ecdsa-sha2-nistp256`… */
   type: string;
   /** The key in wire format (RFC 4253, section 6.6). */
@@ -36,7 +36,7 @@ export function algorithmsFor(type: string): string[] {
  * ssh-keyscan.
  * @returns undefined if it isn't a public key of a supported type
  */
-export function parseHostKey(text: string): HostKey | undefined {
+export function parseHostKey(text: string): PublicHostKey | undefined {
   const words = text.trim().split(/\s+/);
   const at = words.findIndex((word) => algorithmsFor(word).every((algorithm) => ALGORITHMS.includes(algorithm)));
   const [type, encoded] = at < 0 ? [] : words.slice(at, at + 2);
@@ -80,7 +80,7 @@ export function firstContactAlgorithms(isLikeSsh: boolean): string[] {
  * Returns the algorithms to offer: those of the pinned key first, so that a machine with several keys shows that one.
  * The others follow, so that a machine without it still shows a key, whose fingerprint the error message can name.
  */
-export function hostKeyAlgorithms(pinned: HostKey): string[] {
+export function hostKeyAlgorithms(pinned: PublicHostKey): string[] {
   const preferred = algorithmsFor(pinned.type);
   return [...preferred, ...ALGORITHMS.filter((algorithm) => !preferred.includes(algorithm))];
 }

@@ -1,6 +1,6 @@
 /** Decides how ssh is started. Of two values for an option, ssh takes the first. */
 import { type Connection } from '../connection';
-import { algorithmsFor, formatHostKey, type HostKey } from '../keys/host-key';
+import { algorithmsFor, formatHostKey, type PublicHostKey } from '../keys/host-key';
 import { type Attempt, KEEPALIVE_MISSES } from '../link';
 import { localPath } from '../local-files';
 import { quote } from '../shell';
@@ -29,7 +29,7 @@ export function loginPlan(
   settings: Settings,
   route: Route,
   folder: string,
-  pinned: HostKey,
+  pinned: PublicHostKey,
 ): SshInvocation {
   const proof = proofOf(connection, folder);
   const options = [...proof.options, ...pinning(settings, folder, pinned), 'LogLevel=INFO'];
@@ -49,7 +49,7 @@ export function firstContactPlan(
   settings: Settings,
   route: Route,
   folder: string,
-  preferred?: Pick<HostKey, 'type'>,
+  preferred?: Pick<PublicHostKey, 'type'>,
 ): SshInvocation {
   const files = [`${folder}/${KNOWN_HOSTS}`, ...settings.userKnownHostsFiles].map(pathValue).join(' ');
   const ofUser = [`UserKnownHostsFile=${files}`, 'NoHostAuthenticationForLocalhost=no', 'CheckHostIP=no'];
@@ -93,7 +93,7 @@ function through(controlPath: string): string {
 }
 
 /** Returns the options to trust nothing but KNOWN_HOSTS, and to ask for one type of key first. */
-function pinning(settings: Settings, folder: string, { type }: Pick<HostKey, 'type'>): string[] {
+function pinning(settings: Settings, folder: string, { type }: Pick<PublicHostKey, 'type'>): string[] {
   const { hostKeyAlgorithms: allowed } = settings;
   const first = allowed.filter((name) => algorithmsFor(type).includes(name.replace('-cert-v01@openssh.com', '')));
   return [

@@ -5,8 +5,8 @@
 import { untilAborted } from '../../time-limit';
 import { type Connection } from '../connection';
 import { HostKeyError, OpenSshError, pinnedKey, revocationOf } from '../errors/dial-errors';
-import { type HostKey, parseHostKey } from '../keys/host-key';
-import { type Attempt, type Link, type SshClient } from '../link';
+import { parseHostKey, type PublicHostKey } from '../keys/host-key';
+import { type Attempt, type Link, type SshDialer } from '../link';
 import { type RevokedKey, revokedKeys } from '../local-files';
 import { firstContactPlan, loginPlan, type SshInvocation } from './arguments';
 import { acceptedKey, isAcceptedKey } from './messages';
@@ -14,7 +14,7 @@ import { Multiplexer } from './multiplexer';
 import { SshProcess } from './process';
 import { readSettings, type Settings } from './settings';
 
-export const openSsh: SshClient = { logIn, readHostKey };
+export const openSsh: SshDialer = { logIn, readHostKey };
 
 async function logIn(connection: Connection, attempt: Attempt): Promise<Link> {
   const pinned = pinnedKey(connection);
@@ -46,7 +46,7 @@ async function logIn(connection: Connection, attempt: Attempt): Promise<Link> {
 }
 
 /** On first contact, ssh judges the key by the user's own known_hosts, with its authorities and revocations. */
-async function readHostKey(connection: Connection, attempt: Attempt, known?: HostKey): Promise<Buffer> {
+async function readHostKey(connection: Connection, attempt: Attempt, known?: PublicHostKey): Promise<Buffer> {
   const settings = await readSettings(connection, attempt.signal);
   if (known) return shownKey(connection, settings, attempt, known);
   const { added, log } = await contact(connection, attempt, (folder) =>
@@ -64,7 +64,7 @@ async function shownKey(
   connection: Connection,
   settings: Settings,
   attempt: Attempt,
-  preferred: Pick<HostKey, 'type'>,
+  preferred: Pick<PublicHostKey, 'type'>,
 ): Promise<Buffer> {
   const { added } = await contact(connection, attempt, (folder) =>
     firstContactPlan(connection, settings, attempt, folder, preferred),

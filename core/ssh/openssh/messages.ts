@@ -1,7 +1,7 @@
 /** Reads what ssh prints. It has one exit code for all failures, and doesn't translate its messages. */
 import { type Connection } from '../connection';
 import { OpenSshError } from '../errors/dial-errors';
-import { fingerprint, type HostKey } from '../keys/host-key';
+import { fingerprint, type PublicHostKey } from '../keys/host-key';
 import { lastLines } from '../output';
 import { destination } from './options';
 
@@ -43,7 +43,7 @@ export function hasProvenHostKey(log: string): boolean {
 }
 
 /** Returns the host key that a debug log names. That of a certificate is the key that it certifies. */
-export function acceptedKey(log: string): Pick<HostKey, 'type'> & { hash: string } {
+export function acceptedKey(log: string): Pick<PublicHostKey, 'type'> & { hash: string } {
   const lines = log.matchAll(/^debug1: Server host (?:key|certificate): (\S+) (SHA256:[\w+/]+)/gm);
   const [, type = '', hash = ''] = [...lines].at(-1) ?? [];
   return { type: type.replace('-cert-v01@openssh.com', ''), hash };

@@ -1,10 +1,10 @@
 /** Explains what is wrong with a node: its disk, or the error that keeps its engine out of the swarm. */
 import { page } from '../../command-line';
-import { type Disk, freeSpaceText } from '../../hosts/usage';
+import { type DiskUsage, freeSpaceText } from '../../hosts/usage';
 import type { Cause } from '../cause';
 import { reportsFullDisk } from './task';
 
-export function fullDisk(node: string, disk: Disk): Cause {
+export function fullDisk(node: string, disk: DiskUsage): Cause {
   return {
     cause: `the disk of ${node} is nearly full: ${freeSpaceText(disk)}`,
     fix: `free some space on ${node}: \`du -xh -d 3 ${disk.path} | sort -h\` there shows the largest folders; see ${page('recovery.md#full-disk')}`,

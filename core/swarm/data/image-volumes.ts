@@ -147,7 +147,7 @@ function placeAbove(spec: ServiceSpec, path: string): Place | undefined {
   return place?.kind === 'folder' && isOfSystem(place.source) ? undefined : place;
 }
 
-export interface Surroundings {
+export interface MountContext {
   policies?: VolumePolicies;
   nodes: readonly ApiNode[];
   disks: Disks;
@@ -162,7 +162,7 @@ export interface Surroundings {
 export function keepImageVolumes(
   workload: Workload,
   before: ServiceSpec | undefined,
-  around: Surroundings,
+  around: MountContext,
 ): ServiceSpec {
   const plain = { ...workload, spec: withoutKeptMounts(workload.spec) };
   const earlier = new Map(
@@ -178,7 +178,7 @@ export function keepImageVolumes(
   return withKeptMounts(plain.spec, [...staying, ...added]);
 }
 
-function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around: Surroundings): ApiMount | undefined {
+function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around: MountContext): ApiMount | undefined {
   const { spec, image } = next;
   const path = mount.Target;
   const isUnnamed = unnamedPaths(next).includes(path);
@@ -196,7 +196,7 @@ function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around:
 }
 
 /** Prefers the volume or folder above, so that its backups, moves and restores include the files. */
-function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, specs }: Surroundings): ApiMount {
+function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, specs }: MountContext): ApiMount {
   const above = placeAbove(spec, path);
   const own = ownMount(spec, path);
   // A node that joins later has no subfolder for a global service.

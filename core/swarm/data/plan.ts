@@ -8,7 +8,7 @@ import { findNodeStorage } from './node-storage';
 import { keptMounts, withKeptMounts } from './volumes/kept-mounts';
 import { withNodeStorage } from './volumes/marks';
 
-export interface StackChange {
+export interface TaskChanges {
   /** All services of the stack afterwards. */
   specs: readonly ServiceSpec[];
   /** Names of the services whose tasks are started, replaced or removed. */
@@ -25,7 +25,7 @@ export interface DataPlan {
   losses: Loss[];
 }
 
-export function planData({ specs, touched, nodeId }: StackChange, inventory: Inventory): DataPlan {
+export function planData({ specs, touched, nodeId }: TaskChanges, inventory: Inventory): DataPlan {
   const { nodes, disks, services, record } = inventory;
   const keep = (spec: ServiceSpec, before: ServiceSpec | undefined, all: readonly ServiceSpec[]): ServiceSpec =>
     keepImageVolumes(workloadOf(spec, inventory), before, { policies: record.policies, nodes, disks, specs: all });

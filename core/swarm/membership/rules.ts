@@ -4,7 +4,7 @@ import { type Problem } from '../../problem';
 import { checkLabels } from './labels';
 
 /** The part of a node's declaration that has rules. */
-export interface DeclaredNode {
+export interface NodeToValidate {
   name: string;
   /** Unknown until the machine exists. */
   address?: string;
@@ -13,7 +13,7 @@ export interface DeclaredNode {
 }
 
 /** Returns every problem of the nodes of a swarm, in the order of the list. */
-export function checkNodes(nodes: readonly DeclaredNode[], path = 'nodes'): Problem[] {
+export function checkNodes(nodes: readonly NodeToValidate[], path = 'nodes'): Problem[] {
   const managers = nodes.filter((node) => node.role === 'manager').length;
   return [
     ...checkManagerCount(managers, path),
@@ -24,7 +24,7 @@ export function checkNodes(nodes: readonly DeclaredNode[], path = 'nodes'): Prob
 }
 
 /** Returns every problem of a single node. */
-function checkNode(node: DeclaredNode, path: string): Problem[] {
+function checkNode(node: NodeToValidate, path: string): Problem[] {
   return [
     ...checkNodeName(node.name, `${path}.name`),
     ...(node.address === undefined ? [] : checkAddress(node.address, `${path}.address`)),
@@ -98,7 +98,7 @@ const UNUSABLE_ADDRESSES = [
   { pattern: /^255\.255\.255\.255$/, what: 'the broadcast address' },
 ];
 
-function checkUnique<T extends DeclaredNode>(
+function checkUnique<T extends NodeToValidate>(
   nodes: readonly T[],
   path: string,
   field: 'name' | 'address',

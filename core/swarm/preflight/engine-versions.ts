@@ -5,7 +5,7 @@ import { keepsInstalled } from '../../engine/source';
 import { WITHOUT_ENCRYPTION } from '../encryption';
 import { sameVersionFix } from '../split-encryption';
 import type { DeclaredEngine } from '../takeover/intent';
-import type { Finding } from './machine';
+import type { PreflightFinding } from './machine';
 
 export interface NewEngine {
   name: string;
@@ -19,7 +19,10 @@ export interface NewEngine {
 /** Systems for which Docker's repository has its current version. */
 const GETS_NEWEST = /^(debian 1[2-9]|ubuntu 2[2-9])\b/;
 
-export function engineVersionFindings(machines: readonly NewEngine[], { source, version }: DeclaredEngine): Finding[] {
+export function engineVersionFindings(
+  machines: readonly NewEngine[],
+  { source, version }: DeclaredEngine,
+): PreflightFinding[] {
   // A pin or a binding source gives all machines the same Docker.
   if (version !== undefined || (source && !keepsInstalled(source))) return [];
   const installsNewest = source?.kind === 'docker' && source.url === undefined;

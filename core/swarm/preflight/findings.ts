@@ -3,8 +3,8 @@ import { ARCHITECTURES, dockerArchitecture } from '../../docker/architectures';
 import { controlGroupFindings, kernelFindings } from './kernel';
 import {
   hasDocker,
+  type PreflightFinding,
   swarmPorts,
-  type Finding,
   type MachineRole,
   type MachineState,
   type Plans,
@@ -14,14 +14,14 @@ import {
 /** Disk space for the packages and a first image. Measured with docker.io 26.1 on Debian 13: 330 MB. */
 const NEEDED_DISK_MEGABYTES = 600;
 
-type Facts = Omit<Finding, 'subject'>;
+type Facts = Omit<PreflightFinding, 'subject'>;
 
 /** Returns every problem of a single machine. */
 export function machineFindings(
   { name, role }: MachineRole,
   state: MachineState,
   settings: PreflightSettings & Plans,
-): Finding[] {
+): PreflightFinding[] {
   const manager = ['apt-get', 'dnf'].find((program) => state.programs.has(program));
   const installing = hasDocker(state)
     ? []

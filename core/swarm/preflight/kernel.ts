@@ -1,6 +1,6 @@
 /** Checks the kernel features that a swarm node needs. */
 import { WITHOUT_ENCRYPTION } from '../encryption';
-import { type Finding, type MachineState, type PreflightSettings } from './machine';
+import { type MachineState, type PreflightFinding, type PreflightSettings } from './machine';
 
 interface Need {
   /** Alternative sets of modules, or of options (in capitals) that have no module. One complete set is enough. */
@@ -12,7 +12,7 @@ interface Need {
   /** The module that this option belongs to. If the module is missing, only the module is reported. */
   partOf?: string;
   /** Default: `error`. */
-  severity?: Finding['severity'];
+  severity?: PreflightFinding['severity'];
 }
 
 /** Sources: moby, contrib/check-config.sh, and the firewall rules of its libnetwork for bridges and services. */
@@ -112,7 +112,7 @@ export function kernelFindings(
   machine: string,
   { kernel, features, programs }: MachineState,
   settings: PreflightSettings,
-): Finding[] {
+): PreflightFinding[] {
   if (!features) return [];
   const isThere = (name: string): boolean => (features.get(name) ?? 'missing') !== 'missing';
   const missing = needsOf(settings).filter(
@@ -152,10 +152,13 @@ const LIMITING_CONTROLLERS: Record<string, string> = {
 };
 
 /** Checks the control groups. */
-export function controlGroupFindings(machine: string, { controlGroups }: MachineState): Finding[] {
-  const lack = (severity: Finding['severity'], cause: string, why: string, fix: string): Finding[] => [
-    { subject: machine, severity, cause, why, fix },
-  ];
+export function controlGroupFindings(machine: string, { controlGroups }: MachineState): PreflightFinding[] {
+  const lack = (
+    severity: PreflightFinding['severity'],
+    cause: string,
+    why: string,
+    fix: string,
+  ): PreflightFinding[] => [{ subject: machine, severity, cause, why, fix }];
   const mount = 'mount them, as systemd does, or boot a kernel with CONFIG_CGROUPS';
   if (!controlGroups) return lack('error', 'there are no control groups', 'Docker does not start without them', mount);
   const { version, controllers } = controlGroups;

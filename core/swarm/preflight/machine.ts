@@ -7,7 +7,7 @@ import { type InterfaceAddress } from './advertise-address';
 export type Severity = 'error' | 'warning' | 'note';
 
 /** A problem of a machine. */
-export interface Finding extends Report {
+export interface PreflightFinding extends Report {
   /** Name of the machine, or `node4 → node1` for a connection. */
   subject: string;
   severity: Severity;
@@ -112,6 +112,6 @@ export function hasDocker({ programs }: MachineState): boolean {
   return programs.has('dockerd');
 }
 
-export function hasErrors(findings: readonly Finding[]): boolean {
+export function hasErrors(findings: readonly PreflightFinding[]): boolean {
   return findings.some(({ severity }) => severity === 'error');
 }

@@ -5,7 +5,7 @@
 import { canonicalAddress } from '../../ip-addresses';
 import { WITHOUT_ENCRYPTION } from '../encryption';
 import { chooseAdvertiseAddress, type InterfaceAddress } from './advertise-address';
-import { type Finding } from './machine';
+import { type PreflightFinding } from './machine';
 
 export interface AddressedMachine {
   name: string;
@@ -20,7 +20,7 @@ export interface AddressedMachine {
 /**
  * Returns an error if the machine is behind NAT. Only relevant for a swarm of several machines with encrypted networks.
  */
-export function natFindings({ name, host, address, addresses }: AddressedMachine): Finding[] {
+export function natFindings({ name, host, address, addresses }: AddressedMachine): PreflightFinding[] {
   if (!addresses || addresses.some((own) => own.address === canonicalAddress(address))) return [];
   const choice = chooseAdvertiseAddress(addresses, host);
   return [

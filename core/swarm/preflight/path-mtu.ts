@@ -1,6 +1,6 @@
 /** Plans the search for the largest packet that gets from one machine to another (path MTU, RFC 8899). */
 import { ETHERNET_MTU, LEAST_MTU } from '../mtu';
-import { type Finding, type MachineState } from './machine';
+import { type MachineState, type PreflightFinding } from './machine';
 
 /** What is known of a path: its MTU is at least `fits`, and less than `tooLarge`. Bytes of whole IP packets. */
 export interface MtuRange {
@@ -61,7 +61,7 @@ export function interfaceMtu(state: MachineState, address: string | undefined): 
 }
 
 /** Returns a note on the smallest MTU, if it is less than that of Ethernet. @param mtus by name of the machine */
-export function mtuFindings(mtus: ReadonlyMap<string, MeasuredMtu>): Finding[] {
+export function mtuFindings(mtus: ReadonlyMap<string, MeasuredMtu>): PreflightFinding[] {
   const least = Math.min(...[...mtus.values()].map(({ mtu }) => mtu));
   if (least >= ETHERNET_MTU) return [];
   const narrowest = [...mtus].filter(([, { mtu }]) => mtu === least);

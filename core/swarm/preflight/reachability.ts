@@ -3,10 +3,10 @@ import { commandsFor, type Firewall } from '../../hosts/firewalls';
 import { grouped } from '../../records';
 import { WITHOUT_ENCRYPTION } from '../encryption';
 import { portName } from './findings';
-import { swarmPorts, type Finding, type MachineRole, type PreflightSettings, type SwarmPort } from './machine';
+import { type PreflightFinding, swarmPorts, type MachineRole, type PreflightSettings, type SwarmPort } from './machine';
 
 /** A machine that takes part in the tests. */
-export interface Member extends MachineRole {
+export interface ReachabilityMember extends MachineRole {
   /** Its advertise address. */
   address: string;
   /** Ports that the test could listen on. The others are used by Docker or the kernel. */
@@ -62,11 +62,11 @@ export function sampleOf<T>(values: readonly T[], offset = 0): T[] {
  * Lists the tests, by source: each member tries all managers and a sample of the workers. Ports that Docker uses already are
  * only tested over TCP: it ignores UDP from non-members.
  */
-export function probesOf(members: readonly Member[], settings: ReachabilitySettings): Probe[] {
+export function probesOf(members: readonly ReachabilityMember[], settings: ReachabilitySettings): Probe[] {
   const portsTo = new Map(members.map((member) => [member, answeredPorts(member, settings)]));
   const managers = members.filter(({ role }) => role === 'manager');
   const workers = members.filter(({ role }) => role !== 'manager');
-  const isUntried = (from: Member, to: Member): boolean => {
+  const isUntried = (from: ReachabilityMember, to: ReachabilityMember): boolean => {
     if (!settings.setupOpensPorts) return from.isNew || to.isNew;
     const isShutOut = to.isInSwarm === true && !from.isInSwarm;
     return to.isNew && !isShutOut;
@@ -78,7 +78,7 @@ export function probesOf(members: readonly Member[], settings: ReachabilitySetti
   );
 }
 
-function answeredPorts(member: Member, settings: ReachabilitySettings): SwarmPort[] {
+function answeredPorts(member: ReachabilityMember, settings: ReachabilitySettings): SwarmPort[] {
   const { role, taken, firewalls = [], hasStaleFirewall } = member;
   if (hasStaleFirewall) return [];
   if (settings.setupOpensFirewalls && firewalls.length > 0) return [];
@@ -93,7 +93,7 @@ export function reachabilityFindings(
   probes: readonly Probe[],
   failures: readonly FailedProbe[],
   settings: PreflightSettings,
-): Finding[] {
+): PreflightFinding[] {
   const rows = new Map<string, { between: string; why: string; ports: SwarmPort[] }>();
   for (const port of swarmPorts('manager', settings)) {
     const asked = probes.filter((probe) => probe.port === port);
@@ -111,14 +111,14 @@ export function reachabilityFindings(
 
 /** Returns a finding for each active firewall: a note if the set-up opens it, else an error if a test of it has failed. */
 export function firewallFindings(
-  members: readonly Member[],
+  members: readonly ReachabilityMember[],
   failures: readonly FailedProbe[],
   { dataPathPort, setupOpensFirewalls }: ReachabilitySettings,
-): Finding[] {
+): PreflightFinding[] {
   const unreached = new Set(failures.map(({ to }) => to));
   const addresses = members.map(({ address }) => address).sort();
   return members.flatMap(({ name: machine, isNew, firewalls = [], device }) =>
-    firewalls.flatMap((firewall): Finding[] => {
+    firewalls.flatMap((firewall): PreflightFinding[] => {
       const cause = `${firewall} is active`;
       if (setupOpensFirewalls) {
         const why = 'connections to it were not checked';
@@ -151,7 +151,7 @@ export function firewallFindings(
   );
 }
 
-export function staleFirewallNotes(members: readonly Member[]): Finding[] {
+export function staleFirewallNotes(members: readonly ReachabilityMember[]): PreflightFinding[] {
   return members
     .filter(({ isNew, hasStaleFirewall }) => isNew && hasStaleFirewall)
     .map(({ name }) => ({
@@ -198,7 +198,7 @@ function wholes(
 /** The firewalls of some clouds, such as DigitalOcean's, have rules only for TCP, UDP and ICMP. */
 const WITHOUT_ESP = `; if the cloud’s firewall has no rule for it, use hosts.firewall in its place, or private addresses; ${WITHOUT_ENCRYPTION}`;
 
-function finding(between: string, why: string, ports: SwarmPort[], settings: PreflightSettings): Finding {
+function finding(between: string, why: string, ports: SwarmPort[], settings: PreflightSettings): PreflightFinding {
   const names = listed(ports.map(portName));
   return {
     subject: between,

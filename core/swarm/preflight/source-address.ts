@@ -5,7 +5,7 @@
  */
 import { isIP } from 'node:net';
 import { canonicalAddress } from '../../ip-addresses';
-import { type Finding } from './machine';
+import { type PreflightFinding } from './machine';
 import { sampleOf } from './reachability';
 
 /** Returns the addresses to which a machine's routes are checked. @param all the advertise addresses */
@@ -18,7 +18,11 @@ export function destinationsOf(address: string, all: readonly string[]): string[
  * @param address its advertise address
  * @param sources the address that it sends from, by destination
  */
-export function sourceFindings(machine: string, address: string, sources: ReadonlyMap<string, string>): Finding[] {
+export function sourceFindings(
+  machine: string,
+  address: string,
+  sources: ReadonlyMap<string, string>,
+): PreflightFinding[] {
   const wrong = [...sources].find(([, source]) => canonicalAddress(source) !== canonicalAddress(address));
   if (!wrong) return [];
   const [destination, source] = wrong;

@@ -1,6 +1,6 @@
 /** Findings as a table for a terminal. */
 import { grouped } from '../../records';
-import { type Finding, type Severity } from './machine';
+import { type PreflightFinding, type Severity } from './machine';
 
 /**
  * Maximum width of each column in characters. With the four that the Pulumi CLI adds, a row fits a terminal that is 130
@@ -16,7 +16,7 @@ const ORDER: readonly Severity[] = ['error', 'warning', 'note'];
 type Row = Record<keyof typeof WIDTHS, string>;
 
 /** Formats findings as a table: errors first, and one row for findings that several machines share. */
-export function findingsTable(findings: readonly Finding[]): string {
+export function findingsTable(findings: readonly PreflightFinding[]): string {
   const rows = ORDER.flatMap((severity) => rowsOf(findings.filter((finding) => finding.severity === severity)));
   const shown = rows.slice(0, MAX_ROWS);
   const header: Row = { machine: 'MACHINE', what: 'FINDING', why: 'WHY IT MATTERS', fix: 'WHAT TO DO' };
@@ -32,27 +32,27 @@ export function findingsTable(findings: readonly Finding[]): string {
 }
 
 /** Returns the commands of findings, to stand below the table: its columns would wrap them. */
-function commandLines(findings: readonly Finding[]): string[] {
+function commandLines(findings: readonly PreflightFinding[]): string[] {
   return [...grouped(findings, ({ commands = '' }) => commands)].flatMap(([commands, alike]) => {
     const heading = `On ${alike.map(({ subject }) => subject).join(', ')}, as root:`;
     return commands === '' ? [] : ['', heading, commands.replaceAll(/^/gm, '  ')];
   });
 }
 
-function settingLines({ subject: machine, settings }: Finding): string[] {
+function settingLines({ subject: machine, settings }: PreflightFinding): string[] {
   return settings
     ? ['', `For the node ${machine} in the environment file:`, ...settings.map((line) => `  ${line}`)]
     : [];
 }
 
 /** Counts the findings of a severity: `3 errors`. */
-export function countOf(findings: readonly Finding[], severity: Severity): string {
+export function countOf(findings: readonly PreflightFinding[], severity: Severity): string {
   const count = findings.filter((finding) => finding.severity === severity).length;
   return `${count} ${severity}${count === 1 ? '' : 's'}`;
 }
 
-function rowsOf(findings: readonly Finding[]): Row[] {
-  const machines = new Map<string, { finding: Finding; names: string[] }>();
+function rowsOf(findings: readonly PreflightFinding[]): Row[] {
+  const machines = new Map<string, { finding: PreflightFinding; names: string[] }>();
   for (const finding of findings) {
     const { cause, why, fix } = finding;
     const key = JSON.stringify([cause, why, fix]);

@@ -1,7 +1,7 @@
 /** Finds problems that only show when machines are compared: clocks, addresses and architectures. */
 import { dockerArchitecture } from '../../docker/architectures';
 import { grouped } from '../../records';
-import { type Finding, type MachineRole, type MachineState } from './machine';
+import { type MachineRole, type MachineState, type PreflightFinding } from './machine';
 
 /**
  * Clock differences that are an error or a warning. Certificates of nodes are valid from an hour before their creation,
@@ -24,7 +24,7 @@ interface Clock {
 export function clockFindings(
   states: ReadonlyMap<string, Pick<MachineState, 'clockAheadSeconds'>>,
   concerned: ReadonlySet<string> = new Set(states.keys()),
-): Finding[] {
+): PreflightFinding[] {
   const clocks = [...states].flatMap(([machine, { clockAheadSeconds: aheadSeconds }]): Clock[] =>
     aheadSeconds === undefined ? [] : [{ machine, aheadSeconds }],
   );
@@ -42,7 +42,7 @@ function medianOf(values: readonly number[]): number {
   return Math.abs(low) <= Math.abs(high) ? low : high;
 }
 
-function clockFinding({ machine }: Clock, difference: number): Finding[] {
+function clockFinding({ machine }: Clock, difference: number): PreflightFinding[] {
   const seconds = Math.round(Math.abs(difference));
   if (seconds <= CLOCK_LIMITS.warningSeconds) return [];
   const isOurs = machine === THIS_COMPUTER;
@@ -69,9 +69,9 @@ function clockFinding({ machine }: Clock, difference: number): Finding[] {
 export function sharedAddresses(
   addresses: ReadonlyMap<string, string>,
   concerned: ReadonlySet<string> = new Set(addresses.keys()),
-): Finding[] {
+): PreflightFinding[] {
   const byAddress = grouped([...addresses], ([, address]) => address);
-  return [...addresses].flatMap(([machine, address]): Finding[] => {
+  return [...addresses].flatMap(([machine, address]): PreflightFinding[] => {
     const others = (byAddress.get(address) ?? []).filter(([name]) => name !== machine);
     if (!concerned.has(machine) || others.length === 0) return [];
     return [
@@ -96,7 +96,7 @@ export function secondSwarm(
   machines: readonly MachineRole[],
   states: ReadonlyMap<string, MachineState>,
   concerned: ReadonlySet<string>,
-): Finding[] {
+): PreflightFinding[] {
   const managers = machines.filter(({ role }) => role === 'manager');
   // An unreachable machine may be a manager of the existing swarm.
   if (!managers.every(({ name }) => states.get(name)?.managesSwarm === false)) return [];
@@ -113,7 +113,7 @@ export function secondSwarm(
 }
 
 /** Returns a note for each architecture if the machines have different ones. */
-export function mixedArchitectures(states: ReadonlyMap<string, MachineState>): Finding[] {
+export function mixedArchitectures(states: ReadonlyMap<string, MachineState>): PreflightFinding[] {
   const machines = new Map<string, string[]>();
   for (const [name, state] of states) {
     if (state.architecture === undefined) continue;

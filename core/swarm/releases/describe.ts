@@ -14,7 +14,7 @@ export type Description = string | readonly string[] | { readonly [key: string]:
  * Path in the API's spec, path in a compose file, and a function that describes the value, or returns undefined for a
  * default.
  */
-export type Part = readonly [from: string, to: string, describe: (value: unknown) => Description | undefined];
+export type SpecPart = readonly [from: string, to: string, describe: (value: unknown) => Description | undefined];
 
 /** Swarm's defaults. Source: swarmkit api/defaults/service.go. */
 const DEFAULT = {
@@ -30,7 +30,7 @@ const DEFAULT = {
 const CONTAINER = 'TaskTemplate.ContainerSpec';
 
 /** All parts except the mode and the networks. Lists are sorted unless their order matters. */
-export const PARTS: readonly Part[] = [
+export const PARTS: readonly SpecPart[] = [
   ['Labels', 'deploy.labels', record],
   [`${CONTAINER}.Image`, 'image', text],
   [`${CONTAINER}.Labels`, 'labels', record],
@@ -61,7 +61,7 @@ export const PARTS: readonly Part[] = [
   [`${CONTAINER}.Privileges.NoNewPrivileges`, 'security_opt.no_new_privileges', text],
   [`${CONTAINER}.Privileges.Seccomp.Mode`, 'security_opt.seccomp', text],
   [`${CONTAINER}.Privileges.AppArmor.Mode`, 'security_opt.apparmor', text],
-  ...['Disable', 'User', 'Role', 'Type', 'Level'].map((field): Part => [
+  ...['Disable', 'User', 'Role', 'Type', 'Level'].map((field): SpecPart => [
     `${CONTAINER}.Privileges.SELinuxContext.${field}`,
     `security_opt.label.${field.toLowerCase()}`,
     text,
@@ -75,7 +75,7 @@ export const PARTS: readonly Part[] = [
   [`${CONTAINER}.CapabilityDrop`, 'cap_drop', set],
   ['TaskTemplate.LogDriver.Name', 'logging.driver', text],
   ['TaskTemplate.LogDriver.Options', 'logging.options', record],
-  ...(['Limits', 'Reservations'] as const).flatMap((kind): Part[] => [
+  ...(['Limits', 'Reservations'] as const).flatMap((kind): SpecPart[] => [
     [`TaskTemplate.Resources.${kind}.NanoCPUs`, `deploy.resources.${kind.toLowerCase()}.cpus`, cpus],
     [`TaskTemplate.Resources.${kind}.MemoryBytes`, `deploy.resources.${kind.toLowerCase()}.memory`, text],
     [`TaskTemplate.Resources.${kind}.Pids`, `deploy.resources.${kind.toLowerCase()}.pids`, text],
@@ -99,7 +99,7 @@ export const PARTS: readonly Part[] = [
   ['EndpointSpec.Ports', 'ports', (ports) => set((ports as ApiPort[] | null)?.map(describePort))],
 ];
 
-function update(from: string, to: string): Part[] {
+function update(from: string, to: string): SpecPart[] {
   return [
     // Zero has a meaning: all tasks at once.
     [`${from}.Parallelism`, `${to}.parallelism`, unless(DEFAULT.parallelism, number)],

@@ -1,7 +1,7 @@
 import { diffTrees } from '../../compose/diff';
 import { IMAGE_LABEL } from '../../compose/swarm-spec/service';
 import { chosenOptions } from '../../docker/network-options';
-import type { ApiNetwork, ServiceMode, ServiceSpec } from '../../docker/types';
+import type { ApiNetwork, ApiServiceMode, ServiceSpec } from '../../docker/types';
 import { isRecord } from '../../records';
 import { withKeptOwners } from '../data/volumes/owners';
 import { withoutEncryption } from '../encryption';
@@ -90,7 +90,7 @@ export function changedSettings(one: Fingerprint, other: Fingerprint): string[] 
   return [...new Set(settings)];
 }
 
-function countsOf({ Replicated, ReplicatedJob, Global, GlobalJob }: ServiceMode): {
+function countsOf({ Replicated, ReplicatedJob, Global, GlobalJob }: ApiServiceMode): {
   replicas?: string;
   concurrent?: string;
 } {

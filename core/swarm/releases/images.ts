@@ -23,7 +23,7 @@ export interface ImageNeeds {
 }
 
 /** Whether a node has an image, by the id of the node. Nodes that didn't answer are missing. */
-export type Holdings = ReadonlyMap<string, 'present' | 'absent'>;
+export type ImagePresence = ReadonlyMap<string, 'present' | 'absent'>;
 
 /** In a large swarm, only the least busy nodes are likely to get a task. */
 const MAX_FURTHER_NODES = 8;
@@ -58,25 +58,29 @@ export function isPulledEarly({ spec, stopsOn }: Start): boolean {
 }
 
 /** Lists the nodes that should have a service's image. For a service that doesn't stop first, any one node is enough. */
-export function nodesToPullOn({ spec, nodes, stopsOn }: Start, swarm: SwarmSnapshot, holdings: Holdings): ApiNode[] {
+export function nodesToPullOn(
+  { spec, nodes, stopsOn }: Start,
+  swarm: SwarmSnapshot,
+  holdings: ImagePresence,
+): ApiNode[] {
   const ranked = rankNodes(nodes, spec, loadIn(swarm), [(node) => stopsOn.includes(node)]);
   if (stopsOn.length > 0) return ranked.slice(0, stopsOn.length + MAX_FURTHER_NODES);
   return [...holdings.values()].includes('present') ? [] : ranked.slice(0, 1);
 }
 
 /** A pull that has failed on at least one node. */
-export interface FailedPull {
+export interface PullOutcome {
   /** The nodes that should have the image. */
   targets: readonly ApiNode[];
   /** After the pulls. */
-  holdings: Holdings;
+  holdings: ImagePresence;
   error: string;
 }
 
 /** `slower`: the service may be away for longer, until swarm finds a node that has its image. */
 export function judgeFailedPull(
   start: Start,
-  { targets, holdings, error }: FailedPull,
+  { targets, holdings, error }: PullOutcome,
   swarm: SwarmSnapshot,
 ): 'harmless' | 'slower' | 'refused' {
   const { spec, nodes, stopsOn } = start;
@@ -91,7 +95,10 @@ export function judgeFailedPull(
 }
 
 /** Returns the nodes that lack an image, if the service has no others, or would stop its task on one of them. */
-export function blockingNodes({ nodes, stopsOn }: Pick<Start, 'nodes' | 'stopsOn'>, holdings: Holdings): ApiNode[] {
+export function blockingNodes(
+  { nodes, stopsOn }: Pick<Start, 'nodes' | 'stopsOn'>,
+  holdings: ImagePresence,
+): ApiNode[] {
   const lacking = nodes.filter(({ ID }) => holdings.get(ID) === 'absent');
   if (lacking.length === nodes.length) return lacking;
   return lacking.some((node) => stopsOn.includes(node)) ? lacking : [];

@@ -26,7 +26,7 @@ import { canonical } from '../services/tasks';
 import type { SwarmSnapshot } from '../snapshot';
 import { nameInStack } from '../specs';
 import { describeShortage, refusalOfShortages, type Shortage, shortagesOf } from './outage';
-import type { DeploymentPurpose, Observation, WantedRelease } from './wanted';
+import type { DeploymentPurpose, ReleaseObservation, WantedRelease } from './wanted';
 
 export interface StackPlacement {
   /** The services as they are applied. */
@@ -48,7 +48,7 @@ export interface StackPlacement {
 export type PlacementDecision =
   { kind: 'refused'; refusal: FailureParts; notices: Notice[] } | { kind: 'placed'; placement: StackPlacement };
 
-type Seen = Pick<Observation, 'swarm' | 'networkNames' | 'data' | 'copies' | 'listingFailure'>;
+type Seen = Pick<ReleaseObservation, 'swarm' | 'networkNames' | 'data' | 'copies' | 'listingFailure'>;
 
 /** Counts on the mounts and pins that services get for their unnamed volumes, whether or not they have them yet. */
 export function placeServices(wanted: WantedRelease, seen: Seen): PlacementDecision {

@@ -30,7 +30,7 @@ import { ruleOnRisks } from './risks';
 import { findNewDatabases } from './set-up';
 import { obstaclesOf, type Start, startOf } from './starts';
 import { runningSpecsOf } from './touched';
-import type { Observation, WantedRelease } from './wanted';
+import type { ReleaseObservation, WantedRelease } from './wanted';
 
 export interface ReleasePlan {
   /** What has to be on the nodes before the first change. */
@@ -52,7 +52,7 @@ export type Decision =
   | { kind: 'refused'; refusal: FailureParts; notices: Notice[] }
   | { kind: 'planned'; plan: ReleasePlan; notices: Notice[] };
 
-export function planRelease(wanted: WantedRelease, seen: Observation): Decision {
+export function planRelease(wanted: WantedRelease, seen: ReleaseObservation): Decision {
   const { subject, step, outcome } = wanted.attempted;
   const notices: Notice[] = [];
   const refused = (refusal: FailureParts): Decision => ({ kind: 'refused', refusal, notices });
@@ -84,7 +84,7 @@ export function planRelease(wanted: WantedRelease, seen: Observation): Decision 
 /** Lists the services that start tasks, each with the nodes that may get them. */
 export function startsOf(
   wanted: WantedRelease,
-  { swarm, touched, data }: Pick<Observation, 'swarm' | 'touched' | 'data'>,
+  { swarm, touched, data }: Pick<ReleaseObservation, 'swarm' | 'touched' | 'data'>,
 ): Start[] {
   const starting = (data?.plan.specs ?? wanted.specs).filter(({ Name }) => touched.has(Name));
   const all = [...(data?.plan.specs ?? []), ...swarm.services.map(({ Spec }) => Spec)];
@@ -97,7 +97,7 @@ export function startsOf(
 /** The first refusal counts. */
 function rulingsOnData(
   wanted: WantedRelease,
-  { allDisks, touched, databaseLogins = [] }: Observation,
+  { allDisks, touched, databaseLogins = [] }: ReleaseObservation,
   data: StackData,
 ): Ruling[] {
   const { purpose, attempted, agreements } = wanted;
@@ -132,7 +132,7 @@ function ruleOnSetUps({ specs, attempted, environment }: WantedRelease, { plan, 
   return { refusal: { ...attempted, cause, details: fixes, fix: HALF_SET_UP_FIX }, notices: [] };
 }
 
-function imagesOf(wanted: WantedRelease, { swarm }: Observation, starts: readonly Start[]): ImageNeeds {
+function imagesOf(wanted: WantedRelease, { swarm }: ReleaseObservation, starts: readonly Start[]): ImageNeeds {
   const { purpose, specs } = wanted;
   // The running versions too, as a failed release returns to them.
   const spare = [...specs, ...runningSpecsOf(wanted, swarm)];
@@ -141,7 +141,7 @@ function imagesOf(wanted: WantedRelease, { swarm }: Observation, starts: readonl
 
 function planRollout(
   { purpose, stack, waves, restarted }: WantedRelease,
-  { swarm, touched, data, history, time }: Observation,
+  { swarm, touched, data, history, time }: ReleaseObservation,
   specs: readonly ServiceSpec[],
 ): Omit<ReleasePlan, 'images' | 'placement'> {
   const forced = new Map(restarted.map((name) => [name, forceUpdateOf(serviceNamed(name, swarm)) + 1]));

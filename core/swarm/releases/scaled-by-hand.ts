@@ -7,12 +7,12 @@ import { withoutUpdateStop } from '../services/stop-for-update';
 import { reattached } from './detach';
 import { currentRelease } from './history';
 import { runningSpecsOf } from './touched';
-import type { Observation, WantedRelease } from './wanted';
+import type { ReleaseObservation, WantedRelease } from './wanted';
 
 /** Warns of each service whose number of replicas is neither that of its last release, nor that of the new one. */
 export function describeUndoneScaling(
   wanted: WantedRelease,
-  { swarm, history }: Pick<Observation, 'swarm' | 'history'>,
+  { swarm, history }: Pick<ReleaseObservation, 'swarm' | 'history'>,
 ): Notice[] {
   const running = runningSpecsOf(wanted, swarm);
   // That is how `off` leaves a stack.

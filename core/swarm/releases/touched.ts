@@ -7,7 +7,7 @@ import { serviceNamed, type SwarmSnapshot } from '../snapshot';
 import { isConnected, stackOf } from '../specs';
 import { changeOf, updateFor } from './change';
 import { replacesTasks } from './slow-stop';
-import type { Observation, WantedRelease } from './wanted';
+import type { ReleaseObservation, WantedRelease } from './wanted';
 
 /** Lists the running services that a release concerns: those of its stack, or else its own. */
 export function runningSpecsOf({ stack, specs }: WantedRelease, { services }: SwarmSnapshot): ServiceSpec[] {
@@ -22,7 +22,7 @@ export function runningSpecsOf({ stack, specs }: WantedRelease, { services }: Sw
  */
 export function touchedBy(
   { purpose, specs, unwanted, restarted }: WantedRelease,
-  { swarm, networkNames }: Pick<Observation, 'swarm' | 'networkNames'>,
+  { swarm, networkNames }: Pick<ReleaseObservation, 'swarm' | 'networkNames'>,
   recorded: readonly string[],
 ): Set<string> {
   if (purpose.kind !== 'deployment') return new Set([...specs.map(({ Name }) => Name), ...unwanted]);

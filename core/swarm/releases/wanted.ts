@@ -61,7 +61,7 @@ interface RestartPurpose {
   mayWait: boolean;
 }
 
-export interface Observation {
+export interface ReleaseObservation {
   /** Milliseconds since 1970. */
   time: number;
   /** The whole swarm, as stacks share nodes and volumes. */

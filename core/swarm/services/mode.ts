@@ -1,17 +1,17 @@
 /** Modes of services in the Engine API. */
 import type { ServiceMode as ModeName } from '../../compose/model';
-import type { ServiceMode, ServiceSpec } from '../../docker/types';
+import type { ApiServiceMode, ServiceSpec } from '../../docker/types';
 import { isScheduled } from '../schedules/marks';
 
 /** Returns the mode's name in a compose file. */
-export function modeName({ Global, GlobalJob, ReplicatedJob }: ServiceMode): ModeName {
+export function modeName({ Global, GlobalJob, ReplicatedJob }: ApiServiceMode): ModeName {
   if (Global) return 'global';
   if (GlobalJob) return 'global-job';
   return ReplicatedJob ? 'replicated-job' : 'replicated';
 }
 
 /** Returns true if the tasks run to completion. */
-export function isJob(mode: ServiceMode): boolean {
+export function isJob(mode: ApiServiceMode): boolean {
   return modeName(mode).endsWith('-job');
 }
 
@@ -21,6 +21,6 @@ export function isAnyJob(spec: ServiceSpec): boolean {
 }
 
 /** Returns true if every node runs one task. */
-export function isGlobal(mode: ServiceMode): boolean {
+export function isGlobal(mode: ApiServiceMode): boolean {
   return modeName(mode).startsWith('global');
 }

@@ -4,12 +4,12 @@ import type { ConfigDigests } from '../../compose/objects/kept';
 import type { PortRules } from '../../hosts/published-ports';
 import type { EngineInputs } from '../../settings/values';
 import { type OwnerKey } from '../guests';
-import type { DeclaredNode } from './nodes';
+import type { NodeToTakeOver } from './nodes';
 
 export type DeclaredEngine = Pick<EngineInputs, 'source' | 'version' | 'packages' | 'daemon'>;
 
 export interface Intent {
-  nodes: readonly DeclaredNode[];
+  nodes: readonly NodeToTakeOver[];
   engine: DeclaredEngine;
   /** Default: the hosts get none. */
   firewall?: Pick<PortRules, 'allow'>;

@@ -10,7 +10,7 @@ import type { SwarmSnapshot } from '../snapshot';
 import { yamlText, type Harm } from './harm';
 
 /** The settings of a node. Without `availability`, it is unknown what becomes of its labels and availability. */
-export interface DeclaredNode {
+export interface NodeToTakeOver {
   name: string;
   role: NodeSpec['Role'];
   labels?: Record<string, string>;
@@ -65,7 +65,7 @@ export function addressHarms(
  */
 export function memberHarms(
   node: ApiNode,
-  declared: DeclaredNode,
+  declared: NodeToTakeOver,
   swarm: Pick<SwarmSnapshot, 'services' | 'tasks'>,
   engineLabels?: Record<string, string>,
 ): Harm[] {
@@ -111,7 +111,7 @@ function keepMatching({ Spec }: ApiNode, constraint: string): string[] {
   return label === undefined || Spec.Labels?.[label] !== undefined ? [] : [`leave ${label} out of its labels`];
 }
 
-function afterRun(node: ApiNode, declared: DeclaredNode, engineLabels?: Record<string, string>): ApiNode {
+function afterRun(node: ApiNode, declared: NodeToTakeOver, engineLabels?: Record<string, string>): ApiNode {
   const { name, role, labels = {}, otherLabels = 'remove', availability } = declared;
   const own = targetLabels(userLabels(node.Spec.Labels), labels, [], availability ? otherLabels : 'keep');
   const Engine = { ...node.Description.Engine, ...(engineLabels && { Labels: engineLabels }) };

@@ -24,7 +24,7 @@ import { isOwnConfig } from './own-configs';
 
 export type RunningSwarm = SwarmContents & Pick<SwarmSnapshot, 'tasks'>;
 
-export interface DeclaredStack {
+export interface StackToTakeOver {
   name: string;
   model: StackModel;
   /** Default: none, so that the configs in use count as unchanged. */
@@ -41,7 +41,7 @@ export interface DeclaredStack {
 type Kind = 'configs' | 'secrets';
 
 /** Lists the services that a deployment would remove, or whose tasks it would stop. */
-export function stackHarms(stack: DeclaredStack, swarm: RunningSwarm): Harm[] {
+export function stackHarms(stack: StackToTakeOver, swarm: RunningSwarm): Harm[] {
   const { name } = stack;
   const running = swarm.services.filter(({ Spec }) => stackOf(Spec) === name);
   const harms = running.flatMap((service): Omit<Harm, 'entry'>[] => {
@@ -56,7 +56,7 @@ export function stackHarms(stack: DeclaredStack, swarm: RunningSwarm): Harm[] {
 /**
  * Lists the changes that a deployment would make to a service's fingerprint; undefined if the service would be removed.
  */
-export function differencesOf(stack: DeclaredStack, service: ApiService, swarm: RunningSwarm): Change[] | undefined {
+export function differencesOf(stack: StackToTakeOver, service: ApiService, swarm: RunningSwarm): Change[] | undefined {
   return compare(stack, service, swarm)?.changes;
 }
 
@@ -69,7 +69,7 @@ interface Comparison {
 }
 
 /** Returns undefined if the compose file lacks the service. */
-function compare(stack: DeclaredStack, service: ApiService, swarm: RunningSwarm): Comparison | undefined {
+function compare(stack: StackToTakeOver, service: ApiService, swarm: RunningSwarm): Comparison | undefined {
   const { name, model } = stack;
   const now = withoutMarks(service.Spec);
   const kept = keptConfigs(stack, stack.configDigests ?? {}, swarm);
@@ -89,7 +89,7 @@ function compare(stack: DeclaredStack, service: ApiService, swarm: RunningSwarm)
 }
 
 function serviceHarms(
-  stack: DeclaredStack,
+  stack: StackToTakeOver,
   service: ApiService,
   { key, now, wanted, changes: all }: Comparison,
   swarm: RunningSwarm,
@@ -156,7 +156,7 @@ function withSameImage(wanted: ServiceSpec, now: ServiceSpec, isUnbuilt: boolean
  */
 function idsOf(
   kind: Kind,
-  { name: stack, model, isOwn }: DeclaredStack,
+  { name: stack, model, isOwn }: StackToTakeOver,
   now: ServiceSpec,
   same: ReadonlyMap<string, string> = new Map(),
 ): FileIds[Kind] {
@@ -179,7 +179,7 @@ const SHOWN =
   /^(image|ports|deploy\.(?!labels).*|user|hostname|working_dir|init|read_only|stop_.*|healthcheck\.(?!test).*)$/;
 
 /** Returns what the compose file has to say for one setting to stay as it is. */
-function keepLines(service: string, { keys, old }: Change, stack: DeclaredStack, now: ServiceSpec): string[] {
+function keepLines(service: string, { keys, old }: Change, stack: StackToTakeOver, now: ServiceSpec): string[] {
   const [first = '', second = ''] = keys;
   const path = keys.join('.');
   const place = `services.${service}.${path}`;
@@ -197,7 +197,7 @@ function keepLines(service: string, { keys, old }: Change, stack: DeclaredStack,
 }
 
 /** Returns the entries with which a service goes on using the configs or secrets that it has. */
-function asExternal(kind: Kind, { name: stack, model }: DeclaredStack, now: ServiceSpec): string[] {
+function asExternal(kind: Kind, { name: stack, model }: StackToTakeOver, now: ServiceSpec): string[] {
   return Object.entries(model[kind]).flatMap(([key, { external, name: base = `${stack}_${key}` }]) => {
     const used = usedBy(kind, now).find((one) => one === base || (kind === 'secrets' && isVersionOf(one, base)));
     return external || used === undefined ? [] : `${kind}.${key}: { external: true, name: ${used} }`;

@@ -1,6 +1,6 @@
 /** Reports who may reach the published ports of a running swarm, and the problems of these ports. */
 import { commandLine } from '../../../core/command-line';
-import { isBefore, type Release, releaseOf } from '../../../core/engine/release';
+import { type EngineRelease, isBefore, releaseOf } from '../../../core/engine/release';
 import {
   describePorts,
   describeSources,
@@ -22,7 +22,7 @@ import { type NodeHealth } from '../nodes';
 import { type PortReach } from './reachability';
 
 /** From this release, a program of the node also takes IPv6 connections for the routing mesh (moby pull request 53118). */
-const MESH_OVER_IPV6: Release = [29, 8];
+const MESH_OVER_IPV6: EngineRelease = [29, 8];
 
 /** A published port or a range of them, as `status --json` shows it. */
 export interface PortStatus {

@@ -38,7 +38,7 @@ export interface PortTask extends RunningTask {
 }
 
 /** What to try for one node. */
-export interface Plan {
+export interface ReachabilityPlan {
   node: ApiNode;
   /** All ports that the node publishes. */
   ports: Port[];
@@ -54,10 +54,10 @@ export function plansOf(
   snapshot: SwarmSnapshot,
   declared: readonly Exposure[],
   unusedPorts: readonly string[],
-): Plan[] {
+): ReachabilityPlan[] {
   const all = snapshot.services.flatMap((service) => portsOf(service, snapshot, declared, unusedPorts));
   const nodes = snapshot.nodes.filter(isReady).sort((one, other) => compareNames(nameOf(one), nameOf(other)));
-  return nodes.map((node, index): Plan => {
+  return nodes.map((node, index): ReachabilityPlan => {
     const ports = all.filter(({ mode, tasks }) => mode !== 'host' || tasks.some((task) => task.node === node));
     const tried = sample(
       ports.filter(({ canBeTried }) => canBeTried),
@@ -136,7 +136,7 @@ export function taskTarget(port: Port, { address }: PortTask): string {
 }
 
 /** Returns the neighbour's target; undefined if it can't be expected to get through. The routing mesh has no IPv6. */
-export function outsideTarget({ node, neighbour }: Plan, { published, openTo }: Port): string | undefined {
+export function outsideTarget({ node, neighbour }: ReachabilityPlan, { published, openTo }: Port): string | undefined {
   // The Status.Addr of a manager may be 0.0.0.0.
   const address = node.ManagerStatus?.Addr.replace(/:\d+$/, '') ?? node.Status.Addr;
   if (!neighbour || !openTo || !isIPv4(address)) return undefined;

@@ -24,10 +24,10 @@ import countersScript from './port-counters.sh';
 import {
   outsideTarget,
   ownTarget,
-  type Plan,
   plansOf,
   type Port,
   type PortTask,
+  type ReachabilityPlan,
   tasksBehind,
   taskTarget,
 } from './reachability-plan';
@@ -134,7 +134,7 @@ function sharedListeners(access: NodeAccess): ProbeAccess['listenersOf'] {
 }
 
 /** Judges the way from a node to the tasks behind its ports. */
-async function judgeFromNode(plan: Plan, quick: ResultLookup, probing: ProbeAccess): Promise<Verdicts> {
+async function judgeFromNode(plan: ReachabilityPlan, quick: ResultLookup, probing: ProbeAccess): Promise<Verdicts> {
   const decided: Verdicts = [];
   const suspects = new Map<Port, PortTask[]>();
   const classified = plan.tried.map(async (port) => {
@@ -190,7 +190,7 @@ async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing:
  * to be seen twice, as the counters may have included a packet of a banned client.
  */
 async function judgeFilter(
-  plan: Plan,
+  plan: ReachabilityPlan,
   ports: readonly Port[],
   access: NodeAccess,
   isRepeated = false,

@@ -44,7 +44,7 @@ exit 1`;
 
 export const LISTENER_COMMAND = `sh -c ${[START, 'listener', perl, python].map(quote).join(' ')} ${PORTS.first} ${PORTS.last} ${IDLE_SECONDS} ${SOCKET.bufferBytes} ${SOCKET.segmentBytes}`;
 
-export interface Listener {
+export interface ImageListener {
   port: number;
   /** False once the process has ended. */
   isOpen: boolean;
@@ -60,7 +60,7 @@ export async function listenOn(
   ssh: Pick<SshConnection, 'converse'>,
   accept: (connection: Duplex) => void,
   signal: AbortSignal,
-): Promise<Listener> {
+): Promise<ImageListener> {
   const stream = await ssh.converse('opening a port for its images', LISTENER_COMMAND, signal);
   const frames = framesOf(stream);
   const { value: first } = await frames.next();

@@ -12,7 +12,7 @@ import { ignoreNotFound } from '../../access/services';
 import { type Closest, closestImage, likelyRelatives } from '../plan';
 import { type Descriptor, type Manifest } from './archive';
 import { Blobs } from './blobs';
-import { type Listener, listenOn } from './listener';
+import { type ImageListener, listenOn } from './listener';
 import { PushRegistry, REPOSITORY } from './registry';
 
 /** Lets `docker image prune --all` spare these images, which can't be pulled again. */
@@ -47,7 +47,7 @@ export class ImageStore {
   private readonly known: StoredImage[] = [];
   private knownVersion?: Promise<ApiVersion>;
   private isContainerd?: boolean;
-  private listener?: Listener;
+  private listener?: ImageListener;
   /** Set during a push. */
   private registry?: PushRegistry;
 
@@ -172,7 +172,7 @@ export class ImageStore {
   }
 
   private async pushTo(
-    { port }: Listener,
+    { port }: ImageListener,
     token: string,
     { name }: StoredImage,
     limits: TransferLimits,
@@ -188,7 +188,7 @@ export class ImageStore {
     }
   }
 
-  private async listen(signal: AbortSignal): Promise<Listener> {
+  private async listen(signal: AbortSignal): Promise<ImageListener> {
     if (this.listener?.isOpen) return this.listener;
     const server = createServer({ requestTimeout: 0 }, (request, response) => {
       if (this.registry) void this.registry.serve(request, response);

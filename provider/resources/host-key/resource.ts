@@ -10,7 +10,7 @@ import {
   isLastResort,
   NO_HOST_KEY,
   parseHostKey,
-  type HostKey,
+  type PublicHostKey,
 } from '../../../core/ssh/keys/host-key';
 import { UNKNOWN } from '../../../core/state/values';
 import { type Access } from '../../../operations/access/access';
@@ -144,7 +144,7 @@ function outputsOf(name: string, blob: Buffer): HostKeyOutputs {
   return { name, hostKey: formatHostKey(blob), fingerprint: fingerprint(blob) };
 }
 
-function pinnedOf(hostKey: string | undefined): HostKey | undefined {
+function pinnedOf(hostKey: string | undefined): PublicHostKey | undefined {
   return hostKey === undefined ? undefined : parseHostKey(hostKey);
 }
 
@@ -157,7 +157,7 @@ function otherKey({ name, fingerprint: recorded }: HostKeyOutputs, shown: Buffer
 }
 
 /** Returns the key that a killed run has recorded for a machine. */
-function readJournal(machine: string): HostKey | undefined {
+function readJournal(machine: string): PublicHostKey | undefined {
   const file = fileOf(machine);
   const read = file === undefined ? undefined : readText(file);
   return read && 'text' in read ? parseHostKey(read.text) : undefined;

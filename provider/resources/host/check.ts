@@ -4,9 +4,9 @@ import { type AllowedTraffic } from '../../../core/hosts/settings';
 import { childPath, type PropertyPath } from '../../../core/state/values';
 import { type CheckFailure, type PreviewInputs } from '../../protocol/resource';
 import { connectionFailures, getResolved, limitFailures } from '../../run/inputs';
-import { type HostInputs, type HostParts } from './properties';
+import { type HostInputs, type HostPartInputs } from './properties';
 
-type Rule = rules.Rule;
+type Rule = rules.TextRule;
 /** A value with its path and rule. */
 type Tried = [PropertyPath, string | number | undefined, Rule];
 
@@ -47,7 +47,7 @@ function partFailures(inputs: PreviewInputs<HostInputs>): CheckFailure[] {
     const plain: unknown = getResolved(value);
     return plain === undefined || name === 'connection' ? [] : [[name, plain]];
   });
-  return failuresAmong(triedValues(Object.fromEntries(known) as HostParts));
+  return failuresAmong(triedValues(Object.fromEntries(known) as HostPartInputs));
 }
 
 /** Returns the invalid values in a list of firewall rules. */
@@ -61,7 +61,7 @@ function failuresAmong(values: readonly Tried[]): CheckFailure[] {
   });
 }
 
-function triedValues(parts: HostParts): Tried[] {
+function triedValues(parts: HostPartInputs): Tried[] {
   const { packages, kernelModules, sysctl = {}, registryAuthorities = {}, dockerDisk, sshKeys = [] } = parts;
   return [
     ['hostname', parts.hostname, hostname],
@@ -85,7 +85,7 @@ function triedValues(parts: HostParts): Tried[] {
   ];
 }
 
-function firewallValues(firewall: HostParts['firewall']): Tried[] {
+function firewallValues(firewall: HostPartInputs['firewall']): Tried[] {
   if (!firewall || firewall.policy === 'none') return [];
   const { sshFrom, allow = [] } = firewall;
   return [
@@ -104,7 +104,7 @@ function allowedValues(path: PropertyPath, allow: readonly AllowedTraffic[]): Tr
   ]);
 }
 
-function nfsValues(nfs: HostParts['nfs']): Tried[] {
+function nfsValues(nfs: HostPartInputs['nfs']): Tried[] {
   if (!nfs) return [];
   return [
     ['nfs.server', nfs.server, rules.serverName],

@@ -8,11 +8,11 @@ import { UNCHECKED } from '../../run/outages/unchecked';
 import { driftedPaths, OTHER_HOSTS } from './diff';
 import { digestOf } from './member';
 import {
+  type HostPartInputs,
   PART_NAMES,
   partOf,
   type HostInputs,
   type HostOutputs,
-  type HostParts,
   type SettingsByPath,
 } from './properties';
 
@@ -55,8 +55,12 @@ function driftLine(path: string, found: string | undefined, expected: string | u
   return changeLine(path, found, expected, true);
 }
 
-function partLines<Name extends keyof HostParts>(name: Name, before: HostParts[Name], next: unknown): string[] {
-  const known = getResolved(next) as HostParts[Name] | Unknown | undefined;
+function partLines<Name extends keyof HostPartInputs>(
+  name: Name,
+  before: HostPartInputs[Name],
+  next: unknown,
+): string[] {
+  const known = getResolved(next) as HostPartInputs[Name] | Unknown | undefined;
   if (known === undefined || known === UNKNOWN) return [`${name}: [unknown]`];
   const [old, wanted] = [settingsOf({ [name]: before }), settingsOf({ [name]: known })];
   const paths = [...new Set([...Object.keys(old), ...Object.keys(wanted)])].filter((key) => old[key] !== wanted[key]);
@@ -66,7 +70,7 @@ function partLines<Name extends keyof HostParts>(name: Name, before: HostParts[N
 }
 
 /** Returns the settings of a host by path, each as a text that changes whenever the setting does. */
-function settingsOf({ nfs, firewall, ...parts }: HostParts): SettingsByPath {
+function settingsOf({ nfs, firewall, ...parts }: HostPartInputs): SettingsByPath {
   const { hostname, packages = [], kernelModules = [], sysctl = {}, registryAuthorities = {}, ...others } = parts;
   const { dockerDisk, entries, sshKeys = [], openSwarmPorts } = others;
   return {
@@ -88,7 +92,7 @@ function settingsOf({ nfs, firewall, ...parts }: HostParts): SettingsByPath {
   };
 }
 
-function nfsSettings({ server, exports, mounts, service }: NonNullable<HostParts['nfs']>): SettingsByPath {
+function nfsSettings({ server, exports, mounts, service }: NonNullable<HostPartInputs['nfs']>): SettingsByPath {
   const exported = exports.map(({ path, clients, options }): [string, string] => {
     return [`nfs.exports.${path}`, `${clients.join(' ')} (${options.join(',')})`];
   });

@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net';
 import { type HostScript } from '../../../core/hosts/script';
-import { type NfsExport, type NfsMount, type NfsService, type NfsSettings } from '../../../core/hosts/settings';
+import { type HostNfsSettings, type NfsExport, type NfsMount, type NfsService } from '../../../core/hosts/settings';
 import pathsScript from './scripts/nfs-paths.sh';
 import removeScript from './scripts/nfs-remove.sh';
 import script from './scripts/nfs.sh';
@@ -23,7 +23,7 @@ const SERVICE_PATIENCE_SECONDS = 180;
  * @param service used for mounts without a server if no host exports folders
  */
 export function nfs(
-  { server, exports, mounts }: NfsSettings,
+  { server, exports, mounts }: HostNfsSettings,
   name: string,
   members: readonly Member[],
   service?: NfsService,

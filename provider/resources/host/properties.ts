@@ -22,7 +22,7 @@ export const PART_NAMES = [
 export type PartName = (typeof PART_NAMES)[number];
 
 /** The settings to set up on a host. */
-export type HostParts = Pick<HostInputs, PartName>;
+export type HostPartInputs = Pick<HostInputs, PartName>;
 
 /** Values by path, such as `sysctl.vm.max_map_count`, which begins with the part. Long values are replaced by a digest. */
 export type SettingsByPath = Record<string, string>;

@@ -4,14 +4,14 @@ import { messageOf } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';
 import { ETHERNET_MTU } from '../../../core/swarm/mtu';
 import { type AddressChoice } from '../../../core/swarm/preflight/advertise-address';
-import { swarmPorts, type Finding, type MachineState } from '../../../core/swarm/preflight/machine';
+import { type PreflightFinding, swarmPorts, type MachineState } from '../../../core/swarm/preflight/machine';
 import { interfaceMtu, interfaceWith, type MeasuredMtu } from '../../../core/swarm/preflight/path-mtu';
 import {
   firewallFindings,
   probesOf,
   reachabilityFindings,
+  type ReachabilityMember,
   staleFirewallNotes,
-  type Member,
   type Probe,
   type ReachabilitySettings,
   type FailedProbe,
@@ -26,7 +26,7 @@ import { reachCommand, ReachProcess } from './reach';
 const LISTEN_SECONDS = { least: 20, perMachine: 0.05 };
 
 /** A machine whose state is known. */
-export interface Candidate {
+export interface ProbedMachine {
   machine: PreflightMachine;
   /** True if the machine has to pass; the others only represent the existing swarm. */
   isNew: boolean;
@@ -38,8 +38,8 @@ export interface Candidate {
   state: MachineState;
 }
 
-export interface Connections {
-  findings: Finding[];
+export interface ConnectionReport {
+  findings: PreflightFinding[];
   /** MTU of the machines for which it is known, by name. */
   mtus: Map<string, MeasuredMtu>;
 }
@@ -49,11 +49,11 @@ export interface Connections {
  * causes a note.
  */
 export async function checkConnections(
-  candidates: readonly Candidate[],
+  candidates: readonly ProbedMachine[],
   settings: ReachabilitySettings,
   context: Pick<OperationContext, 'signal' | 'status'>,
-): Promise<Connections> {
-  const mtusWith = (ofPaths = new Map<string, number>()): Connections['mtus'] => {
+): Promise<ConnectionReport> {
+  const mtusWith = (ofPaths = new Map<string, number>()): ConnectionReport['mtus'] => {
     const known = candidates.flatMap(({ machine: { name }, state, reachableAt }): [string, MeasuredMtu][] => {
       const ofInterface = interfaceMtu(state, reachableAt);
       const mtu = ofPaths.get(name) ?? ofInterface;
@@ -76,11 +76,11 @@ export async function checkConnections(
 
 class ConnectionCheck {
   private readonly processes = new Map<string, ReachProcess>();
-  private readonly members: Member[] = [];
+  private readonly members: ReachabilityMember[] = [];
   private readonly ends: PathEnd[] = [];
   /** Machines that have their advertise address now. Behind NAT, the router sets the source address. */
   private readonly senders = new Map<string, string>();
-  private readonly notes: Finding[] = [];
+  private readonly notes: PreflightFinding[] = [];
 
   constructor(
     private readonly settings: ReachabilitySettings,
@@ -88,7 +88,7 @@ class ConnectionCheck {
   ) {}
 
   /** Opens all ports before the first machine contacts another one. */
-  async open(candidates: readonly Candidate[]): Promise<void> {
+  async open(candidates: readonly ProbedMachine[]): Promise<void> {
     const token = randomBytes(8).toString('hex');
     const seconds = Math.ceil(LISTEN_SECONDS.least + LISTEN_SECONDS.perMachine * candidates.length);
     // In a refresh, Docker may be starting on a machine, and must find its ports free.
@@ -115,13 +115,13 @@ class ConnectionCheck {
     );
   }
 
-  async ask(): Promise<Finding[]> {
+  async ask(): Promise<PreflightFinding[]> {
     const probes = probesOf(this.members, this.settings);
     const byMember = new Map(this.members.map(({ name }): [string, Probe[]] => [name, []]));
     for (const probe of probes) byMember.get(probe.from)?.push(probe);
     const addresses = new Map(this.members.map(({ name, address }) => [name, address]));
     const failures: FailedProbe[] = [];
-    const ofSources: Finding[] = [];
+    const ofSources: PreflightFinding[] = [];
     const all = [...addresses.values()].sort();
     await Promise.all(
       [...byMember].map(([name, asked]) =>
@@ -167,7 +167,7 @@ class ConnectionCheck {
   }
 }
 
-function notChecked(machine: string, cause: string): Finding {
+function notChecked(machine: string, cause: string): PreflightFinding {
   return {
     subject: machine,
     severity: 'note',

@@ -1,8 +1,8 @@
 /** Decides whether networks are encrypted if the user hasn't: those of a new swarm are, if it has a public address. */
 import { isPublicAddress } from '../../../core/ip-addresses';
 import { WITHOUT_ENCRYPTION } from '../../../core/swarm/encryption';
-import { type Finding, hasErrors } from '../../../core/swarm/preflight/machine';
-import type { Examination } from './examine';
+import { hasErrors, type PreflightFinding } from '../../../core/swarm/preflight/machine';
+import type { PreflightResult } from './examine';
 import type { PreflightInputs, PreflightOutputs } from './properties';
 
 /**
@@ -13,8 +13,8 @@ export async function examineWithEncryption(
   { machines, encryptedNetworks: declared }: PreflightInputs,
   isEncrypted: boolean,
   before: PreflightOutputs | undefined,
-  examine: (isEncrypted: boolean) => Promise<Examination>,
-): Promise<Examination & { encryptedNetworks: boolean }> {
+  examine: (isEncrypted: boolean) => Promise<PreflightResult>,
+): Promise<PreflightResult & { encryptedNetworks: boolean }> {
   const first = { ...(await examine(isEncrypted)), encryptedNetworks: isEncrypted };
   const { states, addresses } = first;
   if (declared !== undefined || isEncrypted || ![...addresses.values()].some(isPublicAddress)) return first;
@@ -30,7 +30,7 @@ export async function examineWithEncryption(
   return { ...encrypted, encryptedNetworks: true };
 }
 
-function plainTextFinding({ name }: { name: string }): Finding {
+function plainTextFinding({ name }: { name: string }): PreflightFinding {
   return {
     subject: name,
     severity: 'error',

@@ -8,7 +8,7 @@ import { type SshConnection } from '../../../core/ssh/session';
 import { Slots } from '../../../core/ssh/slots';
 import { type AddressChoice, chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
 import { machineFindings } from '../../../core/swarm/preflight/findings';
-import { type Finding, type MachineState, type Plans } from '../../../core/swarm/preflight/machine';
+import { type MachineState, type Plans, type PreflightFinding } from '../../../core/swarm/preflight/machine';
 import { natFindings } from '../../../core/swarm/preflight/nat';
 import { mtuFindings, type MeasuredMtu } from '../../../core/swarm/preflight/path-mtu';
 import { sampleOf, type ReachabilitySettings } from '../../../core/swarm/preflight/reachability';
@@ -23,7 +23,7 @@ import { type Access } from '../../../operations/access/access';
 import { type OperationContext } from '../../protocol/resource';
 import { UNREACHABLE_CODES } from '../../run/outages/unreachable';
 import { SINGLE_ATTEMPT, findMachine } from '../static-address/find';
-import { checkConnections, type Candidate } from './connection-check';
+import { checkConnections, type ProbedMachine } from './connection-check';
 import { readState } from './machine-state';
 import { type PreflightInputs, type PreflightMachine, type PreflightOutputs } from './properties';
 
@@ -52,15 +52,15 @@ export function withPreviousAddress(machine: PreflightMachine, before: Preflight
 type Settings = ReachabilitySettings & Plans & Pick<PreflightInputs, 'bootSeconds' | 'unreachableHint'>;
 
 /** A machine that has answered. */
-export interface Examined extends Candidate {
+export interface Examined extends ProbedMachine {
   ssh: SshConnection;
   /** The state of its engine, if the machine has to pass and Docker runs there. */
   info?: ApiInfo;
 }
 
-export interface Examination {
+export interface PreflightResult {
   examined: Examined[];
-  findings: Finding[];
+  findings: PreflightFinding[];
   /** State of each machine that could be checked, by name. */
   states: Map<string, MachineState>;
   /** Advertise addresses, by name of the machine. */
@@ -79,7 +79,7 @@ export async function examine(
   newOnes: ReadonlySet<string>,
   settings: Settings,
   context: OperationContext,
-): Promise<Examination> {
+): Promise<PreflightResult> {
   const oldWorkers = machines.filter(({ name, role }) => role !== 'manager' && !newOnes.has(name));
   const skipped = new Set(oldWorkers);
   for (const machine of sampleOf(oldWorkers)) skipped.delete(machine);
@@ -167,7 +167,7 @@ async function assertHostKeyKnown(
 }
 
 /** Returns a finding if a machine has no advertise address. */
-function choiceFindings(machine: string, choice: AddressChoice): Finding[] {
+function choiceFindings(machine: string, choice: AddressChoice): PreflightFinding[] {
   if ('address' in choice) return [];
   const { cause, fix } = choice;
   return [
@@ -198,11 +198,15 @@ export function addressForCheck(
 }
 
 /** A machine that gets a static address doesn't have it yet. */
-function behindNat({ machine: { name, connection, address, comesTo }, state }: Candidate): Finding[] {
+function behindNat({ machine: { name, connection, address, comesTo }, state }: ProbedMachine): PreflightFinding[] {
   return address && !comesTo ? natFindings({ name, host: connection.host, address, addresses: state.addresses }) : [];
 }
 
-function unreachableFinding({ name, connection }: MachineToCheck, error: unknown, settings: Settings): Finding {
+function unreachableFinding(
+  { name, connection }: MachineToCheck,
+  error: unknown,
+  settings: Settings,
+): PreflightFinding {
   const { step, cause, code = 'failed', fix: own } = partsOf(error);
   const isDown = UNREACHABLE_CODES.includes(code);
   const fix = own ?? `${isDown ? 'start the machine' : 'correct this on the machine'}, then run it again`;

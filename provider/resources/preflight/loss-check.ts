@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { type Agreements } from '../../../core/agreements';
 import { Failure } from '../../../core/errors';
 import { restoreRequest } from '../../../core/restore-request';
-import { holdingsIn, ifLostForGood, unfinishedRestore } from '../../../core/swarm/data/restore/loss';
+import { ifLostForGood, storedEnvironmentIn, unfinishedRestore } from '../../../core/swarm/data/restore/loss';
 import { findLoss } from '../../../operations/data/loss';
 import { NoManager } from '../../../operations/no-manager';
 import { type OperationContext } from '../../protocol/resource';
@@ -38,7 +38,7 @@ export class LossCheck {
     this.isDone = true;
     if (!failure || failure.isLoginRefused) return undefined;
     const resources = await this.resources(context);
-    const holdings = holdingsIn(agreements, resources);
+    const holdings = storedEnvironmentIn(agreements, resources);
     const loss = await findLoss(access, machines, holdings, context);
     if (!loss || loss.kind === 'unreachable') return undefined;
     if (loss.kind === 'other key') throw new Error(loss.message);
@@ -57,7 +57,7 @@ export class LossCheck {
 
   /** Returns what to do if the managers stay off. */
   async hint(context: OperationContext): Promise<string> {
-    return ifLostForGood(holdingsIn(context.agreements, await this.resources(context)));
+    return ifLostForGood(storedEnvironmentIn(context.agreements, await this.resources(context)));
   }
 
   /** Without the state, the guard of each stack still keeps its services from starting empty. */

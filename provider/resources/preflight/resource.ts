@@ -11,7 +11,7 @@ import { UNKNOWN } from '../../../core/state/values';
 import { checkAddress } from '../../../core/swarm/membership/rules';
 import { chooseAdvertiseAddress } from '../../../core/swarm/preflight/advertise-address';
 import { engineVersionFindings } from '../../../core/swarm/preflight/engine-versions';
-import { type Finding, hasDocker, hasErrors, type MachineState } from '../../../core/swarm/preflight/machine';
+import { hasDocker, hasErrors, type MachineState, type PreflightFinding } from '../../../core/swarm/preflight/machine';
 import { countOf, findingsTable } from '../../../core/swarm/preflight/table';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
 import {
@@ -28,11 +28,11 @@ import { assertNotImported, machineFailures, getResolved, sshAddressOf, toCheckF
 import { PowerCheck } from '../../run/outages/power-check';
 import { type Run } from '../../run/run';
 import { membersAmong } from '../host/member';
-import { checkConnections, type Candidate } from './connection-check';
+import { checkConnections, type ProbedMachine } from './connection-check';
 import { checkDepartures } from './departures';
 import { expectedToFind, preflightChanges, machinesToCheck } from './diff';
 import { examineWithEncryption } from './encryption';
-import { type Examination, examine, withPreviousAddress } from './examine';
+import { examine, type PreflightResult, withPreviousAddress } from './examine';
 import { assertGuestsKept } from './guests';
 import { assertNoNodeShutOut } from './new-firewall';
 import { LossCheck, refuseDuringRestore } from './loss-check';
@@ -160,7 +160,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     if (await this.power.areAllOff(managers, context)) {
       return { ...old, outputs: { found, settings, areOff: true } };
     }
-    const answering: Candidate[] = [];
+    const answering: ProbedMachine[] = [];
     const checks = Object.entries(found).map(async ([name, before]): Promise<[string, FoundMachine]> => {
       const machine = inputs.machines.find((one) => one.name === name);
       if (!machine) return [name, before];
@@ -204,7 +204,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const found = new Map(Object.entries(before?.found ?? {}));
     if (newOnes.size > 0) {
       const toCheck = machines.map((machine) => withPreviousAddress(machine, before));
-      const examineFor = (encryptedNetworks: boolean): Promise<Examination> =>
+      const examineFor = (encryptedNetworks: boolean): Promise<PreflightResult> =>
         examine(
           this.run.access,
           toCheck,
@@ -246,7 +246,11 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     this.run.environment.recordFindings(found, membersAmong(machines, found));
   }
 
-  private judge(machines: readonly PreflightMachine[], findings: readonly Finding[], context: OperationContext): void {
+  private judge(
+    machines: readonly PreflightMachine[],
+    findings: readonly PreflightFinding[],
+    context: OperationContext,
+  ): void {
     if (hasErrors(findings)) {
       const refusal = refusalOf(findings);
       // Other resources don't have to wait for any of these machines.
@@ -260,7 +264,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
   }
 }
 
-function refusalOf(findings: readonly Finding[]): Failure {
+function refusalOf(findings: readonly PreflightFinding[]): Failure {
   return new Failure({
     cause: `preflight found ${countOf(findings, 'error')}; no machine was changed\n\n${findingsTable(findings)}`,
   });

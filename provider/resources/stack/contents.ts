@@ -2,12 +2,12 @@
 import { type Contents, missingContents } from '../../../core/compose/objects';
 import { contentsWithProblems } from '../../../core/compose/objects/sizes';
 import type { CheckFailure } from '../../protocol/resource';
-import type { ParsedStack } from './state/parse';
+import type { ParsedStackInputs } from './state/parse';
 
 /** @param contents may have unknown values in a preview */
 export function contentFailures(
   file: string,
-  complete: NonNullable<ParsedStack['complete']>,
+  complete: NonNullable<ParsedStackInputs['complete']>,
   contents: Record<keyof Contents, Readonly<Record<string, unknown>>>,
 ): CheckFailure[] {
   const missing = missingContents(complete.model, contents as Contents)

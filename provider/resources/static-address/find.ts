@@ -8,7 +8,7 @@ import { type OperationContext } from '../../protocol/resource';
 export const SINGLE_ATTEMPT = { dialErrorLimit: 1, perDialTimeout: 5 };
 
 /** A connected machine and the host that it answered at. */
-export interface Reached {
+export interface ReachedHost {
   ssh: SshConnection;
   host: string;
 }
@@ -23,8 +23,8 @@ export async function findMachine(
   { name, connection }: MachineEndpoint,
   foundAt = connection.host,
   context: OperationContext,
-): Promise<Reached> {
-  const at = async (host: string, patience = {}): Promise<Reached> => {
+): Promise<ReachedHost> {
+  const at = async (host: string, patience = {}): Promise<ReachedHost> => {
     context.status(`looking for ${name} at ${host}`);
     return { host, ssh: await access.ssh({ name, connection: { ...connection, ...patience, host } }, context) };
   };

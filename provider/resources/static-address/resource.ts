@@ -30,7 +30,7 @@ import {
 } from '../../run/inputs';
 import { addressChangeError } from '../node/decide';
 import script from './configure.sh';
-import { SINGLE_ATTEMPT, findMachine, type Reached } from './find';
+import { type ReachedHost, SINGLE_ATTEMPT, findMachine } from './find';
 
 export interface StaticAddressInputs extends AddressSettings {
   /** Name of the machine. */
@@ -193,7 +193,7 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
   }
 
   private async run(
-    { ssh, host: reachedAt }: Reached,
+    { ssh, host: reachedAt }: ReachedHost,
     action: Action,
     inputs: StaticAddressInputs,
     { signal }: OperationContext,

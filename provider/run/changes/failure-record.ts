@@ -18,7 +18,7 @@ import {
 import { type AnyResource, IncompleteError } from '../../protocol/resource';
 import { withLogins } from '../inputs';
 import { type RunParts } from '../run';
-import { aroundChanges, type Change } from './wrap';
+import { aroundChanges, type ResourceOperation } from './wrap';
 
 /** The resource may have failed because no manager answers, and its error shouldn't wait long. */
 const ASKING_SECONDS = 15;
@@ -42,12 +42,12 @@ export class FailureRecord {
     });
   }
 
-  private isInCharge({ context }: Change): boolean {
+  private isInCharge({ context }: ResourceOperation): boolean {
     const { access, checked } = this.run;
     return !process.env[NOTES_VARIABLE] && checked.isUpdate && access.lock.isHeld && !context.signal.aborted;
   }
 
-  private async add(change: Change, error: unknown): Promise<void> {
+  private async add(change: ResourceOperation, error: unknown): Promise<void> {
     if (hasCode(error, 'wait-abandoned')) return;
     const { urn, mask = (text: string): string => text } = change.context;
     const message = error instanceof StepError ? error.inLines : messageOf(error);
@@ -60,14 +60,14 @@ export class FailureRecord {
     });
   }
 
-  private async forget(change: Change): Promise<void> {
+  private async forget(change: ResourceOperation): Promise<void> {
     const { urn } = change.context;
     const earlier = await (this.earlier ??= this.inSwarm(change, readUnfinishedDeployment));
     if (earlier?.steps.some((step) => step.urn === urn))
       await this.inSwarm(change, (access) => forgetFailure(access, urn));
   }
 
-  private inSwarm<T>({ inputs, context }: Change, work: (access: RecordAccess) => Promise<T>): Promise<T> {
+  private inSwarm<T>({ inputs, context }: ResourceOperation, work: (access: RecordAccess) => Promise<T>): Promise<T> {
     const { access, firstContact } = this.run;
     const { managers = firstContact.managers } = withLogins(inputs as { managers?: ManagerEndpoint[] });
     const swarm = { managers, limits: { quorumSeconds: 0 } };

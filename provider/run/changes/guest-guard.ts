@@ -16,7 +16,7 @@ import { type AnyResource, type OperationContext } from '../../protocol/resource
 import { type StackInputs } from '../../resources/stack/state/properties';
 import { knownManagers } from '../owner-check';
 import { type RunParts } from '../run';
-import { aroundChanges, type Change } from './wrap';
+import { aroundChanges, type ResourceOperation } from './wrap';
 
 const STACK = 'swarm:index:Stack';
 
@@ -41,7 +41,7 @@ export class GuestGuard {
   }
 
   /** @returns false for the deletion of a stack, or of its timer, that somebody else holds by now @throws Failure (`held`) */
-  private async admit({ token }: AnyResource, change: Change): Promise<boolean> {
+  private async admit({ token }: AnyResource, change: ResourceOperation): Promise<boolean> {
     const { inputs, context, isDeletion, changesMachines } = change;
     // Without the lock, no manager has answered. The owner's run may be the one that forms or repairs the swarm.
     const mayLackSwarm = this.run.guests.guestOf === undefined || isDeletion;
@@ -60,7 +60,7 @@ export class GuestGuard {
   }
 
   /** Checks all that the run declares, and records a guest. */
-  private async admitRun({ inputs, context, isDeletion }: Change): Promise<Holders> {
+  private async admitRun({ inputs, context, isDeletion }: ResourceOperation): Promise<Holders> {
     const { access, checked, firstContact, guests } = this.run;
     const { agreements, signal, urn } = context;
     const swarm = access.lock.heldSwarm ?? { managers: knownManagers(inputs, firstContact) };

@@ -11,14 +11,14 @@ const CHANGE_NOTHING = tokensOf('KeyPair', 'HostKey', 'Claim', 'Preflight', 'Pro
 const DELETE_NOTHING = [...CHANGE_NOTHING, ...tokensOf('StaticAddress', 'Host', 'Script', 'Engine', 'NodeImage')];
 
 /** A creation, an update or a deletion. */
-export interface Change {
+export interface ResourceOperation {
   inputs: PropertyMap;
   context: OperationContext;
   isDeletion: boolean;
   changesMachines: boolean;
 }
 
-type Wrapper = <T>(change: Change, work: (context: OperationContext) => Promise<T>) => Promise<T>;
+type Wrapper = <T>(change: ResourceOperation, work: (context: OperationContext) => Promise<T>) => Promise<T>;
 
 export function aroundChanges(resource: AnyResource, wrapper: Wrapper): AnyResource {
   const applying = { isDeletion: false, changesMachines: !CHANGE_NOTHING.includes(resource.token) };

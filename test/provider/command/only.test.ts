@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
 import { select } from '../../../command/deploy/only/select';
-import { plannedIn, type Step } from '../../../command/project/pulumi/steps';
+import { plannedIn, type PreviewStep } from '../../../command/project/pulumi/steps';
 import { dockerPlugin } from '../../support/docker-plugin/find';
 import { type Environment, succeed } from '../../support/environment';
 import { projectRoot } from '../../support/plugin';
@@ -104,7 +104,7 @@ describe('stacks that share an image, the proxies and the port filters', () => {
     configure();
     const args = ['preview', '--json', '--show-sames', '--show-replacement-steps', '--stack', environment.name];
     const { steps } = JSON.parse(await pulumi(args, { environment: environment.variables })) as {
-      steps: Step[];
+      steps: PreviewStep[];
     };
     expect(() => select(['shop'], plannedIn(steps))).toThrow(
       /sites of blog change too; nothing was changed\n.*add --only blog/,

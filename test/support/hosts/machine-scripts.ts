@@ -39,7 +39,7 @@ import { changePackages, type Installation } from '../../../provider/resources/e
 import { REPOSITORY_SCRIPT } from '../../../provider/resources/engine/repository';
 import { noNfs } from '../../../provider/resources/host/nfs';
 import { noFirewall, type Part, partsOf } from '../../../provider/resources/host/parts';
-import { type HostParts } from '../../../provider/resources/host/properties';
+import { type HostPartInputs } from '../../../provider/resources/host/properties';
 import { filterPart, filterRemoval } from '../../../provider/resources/port-filter/part';
 import { readState } from '../../../provider/resources/preflight/machine-state';
 import { timerPart } from '../../../provider/resources/scheduler/timer';
@@ -53,7 +53,7 @@ const machine = { name: 'node1', connection: { host: 'node1' } };
 const context = contextOf('dev');
 const backup = { ...machine, environment: 'home', repository: '/backups', password: 'word' };
 
-const HOST: Required<HostParts> = {
+const HOST: Required<HostPartInputs> = {
   hostname: 'node1',
   packages: ['vim'],
   kernelModules: [],

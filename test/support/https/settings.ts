@@ -1,7 +1,7 @@
 /** Environments with the key `https`, and the files that they name. These are removed after the tests of the importing file. */
 import * as path from 'node:path';
 import { stringify } from 'yaml';
-import type { Environment } from '../../../config';
+import type { ParsedEnvironment } from '../../../config';
 import { readEnvironment } from '../../../config/read';
 import type { StackModel } from '../../../core/compose/model';
 import { parseCompose } from '../../../core/compose/parse';
@@ -53,7 +53,7 @@ export function valueWith(https: object, more: object = {}): object {
   };
 }
 
-export function read(https: object, more: object = {}): Environment {
+export function read(https: object, more: object = {}): ParsedEnvironment {
   return readEnvironment({ name: 'test', file: 'test', value: valueWith(https, more) });
 }
 
@@ -66,7 +66,7 @@ export function problemsOf(https: object, more: object = {}): string {
   }
 }
 
-export function modelOf({ stacks }: Environment): StackModel {
+export function modelOf({ stacks }: ParsedEnvironment): StackModel {
   const { files } = stacks.find(({ name }) => name === 'https') ?? {};
   const { model, warnings } = parseCompose({ text: files?.text ?? '', file: '' });
   expect(warnings).toEqual([]);

@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import * as pulumi from '@pulumi/pulumi';
 import { parse } from 'yaml';
-import { Deployment, type DeploymentArgs } from '../../../components/stacks';
+import { type DeploymentArgs, StackDeployer } from '../../../components/stacks';
 import { Host } from '../../../components/hosts';
 import { Stack } from '../../../components/resources';
 import { readEnvironment } from '../../../config/read';
@@ -47,13 +47,13 @@ const deployed: RecordOptions['outputs'] = ({ type, name }) => {
 function run(
   options: RecordOptions,
   change: (declared: Declared) => Declared = (same) => same,
-): Promise<Recording<Deployment>> {
-  const make = (): Deployment => {
+): Promise<Recording<StackDeployer>> {
+  const make = (): StackDeployer => {
     const machine = existingMachine(BOARD, '192.168.1.100');
     const host = new Host(BOARD, { machine, preflight: preflightOf(machine), managers });
     const declared = change(declaredByGuide());
     const swarm = new Stack('swarm', { clusterId: 'c', name: 'swarm', compose: '', file: '', managers });
-    return new Deployment(
+    return new StackDeployer(
       {
         ...declared,
         ...{

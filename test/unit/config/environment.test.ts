@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import type { Environment } from '../../../config';
+import type { ParsedEnvironment } from '../../../config';
 import { readEnvironment } from '../../../config/read';
 import { makeHome, PRIVATE_KEY, readYaml, removeHome } from '../../support/environment-file';
 import { record, secret, valueOf } from '../../support/record';
@@ -18,7 +18,7 @@ afterAll(() => {
   removeHome(home);
 });
 
-const read = (text: string): Environment => readYaml(text, home);
+const read = (text: string): ParsedEnvironment => readYaml(text, home);
 
 const privateKey = (name: string) => secret(`${PRIVATE_KEY}${name}`);
 

@@ -1,6 +1,6 @@
 /** What preflight decides about encryption without the key. */
 import { examineWithEncryption } from '../../../provider/resources/preflight/encryption';
-import type { Examination } from '../../../provider/resources/preflight/examine';
+import type { PreflightResult } from '../../../provider/resources/preflight/examine';
 import type { PreflightInputs, PreflightOutputs } from '../../../provider/resources/preflight/properties';
 
 interface Situation {
@@ -14,12 +14,12 @@ interface Situation {
 async function outcome({ addresses, members = 0, lacksModule, declared }: Situation): Promise<unknown[]> {
   const machines = addresses.map((_, index) => ({ name: `n${index}`, role: index === 0 ? 'manager' : 'worker' }));
   const before = members > 0 ? ({ found: { n0: {} } } as unknown as PreflightOutputs) : undefined;
-  const examine = (isEncrypted: boolean): Promise<Examination> =>
+  const examine = (isEncrypted: boolean): Promise<PreflightResult> =>
     Promise.resolve({
       addresses: new Map(addresses.map((address, index) => [`n${index}`, address])),
       states: new Map(machines.map(({ name }, index) => [name, index < members ? { isMember: true } : {}])),
       findings: isEncrypted && lacksModule ? [{ subject: 'n0', severity: 'error', cause: 'lacks esp4' }] : [],
-    } as Examination);
+    } as PreflightResult);
   const inputs = { machines, encryptedNetworks: declared } as PreflightInputs;
   const { encryptedNetworks, findings } = await examineWithEncryption(inputs, declared ?? false, before, examine);
   return [encryptedNetworks, ...findings.map(({ cause: what }) => what)];

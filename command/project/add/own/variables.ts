@@ -2,7 +2,7 @@
 import type { ParsedCompose } from '../../../../core/compose/parse';
 import { unsetVariableIn } from '../../../../core/compose/yaml/interpolate';
 
-export interface Variables {
+export interface SortedVariables {
   /** For `variables` of the stack. */
   known: Record<string, string>;
   /** Names of the variables that the user has to set. */
@@ -20,7 +20,7 @@ const PATH_KEYS = ['volumes', 'env_file', 'build', 'file'];
 export const SECRET_NAME = /pass|secret|token|key|auth|credential/i;
 
 /** @param parsed the file with its `.env` and no other variables */
-export function variablesFor({ problems, root }: ParsedCompose, stack: string): Variables {
+export function variablesFor({ problems, root }: ParsedCompose, stack: string): SortedVariables {
   const { uses } = root.source;
   const unset = new Set(problems.flatMap(({ message }) => unsetVariableIn(message) ?? []));
   const isPath = (name: string): boolean =>

@@ -8,7 +8,7 @@ import { Access } from '../../../../operations/access/access';
 import { readWholeSwarm } from '../../../../operations/access/first-login';
 import { print, printError } from '../../../terminal/print';
 import type { NewFile } from '../../new-files';
-import { Logins, parsePlace } from './logins';
+import { MachineLogins, parsePlace } from './logins';
 import { planOf } from './plan';
 import { reportOf, suspectConfigs } from './report';
 import { settingsText } from './settings-text';
@@ -37,7 +37,7 @@ export async function describeSwarm(source: SwarmSource, folder: string, owner: 
   const access = new Access();
   const context = { signal: new AbortController().signal, status: printError };
   try {
-    const logins = new Logins(first, source, access, context);
+    const logins = new MachineLogins(first, source, access, context);
     print(`reading the swarm of ${first.host}`);
     const manager = await logins.toManager();
     const found = await readWholeSwarm(manager.machine, context);

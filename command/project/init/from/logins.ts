@@ -17,18 +17,18 @@ import { configuredUsers, hasOpenSsh } from '../../local-ssh';
 import { askHidden } from '../../secret/value';
 
 /** The SSH address of a machine, with the key names of a node. Without `user`, the shared settings or ~/.ssh/config decide. */
-export interface Place {
+export interface SshAddress {
   host: string;
   port?: number;
   user?: string;
 }
 
 /** A route to a machine, and the host key that the machine has presented on that route. */
-export interface Route extends Place {
+export interface SshRoute extends SshAddress {
   /** Only if it differs from the shared setting. */
   sudo?: boolean;
   hostKey?: string;
-  jumpHost?: Route;
+  jumpHost?: SshRoute;
 }
 
 /** The section `ssh` of an environment file. */
@@ -36,12 +36,12 @@ export type SharedLogin = Pick<EnvironmentFile['ssh'], 'client' | 'user' | 'sudo
 
 /** A login that has worked. */
 export interface Reached {
-  route: Route;
+  route: SshRoute;
   machine: Visited;
 }
 
 /** Parses `[user@]host[:port]`, with brackets around an IPv6 address that has a port. @throws Failure (`usage`) */
-export function parsePlace(text: string): Place {
+export function parsePlace(text: string): SshAddress {
   const form =
     /^(?:ssh:\/\/)?(?:([^\s@:-][^\s:]*)@)?(?:(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d+))?|([\da-f]*:[\da-f.]*:[\da-f:.]*))$/i;
   const [, user, bracketed, named, port, bare] = form.exec(text) ?? [];
@@ -59,14 +59,14 @@ const ONE_TRY = { dialErrorLimit: 1, perDialTimeout: 15 };
 /** Logins at the same time. By default, sshd begins to drop connections when ten haven't logged in yet. */
 const AT_ONCE = 8;
 
-export class Logins {
+export class MachineLogins {
   readonly shared: SharedLogin;
   private sudoPassword: string | undefined;
   /** The user that ~/.ssh/config has for the first manager, if the shared settings name none. */
   private readonly managerUser: string | undefined;
 
   constructor(
-    private readonly manager: Place,
+    private readonly manager: SshAddress,
     { user = manager.user, key }: { user?: string; key?: string },
     private readonly access: Access,
     private readonly context: AccessContext,
@@ -115,7 +115,7 @@ export class Logins {
   async toNodes(
     nodes: readonly ApiNode[],
     manager: Reached,
-    given: readonly Place[],
+    given: readonly SshAddress[],
   ): Promise<Map<string, Reached | { failure: string }>> {
     const slots = new Slots(AT_ONCE);
     const limited = async <Result>(work: () => Promise<Result>): Promise<Result> => {
@@ -148,12 +148,12 @@ export class Logins {
    */
   private async routesTo(
     node: ApiNode,
-    manager: Route,
+    manager: SshRoute,
     { isNearby, isByName }: { isNearby: boolean; isByName: boolean },
-  ): Promise<Route[]> {
+  ): Promise<SshRoute[]> {
     const [name, address] = [hostnameOf(node), addressOf(node)];
     const { port } = manager;
-    const routes: Route[] = [];
+    const routes: SshRoute[] = [];
     if (checkNodeName(name, '').length === 0) {
       if (await this.isConfigured(name)) routes.push({ host: name });
       else if (isByName) routes.push({ host: name, port });
@@ -167,7 +167,7 @@ export class Logins {
     return routes.map((route) => this.withUser(route));
   }
 
-  private async firstOf(node: ApiNode, routes: readonly Route[]): Promise<Reached | { failure: string }> {
+  private async firstOf(node: ApiNode, routes: readonly SshRoute[]): Promise<Reached | { failure: string }> {
     const failures: string[] = [];
     for (const route of routes) {
       const way = `at ${route.host}${route.jumpHost ? ` through ${route.jumpHost.host}` : ''}`;
@@ -185,7 +185,7 @@ export class Logins {
   }
 
   /** Connects as `up` is going to with these settings. */
-  private async logIn(name: string, route: Route): Promise<Reached> {
+  private async logIn(name: string, route: SshRoute): Promise<Reached> {
     const connections = new Connections({ ...this.shared, sudoPassword: this.sudoPassword }, false);
     const entry: NodeEntry = { name, role: 'worker', labels: {}, ...route, sudoPassword: this.sudoPassword };
     const { jumpHost, ...target } = connections.forExisting(entry, 'node');
@@ -197,7 +197,7 @@ export class Logins {
   }
 
   /** Gives a machine the manager's user, unless it has one of its own; and sudo for any user but root. */
-  private withUser(route: Route): Route {
+  private withUser(route: SshRoute): SshRoute {
     const { managerUser, shared } = this;
     const [configured] = (managerUser === undefined ? undefined : configuredUsers([route.host])) ?? [];
     const user = route.user ?? (configured === undefined ? managerUser : undefined);

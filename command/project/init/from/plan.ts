@@ -18,7 +18,7 @@ import { addressOf, compareNames, isNameless, nameOf } from '../../../../core/sw
 import { stackOf } from '../../../../core/swarm/specs';
 import { findStacks, type FoundStack } from '../../../../core/swarm/takeover/found-stacks';
 import type { RunningSwarm } from '../../../../core/swarm/takeover/stacks';
-import type { Route } from './logins';
+import type { SshRoute } from './logins';
 
 export type FoundSwarm = RunningSwarm & { swarm: ApiSwarm };
 
@@ -31,14 +31,14 @@ export interface PlannedNode {
   /** Keys of the labels that are invalid in an environment file. */
   otherLabels: string[];
   /** Undefined if no login has worked. */
-  route?: Route;
+  route?: SshRoute;
   /** Why no login has worked. */
   failure?: string;
   /** True for a worker that is down: `up` would fail on it. */
   isLeftOut: boolean;
 }
 
-export interface Plan {
+export interface InitPlan {
   nodes: PlannedNode[];
   /** The settings that differ from the defaults. */
   cluster: ClusterSettings & { encryptNetworks?: true };
@@ -53,7 +53,10 @@ export interface Plan {
 }
 
 /** @param logins by node id */
-export function planOf(found: FoundSwarm, logins: ReadonlyMap<string, { route: Route } | { failure: string }>): Plan {
+export function planOf(
+  found: FoundSwarm,
+  logins: ReadonlyMap<string, { route: SshRoute } | { failure: string }>,
+): InitPlan {
   const members = found.nodes.filter((node) => !isNameless(node));
   const nodes = members.map((node) => plannedNode(node, logins.get(node.ID)));
   const settings = settingsOf(found);
@@ -72,7 +75,7 @@ export function planOf(found: FoundSwarm, logins: ReadonlyMap<string, { route: R
   };
 }
 
-function plannedNode(node: ApiNode, login: { route: Route } | { failure: string } | undefined): PlannedNode {
+function plannedNode(node: ApiNode, login: { route: SshRoute } | { failure: string } | undefined): PlannedNode {
   const { Role: role, Availability: availability, Labels } = node.Spec;
   const all = Object.entries(userLabels(Labels));
   const valid = all.filter(([key, value]) => checkLabels({ [key]: value }, '').length === 0);
@@ -90,7 +93,7 @@ function plannedNode(node: ApiNode, login: { route: Route } | { failure: string 
   };
 }
 
-function settingsOf({ swarm, networks }: FoundSwarm): Plan['cluster'] {
+function settingsOf({ swarm, networks }: FoundSwarm): InitPlan['cluster'] {
   const { defaultAddressPools, subnetSize, dataPathPort } = cluster.echoed;
   const defaults: Record<string, unknown> = {
     ...CLUSTER_DEFAULTS,

@@ -10,12 +10,12 @@ import { markOf, type Owner, ownerName } from '../../../../core/swarm/owner';
 import { stackOf } from '../../../../core/swarm/specs';
 import { isOwnConfig } from '../../../../core/swarm/takeover/own-configs';
 import { printable } from '../../../../core/text/printable';
-import type { FoundSwarm, Plan, PlannedNode } from './plan';
+import type { FoundSwarm, InitPlan, PlannedNode } from './plan';
 import { isTakenOver } from './settings-text';
 
 export interface Findings {
   found: FoundSwarm;
-  plan: Plan;
+  plan: InitPlan;
   /** The folder of each stack, by its name. */
   folders: ReadonlyMap<string, string>;
   /** The new environment. */
@@ -90,7 +90,7 @@ function unwritten({ found, plan }: Findings): string[] {
 }
 
 /** Lists the files of a stack's configs that seem to contain a password or key. */
-export function suspectConfigs({ configs }: Pick<Plan['stacks'][number], 'configs'>): string[] {
+export function suspectConfigs({ configs }: Pick<InitPlan['stacks'][number], 'configs'>): string[] {
   return [...configs].filter(([, content]) => looksSecret(content.toString())).map(([file]) => file);
 }
 

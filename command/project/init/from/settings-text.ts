@@ -4,14 +4,14 @@ import { inRanges, type ServicePort } from '../../../../core/hosts/published-por
 import { printable } from '../../../../core/text/printable';
 import { VARIABLES_FILE, type FoundStack } from '../../../../core/swarm/takeover/found-stacks';
 import { yamlText } from '../../../../core/swarm/takeover/harm';
-import type { Route, SharedLogin } from './logins';
-import type { Plan, PlannedNode } from './plan';
+import type { SharedLogin, SshRoute } from './logins';
+import type { InitPlan, PlannedNode } from './plan';
 
 /**
  * Returns the lines under `swarm:environment`.
  * @param folders the folder of each stack, by its name
  */
-export function settingsText(plan: Plan, login: SharedLogin, folders: ReadonlyMap<string, string>): string {
+export function settingsText(plan: InitPlan, login: SharedLogin, folders: ReadonlyMap<string, string>): string {
   const stacks = plan.stacks.flatMap((stack) => stackLines(stack, folders.get(stack.name) ?? ''));
   const keepsLabels = plan.nodes.some(({ otherLabels }) => otherLabels.length > 0);
   const lines = [
@@ -37,7 +37,7 @@ function nodeLines({ name, role, address, availability, labels, route, failure, 
   const { jumpHost, host, ...reach } = route ?? {};
   const lines = [
     ...entries({ name, role, address, host: host === address ? undefined : host, ...reach }),
-    ...section('jumpHost', jumpHost ? entries(jumpHost satisfies Route) : []),
+    ...section('jumpHost', jumpHost ? entries(jumpHost satisfies SshRoute) : []),
     ...entries({ availability: availability === 'active' ? undefined : availability }),
     ...section('labels', entries(labels)),
   ].map((line, index) => `${index === 0 ? '-' : ' '} ${line}`);

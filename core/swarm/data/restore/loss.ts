@@ -12,7 +12,7 @@ import { isFolder, policyOf, type VolumePolicies, volumesText } from '../volumes
 import { outlineOf } from '../volumes/outline';
 
 /** What an environment had, according to its state. */
-export interface Holdings {
+export interface StoredEnvironment {
   environment: string;
   agreements: Agreements;
   /** Names of the volumes with data on the nodes. Without any, the paths of the folders with data. */
@@ -23,20 +23,20 @@ export interface Holdings {
 }
 
 /** What a machine shows today. `unknown` includes a manager of any swarm. */
-export type Sighting = { name: string } & (
+export type MachineProbe = { name: string } & (
   | { kind: 'unreachable' | 'unknown' }
   | { kind: 'other key'; cause: string; hostKey: string }
   | { kind: 'no manager'; data: string[] }
 );
 
-export interface Loss {
+export interface SwarmLoss {
   /** `everything`: the swarm with all its data. `swarm`: there was no data, or some may be left. */
   kind: 'everything' | 'swarm' | 'other key' | 'unreachable';
   message: string;
 }
 
 /** @param resources whose secrets may be encrypted */
-export function holdingsIn(agreements: Agreements, resources: readonly StoredResource[]): Holdings {
+export function storedEnvironmentIn(agreements: Agreements, resources: readonly StoredResource[]): StoredEnvironment {
   const inputsOf = (type: string): PropertyMap[] =>
     resources.filter((one) => one.type === `swarm:index:${type}`).map(({ inputs }) => ({ ...inputs }));
   const [stacks, backups] = [inputsOf('Stack'), inputsOf('Backup')];
@@ -74,12 +74,13 @@ export function holdingsIn(agreements: Agreements, resources: readonly StoredRes
 
 /** Returns undefined if the swarm may still have a manager that can be asked. */
 export function judgeLoss(
-  managers: readonly Sighting[],
-  workers: readonly Sighting[],
-  holdings: Holdings,
-): Loss | undefined {
+  managers: readonly MachineProbe[],
+  workers: readonly MachineProbe[],
+  holdings: StoredEnvironment,
+): SwarmLoss | undefined {
   const { environment, data } = holdings;
-  const areAll = (kind: Sighting['kind']): boolean => managers.length > 0 && managers.every((one) => one.kind === kind);
+  const areAll = (kind: MachineProbe['kind']): boolean =>
+    managers.length > 0 && managers.every((one) => one.kind === kind);
   const names = managers.map(({ name }) => name).join(', ');
   if (areAll('unreachable')) return { kind: 'unreachable', message: ifLostForGood(holdings) };
   if (areAll('other key')) return { kind: 'other key', message: otherKeysText(managers, holdings) };
@@ -101,13 +102,13 @@ export function judgeLoss(
 }
 
 /** Returns the fix for managers that don't answer, besides starting them. */
-export function ifLostForGood(holdings: Holdings): string {
+export function ifLostForGood(holdings: StoredEnvironment): string {
   const { environment, data } = holdings;
   return `if every machine is lost, the swarm is gone${withData(data)}: write each new address into Pulumi.${environment}.yaml; ${wayBack(holdings)}`;
 }
 
 /** Returns the error for those of the machines that show another host key. */
-export function otherKeysText(machines: readonly Sighting[], holdings: Holdings): string {
+export function otherKeysText(machines: readonly MachineProbe[], holdings: StoredEnvironment): string {
   const changed = machines.filter((one) => one.kind === 'other key');
   return withFix(
     [
@@ -124,7 +125,7 @@ export function otherKeysText(machines: readonly Sighting[], holdings: Holdings)
   );
 }
 
-function wayBack({ environment, agreements, hasBackups }: Holdings): string {
+function wayBack({ environment, agreements, hasBackups }: StoredEnvironment): string {
   return hasBackups
     ? `to bring everything back from the backups: ${commandLine('restore', environment)}`
     : `${environment} has no backups; to start empty: ${emptyStartCommand(agreements)}`;

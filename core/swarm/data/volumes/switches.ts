@@ -24,7 +24,7 @@ import { isFolder, policyOf, type VolumePolicies } from './local';
 import { type MountOutline, type StackOutlines, volumesIn } from './outline';
 
 /** A named volume as one service mounts it. */
-export interface Use extends MountOutline {
+export interface ServiceMount extends MountOutline {
   stack: string;
   /** The service's name in the compose file. */
   service: string;
@@ -32,8 +32,8 @@ export interface Use extends MountOutline {
 }
 
 export interface VolumeSwitch {
-  from: Use;
-  to: Use;
+  from: ServiceMount;
+  to: ServiceMount;
 }
 
 /**
@@ -42,16 +42,16 @@ export interface VolumeSwitch {
  */
 export function findSwitches(before: StackOutlines, after: StackOutlines, policies?: VolumePolicies): VolumeSwitch[] {
   const [old, next] = [usesIn(before), usesIn(after)];
-  const isWorthKeeping = ({ volume }: Use): boolean => policyOf(volume, policies) !== 'disposable';
+  const isWorthKeeping = ({ volume }: ServiceMount): boolean => policyOf(volume, policies) !== 'disposable';
   const removed = old.filter(
     (use) => isWorthKeeping(use) && !isUnknownIn(after, use) && !next.some(isSameMountAs(use)),
   );
   const added = next.filter((use) => isWorthKeeping(use) && !isUnknownIn(before, use) && !old.some(isSameMountAs(use)));
-  const hasMountAtTarget = (uses: readonly Use[], use: Use): boolean =>
+  const hasMountAtTarget = (uses: readonly ServiceMount[], use: ServiceMount): boolean =>
     uses.some((other) => isSameService(other, use) && other.target === use.target);
-  const isStillMounted = (from: Use): boolean =>
+  const isStillMounted = (from: ServiceMount): boolean =>
     next.some(({ volume, target }) => volume === from.volume && target === from.target);
-  const isSuccessor = (from: Use, to: Use): boolean => {
+  const isSuccessor = (from: ServiceMount, to: ServiceMount): boolean => {
     if (isSameService(from, to) && from.target === to.target) return true;
     // If a service has a mount at the same target before and after, those two mounts are the pair.
     if (hasMountAtTarget(next, from) || hasMountAtTarget(old, to)) return false;
@@ -88,7 +88,7 @@ export function switchesToNewVolumes(
   return findSwitches(before, after, policies).filter(({ to }) => !known.includes(to.volume));
 }
 
-export function serviceNameOf({ stack, service }: Use): string {
+export function serviceNameOf({ stack, service }: ServiceMount): string {
   return `${stack}_${service}`;
 }
 
@@ -116,7 +116,7 @@ export function switchOptOut({ from, to }: VolumeSwitch): string {
   return `; if it needs no volume, set ${line}`;
 }
 
-function usesIn(stacks: StackOutlines): Use[] {
+function usesIn(stacks: StackOutlines): ServiceMount[] {
   return Object.entries(stacks).flatMap(([stack, outline]) =>
     Object.entries(outline ?? {}).flatMap(([service, { image, mounts = [] }]) =>
       mounts.map((mount) => ({ ...mount, stack, service, image })),
@@ -124,18 +124,18 @@ function usesIn(stacks: StackOutlines): Use[] {
   );
 }
 
-function isUnknownIn(stacks: StackOutlines, { stack, service }: Use): boolean {
+function isUnknownIn(stacks: StackOutlines, { stack, service }: ServiceMount): boolean {
   const outline = ownValue(stacks, stack);
   if (outline === null) return true;
   const found = outline && ownValue(outline, service);
   return found !== undefined && found.mounts === undefined;
 }
 
-export function isSameService(one: Use, other: Use): boolean {
+export function isSameService(one: ServiceMount, other: ServiceMount): boolean {
   return one.stack === other.stack && one.service === other.service;
 }
 
-function isSameMountAs(one: Use): (other: Use) => boolean {
+function isSameMountAs(one: ServiceMount): (other: ServiceMount) => boolean {
   return (other) => isSameService(one, other) && one.target === other.target && one.volume === other.volume;
 }
 
@@ -143,8 +143,8 @@ function isSameMountAs(one: Use): (other: Use) => boolean {
  * True if two mounts of one service seem to be the same mount at a new path: the volume's key is unchanged, or one path
  * contains the other. PostgreSQL 18, for example, moves its mount from /var/lib/postgresql/data to /var/lib/postgresql.
  */
-function isMovedMount(from: Use, to: Use): boolean {
-  const contains = (outer: Use, inner: Use): boolean => inner.target.startsWith(`${outer.target}/`);
+function isMovedMount(from: ServiceMount, to: ServiceMount): boolean {
+  const contains = (outer: ServiceMount, inner: ServiceMount): boolean => inner.target.startsWith(`${outer.target}/`);
   return contains(from, to) || contains(to, from) || from.key === to.key;
 }
 
@@ -154,7 +154,7 @@ function isMovedMount(from: Use, to: Use): boolean {
  * - One image is built or unknown, and the service's name or the volume's key is unchanged.
  * - The target is below /var/lib, and the service's name or the stack is unchanged, as when mariadb replaces mysql.
  */
-function isRenamedService(from: Use, to: Use): boolean {
+function isRenamedService(from: ServiceMount, to: ServiceMount): boolean {
   if (from.target !== to.target) return false;
   const isSameName = from.service === to.service;
   if (from.image === undefined || to.image === undefined) {
@@ -168,10 +168,15 @@ function isRenamedService(from: Use, to: Use): boolean {
  * True if a removed stack and a new stack are different applications, because their other services have no image in
  * common. For example, a blog is removed and a wiki is added, and each has its own MySQL.
  */
-function areDifferentApplications(from: Use, to: Use, before: StackOutlines, after: StackOutlines): boolean {
+function areDifferentApplications(
+  from: ServiceMount,
+  to: ServiceMount,
+  before: StackOutlines,
+  after: StackOutlines,
+): boolean {
   // If either stack exists both before and after, the service may have moved from one stack to the other.
   if (Object.hasOwn(after, from.stack) || Object.hasOwn(before, to.stack)) return false;
-  const othersOf = (stacks: StackOutlines, { stack, service }: Use): (string | undefined)[] =>
+  const othersOf = (stacks: StackOutlines, { stack, service }: ServiceMount): (string | undefined)[] =>
     Object.entries(stacks[stack] ?? {}).flatMap(([name, { image }]) => (name === service ? [] : [image]));
   const [old, next] = [othersOf(before, from), othersOf(after, to)];
   const areKnown = [old, next].every((images) => images.length > 0 && !images.includes(undefined));

@@ -1,6 +1,6 @@
 /** Has the machine room on its disks? The same script reads the other figures of the table of nodes. */
 import { page } from '../../../command-line';
-import { type Disk, isNearlyFull, lacksInodes } from '../../../hosts/usage';
+import { type DiskUsage, isNearlyFull, lacksInodes } from '../../../hosts/usage';
 import usageScript from '../../../hosts/usage.sh';
 import { quote } from '../../../ssh/shell';
 import { sizeText } from '../../../text/sizes';
@@ -38,7 +38,7 @@ export const space: Check = {
   },
 };
 
-function isFull({ free, inodesUsed }: Disk): boolean {
+function isFull({ free, inodesUsed }: DiskUsage): boolean {
   return free < FULL_BYTES || inodesUsed === 1;
 }
 
@@ -47,7 +47,7 @@ function isFull({ free, inodesUsed }: Disk): boolean {
  * @param lines of du, the largest first
  * @returns nothing if du hasn't got through, as it prints the top folder last
  */
-function largestFolders(lines: readonly string[], disk: Disk): string[] {
+function largestFolders(lines: readonly string[], disk: DiskUsage): string[] {
   const folders = lines.map((line) => ({ size: parseInt(line, 10), path: line.replace(/^\d+\s/, '') }));
   if (folders[0]?.path !== disk.path) return [];
   const named: typeof folders = [];

@@ -18,10 +18,10 @@ export interface ProgressOptions {
 }
 
 /** The final state of the services, or a description of what is still missing. */
-export type Outcome = { done: Convergence } | { pending: string };
+export type RolloutOutcome = { done: Convergence } | { pending: string };
 
 /** Follows a deployment. Times are milliseconds since any fixed moment. */
-export class Progress {
+export class RolloutProgress {
   /** When each task was first seen running, by id. */
   private readonly runningSince = new Map<string, number>();
   private mostRunning = -1;
@@ -35,7 +35,7 @@ export class Progress {
    * update.
    * @param tasks the tasks of the swarm, among which may be a database that is starting
    */
-  judge(convergence: Convergence, now: number, tasks: readonly ApiTask[] = []): Outcome {
+  judge(convergence: Convergence, now: number, tasks: readonly ApiTask[] = []): RolloutOutcome {
     if (convergence.failed) return { done: convergence };
     this.note(convergence, now);
     const crashesOf = ({ places }: ServiceConvergence): CrashVerdict =>

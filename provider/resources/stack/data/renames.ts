@@ -35,9 +35,9 @@ import {
   describeSwitch,
   findSwitches,
   isSameService,
+  type ServiceMount,
   serviceNameOf,
   switchesToNewVolumes,
-  type Use,
   type VolumeSwitch,
 } from '../../../../core/swarm/data/volumes/switches';
 import { serviceNamed, type SwarmSnapshot } from '../../../../core/swarm/snapshot';
@@ -281,20 +281,23 @@ export class RenameGuard {
     const { nodes } = snapshot;
     const { agreements, machineOf } = dataAccess(this.run, inputs, context);
     const reader = new NodeReader(machineOf, context.signal);
-    const placeOf = ({ volume }: Use): Place => ({ kind: isFolder(volume) ? 'folder' : 'volume', source: volume });
+    const placeOf = ({ volume }: ServiceMount): Place => ({
+      kind: isFolder(volume) ? 'folder' : 'volume',
+      source: volume,
+    });
     await reader.readDisks(
       nodes,
       switches.flatMap(({ from, to }) => [from, to].map(placeOf)),
     );
     const unknown = nodes.filter(({ ID }) => !reader.disks.has(ID));
-    const filledOn = (use: Use): ApiNode[] =>
+    const filledOn = (use: ServiceMount): ApiNode[] =>
       nodes.filter((node) => !unknown.includes(node) && mayHaveFiles(placeOf(use), reader.disks.get(node.ID)));
     const unnamed = records.flatMap(({ entries }) => entries).filter(({ kind }) => kind === 'unnamed');
-    const mayHaveData = (use: Use): boolean =>
+    const mayHaveData = (use: ServiceMount): boolean =>
       filledOn(use).length + unknown.length > 0 ||
       unnamed.some(({ service, path }) => service === serviceNameOf(use) && isWithin(path, use.target));
     // The service follows the live copy, even if only an old copy is left.
-    const isFilled = (use: Use): boolean => {
+    const isFilled = (use: ServiceMount): boolean => {
       const live = liveNodes(use.volume, snapshot);
       return filledOn(use).some((node) => live.length === 0 || live.includes(node));
     };

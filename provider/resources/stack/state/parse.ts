@@ -16,7 +16,7 @@ import { type StackInputs } from './properties';
 
 export type Declared = Omit<DeclaredCompose, 'compose'> & Pick<StackInputs, 'compose'>;
 
-export interface ParsedStack {
+export interface ParsedStackInputs {
   /** Undefined if there are problems. */
   model?: WithUnknowns<StackModel>;
   /** The model with placeholders for unknown values, and a function that tells whether an entry contains any. */
@@ -42,7 +42,10 @@ const PLACEHOLDER = '?';
 const OVERRIDES = Object.keys(PLACEHOLDERS) as (keyof ServiceOverride)[];
 
 /** Parses inputs that may contain unknown values. @param secretPaths paths of the secrets in the inputs */
-export function parseDeclared(declared: PreviewInputs<Declared>, secretPaths: ReadonlySet<PropertyPath>): ParsedStack {
+export function parseDeclared(
+  declared: PreviewInputs<Declared>,
+  secretPaths: ReadonlySet<PropertyPath>,
+): ParsedStackInputs {
   const { compose, layers, overrides, variables, variablesFrom, profiles, files, envFiles = {} } = declared;
   const { envFileFormat, mounts, mountedFiles } = declared;
   const isSecret = [...secretPaths].some(

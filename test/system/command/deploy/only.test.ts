@@ -1,7 +1,7 @@
 /** What `--only` leaves out of a run, and what it refuses. test/provider/command/only.test.ts runs it with Pulumi. */
 import * as fc from 'fast-check';
 import { select } from '../../../../command/deploy/only/select';
-import { type StepState, plannedIn, type Step } from '../../../../command/project/pulumi/steps';
+import { type PreviewStep, type StepState, plannedIn } from '../../../../command/project/pulumi/steps';
 import { proxyCompose } from '../../../../core/https/compose';
 import type { Proxies, Site } from '../../../../core/https/sites';
 import { nameOf } from '../../../../core/state/urn';
@@ -10,7 +10,7 @@ import { Clone } from '../../../support/command/clone';
 type Inputs = Record<string, unknown>;
 
 /** Returns the step between two sets of inputs. @param type a kind of the provider `swarm`, or the types of a URN */
-function step(type: string, name: string, before?: Inputs, after?: Inputs, more: Partial<StepState> = {}): Step {
+function step(type: string, name: string, before?: Inputs, after?: Inputs, more: Partial<StepState> = {}): PreviewStep {
   const types = type.includes(':') ? type : `swarm:index:${type}`;
   const state = (inputs?: Inputs) => inputs && { type: types, custom: true, inputs: { name, ...inputs }, ...more };
   const isSame = JSON.stringify(before) === JSON.stringify(after);
@@ -28,7 +28,7 @@ const SWARM = [step('Cluster', 'home', {}, {}), step('Node', 'n1', { role: 'mana
 const SHOP = step('Stack', 'shop', runs('app:1'), runs('app:2'));
 const BLOG = step('Stack', 'blog', runs('app:1'), runs('app:2'));
 
-const excluded = (names: string[], ...steps: Step[]): string[] =>
+const excluded = (names: string[], ...steps: PreviewStep[]): string[] =>
   select(names, plannedIn([...SWARM, ...steps])).excluded.map(nameOf);
 
 it('lists the stacks of the file and of the state for an unknown name', () => {
@@ -50,7 +50,8 @@ it('leaves out every other stack with its parts, and no part of those that are n
     });
     const names = stacks.flatMap(([, , isNamed], index) => (isNamed || index === 0 ? `s${index}` : []));
     const left = select(names, plannedIn([...SWARM, ...steps])).excluded;
-    const isOut = ({ op, urn }: Step) => !names.includes(nameOf(urn)) && (op !== 'same' || urn.includes(':Stack:'));
+    const isOut = ({ op, urn }: PreviewStep) =>
+      !names.includes(nameOf(urn)) && (op !== 'same' || urn.includes(':Stack:'));
     expect(left).toEqual(steps.filter(isOut).map(({ urn }) => urn));
   });
   await fc.assert(property, { seed: 1, numRuns: 200 });
@@ -90,7 +91,8 @@ it('leaves out changes of nodes, and refuses if nodes join, leave or change thei
 
 it('asks for the other stack if it is needed and new, still needs a removed one, or hands a port over', () => {
   const db = step('Stack', 'db', undefined, runs('db:1'));
-  const needing = (other: Step) => step('Stack', 'shop', runs('a:1'), runs('a:2'), { dependencies: [other.urn] });
+  const needing = (other: PreviewStep) =>
+    step('Stack', 'shop', runs('a:1'), runs('a:2'), { dependencies: [other.urn] });
   expect(() => excluded(['shop'], db, needing(db))).toThrow(/needs stack db, which doesn’t exist yet.*\n.*--only db/);
   const old = step('Stack', 'old', runs('old:1'));
   expect(() => excluded(['old'], old, needing(old))).toThrow(/stack shop still needs stack old.*\n.*--only shop/);
@@ -99,7 +101,7 @@ it('asks for the other stack if it is needed and new, still needs a removed one,
 });
 
 it('never leaves out a stack that has dropped a dependency, as Pulumi would corrupt its state', () => {
-  const dropping = ({ oldState, ...rest }: Step): Step => ({
+  const dropping = ({ oldState, ...rest }: PreviewStep): PreviewStep => ({
     ...rest,
     oldState: oldState && { ...oldState, dependencies: [SHOP.urn] },
   });

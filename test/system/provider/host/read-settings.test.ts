@@ -4,7 +4,7 @@ import { joinScripts } from '../../../../core/hosts/script';
 import { type HostFirewall } from '../../../../core/settings/values';
 import { MTU_PROBING } from '../../../../provider/resources/host/kernel';
 import { partsOf, type Part } from '../../../../provider/resources/host/parts';
-import { type HostParts } from '../../../../provider/resources/host/properties';
+import { type HostPartInputs } from '../../../../provider/resources/host/properties';
 import {
   differingPaths,
   parseSettings,
@@ -21,7 +21,7 @@ const members = [
   { name: 'node1', address: '10.9.0.1', hostKey: 'ssh-ed25519 AAAA1' },
   { name: 'node2', address: '10.9.0.2', hostKey: 'ssh-ed25519 AAAA2' },
 ];
-const partsFor = (parts: HostParts): Part[] =>
+const partsFor = (parts: HostPartInputs): Part[] =>
   partsOf({ name: 'node1', connection: { host: 'node1', hostKey: 'a key' }, ...parts }, members);
 
 const UNIT = '/etc/systemd/system/pulumi-swarm-firewall.service';
@@ -69,7 +69,7 @@ const setUp = (parts: readonly Part[]): string =>
 const share = (): string => `${root.folder}/share`;
 const rules = { policy: 'accept', dataPathPort: 4789, allow: [{ port: 80 }] } satisfies HostFirewall;
 
-describe.each<[string, () => HostParts, string, string]>([
+describe.each<[string, () => HostPartInputs, string, string]>([
   ['the host name', () => ({ hostname: 'node1' }), 'echo other >/proc/sys/kernel/hostname', 'hostname'],
   ['the entry of the host name', () => ({ hostname: 'node1' }), 'sed -i /node1/d /etc/hosts', 'hostname'],
   ['a package', () => ({ packages: ['curl', 'vim'] }), 'rm $LOG/vim', 'packages.vim'],

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { describeRemovals, removalsIn } from '../../../../command/deploy/removals';
 import { isUnchangedProgram } from '../../../../command/project/pulumi/program';
-import { plannedIn, type Step } from '../../../../command/project/pulumi/steps';
+import { plannedIn, type PreviewStep } from '../../../../command/project/pulumi/steps';
 import { wantsConfirmation } from '../../../../config/file/environment-file';
 import { home } from '../../../../core/command-line';
 import { type StoredResource } from '../../../../core/state/exported';
@@ -16,7 +16,7 @@ it.each([
   [{ address: '[secret]' }, true],
 ])('renaming a node with %j removes it: %s', (inputs, isRemoved) => {
   const state = { type: 'swarm:index:Node', inputs };
-  const steps: Step[] = [
+  const steps: PreviewStep[] = [
     { op: 'create', urn: 'new', newState: state },
     { op: 'delete', urn: 'old', oldState: state },
   ];

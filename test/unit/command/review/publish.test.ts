@@ -1,5 +1,5 @@
 /** What CI puts into GitHub and GitLab. */
-import { forgeOf, type Variables } from '../../../../command/review/forge';
+import { type CiVariables, forgeOf } from '../../../../command/review/forge';
 import { MARK } from '../../../../command/review/comment';
 import { closedPreviews, publishAddresses } from '../../../../command/review/previews';
 import { publishComment, publishDrift } from '../../../../command/review/publish';
@@ -8,7 +8,7 @@ import { FakeForge } from '../../../support/ci/fake-forge';
 describe.each([
   [
     'GitHub',
-    (url: string): Variables => ({
+    (url: string): CiVariables => ({
       ...{ GITHUB_API_URL: url, GITHUB_REPOSITORY: 'o/r', GITHUB_TOKEN: 'secret', PULL_REQUEST: '7' },
     }),
     'POST /repos/o/r/issues/7/comments',
@@ -16,7 +16,7 @@ describe.each([
   ],
   [
     'GitLab',
-    (url: string): Variables => ({
+    (url: string): CiVariables => ({
       ...{
         GITLAB_CI: 'true',
         CI_API_V4_URL: url,
@@ -30,7 +30,7 @@ describe.each([
   ],
 ])('on %s', (name, variables, request, login) => {
   let server: FakeForge;
-  let given: Variables;
+  let given: CiVariables;
   beforeEach(async () => {
     server = new FakeForge();
     given = variables(await server.start());

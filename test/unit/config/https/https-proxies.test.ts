@@ -1,10 +1,10 @@
 /** The stack of proxies that the key `https` makes. */
 import { writeFileSync } from 'node:fs';
 import * as fc from 'fast-check';
-import type { Environment } from '../../../../config';
+import type { ParsedEnvironment } from '../../../../config';
 import { activeRoutes, declaredLabels, routesIn, servedNames } from '../../../../core/https/route-labels';
 import type { Intent } from '../../../../core/swarm/takeover/intent';
-import { FirstContact } from '../../../../provider/run/first-contact';
+import { FirstSwarmContact } from '../../../../provider/run/first-contact';
 import {
   home,
   modelOf,
@@ -79,7 +79,7 @@ describe('the proxies', () => {
   });
 
   it('tell the provider their routes through the intent, before any stack is deployed', () => {
-    const contact = new FirstContact();
+    const contact = new FirstSwarmContact();
     expect(contact.declaredRoutes).toBeUndefined();
     const { models: stacks } = read({ sites: { 'blog.example.org': 'blog_web:80' } });
     contact.intent = JSON.parse(JSON.stringify({ stacks })) as Intent;
@@ -89,7 +89,7 @@ describe('the proxies', () => {
   });
 
   it('run on the first three nodes by name, but not on managers that are always drained', () => {
-    const labelled = ({ nodes }: Environment): string[] =>
+    const labelled = ({ nodes }: ParsedEnvironment): string[] =>
       nodes.filter(({ labels }) => labels['pulumi-swarm.https'] === 'proxy').map(({ name }) => name);
     expect(labelled(read({}))).toEqual(['node1', 'node2', 'node3']);
     expect(labelled(read({ nodes: ['node10'] }))).toEqual(['node10']);

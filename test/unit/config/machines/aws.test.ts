@@ -1,4 +1,4 @@
-import type { Environment } from '../../../../config';
+import type { ParsedEnvironment } from '../../../../config';
 import { complaints } from '../../../support/complaints';
 import { makeHome, readYaml, removeHome } from '../../../support/environment-file';
 import { record } from '../../../support/record';
@@ -32,7 +32,7 @@ function aws({ machines: own = '', nodes = managers(THREE), more = '' }: Keys): 
   return `machines: { ${[...keys, own].filter(Boolean).join()} }\nnodes: [${nodes}]\n${more}\n`;
 }
 
-const read = (keys: Keys): Environment => readYaml(aws(keys), home);
+const read = (keys: Keys): ParsedEnvironment => readYaml(aws(keys), home);
 
 /** The problems of an environment, without the file and key that they all begin with. */
 const complain = (keys: Keys): string[] =>

@@ -1,4 +1,4 @@
-import { type Environment } from '../../../../config';
+import { type ParsedEnvironment } from '../../../../config';
 import { boards, complaints, nodes } from '../../../support/complaints';
 import { makeHome, PRIVATE_KEY, readYaml, removeHome } from '../../../support/environment-file';
 
@@ -17,8 +17,8 @@ afterAll(() => {
 
 const fileWith = (ssh: string, host = 'alpha'): string =>
   boards({ ssh, ...nodes(`name: alpha, role: manager, host: ${host}`) });
-const read = (ssh: string, host?: string): Environment => readYaml(fileWith(ssh, host), home);
-const machineOf = ({ nodes: [node] }: Environment): object | undefined => node?.machine;
+const read = (ssh: string, host?: string): ParsedEnvironment => readYaml(fileWith(ssh, host), home);
+const machineOf = ({ nodes: [node] }: ParsedEnvironment): object | undefined => node?.machine;
 
 describe('the client openssh in an environment file', () => {
   it('leaves user, port, key and host key to ssh, and is stored once for all machines', () => {

@@ -1,7 +1,7 @@
 /** Services that have `build` in their compose file, and what an environment file makes of them. */
 import * as path from 'node:path';
 import { parse } from 'yaml';
-import { type Environment, EnvironmentError } from '../../../../config';
+import { EnvironmentError, type ParsedEnvironment } from '../../../../config';
 import { readEnvironment } from '../../../../config/read';
 import { boards, complaints, type Keys, nodes } from '../../../support/complaints';
 import { fileText, makeHome, PRIVATE_KEY, readYaml, removeHome } from '../../../support/environment-file';
@@ -89,7 +89,7 @@ afterAll(() => {
 const BUILD = '{ registry: "127.0.0.1:5000", platforms: { linux/arm64: node1 } }';
 const environment = (stacks: string, more: Keys = {}): string => boards({ build: BUILD, stacks, ...more });
 const stack = (file: string, more = ''): string => `{ shop: { compose: HOME/${file}${more} } }`;
-const read = (yaml: string): Environment => readYaml(yaml, home);
+const read = (yaml: string): ParsedEnvironment => readYaml(yaml, home);
 
 describe('a service with build', () => {
   it('runs an image that is built for it and named as by docker compose, by default', () => {
@@ -177,7 +177,7 @@ describe('a service with build', () => {
 });
 
 describe('a service with build and no registry', () => {
-  const without = (stacks: string, more: Keys = {}): Environment => read(boards({ stacks, ...more }));
+  const without = (stacks: string, more: Keys = {}): ParsedEnvironment => read(boards({ stacks, ...more }));
 
   it('needs no setting, whatever its name', () => {
     const { images, stacks } = without(stack('capital.yaml'));

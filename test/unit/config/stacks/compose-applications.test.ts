@@ -1,6 +1,6 @@
 /** Stacks of an environment with `include`, `profiles` and `.env` files. */
 import * as path from 'node:path';
-import type { Environment } from '../../../../config';
+import type { ParsedEnvironment } from '../../../../config';
 import { makeHome, readYaml, removeHome } from '../../../support/environment-file';
 
 let home: string;
@@ -27,7 +27,7 @@ afterAll(() => {
   removeHome(home);
 });
 
-const read = (stack: string, more = ''): Environment =>
+const read = (stack: string, more = ''): ParsedEnvironment =>
   readYaml(
     `machines: { kind: existing }
 ssh: { agentSocketPath: /run/agent }

@@ -4,7 +4,7 @@ import * as path from 'node:path';
 import { parse } from 'yaml';
 import { changedAt } from '../../../../config/file/edit';
 import { readEnvironment } from '../../../../config/read';
-import type { Environment } from '../../../../config';
+import type { ParsedEnvironment } from '../../../../config';
 import { liveInHome } from '../../../support/environment-file';
 import { record } from '../../../support/record';
 
@@ -19,7 +19,7 @@ const exampleOf = (heading: string, file = 'stacks.md'): object => {
 
 const BOARDS = { machines: { kind: 'existing' }, ssh: { agentSocketPath: '/run/agent.socket' } };
 
-async function environmentOf(example: object, names = ['node1', 'node2']): Promise<Environment> {
+async function environmentOf(example: object, names = ['node1', 'node2']): Promise<ParsedEnvironment> {
   const { result } = await record(() =>
     readEnvironment({
       ...{ name: 'test', file: 'Pulumi.test.yaml', fileText: '' },

@@ -6,10 +6,10 @@ import {
   checkManagerCount,
   checkNodeName,
   checkNodes,
-  type DeclaredNode,
+  type NodeToValidate,
 } from '../../../../core/swarm/membership/rules';
 
-const node = (name: string, address: string, role: DeclaredNode['role'] = 'worker'): DeclaredNode => ({
+const node = (name: string, address: string, role: NodeToValidate['role'] = 'worker'): NodeToValidate => ({
   name,
   address,
   role,

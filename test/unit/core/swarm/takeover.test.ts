@@ -8,16 +8,16 @@ import { RELEASE_LABEL } from '../../../../core/swarm/releases/history';
 import { harmsText, yamlText, type Harm } from '../../../../core/swarm/takeover/harm';
 import {
   addressHarms,
-  type DeclaredNode,
   firewallHarms,
   memberHarms,
+  type NodeToTakeOver,
   renameHarms,
 } from '../../../../core/swarm/takeover/nodes';
 import {
   foreignContents,
   stackHarms,
-  type DeclaredStack,
   type RunningSwarm,
+  type StackToTakeOver,
 } from '../../../../core/swarm/takeover/stacks';
 import { modelOf } from '../compose/fixtures/read';
 import { aNode, aService, aTask } from './builders';
@@ -29,7 +29,7 @@ describe('a member of a swarm', () => {
     const service = aService({ name: 'db', constraints });
     return { services: [service], tasks: [aTask(service, { node: 'n1' })] };
   };
-  const N1: DeclaredNode = { name: 'n1', role: 'worker', availability: 'active' };
+  const N1: NodeToTakeOver = { name: 'n1', role: 'worker', availability: 'active' };
 
   it('is not harmed once the lines of its harms are in the file', async () => {
     const labels = fc.dictionary(fc.constantFrom('a', 'b', 'on', '1'), fc.string(), { noNullPrototype: true });
@@ -42,8 +42,8 @@ describe('a member of a swarm', () => {
       fc.property(settings, settings, (found, file) => {
         const [node, swarm] = [aNode({ name: 'n1', ...found }), running(`node.role == ${found.role}`)];
         const declared = memberHarms(node, { name: 'n1', ...file }, swarm)
-          .flatMap(({ keep }) => keep.map((line) => parse(line) as Partial<DeclaredNode>))
-          .reduce<DeclaredNode>((all, line) => ({ ...all, ...line, labels: { ...all.labels, ...line.labels } }), {
+          .flatMap(({ keep }) => keep.map((line) => parse(line) as Partial<NodeToTakeOver>))
+          .reduce<NodeToTakeOver>((all, line) => ({ ...all, ...line, labels: { ...all.labels, ...line.labels } }), {
             name: 'n1',
             ...file,
           });
@@ -59,7 +59,7 @@ describe('a member of a swarm', () => {
     expect(memberHarms(node, { name: 'n1', role: 'worker' }, running())).toEqual([]);
   });
 
-  it.each<[string, Partial<DeclaredNode>, string, string[]]>([
+  it.each<[string, Partial<NodeToTakeOver>, string, string[]]>([
     ['a drain', { availability: 'drain' }, 'node.role == worker', ['availability: active']],
     ['a promotion', { role: 'manager' }, 'node.role == worker', ['role: worker']],
     ['a new label', { labels: { gpu: 'yes' } }, 'node.labels.gpu != yes', ['leave gpu out of its labels']],
@@ -114,7 +114,7 @@ describe('a stack that runs', () => {
     const tasks = services.map((service) => aTask(service, { node: 'n1' }));
     return { services, tasks, nodes: [aNode({ name: 'n1' })], networks: [], configs: [], secrets: [] };
   };
-  const harms = (swarm: RunningSwarm, text: string, more: Partial<DeclaredStack> = {}): string[][] =>
+  const harms = (swarm: RunningSwarm, text: string, more: Partial<StackToTakeOver> = {}): string[][] =>
     lines(stackHarms({ name: 'shop', model: modelOf(text), isOwn: false, ...more }, swarm));
 
   it.each([

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { explainBuildFailure, stepIn } from '../../../../operations/images/build-output';
-import { type Candidate, closestImage, defaultBuilder } from '../../../../operations/images/plan';
+import { type BuilderCandidate, closestImage, defaultBuilder } from '../../../../operations/images/plan';
 import { lacks } from '../../../../operations/images/supply';
 
 describe('the default builder', () => {
-  const candidate = fc.record<Candidate>({
+  const candidate = fc.record<BuilderCandidate>({
     name: fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'),
     platform: fc.constantFrom('linux/amd64', 'linux/arm64'),
     hasImage: fc.constant(false),
@@ -16,7 +16,7 @@ describe('the default builder', () => {
   it('has the platform of the machine that asks, and is the same whichever asks, once there is a manager or a version', async () => {
     await fc.assert(
       fc.property(machines, (all) => {
-        const builderFor = (asker: Candidate): Candidate =>
+        const builderFor = (asker: BuilderCandidate): BuilderCandidate =>
           defaultBuilder(asker, all.filter((other) => other !== asker).reverse());
         for (const asker of all) {
           const alike = all.filter(({ platform }) => platform === asker.platform);

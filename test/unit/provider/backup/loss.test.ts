@@ -1,6 +1,6 @@
 /** When a swarm counts as lost. matrix/simulated/simulated-lost-server.test.ts has the commands. */
 import { Agreements } from '../../../../core/agreements';
-import { judgeLoss, type Sighting } from '../../../../core/swarm/data/restore/loss';
+import { judgeLoss, type MachineProbe } from '../../../../core/swarm/data/restore/loss';
 import { backupHealthOf, backupsTable } from '../../../../operations/health/backups';
 
 const HOLDINGS = {
@@ -10,10 +10,10 @@ const HOLDINGS = {
   hasBackups: true,
   hasDockerDisk: false,
 };
-const outside = (...data: string[]): Sighting => ({ name: 'n', kind: 'no manager', data });
-const OFF: Sighting = { name: 'n', kind: 'unreachable' };
+const outside = (...data: string[]): MachineProbe => ({ name: 'n', kind: 'no manager', data });
+const OFF: MachineProbe = { name: 'n', kind: 'unreachable' };
 
-it.each<[string, string | undefined, Sighting[], Sighting[]]>([
+it.each<[string, string | undefined, MachineProbe[], MachineProbe[]]>([
   ['no machine has a volume', 'everything', [outside('other')], [outside()]],
   ['a worker has a volume', 'swarm', [outside()], [outside('b')]],
   ['a worker is off', 'swarm', [outside()], [OFF]],

@@ -6,17 +6,17 @@ import { hostFailures } from '../../../../provider/resources/host/check';
 import { describeHost } from '../../../../provider/resources/host/describe';
 import { hostChanges } from '../../../../provider/resources/host/diff';
 import { otherHostsDigest, type MemberHost } from '../../../../provider/resources/host/member';
-import { type HostOutputs, type HostParts } from '../../../../provider/resources/host/properties';
+import { type HostOutputs, type HostPartInputs } from '../../../../provider/resources/host/properties';
 import { failureIn } from '../../../../provider/resources/host/set-up';
 
 const own = { name: 'node1', connection: { host: 'node1', hostKey: 'ssh-ed25519 AAAA', password: 'word' } };
-const existing = (inputs: HostParts, outputs: Partial<HostOutputs> = {}) => ({
+const existing = (inputs: HostPartInputs, outputs: Partial<HostOutputs> = {}) => ({
   ...{ id: 'node1', inputs: { ...own, ...inputs } },
   outputs: { name: 'node1', found: {}, ...outputs },
 });
-const changesOf = (old: ReturnType<typeof existing>, news: HostParts, told?: string) =>
+const changesOf = (old: ReturnType<typeof existing>, news: HostPartInputs, told?: string) =>
   Object.keys(hostChanges(old, { ...own, ...news }, told).valueOf());
-const linesOf = (old: ReturnType<typeof existing>, news: HostParts, told?: string) =>
+const linesOf = (old: ReturnType<typeof existing>, news: HostPartInputs, told?: string) =>
   describeHost({ ...own, ...news }, old, changesOf(old, news, told));
 
 const word = fc.stringMatching(/^[a-z][a-z0-9]{0,7}$/);
@@ -24,7 +24,7 @@ const folder = word.map((name) => `/${name}`);
 const address = fc.ipV4();
 const list = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<T[]> => fc.uniqueArray(value, { maxLength: 3 });
 const clients = fc.uniqueArray(fc.oneof(address, fc.constant('members')), { minLength: 1, maxLength: 2 });
-const anyParts: fc.Arbitrary<HostParts> = fc.record({
+const anyParts: fc.Arbitrary<HostPartInputs> = fc.record({
   hostname: word,
   packages: list(word),
   kernelModules: list(word),
@@ -161,7 +161,7 @@ describe('values that would mean something else on the machine', () => {
       fc.property(anyParts, fc.nat(), (parts, choice) => {
         expect(hostFailures({ ...own, ...parts })).toEqual([]);
         const all = texts(parts);
-        const spoilt = withLine(parts, all[choice % all.length] ?? []) as HostParts;
+        const spoilt = withLine(parts, all[choice % all.length] ?? []) as HostPartInputs;
         expect(hostFailures({ ...own, ...spoilt })).toHaveLength(1);
       }),
       seeded,
@@ -182,7 +182,7 @@ describe('the digest of what a host knows of other hosts', () => {
     ...{ name: `node${number}`, address: `10.0.0.${number}`, hostKey: `key ${number}` },
   }));
   const [first, second, third] = members as [MemberHost, MemberHost, MemberHost];
-  const digest = (parts: HostParts, all: MemberHost[] = members) => otherHostsDigest({ ...own, ...parts }, all);
+  const digest = (parts: HostPartInputs, all: MemberHost[] = members) => otherHostsDigest({ ...own, ...parts }, all);
   const rules = { policy: 'accept', dataPathPort: 4789, allow: [] } satisfies HostFirewall;
   const mounting = { nfs: { server: 'node2', exports: [], mounts: [{ source: '/a', target: '/b', options: [] }] } };
 
@@ -197,7 +197,7 @@ describe('the digest of what a host knows of other hosts', () => {
   it('changes only with the facts that its settings need', () => {
     const otherKey = [first, second, { ...third, hostKey: 'another' }];
     const key = { user: 'root', publicKey: 'public', privateKey: 'private' };
-    const changed = (parts: HostParts, all: MemberHost[]): boolean => digest(parts, all) !== digest(parts);
+    const changed = (parts: HostPartInputs, all: MemberHost[]): boolean => digest(parts, all) !== digest(parts);
     expect([changed({ sshKeys: [key] }, otherKey), changed({ entries: true, firewall: rules }, otherKey)]).toEqual([
       true,
       false,

@@ -1,11 +1,11 @@
 /** What is exported and mounted where. */
 import { nfsPackages } from '../../../../components/hosts/plan';
-import { type NfsSettings } from '../../../../core/hosts/settings';
+import { type HostNfsSettings } from '../../../../core/hosts/settings';
 import { nfs } from '../../../../provider/resources/host/nfs';
 import { members, settings } from './nfs-settings';
 
 describe('shared folders', () => {
-  const variables = (name: string, more?: Partial<NfsSettings>) => nfs(settings(more), name, members).variables;
+  const variables = (name: string, more?: Partial<HostNfsSettings>) => nfs(settings(more), name, members).variables;
 
   it('are exported by the server, to members by their addresses', () => {
     const line = '/srv/share 10.0.0.1(rw,sync) fd00::2(rw,sync) 10.1.0.0/24(rw,sync)';

@@ -1,11 +1,11 @@
 /** What stands against machines as members of a swarm. */
 import { machineFindings } from '../../../../../core/swarm/preflight/findings';
-import { type Finding, type MachineState, type Plans } from '../../../../../core/swarm/preflight/machine';
+import { type MachineState, type Plans, type PreflightFinding } from '../../../../../core/swarm/preflight/machine';
 import { clockFindings, mixedArchitectures } from '../../../../../core/swarm/preflight/together';
 import { encrypted, featuresBut, fit, settings } from './builders';
 
 const node = { name: 'node1', role: 'manager' } as const;
-const findings = (changes: Partial<MachineState>, wanted: typeof settings & Plans = settings): Finding[] =>
+const findings = (changes: Partial<MachineState>, wanted: typeof settings & Plans = settings): PreflightFinding[] =>
   machineFindings(node, fit(changes), wanted);
 const said = (changes: Partial<MachineState>, wanted: typeof settings & Plans = settings): string[] =>
   findings(changes, wanted).map(({ severity, cause: what }) => `${severity}: ${what}`);

@@ -4,9 +4,9 @@ import {
   firewallFindings,
   probesOf,
   reachabilityFindings,
+  type ReachabilityMember,
   staleFirewallNotes,
   summarize,
-  type Member,
   type Probe,
 } from '../../../../../core/swarm/preflight/reachability';
 import { swarmPorts } from '../../../../../core/swarm/preflight/machine';
@@ -14,7 +14,7 @@ import { findingsTable } from '../../../../../core/swarm/preflight/table';
 import { encrypted, settings } from './builders';
 
 const plain = { ...settings, setupOpensPorts: false };
-const member = (name: string, changes: Partial<Member> = {}): Member => {
+const member = (name: string, changes: Partial<ReachabilityMember> = {}): ReachabilityMember => {
   const role = changes.role ?? 'worker';
   return {
     name,

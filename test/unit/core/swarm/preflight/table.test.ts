@@ -1,8 +1,8 @@
 /** Findings as people see them. */
 import { findingsTable } from '../../../../../core/swarm/preflight/table';
-import { type Finding } from '../../../../../core/swarm/preflight/machine';
+import { type PreflightFinding } from '../../../../../core/swarm/preflight/machine';
 
-const finding = (changes: Partial<Finding> = {}): Finding => ({
+const finding = (changes: Partial<PreflightFinding> = {}): PreflightFinding => ({
   ...{ subject: 'node1', severity: 'error', cause: 'its clock is wrong', why: 'time matters', fix: 'set it right' },
   ...changes,
 });

@@ -15,7 +15,7 @@ import { fittingNodes } from '../../../../../core/swarm/releases/outage';
 import { isOutdated, placeServices } from '../../../../../core/swarm/releases/placement';
 import { type Decision, planRelease, type ReleasePlan } from '../../../../../core/swarm/releases/plan';
 import { touchedBy } from '../../../../../core/swarm/releases/touched';
-import type { Observation, WantedRelease } from '../../../../../core/swarm/releases/wanted';
+import type { ReleaseObservation, WantedRelease } from '../../../../../core/swarm/releases/wanted';
 import { canonical } from '../../../../../core/swarm/services/tasks';
 import type { SwarmSnapshot } from '../../../../../core/swarm/snapshot';
 import { imageOf } from '../../../../../core/swarm/specs';
@@ -101,7 +101,7 @@ function wantedIn({ kind, services }: Case): WantedRelease {
 }
 
 /** Each running service with data has files on its node. */
-function observationOf({ services, down }: Case, wanted: WantedRelease): Observation {
+function observationOf({ services, down }: Case, wanted: WantedRelease): ReleaseObservation {
   const nodes = NODES.map((name) => aNode({ name, state: down.includes(name) ? 'down' : 'ready' }));
   const running = services.flatMap((drawn, index) =>
     drawn.runsOn ? { ...drawn, service: serviceOf(drawn, index) } : [],
@@ -138,7 +138,7 @@ function observationOf({ services, down }: Case, wanted: WantedRelease): Observa
 interface Planned {
   drawn: Case;
   wanted: WantedRelease;
-  seen: Observation;
+  seen: ReleaseObservation;
   decision: Decision;
 }
 
@@ -158,7 +158,7 @@ beforeAll(async () => {
 });
 
 /** Returns the names of the nodes that a service may run on, once the nodes have the labels of the plan. */
-function nodesFor(name: string, { placement }: ReleasePlan, { swarm }: Observation): string[] {
+function nodesFor(name: string, { placement }: ReleasePlan, { swarm }: ReleaseObservation): string[] {
   const nodes = withNodeLabels(withNodeLabels(swarm.nodes, pinLabelsOf(placement.held)), placement.labels);
   const spec = placement.specs.find(({ Name }) => Name === name);
   return spec ? fittingNodes(spec, nodes).map(nameOf) : [];

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import type { ApiService, ApiTask } from '../../../../../core/docker/types';
 import { judgeConvergence } from '../../../../../core/swarm/services/rollout/convergence';
-import { Progress } from '../../../../../core/swarm/services/rollout/progress';
+import { RolloutProgress } from '../../../../../core/swarm/services/rollout/progress';
 import { aNode, aService, aTask } from '../builders';
 import { judge, nodes, running } from '../judge';
 
@@ -257,7 +257,7 @@ it('an update that has given one replica two tasks, and never reaches the other,
   });
   const tasks = [taskOf(service, 1), taskOf(service, 1), taskOf(old, 2)];
   const convergence = judgeConvergence([service], tasks, [aNode({ name: 'node1' })]);
-  const progress = new Progress({ before: new Set(), limitSeconds: 300, lasting: true });
+  const progress = new RolloutProgress({ before: new Set(), limitSeconds: 300, lasting: true });
   expect(progress.judge(convergence, 0)).toHaveProperty('pending');
   const outcome = progress.judge(convergence, 400_000);
   expect(outcome).toMatchObject({ done: { services: [{ running: 1, failed: true }] } });

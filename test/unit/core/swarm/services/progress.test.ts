@@ -2,7 +2,11 @@
 import * as fc from 'fast-check';
 import type { ApiService, ApiTask } from '../../../../../core/docker/types';
 import { judgeConvergence } from '../../../../../core/swarm/services/rollout/convergence';
-import { type Outcome, Progress, type ProgressOptions } from '../../../../../core/swarm/services/rollout/progress';
+import {
+  type ProgressOptions,
+  type RolloutOutcome,
+  RolloutProgress,
+} from '../../../../../core/swarm/services/rollout/progress';
 import { aService, aTask } from '../builders';
 import { nodes } from '../judge';
 
@@ -17,8 +21,8 @@ function follow(
   service: ApiService,
   tasksAt: (second: number) => ApiTask[],
   terms: Partial<ProgressOptions> = {},
-): { after: number; outcome: Outcome } {
-  const progress = new Progress({ before: new Set(), limitSeconds: 300, lasting: true, ...terms });
+): { after: number; outcome: RolloutOutcome } {
+  const progress = new RolloutProgress({ before: new Set(), limitSeconds: 300, lasting: true, ...terms });
   for (let second = 0; second < 10_000; second++) {
     const outcome = progress.judge(judgeConvergence([service], tasksAt(second), nodes), second * 1000);
     if ('done' in outcome) return { after: second, outcome };
