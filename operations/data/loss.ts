@@ -20,13 +20,13 @@ const FIND_DOCKER = 'ls -d /var/lib/docker 2>/dev/null; command -v docker; comma
 export async function findLoss(
   access: Access,
   machines: readonly (MachineEndpoint & { role: string })[],
-  holdings: StoredEnvironment,
+  stored: StoredEnvironment,
   context: AccessContext,
 ): Promise<SwarmLoss | undefined> {
   const look = (role: string): Promise<MachineProbe[]> =>
-    Promise.all(machines.filter((one) => one.role === role).map((one) => lookAt(access, one, holdings, context)));
+    Promise.all(machines.filter((one) => one.role === role).map((one) => lookAt(access, one, stored, context)));
   const managers = await look('manager');
-  return judgeLoss(managers, managers.every(({ kind }) => kind === 'no manager') ? await look('worker') : [], holdings);
+  return judgeLoss(managers, managers.every(({ kind }) => kind === 'no manager') ? await look('worker') : [], stored);
 }
 
 export async function lookAt(

@@ -4,7 +4,7 @@ import { hasLastingVolumes } from '../../core/swarm/data/image-volumes';
 import { type Inventory, nodesOf, workloadOf } from '../../core/swarm/data/inventory';
 import { missingData } from '../../core/swarm/data/missing';
 import { entriesToRecord } from '../../core/swarm/data/next-record';
-import { isMarkedOn, markersOf } from '../../core/swarm/data/places';
+import { markerOn, markersOf } from '../../core/swarm/data/places';
 import {
   DATA_LABEL,
   type DataEntry,
@@ -144,7 +144,7 @@ async function mark(entries: readonly DataEntry[], inventory: Inventory, reader:
   const marking = inventory.nodes.map(async (node) => {
     const disk = reader.disks.get(node.ID);
     const unmarked = entries.filter(
-      (entry) => isMarkedOn(entry, disk) === false && nodesOf(entry, inventory).includes(node),
+      (entry) => markerOn(entry, disk) === 'absent' && nodesOf(entry, inventory).includes(node),
     );
     const markers = [...new Set(unmarked.flatMap((entry) => markersOf(entry, disk)))];
     if (markers.length === 0) return;

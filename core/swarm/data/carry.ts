@@ -25,7 +25,13 @@ export interface Carry {
   place: Place;
 }
 
+type Origin = Pick<Carry, 'node' | 'source'>;
+type Destination = Pick<Carry, 'mount' | 'place'>;
+
 /**
+ * Lists the moves that save the files in a service's unnamed volumes. For example, `shop_cache` runs Redis without a
+ * mount for /data. If its next version mounts an empty volume there, the files move to that volume. If it mounts none,
+ * they move to the kept mount for /data.
  * @param kept the running service with the mounts that would keep its data
  * @param next the service after the change; undefined if it is removed
  */
@@ -35,48 +41,59 @@ export function planCarries(
   next: ServiceSpec | undefined,
   inventory: Inventory,
 ): Carry[] {
-  const { Spec } = service;
-  const data = unnamedData(service, inventory);
-  return unnamedPaths(workloadOf(Spec, inventory)).flatMap((path) => {
-    const known = data.filter((entry) => entry.path === path);
-    const origins =
-      known.length > 0
-        ? known.flatMap((entry) => nodesOf(entry, inventory).map((node) => ({ node, source: entry.source })))
-        : writtenAt(path, service, inventory);
-    if (origins.some(({ node }) => !inventory.disks.has(node.ID))) return [];
+  const carries: Carry[] = [];
+  for (const path of unnamedPaths(workloadOf(service.Spec, inventory))) {
+    const origins = originsAt(path, service, inventory);
+    // Files can't be moved on an unreachable node. judge.ts reports them as a loss.
+    if (origins.some(({ node }) => !inventory.disks.has(node.ID))) continue;
+
     const declared = next && destinationIn(next, mountsIn(next), path);
-    // A place with files of its own was chosen for those files, unless they come from an interrupted run.
-    const isFree = ({ place }: Pick<Carry, 'place'>): boolean =>
-      !isTemplate(place) &&
-      origins.every(({ node }) => canTakeFiles(place, inventory.disks.get(node.ID))) &&
-      !isDisposable(place, inventory.record.policies) &&
-      (place.source === ownVolume(Spec, path) ||
-        isStoppedForUpdate(Spec) ||
-        ![...inventory.disks.values()].some((disk) => mayHaveFiles(place, disk)));
-    const destination = declared && isFree(declared) ? declared : destinationIn(kept, keptMounts(kept), path);
-    return destination ? origins.map((origin) => ({ ...origin, ...destination })) : [];
-  });
+    const usesDeclared = declared && mayReceiveFiles(declared.place, { service, path, origins }, inventory);
+    const destination = usesDeclared ? declared : destinationIn(kept, keptMounts(kept), path);
+    if (!destination) continue;
+    for (const origin of origins) carries.push({ ...origin, ...destination });
+  }
+  return carries;
 }
 
-function destinationIn(
-  spec: ServiceSpec,
-  mounts: readonly ApiMount[],
-  path: string,
-): Pick<Carry, 'mount' | 'place'> | undefined {
+/** Lists the unnamed volumes at a path that count as data; without any, those that have files. */
+function originsAt(path: string, service: ApiService, inventory: Inventory): Origin[] {
+  const entries = unnamedData(service, inventory).filter((entry) => entry.path === path);
+  if (entries.length === 0) return writtenAt(path, service, inventory);
+  return entries.flatMap((entry) => nodesOf(entry, inventory).map((node) => ({ node, source: entry.source })));
+}
+
+/** True if the files may move to a place that the compose file mounts at their path. */
+function mayReceiveFiles(
+  place: Place,
+  { service, path, origins }: { service: ApiService; path: string; origins: readonly Origin[] },
+  { disks, record }: Inventory,
+): boolean {
+  if (isTemplate(place) || isDisposable(place, record.policies)) return false;
+  if (!origins.every(({ node }) => canTakeFiles(place, disks.get(node.ID)))) return false;
+  // Any files in there come from an interrupted run.
+  if (place.source === ownVolume(service.Spec, path) || isStoppedForUpdate(service.Spec)) return true;
+  // A place with files of its own was chosen for those files.
+  return ![...disks.values()].some((disk) => mayHaveFiles(place, disk));
+}
+
+function destinationIn(spec: ServiceSpec, mounts: readonly ApiMount[], path: string): Destination | undefined {
   const mount = mounts.find(({ Target, ReadOnly }) => Target === path && !ReadOnly);
   const place = mount && placeOfMount(spec, mount);
   return place && { mount, place };
 }
 
-/** Lists the nodes on which a service has written files to an unnamed volume, including files that were rescued. */
-export function writtenAt(path: string, service: ApiService, inventory: Inventory): Pick<Carry, 'node' | 'source'>[] {
-  return homesOf(service, inventory).flatMap((node) => {
-    const disk = inventory.disks.get(node.ID);
-    const written = unnamedOf(service, node, inventory).find(
-      (one) => one.path === path && contentOf(one, disk) === 'files',
-    );
-    if (written) return [{ node, source: written.source }];
-    const isRescued = contentOf(rescuePlace(service.Spec, path), disk) === 'files';
-    return isRescued ? [{ node, source: '' }] : [];
-  });
+/**
+ * Lists the unnamed volumes at a path to which a service has written files. If an earlier run has already moved the files
+ * to a named volume, `source` is empty.
+ */
+export function writtenAt(path: string, service: ApiService, inventory: Inventory): Origin[] {
+  const origins: Origin[] = [];
+  for (const node of homesOf(service, inventory)) {
+    const hasFiles = (place: Place): boolean => contentOf(place, inventory.disks.get(node.ID)) === 'files';
+    const written = unnamedOf(service, node, inventory).find((volume) => volume.path === path && hasFiles(volume));
+    if (written) origins.push({ node, source: written.source });
+    else if (hasFiles(rescuePlace(service.Spec, path))) origins.push({ node, source: '' });
+  }
+  return origins;
 }

@@ -7,7 +7,7 @@ import { nameOf } from '../nodes';
 import { type Inventory, nodesOf } from './inventory';
 import type { LeftData, Loss } from './judge';
 import { type MissingData } from './missing';
-import { isMarkedOn, nameOfPlace, type Place } from './places';
+import { markerOn, nameOfPlace, type Place } from './places';
 import type { DataEntry } from './record';
 import { moveCommand, namingLine, restoreCommand, sourceLine, useCopyCommand } from './volumes/advice';
 import { nodesText } from './volumes/location';
@@ -132,5 +132,5 @@ function describeLeft(
 /** True if a node has the marked files, or couldn't be read. */
 function mayStillHave(node: ApiNode, entry: DataEntry, { disks }: Inventory): boolean {
   const disk = disks.get(node.ID);
-  return disk === undefined || isMarkedOn(entry, disk) === true;
+  return disk === undefined || markerOn(entry, disk) === 'present';
 }

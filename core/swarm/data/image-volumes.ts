@@ -50,7 +50,7 @@ export interface Workload {
   /** Undefined if the image wasn't read. */
   image?: ImageFacts;
   /** Returns true if a task has written files to its unnamed volume at this path. Default: unknown. */
-  hasWritten?: (path: string) => boolean;
+  hasUnnamedFilesAt?: (path: string) => boolean;
 }
 
 /** Lists the paths at which each task gets a new, unnamed volume. */
@@ -106,7 +106,7 @@ export function mountsKey(spec: Pick<ServiceSpec, 'Name' | 'Labels'>, path: stri
  */
 export type VolumeUse = 'data' | 'disposable' | 'unclear' | 'unused';
 
-/** @param path one of {@link unnamedPaths} */
+/** Decides what an unnamed volume is used for. @param path one of {@link unnamedPaths} */
 export function useOf(workload: Workload, path: string, policies: VolumePolicies = {}): VolumeUse {
   const { spec } = workload;
   const above = placeAbove(spec, path);
@@ -116,7 +116,7 @@ export function useOf(workload: Workload, path: string, policies: VolumePolicies
   // WordPress copies its code into its `VOLUME` at each start, and keeps a site's own files in this folder.
   if (mountsIn(spec).some(({ Target }) => Target === `${path}/wp-content`)) return 'disposable';
   const isDatabase = isDatabaseAt(workload, path);
-  if (isDatabase && seemsUnused(workload, path) && !workload.hasWritten?.(path)) return 'unused';
+  if (isDatabase && seemsUnused(workload, path) && !workload.hasUnnamedFilesAt?.(path)) return 'unused';
   if ((withoutUpdateStop(spec).Mode.Replicated?.Replicas ?? 1) === 1) return 'data';
   // Replicas that share the volume above expect to share this part of it too. No database allows that.
   return above && !isDatabase ? 'data' : 'unclear';
@@ -165,61 +165,78 @@ export function keepImageVolumes(
   around: MountContext,
 ): ServiceSpec {
   const plain = { ...workload, spec: withoutKeptMounts(workload.spec) };
-  const earlier = new Map(
-    [before ?? [], workload.spec]
-      .flat()
-      .flatMap(keptMounts)
-      .map((mount) => [mount.Target, mount]),
-  );
-  const staying = before ? [...earlier.values()].flatMap((mount) => stillKept(mount, before, plain, around) ?? []) : [];
+  const staying: ApiMount[] = [];
+  if (before) {
+    const earlier = [...keptMounts(before), ...keptMounts(workload.spec)];
+    const byTarget = new Map(earlier.map((mount) => [mount.Target, mount]));
+    for (const mount of byTarget.values()) {
+      const kept = stillKept(mount, before, plain, around);
+      if (kept) staying.push(kept);
+    }
+  }
   const added = unnamedPaths(plain)
     .filter((path) => useOf(plain, path, around.policies) === 'data' && !staying.some(({ Target }) => Target === path))
     .map((path) => keepingMount(plain, path, around));
   return withKeptMounts(plain.spec, [...staying, ...added]);
 }
 
+/** Returns what a kept mount becomes in the next version of its service; undefined if that version doesn't get it. */
 function stillKept(mount: ApiMount, before: ServiceSpec, next: Workload, around: MountContext): ApiMount | undefined {
   const { spec, image } = next;
   const path = mount.Target;
   const isUnnamed = unnamedPaths(next).includes(path);
-  if (!isUnnamed && mountAbove(spec, path)?.Target === path) return undefined;
-  if (useOf(next, path, around.policies) === 'disposable') return undefined;
+  const isMountedByComposeFile = !isUnnamed && mountAbove(spec, path)?.Target === path;
+  if (isMountedByComposeFile) return undefined;
+  const use = useOf(next, path, around.policies);
+  if (use === 'disposable') return undefined;
   const getsMoreReplicas = replicasOf(spec) > replicasOf(withoutUpdateStop(before));
-  if (getsMoreReplicas && useOf(next, path, around.policies) !== 'data') return undefined;
-  const [place, above] = [placeIn(mount), placeAbove(before, path)];
+  if (getsMoreReplicas && use !== 'data') return undefined;
+  // An image that wasn't read may still have the VOLUME.
   const mayBeUnnamed = isUnnamed || !image;
-  if (above?.subpath && isSamePlace(above, place)) return mayBeUnnamed ? mountWithin(spec, path) : undefined;
+  const above = placeAbove(before, path);
+  // A subfolder of a declared mount follows that mount. Without the VOLUME, the declared mount covers the path by itself.
+  const isSubfolder = above?.subpath && isSamePlace(above, placeIn(mount));
+  if (isSubfolder) return mayBeUnnamed ? mountWithin(spec, path) : undefined;
   if (mayBeUnnamed) return mount;
   // Redis 8 still writes to /data, but has dropped its VOLUME.
   const isSameProgram = repositoryOf(imageOf(spec)) === repositoryOf(imageOf(before));
   return isSameProgram && image.volumes.length === 0 ? mount : undefined;
 }
 
-/** Prefers the volume or folder above, so that its backups, moves and restores include the files. */
+/**
+ * Returns the mount that keeps the files of a `VOLUME`. It prefers a subfolder of the volume or folder above, so that its
+ * backups, moves and restores include the files. For example, with `data:/var/lib/postgresql`, the `VOLUME`
+ * /var/lib/postgresql/data gets the subfolder `data` of that volume. In all other cases, it gets a volume of its own.
+ */
 function keepingMount({ spec, image }: Workload, path: string, { nodes, disks, specs }: MountContext): ApiMount {
   const above = placeAbove(spec, path);
   const own = ownMount(spec, path);
   // A node that joins later has no subfolder for a global service.
   if (isGlobal(spec.Mode)) return own;
-  if (!above || above.isRemote || isTemplate(above) || [...disks.values()].some((disk) => !rootsOf(above, disk)))
-    return own;
-  const isTwin = (other: ServiceSpec): boolean =>
+  if (!above) return own;
+  // The subfolder has to be created on the node's disk, before the task starts.
+  if (above.isRemote || isTemplate(above)) return own;
+  if ([...disks.values()].some((disk) => !rootsOf(above, disk))) return own;
+  // Two databases that share the volume above would get the same subfolder.
+  const getsSameSubfolder = (other: ServiceSpec): boolean =>
     other.Name !== spec.Name &&
     placeAbove(other, path)?.source === above.source &&
     repositoryOf(imageOf(other)) === repositoryOf(imageOf(spec)) &&
     useOf({ spec: withoutKeptMounts(other), image }, path) === 'data';
-  if (isDatabaseAt({ spec, image }, path) && specs.some(isTwin)) return own;
-  const isOld = (node: ApiNode): boolean =>
+  if (isDatabaseAt({ spec, image }, path) && specs.some(getsSameSubfolder)) return own;
+  const lacksSubpath = (node: ApiNode): boolean =>
     !isStaleJoin(node) && !supportsSubpath(node.Description.Engine.EngineVersion);
-  if (above.kind === 'volume' && nodes.some(isOld)) return own;
+  if (above.kind === 'volume' && nodes.some(lacksSubpath)) return own;
   return mountWithin(spec, path) ?? own;
 }
 
+/** Returns the mount of the named volume that stands for one `VOLUME` of one service. */
 export function ownMount(spec: ServiceSpec, path: string): ApiMount {
   const Labels = { [STACK_LABEL]: stackOf(spec) ?? '' };
   return { Type: 'volume', Source: ownVolume(spec, path), Target: path, VolumeOptions: { Labels } };
 }
 
+/** Returns a mount of the subfolder that a path has in the mount above it. */
 function mountWithin(spec: ServiceSpec, path: string): ApiMount | undefined {
   const [mount, place] = [mountAbove(spec, path), placeAbove(spec, path)];
   if (!mount || !place) return undefined;

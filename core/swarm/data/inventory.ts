@@ -32,17 +32,19 @@ export interface Inventory extends SwarmSnapshot {
   disks: Disks;
 }
 
+/** Adds to a spec what the inventory knows of its image and its unnamed volumes. */
 export function workloadOf(spec: ServiceSpec, { images, disks, record }: Inventory): Workload {
-  const hasWritten = (path: string): boolean => {
-    const isThere = (one: DataEntry | UnnamedVolume): boolean =>
+  const hasUnnamedFilesAt = (path: string): boolean => {
+    const isAtPath = (one: DataEntry | UnnamedVolume): boolean =>
       one.kind === 'unnamed' && one.service === spec.Name && one.path === path;
     const hasFiles = (disk: Disk): boolean =>
-      unnamedOn(disk).some((one) => isThere(one) && contentOf(one, disk) === 'files');
-    return record.entries.some(isThere) || [...disks.values()].some(hasFiles);
+      unnamedOn(disk).some((one) => isAtPath(one) && contentOf(one, disk) === 'files');
+    return record.entries.some(isAtPath) || [...disks.values()].some(hasFiles);
   };
-  return { spec, image: images.get(imageOf(spec)), hasWritten };
+  return { spec, image: images.get(imageOf(spec)), hasUnnamedFilesAt };
 }
 
+/** Returns those nodes of an entry that are still in the swarm. */
 export function nodesOf({ nodes }: Pick<DataEntry, 'nodes'>, snapshot: SwarmSnapshot): ApiNode[] {
   return snapshot.nodes.filter(({ ID }) => nodes.some(({ id }) => id === ID));
 }
@@ -54,6 +56,7 @@ export function homesOf(service: ApiService, inventory: Inventory): ApiNode[] {
   return nodesOf({ nodes: recordedFor(service.Spec.Name, inventory).flatMap(({ nodes }) => nodes) }, inventory);
 }
 
+/** Lists a service's entries in the record, without the disposable ones. */
 export function recordedFor(service: string, { record }: Inventory): DataEntry[] {
   return record.entries.filter((entry) => entry.service === service && !isDisposable(entry, record.policies));
 }
@@ -70,12 +73,16 @@ export function mountedData(
 ): DataEntry[] {
   const { spec } = workload;
   const ofImage = dataPaths(workload);
-  return [...new Set([...ofImage, ...mountsIn(spec).map(({ Target }) => normalPath(Target))])].flatMap((path) => {
+  const targets = mountsIn(spec).map(({ Target }) => normalPath(Target));
+  const entries: DataEntry[] = [];
+  for (const path of new Set([...ofImage, ...targets])) {
     const place = placeAt(workload, path);
-    if (!place || mountAbove(spec, path)?.ReadOnly || isDisposable(place, policies)) return [];
-    if (place.kind === 'folder' && (isOfSystem(place.source) || isGlobal(spec.Mode))) return [];
-    return { ...place, ...entryFor(spec, path, nodes), isOfImage: ofImage.includes(path) || undefined };
-  });
+    if (!place || mountAbove(spec, path)?.ReadOnly || isDisposable(place, policies)) continue;
+    // Such a folder belongs to the node, like the Docker socket or the working folder of an agent.
+    if (place.kind === 'folder' && (isOfSystem(place.source) || isGlobal(spec.Mode))) continue;
+    entries.push({ ...place, ...entryFor(spec, path, nodes), isOfImage: ofImage.includes(path) || undefined });
+  }
+  return entries;
 }
 
 function entryFor(spec: ServiceSpec, path: string, nodes: readonly ApiNode[]): Omit<DataEntry, keyof Place> {
@@ -102,40 +109,51 @@ export function rescuePlace(spec: ServiceSpec, path: string): Place {
  * data is still in the recorded volume, as long as that has its files.
  */
 export function unnamedData(service: ApiService, inventory: Inventory): DataEntry[] {
-  const { Spec } = service;
-  const workload = workloadOf(Spec, inventory);
+  const workload = workloadOf(service.Spec, inventory);
   const recorded = recordedUnnamed(service, inventory);
   if (!workload.image) return recorded;
+  const mayStillHaveFiles = (entry: DataEntry): boolean =>
+    nodesOf(entry, inventory).some(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID)));
   const paths = unnamedPaths(workload).filter((path) => useOf(workload, path, inventory.record.policies) === 'data');
   return paths.flatMap((path) => {
-    const intact = recorded.filter(
-      (entry) =>
-        entry.path === path && nodesOf(entry, inventory).some(({ ID }) => mayHaveFiles(entry, inventory.disks.get(ID))),
-    );
+    const intact = recorded.filter((entry) => entry.path === path && mayStillHaveFiles(entry));
     if (intact.length > 0) return intact;
-    return homesOf(service, inventory).flatMap((node): DataEntry[] => {
-      const { source } = unnamedOf(service, node, inventory).find((volume) => volume.path === path) ?? {};
-      // A stop for an update may have deleted the container, after its files were rescued.
-      if (source === undefined && inventory.disks.has(node.ID) && !isStoppedForUpdate(Spec)) return [];
-      const entry: DataEntry = {
-        kind: 'unnamed',
-        source: source ?? '',
-        ...entryFor(Spec, path, [node]),
-        isOfImage: true,
-      };
-      // Many images declare a `VOLUME` that nothing writes to. A database may write its first file at any moment.
-      const isIdle = ['empty', 'unchanged'].includes(contentOf(entry, inventory.disks.get(node.ID)));
-      return isIdle && !isDatabaseAt(workload, path) ? [] : [entry];
-    });
+    return homesOf(service, inventory)
+      .map((node) => newestUnnamedEntry(service, path, node, inventory))
+      .filter((entry) => entry !== undefined);
   });
+}
+
+/** Returns the entry for the newest unnamed volume at a path; undefined if the node is known to have no data there. */
+function newestUnnamedEntry(
+  service: ApiService,
+  path: string,
+  node: ApiNode,
+  inventory: Inventory,
+): DataEntry | undefined {
+  const { Spec } = service;
+  const disk = inventory.disks.get(node.ID);
+  const volume = unnamedOf(service, node, inventory).find((one) => one.path === path);
+  // A stop for an update may have deleted the container, after its files were rescued.
+  if (!volume && disk && !isStoppedForUpdate(Spec)) return undefined;
+  const entry: DataEntry = {
+    kind: 'unnamed',
+    source: volume?.source ?? '',
+    ...entryFor(Spec, path, [node]),
+    isOfImage: true,
+  };
+  // A database may write its first file at any moment.
+  if (isDatabaseAt(workloadOf(Spec, inventory), path)) return entry;
+  // Many images declare a `VOLUME` that nothing writes to.
+  return ['empty', 'unchanged'].includes(contentOf(entry, disk)) ? undefined : entry;
 }
 
 /** Lists the recorded unnamed volumes of a service that has neither got a mount for them, nor given them up. */
 export function recordedUnnamed({ Spec }: ApiService, inventory: Inventory): DataEntry[] {
-  const isOpen = (path: string): boolean =>
+  const needsMount = (path: string): boolean =>
     !mountsIn(Spec).some(({ Source, Target }) => Source && Target === path) &&
     useOf(workloadOf(Spec, inventory), path, inventory.record.policies) !== 'disposable';
-  return recordedFor(Spec.Name, inventory).filter(({ kind, path }) => kind === 'unnamed' && isOpen(path));
+  return recordedFor(Spec.Name, inventory).filter(({ kind, path }) => kind === 'unnamed' && needsMount(path));
 }
 
 /** Lists the data of a service: as it runs, or as it was recorded if the swarm doesn't have the service. */
@@ -153,6 +171,7 @@ export function dataOf(name: string, inventory: Inventory): DataEntry[] {
   return [...unnamedData(service, inventory), ...remembered, ...others];
 }
 
+/** True if a workload has the entry's volume or folder at the entry's path. */
 export function isStillMounted(entry: DataEntry, workload: Workload): boolean {
   return isSamePlace(entry, placeAt(workload, entry.path));
 }

@@ -52,39 +52,73 @@ export interface NextTask {
   carried: ReadonlyMap<string, Place>;
 }
 
-/** Lists the data that the next task of a service would start without. */
+/**
+ * Lists the data that the next task of a service would start without. For example, `db` has its rows in `shop_data`:
+ * - Somebody has deleted that volume: the data is missing ({@link MissingData}).
+ * - The compose file now mounts the empty `shop_rows` instead: the data is left behind ({@link LeftData}).
+ */
 export function findLosses(task: NextTask, inventory: Inventory): Loss[] {
-  const { spec, others } = task;
-  const next = workloadOf(spec, inventory);
-  const isRemoved = (name: string): boolean => name !== spec.Name && !others.some(({ Name }) => Name === name);
-  const predecessors = [...new Set(inventory.record.entries.map(({ service }) => service))].filter(isRemoved);
-  const missing = [
-    ...missingData(spec.Name, inventory).flatMap((loss) => missedBy(next, loss, inventory) ?? []),
-    ...predecessors.flatMap((name) => missingData(name, inventory)).filter(({ entry }) => isStillMounted(entry, next)),
-  ];
-  const isMounted = ({ source }: DataEntry): boolean => mountsIn(spec).some(({ Source }) => Source === source);
-  // A renamed service may get a new image in the same change.
-  const isInherited = (entry: DataEntry): boolean =>
-    entry.isOfImage === true && isMounted(entry) && repositoryOf(entry.image) === repositoryOf(imageOf(spec));
-  const inherited = serviceNamed(spec.Name, inventory) ? [] : predecessors.flatMap((name) => dataOf(name, inventory));
-  const entries = [...dataOf(spec.Name, inventory), ...inherited.filter(isInherited)];
-  // The image names the folder that matters within a volume.
-  const isAboveData = (entry: DataEntry): boolean =>
-    isMounted(entry) &&
-    entries.some(({ path, isOfImage }) => isOfImage && path !== entry.path && isWithin(path, entry.path));
+  const { spec } = task;
+  const entries = dataBefore(task, inventory);
   const left = entries
-    .filter((entry) => !isAboveData(entry))
-    .flatMap((entry) => leftBy(task, entry, entries, inventory) ?? []);
-  const isStopped = spec.Mode.Replicated?.Replicas === 0 && !isAnyJob(spec);
-  return [...(isStopped ? [] : missing), ...left];
+    .filter((entry) => !containsDataPath(entry, entries, spec))
+    .map((entry) => findLeftData(task, entry, entries, inventory))
+    .filter((loss) => loss !== undefined);
+  const startsNoTask = spec.Mode.Replicated?.Replicas === 0 && !isAnyJob(spec);
+  if (startsNoTask) return left;
+  return [...findMissingData(task, inventory), ...left];
 }
 
+/** Names the recorded services that the stack no longer has. The next task may be one of them under a new name. */
+function removedServices({ spec, others }: NextTask, { record }: Inventory): string[] {
+  const remaining = [spec, ...others].map(({ Name }) => Name);
+  const recorded = new Set(record.entries.map(({ service }) => service));
+  return [...recorded].filter((name) => !remaining.includes(name));
+}
+
+/** Lists a service's own data. A new service also gets the data of the removed service that it was renamed from. */
+function dataBefore(task: NextTask, inventory: Inventory): DataEntry[] {
+  const { spec } = task;
+  const own = dataOf(spec.Name, inventory);
+  if (serviceNamed(spec.Name, inventory)) return own;
+  // Only the repositories are compared, as a renamed service may get a new version in the same change.
+  const isInherited = (entry: DataEntry): boolean =>
+    entry.isOfImage === true && mountsSource(spec, entry) && repositoryOf(entry.image) === repositoryOf(imageOf(spec));
+  const ofRemoved = removedServices(task, inventory).flatMap((name) => dataOf(name, inventory));
+  return [...own, ...ofRemoved.filter(isInherited)];
+}
+
+/**
+ * True for a mount that stays, and in which the image names the folder that matters. Only that folder is judged: for a
+ * volume at /var/lib/postgresql, that may be /var/lib/postgresql/18/docker.
+ */
+function containsDataPath(entry: DataEntry, entries: readonly DataEntry[], next: ServiceSpec): boolean {
+  if (!mountsSource(next, entry)) return false;
+  return entries.some(({ path, isOfImage }) => isOfImage && path !== entry.path && isWithin(path, entry.path));
+}
+
+function mountsSource(spec: ServiceSpec, { source }: DataEntry): boolean {
+  return mountsIn(spec).some(({ Source }) => Source === source);
+}
+
+/** Lists the recorded data that the next task would look for, and that is gone from the disks. */
+function findMissingData(task: NextTask, inventory: Inventory): MissingData[] {
+  const next = workloadOf(task.spec, inventory);
+  const own = missingData(task.spec.Name, inventory)
+    .map((loss) => missedBy(next, loss, inventory))
+    .filter((loss) => loss !== undefined);
+  const ofRemoved = removedServices(task, inventory).flatMap((name) => missingData(name, inventory));
+  return [...own, ...ofRemoved.filter(({ entry }) => isStillMounted(entry, next))];
+}
+
+/** Keeps one loss for each service, volume or folder, and reason. */
 export function oncePerSource<One extends Loss>(losses: readonly One[]): One[] {
   const isSame = (one: Loss, other: Loss): boolean =>
     one.entry.service === other.entry.service && one.entry.source === other.entry.source && one.reason === other.reason;
   return losses.filter((loss, index) => losses.findIndex((other) => isSame(loss, other)) === index);
 }
 
+/** Returns undefined if the next task no longer mounts the missing data, or finds the files in a new mount. */
 function missedBy(next: Workload, loss: MissingData, inventory: Inventory): MissingData | undefined {
   const { entry } = loss;
   if (entry.kind !== 'unnamed') return isStillMounted(entry, next) ? loss : undefined;
@@ -94,7 +128,22 @@ function missedBy(next: Workload, loss: MissingData, inventory: Inventory): Miss
   return isFilled(place, next.spec, inventory) ? undefined : { ...loss, entry: { ...entry, ...place } };
 }
 
-function leftBy(
+/** A change of a service, as it concerns one entry of its data. */
+interface Comparison {
+  task: NextTask;
+  next: Workload;
+  /** Undefined if the swarm doesn't have the entry's service. */
+  running: ServiceSpec | undefined;
+  entry: DataEntry;
+  /** Where the entry's files are when the next task starts. */
+  files: Place;
+  /** All data of the service so far. */
+  entries: readonly DataEntry[];
+  inventory: Inventory;
+}
+
+/** Returns undefined if the next task finds the entry's files, or if there are none to lose. */
+function findLeftData(
   task: NextTask,
   entry: DataEntry,
   entries: readonly DataEntry[],
@@ -103,63 +152,73 @@ function leftBy(
   const next = workloadOf(task.spec, inventory);
   const nodes = nodesThatMayHave(entry, inventory);
   if (nodes.length === 0 || isGivenUp(entry, next, inventory)) return undefined;
+
   const running = serviceNamed(entry.service, inventory)?.Spec;
-  const before = running && workloadOf(running, inventory);
-  const old = entry.kind === 'unnamed' && running ? task.carried.get(entry.path) : entry;
-  if (!old) return { entry, nodes, reason: 'unreadable' };
+  const files = entry.kind === 'unnamed' && running ? task.carried.get(entry.path) : entry;
+  if (!files) return { entry, nodes, reason: 'unreadable' };
+  const comparison = { task, next, running, entry, files, entries, inventory };
 
-  const leadsToData = (path: string): boolean => {
-    const place = placeAt(next, path);
-    // The same files at a path above or below are in the wrong folder for the program.
-    if (isSamePlace(old, place)) return path === entry.path || !areNested(path, entry.path);
-    if (!place || isWithin(nameOfPlace(old), nameOfPlace(place))) return false;
-    // Nobody can look into another folder of the same share.
-    return !(place.isRemote && place.source === old.source) && isFilled(place, next.spec, inventory);
-  };
-  const known = before?.image
-    ? dataPaths(before)
-    : entries.filter(({ isOfImage }) => isOfImage).map(({ path }) => path);
-  const wanted = dataPaths(next);
-  const isAbandoned = known.some((path) => isWithin(path, entry.path) && !wanted.includes(path));
-  // If the old image has named no folder, any volume may hold the database that the new image looks for.
-  const mayBeDatabase = before?.image !== undefined && known.length === 0 && !isScratch(entry.path);
-  const successors = wanted.filter((path) => {
-    if (mayBeDatabase) return isDatabaseAt(next, path) && placeAt(next, path) !== undefined;
-    return entry.isOfImage && isAbandoned && !known.includes(path);
-  });
-  if (successors.some(leadsToData)) return undefined;
-  if (successors.length > 0) return { entry, nodes, reason: 'image', path: successors[0] };
-  if (leadsToData(entry.path)) return undefined;
+  const newPaths = newDataPaths(comparison);
+  if (newPaths.some((path) => findsDataAt(path, comparison))) return undefined;
+  if (newPaths.length > 0) return { entry, nodes, reason: 'image', path: newPaths[0] };
 
+  if (findsDataAt(entry.path, comparison)) return undefined;
   const loss: LeftData = { entry, nodes, reason: 'mount', place: placeAt(next, entry.path) };
-  return wanted.includes(entry.path) ? loss : unlessHarmless(loss, { task, entries, running, leadsToData }, next);
+  if (dataPaths(next).includes(entry.path)) return loss;
+  return unlessHarmless(loss, comparison);
 }
 
-interface Comparison {
-  task: NextTask;
-  /** All data of the service so far. */
-  entries: readonly DataEntry[];
-  running?: ServiceSpec;
-  /** True if the next task finds data at this path. */
-  leadsToData: (path: string) => boolean;
+/**
+ * Lists the paths at which the next image looks for the entry's data instead of the old path. For example, PostgreSQL 17
+ * uses /var/lib/postgresql/data, and 18 uses /var/lib/postgresql/18/docker.
+ */
+function newDataPaths({ next, running, entry, entries, inventory }: Comparison): string[] {
+  const before = running && workloadOf(running, inventory);
+  const recordedPaths = entries.filter(({ isOfImage }) => isOfImage).map(({ path }) => path);
+  const oldPaths = before?.image ? dataPaths(before) : recordedPaths;
+  const nextPaths = dataPaths(next);
+
+  // If the old image has named no folder, any volume may hold the database that the new image looks for.
+  const mayBeDatabase = before?.image !== undefined && oldPaths.length === 0 && !isScratch(entry.path);
+  if (mayBeDatabase) return nextPaths.filter((path) => isDatabaseAt(next, path) && placeAt(next, path) !== undefined);
+
+  const dropsOldPath = oldPaths.some((path) => isWithin(path, entry.path) && !nextPaths.includes(path));
+  if (!entry.isOfImage || !dropsOldPath) return [];
+  return nextPaths.filter((path) => !oldPaths.includes(path));
+}
+
+/** True if the next task has data at a path: the entry's files, or other files, such as a copy that the user has made. */
+function findsDataAt(path: string, { next, entry, files, inventory }: Comparison): boolean {
+  const place = placeAt(next, path);
+  if (!place) return false;
+  // The same files at a path above or below are in the wrong folder for the program.
+  if (isSamePlace(files, place)) return path === entry.path || !areNested(path, entry.path);
+  // So are the files in a subfolder of the new place.
+  if (isWithin(nameOfPlace(files), nameOfPlace(place))) return false;
+  // Nobody can look into another folder of the same share.
+  if (place.isRemote && place.source === files.source) return false;
+  return isFilled(place, next.spec, inventory);
 }
 
 /** Judges the change of a mount whose path the image doesn't name, so that the program may use another one. */
-function unlessHarmless(
-  loss: LeftData,
-  { task, entries, running, leadsToData }: Comparison,
-  next: Workload,
-): LeftData | undefined {
-  const { entry } = loss;
+function unlessHarmless(loss: LeftData, comparison: Comparison): LeftData | undefined {
+  const { task, next, running, entry, entries } = comparison;
   const mounted = mountedData(next);
   const added = mounted.filter(({ path }) => !entries.some((other) => other.path === path));
+
+  // The old path has no mount, and the volume is at another path: uploads:/uploads becomes uploads:/files.
   const moved = mounted.find((other) => isSamePlace(entry, other));
-  if (moved && !loss.place)
-    return added.includes(moved) ? movedTarget({ ...loss, path: moved.path }, task.spec, running) : undefined;
+  if (moved && !loss.place) {
+    if (!added.includes(moved)) return undefined;
+    return movedTarget({ ...loss, path: moved.path }, task.spec, running);
+  }
+
+  // Another volume or folder is mounted at the path, or above or below it.
   const nearby = added.find(({ path }) => areNested(path, entry.path));
-  if (nearby && leadsToData(nearby.path)) return undefined;
-  if (loss.place ?? nearby) return { ...loss, place: loss.place ?? nearby };
-  // A worker may no longer need the uploads that its web service keeps.
+  if (nearby && findsDataAt(nearby.path, comparison)) return undefined;
+  const replacement = loss.place ?? nearby;
+  if (replacement) return { ...loss, place: replacement };
+  // The mount is removed. A worker may no longer need the uploads that its web service keeps.
   const isStillUsed = task.others.some((spec) => !isAnyJob(spec) && isStillMounted(entry, { spec }));
   return isStillUsed || isScratch(entry.path) ? undefined : loss;
 }
@@ -187,8 +246,11 @@ function isGivenUp({ path }: DataEntry, next: Workload, { record: { policies } }
 
 /** True if a service finds data in a place that is new to it. A volume on other storage finds its data by its options. */
 function isFilled(place: Place, spec: ServiceSpec, inventory: Inventory): boolean {
-  const disks = nodesFor(place, spec, inventory).flatMap(({ ID }) => inventory.disks.get(ID) ?? []);
-  return place.isRemote ?? disks.some((disk) => mayHaveFiles(place, disk));
+  if (place.isRemote) return true;
+  return nodesFor(place, spec, inventory).some(({ ID }) => {
+    const disk = inventory.disks.get(ID);
+    return disk !== undefined && mayHaveFiles(place, disk);
+  });
 }
 
 /** Returns the nodes on which a service may get a place. Files on other nodes, such as an old copy, are of no use to it. */

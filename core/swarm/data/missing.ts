@@ -1,5 +1,5 @@
 /** Finds recorded data that is no longer on the disks. */
-import type { ApiNode } from '../../docker/types';
+import type { ApiNode, ApiService } from '../../docker/types';
 import { nameOf } from '../nodes';
 import { isGlobal } from '../services/mode';
 import { isStoppedForUpdate } from '../services/stop-for-update';
@@ -14,7 +14,7 @@ import {
   recordedUnnamed,
   workloadOf,
 } from './inventory';
-import { contentOf, isMarkedOn, isTemplate, mayHaveFiles } from './places';
+import { contentOf, isTemplate, markerOn, mayHaveFiles } from './places';
 import type { DataEntry } from './record';
 import { replicasOf } from './volumes/choose-nodes';
 import { pinOf } from './volumes/marks';
@@ -34,30 +34,41 @@ export function missingData(name: string, inventory: Inventory): MissingData[] {
   const entries = recordedFor(name, inventory).filter((entry) => !entry.isRemote && !isTemplate(entry));
   if (!service)
     return entries.filter((entry) => !isAnywhere(entry, inventory)).map((entry) => ({ entry, reason: 'missing' }));
+  return [...missingMounts(service, entries, inventory), ...missingUnnamed(service, inventory)];
+}
+
+/** Checks the recorded volumes and folders that a running service still mounts. */
+function missingMounts(service: ApiService, entries: readonly DataEntry[], inventory: Inventory): MissingData[] {
   const { Spec } = service;
   const workload = workloadOf(Spec, inventory);
   const homes = homesOf(service, inventory);
   const staysTogether = replicasOf(Spec) === 1 || pinOf(Spec) !== undefined;
   const hasOneCopy = homes.length === 1 && !isGlobal(Spec.Mode) && staysTogether;
-  const mounted = entries
-    .filter((entry) => isStillMounted(entry, workload))
-    .flatMap((entry) => {
-      // A further replica gets a new copy on its node.
-      const nodes = hasOneCopy ? homes : nodesOf(entry, { ...inventory, nodes: homes });
-      return nodes.flatMap((node): MissingData[] => {
-        const reason = reasonOn(node, entry, isDatabaseAt(workload, entry.path), inventory);
-        return reason ? [{ entry, reason, node }] : [];
-      });
-    });
-  // A service that is stopped for its update is about to get its mounts, and its files may have moved already.
-  const unnamed = (isStoppedForUpdate(Spec) ? [] : recordedUnnamed(service, inventory)).filter(
-    (entry) =>
-      entry.hadFiles &&
-      nodesOf(entry, inventory).every(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'missing'),
-  );
-  return [...mounted, ...unnamed.map((entry): MissingData => ({ entry, reason: 'missing' }))];
+  const missing: MissingData[] = [];
+  for (const entry of entries) {
+    if (!isStillMounted(entry, workload)) continue;
+    // A single copy has to be wherever the service runs now. A further replica gets a new copy on its node.
+    const nodes = hasOneCopy ? homes : nodesOf(entry, { ...inventory, nodes: homes });
+    for (const node of nodes) {
+      const reason = reasonOn(node, entry, isDatabaseAt(workload, entry.path), inventory);
+      if (reason) missing.push({ entry, reason, node });
+    }
+  }
+  return missing;
 }
 
+/** Finds the unnamed volumes that had files, and that swarm has deleted with their tasks. */
+function missingUnnamed(service: ApiService, inventory: Inventory): MissingData[] {
+  // A service that is stopped for its update is about to get its mounts, and its files may have moved already.
+  if (isStoppedForUpdate(service.Spec)) return [];
+  const isGone = (entry: DataEntry): boolean =>
+    nodesOf(entry, inventory).every(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'missing');
+  return recordedUnnamed(service, inventory)
+    .filter((entry) => entry.hadFiles && isGone(entry))
+    .map((entry) => ({ entry, reason: 'missing' }));
+}
+
+/** Returns why a node lacks the data of an entry; undefined if it may have the data, or there was none to lose. */
 function reasonOn(
   node: ApiNode,
   entry: DataEntry,
@@ -69,7 +80,7 @@ function reasonOn(
   const hadFiles = entry.hadFiles ?? former.some(({ ID }) => contentOf(entry, inventory.disks.get(ID)) === 'files');
   if (!former.includes(node) && !hadFiles) return undefined;
   if (contentOf({ ...entry, subpath: undefined }, disk) === 'missing') return 'missing';
-  if (entry.isMarked && isMarkedOn(entry, disk) === false) return 'replaced';
+  if (entry.isMarked && markerOn(entry, disk) === 'absent') return 'replaced';
   // Other programs may delete all their files, but a database doesn't: somebody else has, or its disk isn't mounted.
   if (isDatabase && entry.hadFiles && !mayHaveFiles(entry, disk)) return 'empty';
   return undefined;
@@ -81,9 +92,13 @@ function isAnywhere(entry: DataEntry, { nodes, disks }: Inventory): boolean {
     const disk = disks.get(node.ID);
     const wasThere = entry.nodes.length === 0 || entry.nodes.some(({ name }) => name === nameOf(node));
     if (!disk) return wasThere;
-    // The restore of a whole machine brings the files back, but not the marker.
-    const isRestored = wasThere && !entry.nodes.some(({ id }) => id === node.ID) && mayHaveFiles(entry, disk);
-    if (entry.isMarked) return isRestored || (isMarkedOn(entry, disk) ?? mayHaveFiles(entry, disk));
-    return entry.hadFiles ? mayHaveFiles(entry, disk) : contentOf(entry, disk) !== 'missing';
+    if (!entry.isMarked) return entry.hadFiles ? mayHaveFiles(entry, disk) : contentOf(entry, disk) !== 'missing';
+
+    const marker = markerOn(entry, disk);
+    if (marker === 'present') return true;
+    // The restore of a whole machine brings the files back, but not the marker. The node then has a new id.
+    const isRestoredMachine = wasThere && !entry.nodes.some(({ id }) => id === node.ID);
+    if (marker === 'absent' && !isRestoredMachine) return false;
+    return mayHaveFiles(entry, disk);
   });
 }

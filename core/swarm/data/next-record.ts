@@ -1,11 +1,11 @@
-/** Decides what the record says after a look at the nodes. */
+/** Decides what the record says after the nodes were read. */
 import { type Agreements } from '../../agreements';
 import type { ApiService } from '../../docker/types';
 import { isAnyJob } from '../services/mode';
 import { isComplete } from '../services/tasks';
 import { dataOf, type Inventory, recordedFor } from './inventory';
 import { missingData, type MissingData } from './missing';
-import { contentOf, type Disks, isInspected, isMarkedOn, isSamePlace, rootsOf } from './places';
+import { contentOf, type Disks, isInspected, isSamePlace, markerOn, rootsOf } from './places';
 import type { DataEntry } from './record';
 import { pinOf } from './volumes/marks';
 
@@ -52,7 +52,7 @@ export function isLossAgreed(service: string, inventory: Inventory, agreements: 
 export function hasPassedCheck(service: string, checked: Inventory, now: Inventory): boolean {
   const wasSeen = ({ entry, node }: MissingData): boolean => {
     const disk = node && checked.disks.get(node.ID);
-    return isInspected(entry, disk) && isMarkedOn(entry, disk) !== true;
+    return isInspected(entry, disk) && markerOn(entry, disk) !== 'present';
   };
   return missingData(service, checked).length === 0 && missingData(service, now).every(wasSeen);
 }
@@ -68,7 +68,7 @@ function asFound(entry: DataEntry, all: Disks): DataEntry | undefined {
     ...entry,
     nodes,
     isRemote: disks.some((disk) => !rootsOf(entry, disk)) || undefined,
-    isMarked: disks.every((disk) => isMarkedOn(entry, disk)) || undefined,
+    isMarked: disks.every((disk) => markerOn(entry, disk) === 'present') || undefined,
     hadFiles: disks.some((disk) => contentOf(entry, disk) === 'files') || undefined,
   };
 }

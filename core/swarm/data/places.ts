@@ -5,6 +5,7 @@ import type { ApiListedContainer, ApiMount, ApiVolume, ServiceSpec } from '../..
 import { areNested, isWithin } from './paths';
 import { isLocal, mountsIn } from './volumes/local';
 
+/** A volume or a folder of a node, or a subfolder of either, such as `data` in the volume `shop_db`. */
 export interface Place {
   /** `unnamed`: a volume that Docker has made for one container, and deletes with it. */
   kind: 'volume' | 'folder' | 'unnamed';
@@ -134,6 +135,7 @@ export function pathsToInspect(place: Place, disk: Disk): string[] {
 
 const BY_WEIGHT: readonly Content[] = ['files', 'unknown', 'unchanged', 'empty', 'other'];
 
+/** Says what a node has in a place. A template stands for several volumes: then files in any of them count. */
 export function contentOf(place: Place, disk: Disk | undefined): Content {
   const roots = disk && rootsOf(place, disk);
   if (!roots) return 'unknown';
@@ -172,10 +174,11 @@ export function markersOf(place: Place, disk: Disk | undefined): string[] {
     : [];
 }
 
-/** Returns undefined if the node has no such local volume, or its marker can't be read. */
-export function isMarkedOn(place: Place, disk: Disk | undefined): boolean | undefined {
+/** Returns `unknown` if the node has no such local volume, or its marker can't be read. */
+export function markerOn(place: Place, disk: Disk | undefined): 'present' | 'absent' | 'unknown' {
   const [content = 'unknown'] = markersOf(place, disk).map((marker) => disk?.paths.get(marker)?.content);
-  return content === 'unknown' ? undefined : content !== 'missing';
+  if (content === 'unknown') return 'unknown';
+  return content === 'missing' ? 'absent' : 'present';
 }
 
 const HALF_SET_UP = 'pulumi-swarm.half-set-up';

@@ -15,50 +15,86 @@ import { type MountOutline, type ServiceOutline, type StackOutline, type StackOu
  * Lets volumes/switches.ts compare data that is in no volume of a compose file. A removed service gets its recorded
  * folders and image volumes. A new service gets its folders; with the same image, also what it would have at the recorded
  * paths. Such mounts have an empty key.
+ *
+ * For example, `cache` runs Redis without a mount, and is renamed to `redis`. Each gets a mount at /data here: `cache` the
+ * volume in its record, and `redis` the new volume that a deployment would create. The two then make a switch.
  */
 export function withRecordedPlaces(
   before: StackOutlines,
   after: StackOutlines,
   records: readonly DataRecord[],
 ): [before: StackOutlines, after: StackOutlines] {
-  const has = (stacks: StackOutlines, stack: string, service: string): boolean =>
-    Object.hasOwn(ownValue(stacks, stack) ?? {}, service);
-  const orphans = records.flatMap(({ stack, entries }) =>
-    entries.flatMap(({ service: name, path, source, subpath, kind }) => {
+  const removed = dataOfRemovedServices(before, after, records);
+  const oldMounts = (stack: string, service: string): MountOutline[] =>
+    removed
+      .filter((data) => data.stack === stack && data.service === service && !data.isDeclared)
+      .map(({ path, source }) => undeclared(path, source));
+  const newMounts = (stack: string, service: string, outline: ServiceOutline): MountOutline[] =>
+    hasService(before, stack, service) ? [] : mountsOfNewService(stack, service, outline, removed);
+  return [withMounts(before, oldMounts), withMounts(after, newMounts)];
+}
+
+/** The recorded data at one path of a service that is removed. */
+interface RemovedData extends Pick<DataEntry, 'path' | 'source'> {
+  stack: string;
+  /** Its name in the compose file. */
+  service: string;
+  /** As in {@link ServiceOutline}. */
+  image: string | undefined;
+  /** True if the service's outline has a mount at the path already. */
+  isDeclared: boolean;
+}
+
+function dataOfRemovedServices(
+  before: StackOutlines,
+  after: StackOutlines,
+  records: readonly DataRecord[],
+): RemovedData[] {
+  const removed: RemovedData[] = [];
+  for (const { stack, entries } of records) {
+    for (const { service: name, path, source, subpath, kind } of entries) {
       const service = name.slice(stack.length + 1);
       const { image, mounts } = ownValue(ownValue(before, stack) ?? {}, service) ?? {};
-      if (!mounts || has(after, stack, service)) return [];
-      if (subpath !== undefined) return [];
-      if (kind === 'folder' && isScratch(path)) return [];
-      return { stack, service, image, path, source, isDeclared: mounts.some(({ target }) => target === path) };
-    }),
-  );
-  return [
-    withMounts(before, (stack, service) =>
-      orphans
-        .filter((one) => one.stack === stack && one.service === service && !one.isDeclared)
-        .map(({ path, source }) => undeclared(path, source)),
-    ),
-    withMounts(after, (stack, service, { image, mounts = [], data }) => {
-      if (has(before, stack, service)) return [];
-      const binds = data?.mounts.filter(({ Type }) => Type === 'bind') ?? [];
-      const folders = binds.map(({ Target, Source }) => undeclared(Target, Source));
-      const inherited = orphans
-        .filter((one) => one.image === image && (image !== undefined || one.service === service))
-        .flatMap(({ path, source }) => {
-          const near = [...mounts, ...folders].filter(({ target }) => areNested(path, target));
-          if (near.some(({ target, volume }) => target === path || volume === source)) return [];
-          // A folder below the path may only hold settings.
-          const mount =
-            near.find(({ target }) => isWithin(path, target)) ??
-            near.find(({ volume }) => !isFolder(volume) || isWithin(volume, source));
-          return mount
-            ? { ...mount, target: path }
-            : undeclared(path, `${stack}_${dataVolumeKey(`${service}:${path}`)}`);
-        });
-      return [...folders, ...inherited];
-    }),
-  ];
+      if (!mounts || hasService(after, stack, service)) continue;
+      // A subfolder is compared as a part of its volume or folder.
+      if (subpath !== undefined) continue;
+      if (kind === 'folder' && isScratch(path)) continue;
+      removed.push({ stack, service, image, path, source, isDeclared: mounts.some(({ target }) => target === path) });
+    }
+  }
+  return removed;
+}
+
+/** Lists a new service's folders, and what it would have at each path at which a removed service with its image had data. */
+function mountsOfNewService(
+  stack: string,
+  service: string,
+  { image, mounts = [], data }: ServiceOutline,
+  removed: readonly RemovedData[],
+): MountOutline[] {
+  const binds = data?.mounts.filter(({ Type }) => Type === 'bind') ?? [];
+  const folders = binds.map(({ Target, Source }) => undeclared(Target, Source));
+  // Built images have no name here, so the name of the service has to match instead.
+  const isSameProgram = (old: RemovedData): boolean =>
+    old.image === image && (image !== undefined || old.service === service);
+
+  const atOldPaths: MountOutline[] = [];
+  for (const { path, source } of removed.filter(isSameProgram)) {
+    const nested = [...mounts, ...folders].filter(({ target }) => areNested(path, target));
+    const needsNoMount = nested.some(({ target, volume }) => target === path || volume === source);
+    if (needsNoMount) continue;
+    const above = nested.find(({ target }) => isWithin(path, target));
+    // A folder below the path may only hold settings.
+    const below = nested.find(({ volume }) => !isFolder(volume) || isWithin(volume, source));
+    const mount = above ?? below;
+    if (mount) atOldPaths.push({ ...mount, target: path });
+    else atOldPaths.push(undeclared(path, `${stack}_${dataVolumeKey(`${service}:${path}`)}`));
+  }
+  return [...folders, ...atOldPaths];
+}
+
+function hasService(stacks: StackOutlines, stack: string, service: string): boolean {
+  return Object.hasOwn(ownValue(stacks, stack) ?? {}, service);
 }
 
 function undeclared(target: string, volume: string): MountOutline {
@@ -84,7 +120,7 @@ function withMounts(
  * Returns the services of a declared stack that mount the data of `entries`, with as much of their specs as decides on
  * that data. An image that is still to be built is empty.
  */
-export function heirsIn(
+export function successorsIn(
   stack: string,
   outline: StackOutline | null,
   entries: readonly DataEntry[],

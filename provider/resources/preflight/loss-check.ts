@@ -38,8 +38,8 @@ export class LossCheck {
     this.isDone = true;
     if (!failure || failure.isLoginRefused) return undefined;
     const resources = await this.resources(context);
-    const holdings = storedEnvironmentIn(agreements, resources);
-    const loss = await findLoss(access, machines, holdings, context);
+    const stored = storedEnvironmentIn(agreements, resources);
+    const loss = await findLoss(access, machines, stored, context);
     if (!loss || loss.kind === 'unreachable') return undefined;
     if (loss.kind === 'other key') throw new Error(loss.message);
     // While all managers are being replaced, only the old ones have the swarm.
@@ -49,7 +49,7 @@ export class LossCheck {
     const nodes = resources.filter(({ type }) => type === 'swarm:index:Node');
     if (nodes.some(({ outputs }) => outputs?.role === 'manager' && !names.includes(outputs.name))) return undefined;
     // This run mounts the disk, and the next one sees what is on it.
-    if (holdings.hasDockerDisk && replaced.length > 0) return undefined;
+    if (stored.hasDockerDisk && replaced.length > 0) return undefined;
     if (loss.kind === 'everything' && !agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) throw new Error(loss.message);
     firstContact.isSwarmGone = true;
     return nodes.length > 0 ? loss.message : undefined;

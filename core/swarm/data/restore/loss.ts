@@ -41,25 +41,19 @@ export function storedEnvironmentIn(agreements: Agreements, resources: readonly 
     resources.filter((one) => one.type === `swarm:index:${type}`).map(({ inputs }) => ({ ...inputs }));
   const [stacks, backups] = [inputsOf('Stack'), inputsOf('Backup')];
   const remote = new Set<string>();
-  const mounted = stacks.flatMap((inputs) => {
+  const mounted: string[] = [];
+  for (const inputs of stacks) {
     const services = Object.values(outlineOf(inputs.name as string, stackEncoding.decode(inputs).model) ?? {});
     for (const { volume, hasDevice } of services.flatMap(({ mounts = [] }) => mounts))
       if (hasDevice) remote.add(volume);
-    return (
-      services
-        .flatMap(({ data }) => data?.mounts ?? [])
-        .filter(
-          ({ Source, ReadOnly }) =>
-            !ReadOnly && policyOf(Source, inputs.volumes as VolumePolicies | undefined) !== 'disposable',
-        )
-        // Without a backup of them, the proxies get new certificates.
-        .flatMap(({ Source }) => (inputs.name === HTTPS_STACK ? [] : Source))
-    );
-  });
+    // Without a backup of them, the proxies get new certificates.
+    if (inputs.name === HTTPS_STACK) continue;
+    const policies = inputs.volumes as VolumePolicies | undefined;
+    for (const { Source, ReadOnly } of services.flatMap(({ data }) => data?.mounts ?? []))
+      if (!ReadOnly && policyOf(Source, policies) !== 'disposable') mounted.push(Source);
+  }
   // A listed volume exists only once a stack has been deployed.
-  const listed = (stacks.length > 0 ? backups : [])
-    .flatMap(({ volumes, folders }) => [volumes, folders])
-    .flatMap((items) => (isRecord(items) && !(SIGNATURE_KEY in items) ? Object.keys(items) : []));
+  const listed = stacks.length > 0 ? backups.flatMap(listedInBackup) : [];
   const all = [...new Set([...mounted, ...listed])].filter((name) => !remote.has(name) && !name.includes('{{')).sort();
   // A folder proves less, as a new system may have files there too.
   const volumes = all.filter((name) => !isFolder(name));
@@ -72,18 +66,24 @@ export function storedEnvironmentIn(agreements: Agreements, resources: readonly 
   };
 }
 
+/** Names the volumes and folders that the inputs of a `Backup` list, as far as they aren't encrypted. */
+function listedInBackup({ volumes, folders }: PropertyMap): string[] {
+  const readable = [volumes, folders].filter((items) => isRecord(items) && !(SIGNATURE_KEY in items));
+  return readable.flatMap((items) => Object.keys(items as object));
+}
+
 /** Returns undefined if the swarm may still have a manager that can be asked. */
 export function judgeLoss(
   managers: readonly MachineProbe[],
   workers: readonly MachineProbe[],
-  holdings: StoredEnvironment,
+  stored: StoredEnvironment,
 ): SwarmLoss | undefined {
-  const { environment, data } = holdings;
+  const { environment, data } = stored;
   const areAll = (kind: MachineProbe['kind']): boolean =>
     managers.length > 0 && managers.every((one) => one.kind === kind);
   const names = managers.map(({ name }) => name).join(', ');
-  if (areAll('unreachable')) return { kind: 'unreachable', message: ifLostForGood(holdings) };
-  if (areAll('other key')) return { kind: 'other key', message: otherKeysText(managers, holdings) };
+  if (areAll('unreachable')) return { kind: 'unreachable', message: ifLostForGood(stored) };
+  if (areAll('other key')) return { kind: 'other key', message: otherKeysText(managers, stored) };
   if (!areAll('no manager')) return undefined;
   const missing = data.filter((name) =>
     [...managers, ...workers].every((one) => one.kind === 'no manager' && !one.data.includes(name)),
@@ -93,7 +93,7 @@ export function judgeLoss(
     const disk = `if Docker's own disk still has the data, mount it again: ${commandLine('up', environment)}`;
     return {
       kind: 'everything',
-      message: withFix(cause, wayBack(holdings), ...(holdings.hasDockerDisk ? [disk] : [])),
+      message: withFix(cause, wayBack(stored), ...(stored.hasDockerDisk ? [disk] : [])),
     };
   }
   const again = `form it again${data.length > 0 ? ', with the data that is left' : ''}: ${commandLine('up', environment, '--refresh')}`;
@@ -102,26 +102,26 @@ export function judgeLoss(
 }
 
 /** Returns the fix for managers that don't answer, besides starting them. */
-export function ifLostForGood(holdings: StoredEnvironment): string {
-  const { environment, data } = holdings;
-  return `if every machine is lost, the swarm is gone${withData(data)}: write each new address into Pulumi.${environment}.yaml; ${wayBack(holdings)}`;
+export function ifLostForGood(stored: StoredEnvironment): string {
+  const { environment, data } = stored;
+  return `if every machine is lost, the swarm is gone${withData(data)}: write each new address into Pulumi.${environment}.yaml; ${wayBack(stored)}`;
 }
 
 /** Returns the error for those of the machines that show another host key. */
-export function otherKeysText(machines: readonly MachineProbe[], holdings: StoredEnvironment): string {
+export function otherKeysText(machines: readonly MachineProbe[], stored: StoredEnvironment): string {
   const changed = machines.filter((one) => one.kind === 'other key');
   return withFix(
     [
       ...changed.map(({ name, cause }) => `${name}: connecting over SSH failed: ${cause}`),
-      `If every machine was reinstalled or replaced, the swarm is gone${withData(holdings.data)}.`,
+      `If every machine was reinstalled or replaced, the swarm is gone${withData(stored.data)}.`,
       'Otherwise this may be an attack, or the address belongs to another machine.',
     ],
     "compare the fingerprint at the machine's console: ssh-keygen -l -f /etc/ssh/ssh_host_<type>_key.pub",
     ...changed.flatMap(({ name, hostKey }) => [
-      `if it is the same, set this for ${name} in Pulumi.${holdings.environment}.yaml:`,
+      `if it is the same, set this for ${name} in Pulumi.${stored.environment}.yaml:`,
       `  hostKey: ${hostKey}`,
     ]),
-    wayBack(holdings),
+    wayBack(stored),
   );
 }
 

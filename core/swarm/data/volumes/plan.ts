@@ -147,6 +147,11 @@ class Planner {
     return lost && pinOf(lost.Spec);
   }
 
+  /**
+   * Narrows the nodes that fit a service down to those with all its volumes, then to those with its folders. If that leaves
+   * too few, as for a new volume, the best other nodes are added. For example, a service with `uploads` on node1 and a new
+   * volume `cache` gets node1. With `cache` on node2, it is refused.
+   */
   private nodesFor(demand: Demand): ApiNode[] | PinRefusal {
     const { spec, volumes } = demand;
     const fitting = this.snapshot.nodes.filter((node) => fits(node, spec));

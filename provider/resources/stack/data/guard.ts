@@ -28,12 +28,13 @@ export function currentRecord(
   records: ReadonlyMap<string, DataRecord>,
   predecessors: readonly string[] = [],
 ): DataRecord {
-  const own = records.get(stored.stack)?.entries;
-  const ofState = stored.entries.filter(({ service }) => !own || !service.startsWith(`${stored.stack}_`));
+  const inSwarm = records.get(stored.stack)?.entries;
+  // The swarm's entries replace the stack's own. Only the state has the entries that it has got from deleted stacks.
+  const ofState = stored.entries.filter(({ service }) => !inSwarm || !service.startsWith(`${stored.stack}_`));
   const inherited = [...records.values()].flatMap(({ entries }) =>
     entries.filter(({ service }) => predecessors.includes(service)),
   );
-  return { ...stored, entries: [...(own ?? []), ...ofState, ...inherited] };
+  return { ...stored, entries: [...(inSwarm ?? []), ...ofState, ...inherited] };
 }
 
 /** Says what `status` would say about the data, as plain Pulumi has no verdict. */

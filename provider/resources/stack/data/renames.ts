@@ -18,7 +18,7 @@ import { mayHaveFiles, type Place, placeIn } from '../../../../core/swarm/data/p
 import { type DataEntry, type DataRecord } from '../../../../core/swarm/data/record';
 import { policiesOf } from '../../../../core/swarm/data/record-copies';
 import { ruleOnLosses } from '../../../../core/swarm/data/refusals';
-import { heirsIn, withRecordedPlaces } from '../../../../core/swarm/data/successors';
+import { successorsIn, withRecordedPlaces } from '../../../../core/swarm/data/successors';
 import { withoutKeptMounts } from '../../../../core/swarm/data/volumes/kept-mounts';
 import type { LabelledNodes } from '../../../../core/swarm/data/volumes/labels';
 import { isFolder, localNames, mounts, mountsIn, volumeMounts } from '../../../../core/swarm/data/volumes/local';
@@ -113,8 +113,9 @@ export class RenameGuard {
   ): Promise<string[]> {
     const { name } = inputs;
     const wanted = sourcesIn(outlineOf(name, inputs.model));
-    const records = await this.recordsOf(inputs, context);
-    if (wanted.length + volumesIn(outlineOf(name, old?.model)).length + records.length === 0) return [];
+    const records = await this.recordsWithUndeclaredServices(inputs, context);
+    const hadVolumes = volumesIn(outlineOf(name, old?.model)).length > 0;
+    if (wanted.length === 0 && !hadVolumes && records.length === 0) return [];
     const snapshot = await readSwarm(this.managerOf(inputs, context), context);
     const running = outlinesBefore(snapshot, name, old);
     const own = snapshot.services.filter(({ Spec }) => stackOf(Spec) === name);
@@ -138,11 +139,11 @@ export class RenameGuard {
     const switches = this.switchesOf(inputs, only(running, isOwn), records);
     const change = { inputs, records, step: 'deploying it', outcome: 'nothing was changed' };
     const found = await this.assertFilled(switches, change, snapshot, context);
-    await this.checkHeirs(change, snapshot, context);
+    await this.checkSuccessors(change, snapshot, context);
     await this.labelLiveCopies(inputs, found, snapshot, context);
     const removedByHand = records
       .filter(({ stack }) => stack !== name)
-      .flatMap((record) => this.orphansIn(record))
+      .flatMap((record) => this.undeclaredEntriesIn(record))
       .filter(({ service, source }) => added.includes(source) && !serviceNamed(service, snapshot));
     return [
       ...writers.filter(({ Spec }) => isOwn(stackOf(Spec))).map(({ Spec }) => Spec.Name),
@@ -180,9 +181,10 @@ export class RenameGuard {
   /** @throws StepError if the successor of one of the stack's services would start on an empty volume */
   async beforeRemoval(inputs: StackInputs, context: OperationContext): Promise<void> {
     const { name, model } = inputs;
-    const volumes = [volumesIn(outlineOf(name, model)), Object.values(this.declared).flatMap(volumesIn)];
-    const records = await this.recordsOf(inputs, context);
-    if (records.length === 0 && volumes.some(({ length }) => length === 0)) return;
+    const mayPassOnVolumes =
+      volumesIn(outlineOf(name, model)).length > 0 && Object.values(this.declared).flatMap(volumesIn).length > 0;
+    const records = await this.recordsWithUndeclaredServices(inputs, context);
+    if (records.length === 0 && !mayPassOnVolumes) return;
     const snapshot = await readSwarm(this.managerOf(inputs, context), context);
     const running = outlinesBefore(snapshot, name, inputs);
     const before = only(running, (stack) => stack === name || Object.hasOwn(this.declared, stack));
@@ -190,7 +192,7 @@ export class RenameGuard {
     const switches = this.switchesOf({ name, volumes: policies }, before, records);
     const change = { inputs, records, step: 'removing it', outcome: 'it keeps running' };
     const found = await this.assertFilled(switches, change, snapshot, context);
-    await this.checkHeirs(change, snapshot, context);
+    await this.checkSuccessors(change, snapshot, context);
     await this.labelLiveCopies(inputs, found, snapshot, context);
   }
 
@@ -221,12 +223,12 @@ export class RenameGuard {
   }
 
   /** Returns the records of the services that are no longer declared. */
-  private async recordsOf(inputs: StackInputs, context: OperationContext): Promise<DataRecord[]> {
+  private async recordsWithUndeclaredServices(inputs: StackInputs, context: OperationContext): Promise<DataRecord[]> {
     const records = [...(await readRecords(this.managerOf(inputs, context), context.signal)).values()];
-    return records.filter((record) => this.orphansIn(record).length > 0);
+    return records.filter((record) => this.undeclaredEntriesIn(record).length > 0);
   }
 
-  private orphansIn({ stack, entries }: DataRecord): DataEntry[] {
+  private undeclaredEntriesIn({ stack, entries }: DataRecord): DataEntry[] {
     return entries.filter(
       ({ service }) => !this.isDeclared({ Spec: { Name: service, Labels: { [STACK_LABEL]: stack } } }),
     );
@@ -236,17 +238,19 @@ export class RenameGuard {
    * Judges the new services of other stacks that get this stack's data. Their own deployment would refuse them only after
    * the old services are gone.
    */
-  private async checkHeirs(
+  private async checkSuccessors(
     { inputs, records, ...step }: Change,
     snapshot: SwarmSnapshot,
     context: OperationContext,
   ): Promise<void> {
-    const entries = records.filter(({ stack }) => stack === inputs.name).flatMap((record) => this.orphansIn(record));
+    const entries = records
+      .filter(({ stack }) => stack === inputs.name)
+      .flatMap((record) => this.undeclaredEntriesIn(record));
     const access = dataAccess(this.run, inputs, context);
     const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
     const attempted = attemptedChange(inputs.name, step, access.agreements);
     for (const [stack, outline] of Object.entries(this.declared)) {
-      const specs = heirsIn(stack, outline, entries, snapshot).filter(({ Name }) => !serviceNamed(Name, snapshot));
+      const specs = successorsIn(stack, outline, entries, snapshot).filter(({ Name }) => !serviceNamed(Name, snapshot));
       if (stack === inputs.name || specs.length === 0) continue;
       const touched = new Set(specs.map(({ Name }) => Name));
       const logins = await access.onManager((manager) => loginsFor(manager, inputs.registries ?? {}, context));
@@ -270,7 +274,10 @@ export class RenameGuard {
     );
   }
 
-  /** @returns the nodes on which the new volumes have data */
+  /**
+   * Refuses each switch whose old volume may have files while its new volume has none, unless the user has agreed.
+   * @returns the nodes on which the new volumes have data
+   */
   private async assertFilled(
     switches: readonly VolumeSwitch[],
     { inputs, records, ...step }: Change,
@@ -294,7 +301,8 @@ export class RenameGuard {
       nodes.filter((node) => !unknown.includes(node) && mayHaveFiles(placeOf(use), reader.disks.get(node.ID)));
     const unnamed = records.flatMap(({ entries }) => entries).filter(({ kind }) => kind === 'unnamed');
     const mayHaveData = (use: ServiceMount): boolean =>
-      filledOn(use).length + unknown.length > 0 ||
+      filledOn(use).length > 0 ||
+      unknown.length > 0 ||
       unnamed.some(({ service, path }) => service === serviceNameOf(use) && isWithin(path, use.target));
     // The service follows the live copy, even if only an old copy is left.
     const isFilled = (use: ServiceMount): boolean => {

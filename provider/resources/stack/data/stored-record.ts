@@ -12,7 +12,10 @@ import { type StackInputs, type StackOutputs } from '../state/properties';
 
 type ExistingStack = Pick<Existing<StackInputs, StackOutputs>, 'inputs' | 'outputs'>;
 
-/** @param deleted stacks that this run has deleted. Their entries pass to the stack that gets their volumes. Default: none */
+/**
+ * Returns the state's entries for a stack, with the policies and backup options of this run.
+ * @param deleted stacks that this run has deleted. Their entries pass to the stack that gets their volumes. Default: none
+ */
 export function storedRecord(
   inputs: StackInputs,
   old: ExistingStack | undefined,
@@ -42,8 +45,9 @@ export function recordChanges(
 ): Diff['changes'] {
   const options = valueDiff('backup', old.inputs.backup, news.backup);
   if (old.outputs.needsSurvey) return { ...options, format: { kind: 'add', input: false } };
-  const isDue = old.outputs.isRecordMissing ?? idleServicesToAccept(old, agreements).length > 0;
-  return isDue ? { ...options, data: { kind: 'update', input: false } } : options;
+  if (old.outputs.isRecordMissing || idleServicesToAccept(old, agreements).length > 0)
+    return { ...options, data: { kind: 'update', input: false } };
+  return options;
 }
 
 /**
@@ -62,22 +66,28 @@ export function idleServicesToAccept(old: ExistingStack, agreements: Agreements)
     .filter((service) => givenUp.some((entry) => entry.service === service));
 }
 
-/** True if a policy changes for data that isn't in a volume of the compose file: for a folder, or an image's `VOLUME`. */
+/**
+ * True if a policy changes for data that isn't in a volume of the compose file: for a folder, or an image's `VOLUME`. For
+ * example, the user adds `'cache:/data': source` to `mounts`. No service changes, but the record has to get the new policy.
+ */
 export function changesOtherPolicies(old: ExistingStack, news: Pick<StackInputs, 'volumes' | 'mounts'>): boolean {
   const { name, model } = old.inputs;
   const [before, after] = [policiesOf(old.inputs), policiesOf({ ...news, name })];
-  const own = Object.keys({ ...before, ...after }).filter((volume) =>
+  const generatedVolumes = Object.keys({ ...before, ...after }).filter((volume) =>
     volume.startsWith(`${name}_${dataVolumeKey('.')}-`),
   );
-  const folders = Object.values(model?.services ?? {}).flatMap(({ volumes }) =>
-    volumes.flatMap(({ type, source = '', read_only }) => (type === 'bind' && !read_only ? normalPath(source) : [])),
-  );
-  const outline = Object.values(outlineOf(name, model) ?? {}).flatMap(({ mounts = [] }) => mounts);
-  const declared = outline.filter(({ hasDevice }) => !hasDevice).map(({ volume }) => volume);
-  return [
-    ...own,
-    ...folders.filter((folder) => !isOfSystem(folder)),
-    ...outline.map(({ volume }) => volume),
-    ...storedEntries(old).map(({ source }) => source),
-  ].some((volume) => !declared.includes(volume) && policyOf(volume, before) !== policyOf(volume, after));
+  const writtenFolders = Object.values(model?.services ?? {})
+    .flatMap(({ volumes }) => volumes)
+    .filter(({ type, read_only }) => type === 'bind' && !read_only)
+    .map(({ source = '' }) => normalPath(source))
+    .filter((folder) => !isOfSystem(folder));
+  const mounts = Object.values(outlineOf(name, model) ?? {}).flatMap((service) => service.mounts ?? []);
+  const withDevice = mounts.filter(({ hasDevice }) => hasDevice).map(({ volume }) => volume);
+  const recorded = storedEntries(old).map(({ source }) => source);
+
+  // The plain volumes of the compose file have their own lines in a preview (../changes.ts).
+  const plainVolumes = mounts.filter(({ hasDevice }) => !hasDevice).map(({ volume }) => volume);
+  return [...generatedVolumes, ...writtenFolders, ...withDevice, ...recorded]
+    .filter((volume) => !plainVolumes.includes(volume))
+    .some((volume) => policyOf(volume, before) !== policyOf(volume, after));
 }
