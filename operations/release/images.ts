@@ -76,10 +76,10 @@ async function provideBuilt(
   const isNeeded = starts.length > 0 || spare.some((spec) => imageOf(spec) === image && !isJob(spec.Mode));
   await restock(image, stocks, isNeeded ? supply : undefined, context);
 
-  const holdings = holdingsIn(stocks);
+  const presence = presenceIn(stocks);
   const obstacles: Obstacle[] = [];
   for (const { spec, nodes, stopsOn } of starts) {
-    const lacking = blockingNodes({ nodes: nodes.filter(mayGetTasks), stopsOn }, holdings);
+    const lacking = blockingNodes({ nodes: nodes.filter(mayGetTasks), stopsOn }, presence);
     if (lacking.length === 0) continue;
     const isLost = !stocks.some(({ hasImage }) => hasImage);
     const cause = isLost
@@ -87,7 +87,7 @@ async function provideBuilt(
       : describeMissing(image, lacking, access.environment);
     obstacles.push({ service: spec.Name, ...cause });
   }
-  if (setsLabels && obstacles.length === 0) await updateLabels(image, holdings, needs, access, context);
+  if (setsLabels && obstacles.length === 0) await updateLabels(image, presence, needs, access, context);
   return obstacles;
 }
 
@@ -104,7 +104,7 @@ export async function copyToNode(
   if (own.hasImage) return 'present';
   const holders = (await stocksOf(image, nodes, access, context)).filter(({ hasImage }) => hasImage);
   await restock(image, [...holders, own], undefined, context);
-  return holdingsIn([own]).get(target.ID) ?? 'absent';
+  return presenceIn([own]).get(target.ID) ?? 'absent';
 }
 
 function describeLost(image: string, { mayLack }: ImageNeeds, environment: string): Cause {
@@ -126,13 +126,13 @@ function describeMissing(image: string, lacking: readonly ApiNode[], environment
 
 async function updateLabels(
   image: string,
-  holdings: ImagePresence,
+  presence: ImagePresence,
   needs: ImageNeeds,
   { onManager }: DataAccess,
   context: StepContext,
 ): Promise<void> {
   for (const node of needs.swarm.nodes) {
-    const holding = holdings.get(node.ID) ?? 'unreachable';
+    const holding = presence.get(node.ID) ?? 'unreachable';
     if (holding === 'present') await markImagePresent(onManager, node, image, context);
     if (holding === 'unreachable' && mayHaveMissed(node, image, needs)) {
       await markImageMissing(onManager, node, image, context);
@@ -150,7 +150,7 @@ async function pullEarly(
 ): Promise<Obstacle[]> {
   const due = starts.filter(isPulledEarly);
   const stocks = await stocksOf(image, [...new Set(due.flatMap(({ nodes }) => nodes))], access, context);
-  const targets = due.flatMap((start) => nodesToPullOn(start, swarm, holdingsIn(stocks)));
+  const targets = due.flatMap((start) => nodesToPullOn(start, swarm, presenceIn(stocks)));
   const errors: string[] = [];
   const pulls = stocks
     .filter(({ node, hasImage }) => !hasImage && targets.includes(node))
@@ -169,7 +169,7 @@ async function pullEarly(
   const obstacles: Obstacle[] = [];
   for (const start of due) {
     const service = start.spec.Name;
-    const outcome = judgeFailedPull(start, { targets, holdings: holdingsIn(stocks), error }, swarm);
+    const outcome = judgeFailedPull(start, { targets, presence: presenceIn(stocks), error }, swarm);
     if (outcome === 'refused')
       obstacles.push({ service, image, ...explainPullFailure(image, error, registryOf(image) in logins) });
     if (outcome === 'slower')
@@ -178,7 +178,7 @@ async function pullEarly(
   return obstacles;
 }
 
-function holdingsIn(stocks: readonly NodeStock[]): ImagePresence {
+function presenceIn(stocks: readonly NodeStock[]): ImagePresence {
   return new Map(stocks.map(({ node, hasImage }) => [node.ID, hasImage ? 'present' : 'absent']));
 }
 

@@ -78,7 +78,7 @@ export function excludes(one: ServiceSpec, other: ServiceSpec): boolean {
     (EndpointSpec?.Ports ?? []).flatMap(({ PublishedPort, Protocol }) =>
       PublishedPort ? `${PublishedPort}/${Protocol}` : [],
     );
-  const holdingsOf = (spec: ServiceSpec): string[] => [...portsOf(spec), ...storageOf(spec.TaskTemplate)];
-  const taken = holdingsOf(other);
-  return one.Name === other.Name || holdingsOf(one).some((holding) => taken.includes(holding));
+  const portsAndStorageOf = (spec: ServiceSpec): string[] => [...portsOf(spec), ...storageOf(spec.TaskTemplate)];
+  const taken = portsAndStorageOf(other);
+  return one.Name === other.Name || portsAndStorageOf(one).some((name) => taken.includes(name));
 }

@@ -33,13 +33,19 @@ export function earlierSpecsOf(specs: readonly ServiceSpec[], earlier: readonly 
  */
 export function hasSameBase(spec: ServiceSpec, now: ApiImage | undefined, earlier: ApiImage | undefined): boolean {
   if (!now || !earlier) return false;
-  const [bases, earlierBases = bases] = [now, earlier].map(({ Config }) => Config?.Labels?.[BASES_LABEL]);
-  if ((bases === undefined && !isBuiltOnNodes(imageOf(spec))) || bases !== earlierBases) return false;
+  const bases = now.Config?.Labels?.[BASES_LABEL];
+  const earlierBases = earlier.Config?.Labels?.[BASES_LABEL];
+  const isPulled = bases === undefined && !isBuiltOnNodes(imageOf(spec));
+  if (isPulled) return false;
+  // An earlier image without the label can only be compared by its first layer.
+  if (earlierBases !== undefined && earlierBases !== bases) return false;
   // A tag such as `redis:latest` keeps its name, and two versions of a database may share their first layer.
   const image = factsOf(now);
   const paths = [...image.volumes, ...mountsIn(spec).map(({ Target }) => Target)];
   if (paths.some((path) => isDatabaseAt({ spec, image }, path))) return false;
-  return bases === '' || now.RootFS?.Layers?.[0] === earlier.RootFS?.Layers?.[0];
+  // The Dockerfile takes no image from a registry, as with `FROM scratch`.
+  if (bases === '') return true;
+  return now.RootFS?.Layers?.[0] === earlier.RootFS?.Layers?.[0];
 }
 
 export function keepsImageNotice(service: string): string {

@@ -9,6 +9,7 @@ import { serviceNamed, type SwarmSnapshot } from '../snapshot';
 import { imageOf } from '../specs';
 import type { Start } from './starts';
 
+/** The images that a release wants on the nodes before it changes a service. */
 export interface ImageNeeds {
   starts: readonly Start[];
   /** Further services whose built images are copied if possible. Default: none. */
@@ -61,11 +62,11 @@ export function isPulledEarly({ spec, stopsOn }: Start): boolean {
 export function nodesToPullOn(
   { spec, nodes, stopsOn }: Start,
   swarm: SwarmSnapshot,
-  holdings: ImagePresence,
+  presence: ImagePresence,
 ): ApiNode[] {
   const ranked = rankNodes(nodes, spec, loadIn(swarm), [(node) => stopsOn.includes(node)]);
   if (stopsOn.length > 0) return ranked.slice(0, stopsOn.length + MAX_FURTHER_NODES);
-  return [...holdings.values()].includes('present') ? [] : ranked.slice(0, 1);
+  return [...presence.values()].includes('present') ? [] : ranked.slice(0, 1);
 }
 
 /** A pull that has failed on at least one node. */
@@ -73,21 +74,25 @@ export interface PullOutcome {
   /** The nodes that should have the image. */
   targets: readonly ApiNode[];
   /** After the pulls. */
-  holdings: ImagePresence;
+  presence: ImagePresence;
   error: string;
 }
 
-/** `slower`: the service may be away for longer, until swarm finds a node that has its image. */
+/**
+ * Decides what a failed pull means for a release. For example, `db` stops first, and its only node can't pull the new image:
+ * the release is refused, so the old task keeps running.
+ * @returns `slower` if the service may be away for longer, until swarm finds a node that has its image
+ */
 export function judgeFailedPull(
   start: Start,
-  { targets, holdings, error }: PullOutcome,
+  { targets, presence, error }: PullOutcome,
   swarm: SwarmSnapshot,
 ): 'harmless' | 'slower' | 'refused' {
   const { spec, nodes, stopsOn } = start;
-  const isBlocked = blockingNodes(start, holdings).length > 0;
+  const isBlocked = blockingNodes(start, presence).length > 0;
   // A registry that doesn't answer may be a service of the same run, and be there in time.
   if (stopsOn.length === 0) return isBlocked && NOT_IN_REGISTRY.test(error) ? 'refused' : 'harmless';
-  if (!nodes.some((node) => targets.includes(node) && holdings.get(node.ID) === 'absent')) return 'harmless';
+  if (!nodes.some((node) => targets.includes(node) && presence.get(node.ID) === 'absent')) return 'harmless';
   if (isBlocked) return 'refused';
   // A registry that is away must not block a restart or a drain.
   const running = serviceNamed(spec.Name, swarm);
@@ -97,9 +102,9 @@ export function judgeFailedPull(
 /** Returns the nodes that lack an image, if the service has no others, or would stop its task on one of them. */
 export function blockingNodes(
   { nodes, stopsOn }: Pick<Start, 'nodes' | 'stopsOn'>,
-  holdings: ImagePresence,
+  presence: ImagePresence,
 ): ApiNode[] {
-  const lacking = nodes.filter(({ ID }) => holdings.get(ID) === 'absent');
+  const lacking = nodes.filter(({ ID }) => presence.get(ID) === 'absent');
   if (lacking.length === nodes.length) return lacking;
   return lacking.some((node) => stopsOn.includes(node)) ? lacking : [];
 }

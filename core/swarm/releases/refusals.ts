@@ -134,14 +134,22 @@ function strandedServices(
     const fitting = nodes.filter((node) => !isStaleJoin(node) && matchesConstraints(node, constraints));
     if (fitting.some(takesTasks)) return [];
     if (fitting.length === 0) return [{ name, constraints, mayWait: false }];
-    const there = services.find(({ Spec }) => Spec.Name === `${stack}_${name}`);
-    const wasSo = (there ? ownConstraints(there.Spec) : []).sort().join() === [...constraints].sort().join();
-    const isSetAside = fitting.some(({ Spec }) => Spec.Availability !== 'active');
+    const running = services.find(({ Spec }) => Spec.Name === `${stack}_${name}`);
+    const hadSameConstraints =
+      (running ? ownConstraints(running.Spec) : []).sort().join() === [...constraints].sort().join();
+    const isDrainedOrPaused = fitting.some(({ Spec }) => Spec.Availability !== 'active');
     const reasons = fitting.map((node) => ({
       name: nameOf(node),
       reason: isReady(node) ? node.Spec.Availability : node.Status.State,
     }));
-    return [{ name, constraints, idle: idleNodesMessage(constraints, reasons), mayWait: isSetAside || wasSo }];
+    return [
+      {
+        name,
+        constraints,
+        idle: idleNodesMessage(constraints, reasons),
+        mayWait: isDrainedOrPaused || hadSameConstraints,
+      },
+    ];
   });
 }
 
@@ -187,9 +195,9 @@ function hasSubnet({ IPAM }: ApiNetwork, subnet: string): boolean {
 
 function missingFiles(model: StackModel, swarm: SwarmContents): StackRefusal[] {
   return (['config', 'secret'] as const).flatMap((kind) => {
-    const there = new Set(swarm[`${kind}s`].map(({ Spec }) => Spec.Name));
+    const existing = new Set(swarm[`${kind}s`].map(({ Spec }) => Spec.Name));
     return Object.entries(model[`${kind}s`])
-      .filter(([key, { external, name = key }]) => external && !there.has(name))
+      .filter(([key, { external, name = key }]) => external && !existing.has(name))
       .map(([key, { name = key }]) => {
         return { path: [`${kind}s`, key], message: `there is no ${kind} ${name}; create it first` };
       });

@@ -41,8 +41,9 @@ export function releaseBefore(
   const runsOtherImage = (spec: ServiceSpec): boolean =>
     !mayHaveStayed(spec, history) &&
     services.some(({ Spec }) => Spec.Name === spec.Name && !isJob(Spec.Mode) && imageOf(Spec) !== imageOf(spec));
-  const isLeft = (hasFailed && history.rolledBackTo === undefined) || current?.services.some(runsOtherImage);
-  return isLeft ? current : history.releases.find(({ number }) => number === current?.previous);
+  if (hasFailed && history.rolledBackTo === undefined) return current;
+  if (current?.services.some(runsOtherImage)) return current;
+  return history.releases.find(({ number }) => number === current?.previous);
 }
 
 /** True if a rollback may have left a service of the current release with the image of a later one. */
@@ -96,32 +97,19 @@ export function planRollback(
   const running = new Map(services.map((service) => [service.Spec.Name, service]));
   const all = services.map(({ Spec }) => Spec);
   // If a service was removed by hand, the firewall still has the rules for its ports.
-  const ruled = [...all, ...stack.released.filter(({ Name }) => !running.has(Name))];
-  const isOpen = openPorts(ruled);
+  const withPortRules = [...all, ...stack.released.filter(({ Name }) => !running.has(Name))];
+  const isOpen = openPorts(withPortRules);
   const recorded = release.services
     .filter(({ Mode }) => !isJob(Mode))
     .map((spec) =>
       withMovedPorts(
         spec,
-        ruled.find(({ Name }) => Name === spec.Name),
+        withPortRules.find(({ Name }) => Name === spec.Name),
         release,
         isOpen,
       ),
     );
-  const wanted = recorded.map((spec) => {
-    const now = running.get(spec.Name)?.Spec;
-    // The engines' defaults may have changed since the release.
-    const limited = now && !hasOwnLogging(now) ? withLogLimitOf(now, spec) : spec;
-    // An external config or secret may have been created again under the same name.
-    const linked = withPorts(withFileIds(withoutMarks(limited), stack), (port) => isOpen(spec, port));
-    if (!now)
-      return withDisposable(
-        withNodeStorage(withKeptMounts(linked, keptMounts(spec)), nodeStorageOf(spec)),
-        disposableOf(spec),
-      );
-    const placed = dataVolumes(now, all).length > 0 ? placedLike(now, linked) : linked;
-    return withDisposable(withKeptMounts(inOrderOf(now, placed), lastingMounts(now)), disposableOf(now));
-  });
+  const wanted = recorded.map((spec) => specToReturnTo(spec, running.get(spec.Name)?.Spec, stack, isOpen));
   const specs = wanted.filter(
     (spec) => !staying.includes(spec.Name) && changeOf(running.get(spec.Name), spec, networkNames) !== 'keep',
   );
@@ -140,7 +128,7 @@ export function planRollback(
   const orphaned = stack.routes.filter(({ service }) => removed.includes(service));
   // A site that was added together with its service may lose that service. But if the service was only renamed, the
   // site has to keep working, and only `up` can change its route.
-  const hasFormerService = recorded.some(({ Name }) => !ruled.some((spec) => spec.Name === Name));
+  const hasFormerService = recorded.some(({ Name }) => !withPortRules.some((spec) => spec.Name === Name));
   const renamed = hasFormerService ? orphaned : [];
   return {
     specs,
@@ -155,9 +143,37 @@ export function planRollback(
       ...closed,
       ...orphaned.map(describeOrphan),
     ],
-    exposed: specs.flatMap((spec) => exposedPorts(spec, release, ruled, exposure)),
+    exposed: specs.flatMap((spec) => exposedPorts(spec, release, withPortRules, exposure)),
     refusals: [...new Set(specs.flatMap((spec) => refusalsOf(spec, release, stack))), ...renamed.map(describeOrphan)],
   };
+}
+
+/**
+ * Combines a service's spec from a release with the settings that a rollback leaves alone. For example, `db` gets its earlier
+ * variables back, but keeps today's pin, kept mounts and firewall rules.
+ * @param now undefined if the service has to be created again
+ */
+function specToReturnTo(
+  released: ServiceSpec,
+  now: ServiceSpec | undefined,
+  stack: RunningStack,
+  isOpen: ReturnType<typeof openPorts>,
+): ServiceSpec {
+  let spec = released;
+  // The engines' defaults may have changed since the release.
+  if (now && !hasOwnLogging(now)) spec = withLogLimitOf(now, spec);
+  // An external config or secret may have been created again under the same name.
+  spec = withFileIds(withoutMarks(spec), stack);
+  spec = withPorts(spec, (port) => isOpen(released, port));
+  if (!now) {
+    spec = withKeptMounts(spec, keptMounts(released));
+    spec = withNodeStorage(spec, nodeStorageOf(released));
+    return withDisposable(spec, disposableOf(released));
+  }
+  const all = stack.services.map(({ Spec }) => Spec);
+  if (dataVolumes(now, all).length > 0) spec = placedLike(now, spec);
+  spec = withKeptMounts(inOrderOf(now, spec), lastingMounts(now));
+  return withDisposable(spec, disposableOf(now));
 }
 
 function describeOrphan(route: LabelledRoute): string {
@@ -179,18 +195,20 @@ function refusalsOf(spec: ServiceSpec, release: Release, stack: RunningStack): s
   const networks = (spec.TaskTemplate.Networks ?? []).filter(
     ({ Target }) => isUserDefined(Target) && !Object.values(stack.networkNames).includes(Target),
   );
-  const heir = stack.services.find(({ Spec }) => volumes.some((volume) => mounts(Spec, volume)))?.Spec.Name;
-  const lostVolumes =
-    heir === undefined
-      ? `no longer has the ${volumesText(volumes)}, and could start without its data`
-      : `has passed its ${volumesText(volumes)} on to ${heir}, and only up can undo that`;
-  const isStopped = now !== undefined && (isDetached(now) || replicasBeforeStop(now) !== undefined);
-  return [
-    ...(isStopped ? [`${spec.Name} is stopped for a change of its volumes or networks`] : []),
-    ...(volumes.length > 0 ? [`${spec.Name} ${lostVolumes}`] : []),
-    ...files.map(({ kind, name }) => `the ${kind} ${name} has been removed`),
-    ...networks.map(({ Target }) => `the network ${Target} has been removed`),
-  ];
+  const refusals: string[] = [];
+  if (now && (isDetached(now) || replicasBeforeStop(now) !== undefined))
+    refusals.push(`${spec.Name} is stopped for a change of its volumes or networks`);
+  if (volumes.length > 0) {
+    const successor = stack.services.find(({ Spec }) => volumes.some((volume) => mounts(Spec, volume)))?.Spec.Name;
+    refusals.push(
+      successor === undefined
+        ? `${spec.Name} no longer has the ${volumesText(volumes)}, and could start without its data`
+        : `${spec.Name} has passed its ${volumesText(volumes)} on to ${successor}, and only up can undo that`,
+    );
+  }
+  for (const { kind, name } of files) refusals.push(`the ${kind} ${name} has been removed`);
+  for (const { Target } of networks) refusals.push(`the network ${Target} has been removed`);
+  return refusals;
 }
 
 /**
@@ -201,8 +219,8 @@ function inOrderOf(now: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   const { UpdateConfig, RollbackConfig } = now;
   if (hasData(spec) && stopsFirst(now) && !stopsFirst(spec)) return { ...spec, UpdateConfig, RollbackConfig };
   const mustRunAlone = hasData(spec) || Boolean(spec.TaskTemplate.Placement?.MaxReplicas);
-  const isTaken = UpdateConfig?.Order === 'start-first' && !spec.UpdateConfig && !mustRunAlone;
-  if (!isTaken) return spec;
+  const keepsStartFirst = UpdateConfig?.Order === 'start-first' && !spec.UpdateConfig && !mustRunAlone;
+  if (!keepsStartFirst) return spec;
   // Swarm fills in `pause`, with which a failed rollback wouldn't be undone.
   const FailureAction = UpdateConfig.FailureAction === 'pause' ? undefined : UpdateConfig.FailureAction;
   return { ...spec, UpdateConfig: { ...UpdateConfig, FailureAction }, RollbackConfig };
@@ -245,7 +263,11 @@ function withMovedPorts(
   return ports ? { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports: ports } } : spec;
 }
 
-/** @param running the services as they are now */
+/**
+ * Describes each port of a container that a rollback would open to all, although it was private in the release. For example,
+ * the release had 8080:80 closed to strangers, and 8080 is open today.
+ * @param running the services as they are now
+ */
 function exposedPorts(
   spec: ServiceSpec,
   release: Release,
@@ -253,20 +275,27 @@ function exposedPorts(
   { ports, rules }: Exposure = { ports: [] },
 ): string[] {
   const portsAmong = (specs: readonly ServiceSpec[]): ServicePort[] =>
-    runningPorts(specs.flatMap((Spec) => (Spec.Name === spec.Name ? { Spec } : [])));
+    runningPorts(specs.filter(({ Name }) => Name === spec.Name).map((Spec) => ({ Spec })));
   const [then, now] = [portsAmong(release.services), portsAmong(running)];
-  return portsAmong([spec]).flatMap((port) => {
+  const isExposed = (port: ServicePort): boolean => {
     const hasNumber = (other: ServicePort): boolean => portName(other) === portName(port);
     const hasTarget = ({ target, protocol }: ServicePort): boolean =>
       target === port.target && protocol === port.protocol;
+    if (!isOpenToAll(ports.find(hasNumber) ?? port, rules)) return false;
     const isAsToday = now.some((other) => hasNumber(other) && hasTarget(other));
-    const mayHaveBeenPrivate = (earlier: ServicePort): boolean =>
-      release.privatePorts?.includes(portName(earlier)) ?? !(hasNumber(earlier) && isAsToday);
-    if (!isOpenToAll(ports.find(hasNumber) ?? port, rules) || !then.filter(hasTarget).every(mayHaveBeenPrivate))
-      return [];
-    const was = release.privatePorts ? 'was' : 'may have been';
-    return `port ${port.target} of ${spec.Name} ${was} private in release ${release.number}, and would be open to all at ${port.published ? `port ${port.published}` : 'its current port'}`;
-  });
+    return then.filter(hasTarget).every((earlier) => {
+      if (release.privatePorts) return release.privatePorts.includes(portName(earlier));
+      // The release doesn't say which ports were private, so only a port that is the same today passes.
+      return !(hasNumber(earlier) && isAsToday);
+    });
+  };
+  const was = release.privatePorts ? 'was' : 'may have been';
+  return portsAmong([spec])
+    .filter(isExposed)
+    .map(
+      (port) =>
+        `port ${port.target} of ${spec.Name} ${was} private in release ${release.number}, and would be open to all at ${port.published ? `port ${port.published}` : 'its current port'}`,
+    );
 }
 
 function withPorts(spec: ServiceSpec, isKept: (port: ApiPort) => boolean): ServiceSpec {

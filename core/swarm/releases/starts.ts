@@ -79,6 +79,7 @@ const RESOURCES = [
 ] as const;
 
 /**
+ * Finds the services that reserve more memory or CPUs than their nodes have left, such as 4G on a node with 2G.
  * Only reports what is certain: a new task that may get any of several nodes takes no room from other services.
  * @param leaving names of the services that the release removes
  */
@@ -98,38 +99,40 @@ export function unmetReservations(
       .filter(({ nodes }) => nodes.includes(node))
       .flatMap(({ spec }) => Array<ServiceSpec>(replicasOf(spec)).fill(spec)),
   ];
-  return starts.flatMap(({ spec, nodes }) =>
-    RESOURCES.flatMap(({ key, text }): Obstacle[] => {
-      const reserved = ({ TaskTemplate }: ServiceSpec): number => TaskTemplate.Resources?.Reservations?.[key] ?? 0;
-      const size = reserved(spec);
-      if (size === 0) return [];
-      const rooms = nodes
-        .toSorted((one, other) => compareNames(nameOf(one), nameOf(other)))
-        .map((node) => {
-          // A job may run before the other services start.
-          const others = isAnyJob(spec) ? load(node).filter(stays) : certainOn(node).filter((other) => other !== spec);
-          const free = others.reduce(
-            (left, other) => left - reserved(other),
-            node.Description.Resources?.[key] ?? Infinity,
-          );
-          return { node, free: Math.max(free, 0) };
-        });
-      const places = rooms.map(({ free }) => Math.floor(free / size));
-      if (hasRoom(spec, places)) return [];
-      const each = describeReplicas(spec);
-      const left = listFirst(
-        rooms.map(({ node, free }) => `${text(free)} on ${nameOf(node)}`),
-        MAX_NAMED,
-      );
-      return [
-        {
-          service: spec.Name,
-          cause: `it reserves ${text(size)}${each}, but there is only room for ${left}`,
-          fix: RESERVATION_FIX,
-        },
-      ];
-    }),
-  );
+  const obstacles: Obstacle[] = [];
+  for (const start of starts) {
+    const { spec } = start;
+    // A job may run before the other services start.
+    const othersOn = (node: ApiNode): ServiceSpec[] =>
+      isAnyJob(spec) ? load(node).filter(stays) : certainOn(node).filter((other) => other !== spec);
+    for (const resource of RESOURCES) {
+      const cause = describeLackOfRoom(start, resource, othersOn);
+      if (cause !== undefined) obstacles.push({ service: spec.Name, cause, fix: RESERVATION_FIX });
+    }
+  }
+  return obstacles;
+}
+
+/** Returns undefined if the nodes have enough of a resource. @param othersOn lists a spec for each other task of a node */
+function describeLackOfRoom(
+  { spec, nodes }: Start,
+  { key, text }: (typeof RESOURCES)[number],
+  othersOn: (node: ApiNode) => readonly ServiceSpec[],
+): string | undefined {
+  const reserved = ({ TaskTemplate }: ServiceSpec): number => TaskTemplate.Resources?.Reservations?.[key] ?? 0;
+  const size = reserved(spec);
+  if (size === 0) return undefined;
+  const freeOn = (node: ApiNode): number => {
+    const total = node.Description.Resources?.[key] ?? Infinity;
+    const free = othersOn(node).reduce((left, other) => left - reserved(other), total);
+    return Math.max(free, 0);
+  };
+  const places = nodes.map((node) => Math.floor(freeOn(node) / size));
+  if (hasRoom(spec, places)) return undefined;
+  const rooms = nodes
+    .toSorted((one, other) => compareNames(nameOf(one), nameOf(other)))
+    .map((node) => `${text(freeOn(node))} on ${nameOf(node)}`);
+  return `it reserves ${text(size)}${describeReplicas(spec)}, but there is only room for ${listFirst(rooms, MAX_NAMED)}`;
 }
 
 const MAX_NAMED = 5;

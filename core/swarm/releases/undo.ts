@@ -56,52 +56,66 @@ export interface UndoPlan {
  */
 export function planUndo(deployment: FailedDeployment, stack: SwarmSnapshot): UndoPlan {
   const { services } = stack;
-  const { specs, updated, created, removed, failed, downgrades, unproven, busy } = deployment;
+  const { updated, created, removed, failed, downgrades, busy } = deployment;
   const failing = services.filter(({ ID }) => failed.has(ID));
   // A restart that swarm hasn't paused has to be undone, or it would go on to the other replicas.
   const paused = failing.filter((service) => {
     const previous = updated.get(service.ID);
     return previous && service.UpdateStatus?.State === 'paused' && isPartlyRestarted(service, previous, stack);
   });
-  const wantsToStay = (service: ApiService): boolean =>
-    busy.includes(service.Spec.Name) || failureActionOf(service, specs) !== 'rollback';
   // If every failed service keeps the new version, the other services keep it too.
-  if (failing.length > 0 && failing.every(wantsToStay))
+  if (failing.length > 0 && failing.every((service) => staysAfterFailure(service, deployment)))
     return { reverted: [], discarded: [], restored: [], upgraded: [], paused };
 
-  const hasNoWayBack = ({ Spec }: ApiService): boolean =>
-    unproven.includes(Spec.Name) &&
-    ![...removed, ...updated.values()].some((old) => old.Name !== Spec.Name && excludes(Spec, old));
-  const changed = services.filter((service) => {
-    const previous = updated.get(service.ID);
-    if (!previous || created.has(service.Spec.Name) || isJob(service.Spec.Mode)) return false;
-    if (service.UpdateStatus?.State.startsWith('rollback') || paused.includes(service)) return false;
-    if (failed.has(service.ID)) return !wantsToStay(service) && !hasNoWayBack(service);
-    return !isSameVersion(previous, service.Spec);
-  });
+  const changed = services.filter((service) => !paused.includes(service) && hasUpdateToUndo(service, deployment));
   const upgraded = changed.filter(({ ID, Spec }) => downgrades.includes(Spec.Name) && !failed.has(ID));
   const reverted = changed.filter((service) => !upgraded.includes(service) && !busy.includes(service.Spec.Name));
 
-  const fresh = services.filter(
-    (service) =>
-      created.has(service.Spec.Name) &&
-      !busy.includes(service.Spec.Name) &&
-      !(failed.has(service.ID) && wantsToStay(service)),
-  );
-  // A new service with data only goes if its predecessor can take the data back.
-  const canHandBack = (spec: ServiceSpec): boolean =>
-    removed.some((old) => sharesStorage(spec, old)) && !downgrades.includes(spec.Name);
-  const removable = fresh.filter(({ ID, Spec }) => failed.has(ID) || !hasData(Spec) || canHandBack(Spec));
+  // A removed service comes back, unless a service that stays has its name, port or volume.
+  const removable = services.filter((service) => isRemovable(service, deployment));
   const staying = services.filter((service) => !reverted.includes(service) && !removable.includes(service));
   const restored = removed.filter((old) => !isAnyJob(old) && !staying.some(({ Spec }) => excludes(Spec, old)));
-  const hadVersion = services.some(({ Spec }) => !created.has(Spec.Name)) || restored.length > 0;
-  const isNewVersion = ({ ID, Spec }: ApiService): boolean =>
-    hadVersion && !failed.has(ID) && !isJob(Spec.Mode) && !removed.some((old) => excludes(Spec, old));
+
   const returning = [...restored, ...reverted.flatMap(({ ID }) => updated.get(ID) ?? [])];
-  const discarded = removable.filter(
-    (service) => isNewVersion(service) || returning.some((old) => excludes(service.Spec, old)),
-  );
+  const hasEarlierVersion = services.some(({ Spec }) => !created.has(Spec.Name)) || restored.length > 0;
+  const discarded = removable.filter(({ ID, Spec }) => {
+    if (returning.some((old) => excludes(Spec, old))) return true;
+    if (!hasEarlierVersion || failed.has(ID) || isJob(Spec.Mode)) return false;
+    // It has replaced a service that doesn't come back, so the stack would be left with neither.
+    return !removed.some((old) => excludes(Spec, old));
+  });
   return { reverted, discarded, restored, upgraded, paused };
+}
+
+/** True if a failed service keeps its new version: its task must not be interrupted, or its `failure_action` says so. */
+function staysAfterFailure(service: ApiService, { busy, specs }: FailedDeployment): boolean {
+  return busy.includes(service.Spec.Name) || failureActionOf(service, specs) !== 'rollback';
+}
+
+/** True if the deployment has updated a service, and its previous spec is worth returning to. */
+function hasUpdateToUndo(service: ApiService, deployment: FailedDeployment): boolean {
+  const { updated, created, removed, failed, unproven } = deployment;
+  const { ID, Spec, UpdateStatus } = service;
+  const previous = updated.get(ID);
+  if (!previous || created.has(Spec.Name) || isJob(Spec.Mode)) return false;
+  // Swarm has taken the update back by itself.
+  if (UpdateStatus?.State.startsWith('rollback')) return false;
+  if (!failed.has(ID)) return !isSameVersion(previous, Spec);
+  if (staysAfterFailure(service, deployment)) return false;
+  if (!unproven.includes(Spec.Name)) return true;
+  // Its previous version didn't work either, so it only goes back to free another service's port or volume.
+  return [...removed, ...updated.values()].some((old) => old.Name !== Spec.Name && excludes(Spec, old));
+}
+
+/** True for a service that the deployment has created, and that can be removed without harm. */
+function isRemovable(service: ApiService, deployment: FailedDeployment): boolean {
+  const { created, removed, failed, downgrades, busy } = deployment;
+  const { ID, Spec } = service;
+  if (!created.has(Spec.Name) || busy.includes(Spec.Name)) return false;
+  if (failed.has(ID)) return !staysAfterFailure(service, deployment);
+  if (!hasData(Spec)) return true;
+  // A new service with data only goes if its predecessor can take the data back.
+  return removed.some((old) => sharesStorage(Spec, old)) && !downgrades.includes(Spec.Name);
 }
 
 /** @param specs those of the deployment, as swarm fills in `pause` */

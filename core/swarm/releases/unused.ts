@@ -49,43 +49,68 @@ export function unusedOn(
   { images, containers }: NodeContents,
   use: ImageUse,
 ): { containers: string[]; images: string[] } {
-  const isExitedTask = ({ State, Labels }: ApiListedContainer): boolean =>
-    ['exited', 'dead'].includes(State) && Labels?.[TASK_LABEL] !== undefined;
-  const own = containers.filter((one) => isExitedTask(one) && one.Labels?.[STACK_LABEL] === use.stack);
-  const former = [...use.former, ...own.map(({ Image }) => Image)];
-  const given = new Set(former.filter((image) => image.includes('@')).flatMap(namesOf));
+  const ended = containers.filter((one) => isExitedTask(one) && one.Labels?.[STACK_LABEL] === use.stack);
+  const unused = unusedImages({ images, containers }, ended, use);
+  const goingIds = new Set(unused.map(({ id }) => id));
+  const ofUnusedImages = containers.filter(({ ImageID }) => goingIds.has(ImageID));
+  const going = new Set([...ofUnusedImages, ...surplusContainers(ended, use)]);
+  return { containers: [...going].map(({ Id }) => Id), images: unused.flatMap(({ names }) => names) };
+}
+
+interface UnusedImage {
+  /** Empty if the image only loses these names, and stays under another one. */
+  id: string;
+  names: string[];
+}
+
+/** @param ended the containers of the stack's ended tasks */
+function unusedImages(
+  { images, containers }: NodeContents,
+  ended: readonly ApiListedContainer[],
+  use: ImageUse,
+): UnusedImage[] {
+  const former = [...use.former, ...ended.map(({ Image }) => Image)];
+  const pulled = new Set(former.filter((image) => image.includes('@')).flatMap(namesOf));
   const needed = new Set([...use.needed, ...use.built].flatMap(namesOf));
   const repositories = new Set(use.built.filter(isBuiltOnNodes).map(repositoryOf));
   const isOldBuild = (name: string): boolean =>
     isBuiltOnNodes(name) && (repositories.has(repositoryOf(name)) || use.former.includes(name));
-  const isBlocked = ({ Id }: ApiListedImage, mayGo: (container: ApiListedContainer) => boolean): boolean =>
-    containers.some((container) => container.ImageID === Id && !mayGo(container));
 
-  const unused = images.flatMap((image) => {
+  const unused: UnusedImage[] = [];
+  for (const image of images) {
     const digests = image.RepoDigests?.filter(isName) ?? [];
     const tags = image.RepoTags?.filter((tag) => isName(tag) && !tag.includes('@')) ?? [];
+    const users = containers.filter(({ ImageID }) => ImageID === image.Id);
+
     // Builds with the same result share an image, so each tag is judged by itself.
-    const builds = tags.filter((tag) => isOldBuild(tag) && !needed.has(tag));
-    if (builds.length > 0) {
-      if (builds.length < tags.length) return [{ id: '', names: builds }];
-      return isBlocked(image, isExitedTask) ? [] : [{ id: image.Id, names: builds }];
+    const oldBuilds = tags.filter((tag) => isOldBuild(tag) && !needed.has(tag));
+    if (oldBuilds.length > 0) {
+      if (oldBuilds.length < tags.length) unused.push({ id: '', names: oldBuilds });
+      else if (users.every(isExitedTask)) unused.push({ id: image.Id, names: oldBuilds });
+      continue;
     }
-    const isGiven = digests.some((digest) => given.has(digest)) && tags.every((tag) => given.has(tag));
+
+    const wasPulledByStack = digests.some((digest) => pulled.has(digest)) && tags.every((tag) => pulled.has(tag));
     // A tag may point to a newer image by now, so a service with a digest needs only the image with that digest.
     const isNeeded = digests.some((digest) => needed.has(digest)) || tags.some((tag) => use.needed.includes(tag));
-    if (!isGiven || isNeeded || isBlocked(image, (container) => own.includes(container))) return [];
-    return [{ id: image.Id, names: [...tags, ...digests.filter((digest) => given.has(digest))] }];
-  });
+    if (!wasPulledByStack || isNeeded || !users.every((container) => ended.includes(container))) continue;
+    unused.push({ id: image.Id, names: [...tags, ...digests.filter((digest) => pulled.has(digest))] });
+  }
+  return unused;
+}
 
-  const ids = new Set(unused.map(({ id }) => id));
-  const unscheduled = own.filter(({ Labels }) => !use.scheduled.includes(Labels?.[SERVICE_LABEL] ?? ''));
+/** Lists the ended containers of each replica, except for the newest ones. Scheduled jobs keep all of theirs. */
+function surplusContainers(ended: readonly ApiListedContainer[], { scheduled }: ImageUse): ApiListedContainer[] {
+  const unscheduled = ended.filter(({ Labels }) => !scheduled.includes(Labels?.[SERVICE_LABEL] ?? ''));
   // A task is named <service>.<slot or node>.<id>.
   const replicas = grouped(unscheduled, ({ Labels }) => Labels?.[TASK_LABEL]?.replace(/\.[^.]*$/, '') ?? '');
-  const older = [...replicas.values()].flatMap((all) =>
+  return [...replicas.values()].flatMap((all) =>
     all.toSorted((one, other) => other.Created - one.Created).slice(KEPT_CONTAINERS),
   );
-  const going = new Set([...containers.filter(({ ImageID }) => ids.has(ImageID)), ...older]);
-  return { containers: [...going].map(({ Id }) => Id), images: unused.flatMap(({ names }) => names) };
+}
+
+function isExitedTask({ State, Labels }: ApiListedContainer): boolean {
+  return ['exited', 'dead'].includes(State) && Labels?.[TASK_LABEL] !== undefined;
 }
 
 /** Returns the names by which an engine may know an image: `web:1@sha256:…` as `web:1` and as `web@sha256:…`. */

@@ -66,28 +66,28 @@ export function downtimeLines(
     const reason = reasonToStopFirst(service, model);
     return `${name} stops before its new task starts${reason === undefined ? '' : `, as ${reason}`}`;
   };
-  return Object.entries(model.services).flatMap(([name, service]) => {
+  const lineFor = (name: string, service: ServiceModel): string | undefined => {
     const urls = ownValue(sites, name);
-    if (!urls && !(startFirst && hasMeshPort(service))) {
-      // Even without a site, says if all tasks stop at once: users expect a rolling update of a service with several
-      // tasks.
-      return whyStopped(name, service) ?? [];
-    }
-    if (isSecret(['services', name, 'depends_on'])) return [];
+    const servesUsers = Boolean(urls) || (startFirst && hasMeshPort(service));
+    // Even without a site, says if all tasks stop at once: users expect a rolling update of a service with several tasks.
+    if (!servesUsers) return whyStopped(name, service);
+    if (isSecret(['services', name, 'depends_on'])) return undefined;
     const subject = urls?.join(', ') ?? `the port of ${name}`;
     const away = whyAway(name);
     if (away !== undefined) {
       const isAvoidable = !startFirst && isAwayDuringUpdate(service) && reasonToStopFirst(service, model) === undefined;
-      return [`pauses ${subject}: ${away}${isAvoidable ? '; to avoid that, set startFirst: true' : ''}`];
+      return `pauses ${subject}: ${away}${isAvoidable ? '; to avoid that, set startFirst: true' : ''}`;
     }
-    const needed = [...neededBy(name, model)].flatMap((other) => whyAway(other) ?? []);
-    if (needed.length > 0) return [`may pause ${subject}: ${needed.join('; ')}`];
+    const needed = [...neededBy(name, model)].map(whyAway).filter((reason) => reason !== undefined);
+    if (needed.length > 0) return `may pause ${subject}: ${needed.join('; ')}`;
     // The proxies repeat a refused connection; the routing mesh doesn't.
     const mayRefuse = !urls && restarted.has(name) && !hasHealthcheck(service) && service.deploy.replicas !== 0;
-    return mayRefuse
-      ? [`may pause ${subject} until its new server listens: ${name} has no healthcheck in the file`]
-      : [];
-  });
+    if (!mayRefuse) return undefined;
+    return `may pause ${subject} until its new server listens: ${name} has no healthcheck in the file`;
+  };
+  return Object.entries(model.services)
+    .map(([name, service]) => lineFor(name, service))
+    .filter((line) => line !== undefined);
 }
 
 /** Returns a line for each service with data whose image changes. The base of a built image is only known later. */

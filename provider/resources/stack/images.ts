@@ -52,10 +52,12 @@ export async function findImages(
     (service) => ownImage(service) === undefined,
     context.signal,
   );
-  for (const service of isPull ? [] : inherited.keys())
-    context.info(
-      `${name}_${service} gets the image that has last written its data; to get a newer one, change \`pull\``,
-    );
+  if (!isPull) {
+    for (const service of inherited.keys())
+      context.info(
+        `${name}_${service} gets the image that has last written its data; to get a newer one, change \`pull\``,
+      );
+  }
   const asked = new Map<string, Promise<LookUp>>();
   const failedTags = new Map<string, string>();
   const handMadeTags = new Map<string, string>();
@@ -66,33 +68,36 @@ export async function findImages(
   };
   const whyMissing = async (image: string): Promise<string | undefined> => {
     const { failure } = await ask(image);
-    return (
-      failure &&
-      api.image(image, { signal: context.signal }).then(
-        () => undefined,
-        () => failure,
-      )
+    if (!failure) return failure;
+    // The manager may have an image that its registry no longer has.
+    return api.image(image, { signal: context.signal }).then(
+      () => undefined,
+      () => failure,
     );
   };
   const added = Object.keys(model.services).filter((service) => ownImage(service) === undefined);
-  const former = await restoredImages({ name, model }, added, restored, whyMissing, context);
-  const tagsToLookUp = due.filter((tag) => ![...former.values()].some((image) => hasName(image, tag)));
-  const kept = keptImages(model, (service) => ownImage(service) ?? former.get(service) ?? inherited.get(service));
+  const ofBackups = await restoredImages({ name, model }, added, restored, whyMissing, context);
+  const tagsToLookUp = due.filter((tag) => ![...ofBackups.values()].some((image) => hasName(image, tag)));
+  const kept = keptImages(model, (service) => ownImage(service) ?? ofBackups.get(service) ?? inherited.get(service));
   const found = Object.entries(model.services).map(async ([service, { image }]): Promise<[string, ServiceImage]> => {
     const tag = normalImage(image);
     const before = kept.get(service);
-    const known = [...running.values()].find((one) => one.image === before);
-    const chosen = before === undefined || tagsToLookUp.includes(tag) ? tag : before;
-    if (known && !tagsToLookUp.includes(tag)) return [service, known];
+    const runningImage = [...running.values()].find((one) => one.image === before);
+    const isLookedUpAgain = tagsToLookUp.includes(tag);
+    if (runningImage && !isLookedUpAgain) return [service, runningImage];
+
+    // For a kept image that no service runs, the registry is only asked for its platforms.
+    const chosen = before === undefined || isLookedUpAgain ? tag : before;
     const { resolved, failure } = await ask(chosen);
     if (resolved) return [service, { image: withDigest(chosen, resolved.digest), platforms: resolved.platforms }];
     if (failure !== undefined) {
       context.status(`looking up ${chosen} failed: ${failure}`);
-      if (isPull && !tag.includes('@'))
-        (mayBeHandMade(before ?? tag, failure) ? handMadeTags : failedTags).set(tag, failure);
+      const failures = mayBeHandMade(before ?? tag, failure) ? handMadeTags : failedTags;
+      if (isPull && !tag.includes('@')) failures.set(tag, failure);
     }
+    // Without an answer of a registry, a service keeps its image, and a new one gets the bare tag.
     if (before === undefined) return [service, { image: tag, platforms: [] }];
-    return [service, known ?? { image: before, platforms: running.get(service)?.platforms ?? [] }];
+    return [service, runningImage ?? { image: before, platforms: running.get(service)?.platforms ?? [] }];
   });
   const images = new Map(await Promise.all(found));
   if (failedTags.size > 0) throw pullError(name, failedTags, logins);

@@ -8,6 +8,7 @@ import { type ConnectedMachine, type RunOnManager } from '../../../operations/ac
 import { type StackView } from '../../../operations/access/services';
 import { readUsage } from '../../../operations/services/usage';
 import { type OperationContext } from '../../protocol/resource';
+import type { EngineLogging } from '../../run/engine-logs';
 import { machineOf } from '../../run/node-access';
 import { type RunParts } from '../../run/run';
 
@@ -29,37 +30,42 @@ export async function logLimiter(
   context: OperationContext,
 ): Promise<LimitLogs> {
   if (Object.values(services).every(({ logging }) => logging?.driver !== undefined)) return (spec) => spec;
-  const isNeeded = await run.engineLogs.areUnlimited(() => areLogsUnlimited(run, onManager, context));
-  if (isNeeded === undefined)
-    return (spec, before) => withLogLimitOf(before.services.find(({ Spec }) => Spec.Name === spec.Name)?.Spec, spec);
-  return isNeeded ? withLogLimit : (spec) => spec;
+  switch (await run.engineLogs.logging(() => readLogging(run, onManager, context))) {
+    case 'unlimited':
+      return withLogLimit;
+    case 'configured':
+      return (spec) => spec;
+    case 'unknown':
+      return (spec, before) => withLogLimitOf(before.services.find(({ Spec }) => Spec.Name === spec.Name)?.Spec, spec);
+  }
 }
 
-async function areLogsUnlimited(
+async function readLogging(
   run: RunParts<'access' | 'checked'>,
   onManager: RunOnManager,
   context: OperationContext,
-): Promise<boolean | undefined> {
-  const ask = (connect: (signal: AbortSignal) => Promise<ConnectedMachine | undefined>): Promise<boolean | undefined> =>
-    within({ signal: context.signal, seconds: NODE_SECONDS }, async (signal) => {
+): Promise<EngineLogging> {
+  const ask = (connect: (signal: AbortSignal) => Promise<ConnectedMachine | undefined>): Promise<EngineLogging> =>
+    within({ signal: context.signal, seconds: NODE_SECONDS }, async (signal): Promise<EngineLogging> => {
       const machine = await connect(signal);
       const found = machine && (await readUsage(machine.ssh, signal)).logDefault;
-      return found && isUnlimited(found);
-    }).catch(() => undefined);
+      if (!found) return 'unknown';
+      return isUnlimited(found) ? 'unlimited' : 'configured';
+    }).catch(() => 'unknown');
   // The manager is connected already. Where its engine has a limit, its answer saves the logins to all other nodes.
   const first = await onManager((manager) => ask(() => Promise.resolve(manager)));
-  if (first !== true) return first;
+  if (first !== 'unlimited') return first;
   const { signal } = context;
   const [listed, swarm] = await onManager(({ api }) =>
     Promise.all([api.nodes({}, { signal }), api.swarmInspect({ signal })]),
   );
-  if (swarm.Spec.TaskDefaults?.LogDriver) return false;
+  if (swarm.Spec.TaskDefaults?.LogDriver) return 'configured';
   const nodes = listed.filter((node) => !isStaleJoin(node));
-  if (!nodes.every(isReady)) return undefined;
-  if (nodes.length === 1) return true;
-  const askNode = (node: ApiNode): Promise<boolean | undefined> =>
+  if (!nodes.every(isReady)) return 'unknown';
+  if (nodes.length === 1) return 'unlimited';
+  const askNode = (node: ApiNode): Promise<EngineLogging> =>
     ask((limited) => machineOf(run, node, { ...context, signal: limited }));
   const answers = await Promise.all(nodes.map(askNode));
-  if (answers.includes(false)) return false;
-  return answers.includes(undefined) ? undefined : true;
+  if (answers.includes('configured')) return 'configured';
+  return answers.includes('unknown') ? 'unknown' : 'unlimited';
 }

@@ -5,7 +5,7 @@
  */
 import { stackEncoding } from '../../../../core/state/stack-encoding';
 import { isOfEnvironment, typeOf } from '../../../../core/state/urn';
-import { outlineOf, type StackOutlines } from '../../../../core/swarm/data/volumes/outline';
+import { outlineOf, type StackOutline, type StackOutlines } from '../../../../core/swarm/data/volumes/outline';
 import { type GuestRun } from '../../../run/guests';
 import { type ExportedResource, type StoredState } from '../../../run/stored-state';
 
@@ -25,26 +25,26 @@ export class StoredStacks {
    */
   async beside(urn: string, clusterId: string, round?: number): Promise<StackOutlines> {
     const resources = await (this.resources ??= this.state.read(urn));
-    const stacks = resources.flatMap(({ urn: other, inputs = {} }) => {
-      const { name, clusterId: swarm } = inputs;
+    const stacks = new Map<string, StackOutline | null>();
+    for (const { urn: other, inputs = {} } of resources) {
+      const { name } = inputs;
       // Each application of a guest has its own provider, which knows nothing of the others.
-      if (inputs.application !== this.guests?.declared?.application) return [];
-      const [own, theirs] = [roundOf(urn, round), roundOf(other, inputs.round)];
-      const isListed = own === undefined || theirs === undefined ? typesOf(other) === typesOf(urn) : theirs <= own;
-      if (typeOf(other) !== typeOf(urn) || !isListed || swarm !== clusterId || typeof name !== 'string') return [];
-      return [[name, outlineOf(name, stackEncoding.decode(inputs).model)] as const];
-    });
+      if (inputs.application !== this.guests?.declared?.application) continue;
+      if (typeOf(other) !== typeOf(urn) || inputs.clusterId !== clusterId || typeof name !== 'string') continue;
+      if (!wouldList({ urn, round }, { urn: other, round: inputs.round })) continue;
+      stacks.set(name, outlineOf(name, stackEncoding.decode(inputs).model));
+    }
     return Object.fromEntries(stacks);
   }
 
   /** Returns the stacks with data whose swarm is gone. */
   async lost(urn: string): Promise<StackOutlines> {
     const resources = await (this.resources ??= this.state.read(urn));
-    const stacks = resources.flatMap(({ type, inputs = {}, outputs }) =>
-      type === 'swarm:index:Stack' && outputs?.isLost === true && typeof inputs.name === 'string'
-        ? [[inputs.name, outlineOf(inputs.name, stackEncoding.decode(inputs).model)] as const]
-        : [],
-    );
+    const stacks = new Map<string, StackOutline | null>();
+    for (const { type, inputs = {}, outputs } of resources) {
+      if (type !== 'swarm:index:Stack' || outputs?.isLost !== true || typeof inputs.name !== 'string') continue;
+      stacks.set(inputs.name, outlineOf(inputs.name, stackEncoding.decode(inputs).model));
+    }
     return Object.fromEntries(stacks);
   }
 
@@ -58,8 +58,24 @@ export class StoredStacks {
   }
 }
 
+interface StackInRound {
+  urn: string;
+  /** The input `round`. */
+  round: unknown;
+}
+
+/**
+ * True if the `lists` of a stack would have the other stack. They have the stacks of the same and of earlier rounds. Without
+ * rounds, they have the stacks whose parents are of the same types.
+ */
+function wouldList(own: StackInRound, other: StackInRound): boolean {
+  const [ownRound, otherRound] = [roundOf(own), roundOf(other)];
+  if (ownRound === undefined || otherRound === undefined) return typesOf(other.urn) === typesOf(own.urn);
+  return otherRound <= ownRound;
+}
+
 /** An environment declares its own stacks together with the swarm. */
-function roundOf(urn: string, round: unknown): number | undefined {
+function roundOf({ urn, round }: StackInRound): number | undefined {
   if (typeof round === 'number') return round;
   return isOfEnvironment(urn) ? 0 : undefined;
 }
