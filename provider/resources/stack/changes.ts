@@ -26,7 +26,7 @@ import { databaseLoginLines } from './database-logins';
 import { downtimeLines, upgradeLines } from './downtime';
 import { rebalanceLines } from './rebalance';
 import { networkOf } from './state/observe';
-import { type StackInputs, type StackOutputs } from './state/properties';
+import { hasFailedDeployment, type StackInputs, type StackOutputs } from './state/properties';
 import { tagLines } from './tags';
 
 type ExistingStack = Existing<StackInputs, StackOutputs>;
@@ -93,7 +93,7 @@ export function describeStack(
   const isSecret = (keys: readonly string[]): boolean => secret.some((place) => overlap(keys, place));
   const telling: ChangeContext = { services: model.services === UNKNOWN ? {} : model.services, isSecret };
   const changes = collapseBelow(modelChanges(old, model), secret);
-  const hasFailed = Object.keys(outputs.deployed).length === 0;
+  const hasFailed = hasFailedDeployment(outputs);
   const isProxies = isHttpsStack(outputs.name) && model.services !== UNKNOWN && ROUTES_SERVICE in model.services;
   const { rolledBackTo } = outputs;
   // The state doesn't know which values of an earlier release were secret.

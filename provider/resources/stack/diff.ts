@@ -5,7 +5,7 @@ import { getResolved, valueDiff } from '../../run/inputs';
 import { uncheckedDiff } from '../../run/outages/unchecked';
 import { hostnameChanges, isOnNewSwarm, stackChanges, volumeChanges } from './changes';
 import { rebalanceChanges } from './rebalance';
-import type { StackInputs, StackOutputs } from './state/properties';
+import { hasFailedDeployment, type StackInputs, type StackOutputs } from './state/properties';
 import { withReplicaDrift } from './state/replicas';
 import { pullChanges } from './tags';
 
@@ -30,6 +30,6 @@ export function ownChanges(
     ...uncheckedDiff(old.outputs),
     ...valueDiff('rolledBackTo', old.outputs.rolledBackTo, undefined, { input: false }),
     // A failed deployment is repeated even without any change.
-    ...(Object.keys(old.outputs.deployed).length === 0 && { deployed: { kind: 'update', input: false } as const }),
+    ...(hasFailedDeployment(old.outputs) && { deployed: { kind: 'update', input: false } as const }),
   };
 }

@@ -1,4 +1,5 @@
 /** Plans the configs and secrets of a stack. Swarm can't change them, so new contents get new names. */
+import { randomBytes } from 'node:crypto';
 import { type SwarmObject, swarmObjects } from '../../../core/compose/objects';
 import { digestOf, keptConfigs } from '../../../core/compose/objects/kept';
 import { type FileIds } from '../../../core/compose/swarm-spec/service';
@@ -39,4 +40,9 @@ export function planObjects(deployment: Deployment, swarm: SwarmState): PlannedO
     newObjects: [...named.values()].filter((object) => idOf(swarm[`${object.kind}s`], object.name) === undefined),
     ids: { configs: idsOf('configs'), secrets: idsOf('secrets') },
   };
+}
+
+/** Returns a key for the hashes in the names of a stack's secrets. */
+export function newNameKey(): string {
+  return randomBytes(16).toString('hex');
 }

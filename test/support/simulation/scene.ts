@@ -19,7 +19,7 @@ import { readHistory } from '../../../operations/release/history';
 import type { OperationContext } from '../../../provider/protocol/resource';
 import { deploy } from '../../../provider/resources/stack/deploy';
 import { removeStack } from '../../../provider/resources/stack/remove';
-import { assertDeployable } from '../../../provider/resources/stack/survey';
+import { assertDeployable } from '../../../provider/resources/stack/deployable';
 import { dataAccess } from '../../../provider/run/node-access';
 import { Run } from '../../../provider/run/run';
 import { modelOf } from '../../unit/core/compose/fixtures/read';

@@ -50,3 +50,8 @@ export interface StackOutputs extends Checked {
   /** Key of the hashes in the names of secrets. Absent if the stack's first deployment was killed. */
   nameKey?: string;
 }
+
+/** True if the last deployment has failed or was interrupted, which leaves `deployed` empty. */
+export function hasFailedDeployment({ deployed }: Pick<StackOutputs, 'deployed'>): boolean {
+  return Object.keys(deployed).length === 0;
+}

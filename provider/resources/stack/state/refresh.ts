@@ -1,0 +1,78 @@
+/** Compares a stack's state with the swarm, in a refresh or an import. */
+import { isDeepStrictEqual } from 'node:util';
+import { commandLine } from '../../../../core/command-line';
+import { withFix } from '../../../../core/errors';
+import { environmentOf } from '../../../../core/state/urn';
+import { crashingServices } from '../../../../core/swarm/services/rollout/crash-loops';
+import type { Access, ConnectedMachine } from '../../../../operations/access/access';
+import { viewStack } from '../../../../operations/access/services';
+import { readRecords } from '../../../../operations/data/record';
+import { readHistory } from '../../../../operations/release/history';
+import type { Found, OperationContext } from '../../../protocol/resource';
+import { storedEntries } from '../data/stored-record';
+import { newNameKey } from '../objects';
+import { asFound } from './import';
+import { observeStack, withoutNewPins } from './observe';
+import type { StackInputs, StackOutputs } from './properties';
+import { observedReplicas } from './replicas';
+
+/**
+ * Returns a stack as it runs; undefined if it has neither services nor recorded data, so that Pulumi forgets it.
+ * @param found the inputs of the state, or of an import
+ * @param outputs empty in an import
+ */
+export async function refreshStack(
+  id: string,
+  found: { inputs: StackInputs } & Pick<Found<StackInputs, StackOutputs>, 'secretPaths'>,
+  outputs: Partial<StackOutputs>,
+  access: Access,
+  context: OperationContext,
+): Promise<Found<StackInputs, StackOutputs> | undefined> {
+  const stored = { id, inputs: found.inputs, outputs: outputs as StackOutputs };
+  // Without the stack, the state would no longer know that its services have had data.
+  const withoutServices = (isLost?: true): typeof stored | undefined =>
+    outputs.deployed && storedEntries(stored).length > 0
+      ? { ...stored, outputs: { ...stored.outputs, observed: {}, isLost } }
+      : undefined;
+  if (outputs.isLost ?? (await access.hasEnded(found.inputs, context))) return withoutServices(true);
+  const manager = await access.liveManager(found.inputs, context);
+  const [running, { rolledBackTo }, records] = await Promise.all([
+    observeStack(manager.api, { name: id, model: found.inputs.model }, context.signal),
+    readHistory(manager, id, context),
+    readRecords((work) => work(manager), context.signal),
+    warnOfCrashLoops(manager, id, context),
+  ]);
+  if (Object.keys(running).length === 0) return withoutServices();
+  const isImported = outputs.nameKey === undefined && outputs.deployed === undefined;
+  const before = isImported
+    ? { ...asFound(found.inputs, running), nameKey: newNameKey(), data: '[]' }
+    : (outputs as StackOutputs);
+  const observed = withoutNewPins(running, before.deployed);
+  const isAsDeployed = isDeepStrictEqual(observed, before.deployed);
+  const isRecordMissing = !records.has(id) && storedEntries({ ...stored, outputs: before }).length > 0;
+  const { replicas } = found.inputs;
+  return {
+    id,
+    ...found,
+    inputs: { ...found.inputs, ...(replicas && { replicas: observedReplicas(replicas, observed) }) },
+    outputs: {
+      ...before,
+      observed: isAsDeployed ? undefined : observed,
+      rolledBackTo,
+      isRecordMissing: isRecordMissing || undefined,
+      isUnchecked: undefined,
+    },
+  };
+}
+
+/** Crash loops are no difference to the declared services, so a refresh wouldn't show them otherwise. */
+async function warnOfCrashLoops({ api }: ConnectedMachine, stack: string, context: OperationContext): Promise<void> {
+  // The command's screen ends with a verdict.
+  if (context.report) return;
+  for (const { name, errors } of crashingServices(await viewStack(api, stack, context.signal), Date.now())) {
+    const logs = commandLine('logs', environmentOf(context.urn), name);
+    context.warn(
+      withFix(`${name} keeps crashing: ${errors.join('; ')}`, `look for the cause in the log; see: ${logs}`),
+    );
+  }
+}
