@@ -2,9 +2,11 @@
 import type { ServiceSpec } from '../../docker/types';
 import type { FailureParts } from '../../errors';
 import { isHttpsStack } from '../../https/sites';
+import { type Cause, joinCauses } from '../cause';
 import { optOutHint, placeText } from '../data/describe';
 import { describeHalfSetUp, findHalfSetUp, HALF_SET_UP_FIX } from '../data/half-set-up';
 import { placeOfMount } from '../data/image-volumes';
+import { type Inventory, workloadOf } from '../data/inventory';
 import {
   missingVolumes,
   newExternalVolumes,
@@ -14,9 +16,12 @@ import {
   type Ruling,
   type StackData,
 } from '../data/refusals';
+import { describeChangingHostname, describeSecondWriter, describeUnmountedRows } from '../data/risks';
+import { describeHiddenFiles, describeUnsharedFiles } from '../data/undecided';
 import { keptMounts } from '../data/volumes/kept-mounts';
 import { policyOf } from '../data/volumes/local';
 import { dataVolumes } from '../data/volumes/location';
+import { defaultHostname, hostnameOf } from '../services/hostnames';
 import { serviceNamed } from '../snapshot';
 import { forceUpdateOf, hasData } from '../specs';
 import { databasesFirst } from './databases-first';
@@ -26,7 +31,6 @@ import { type ImageNeeds, nodesAfterCopies } from './images';
 import { refusalOfObstacles } from './locate';
 import { ruleOnLogins } from './login-refusals';
 import { placeServices, type StackPlacement } from './placement';
-import { ruleOnRisks } from './risks';
 import { findNewDatabases } from './set-up';
 import { obstaclesOf, type Start, startOf } from './starts';
 import { runningSpecsOf } from './touched';
@@ -108,6 +112,33 @@ function rulingsOnData(
   }
   if (purpose.kind === 'deployment') rulings.push({ notices: describeAddedMounts(data) });
   return [...rulings, ruleOnSetUps(wanted, data), ruleOnLogins(wanted, databaseLogins)];
+}
+
+/** Refuses a release whose settings would lose or damage data. A service is only judged when it changes. */
+function ruleOnRisks(
+  { purpose, attempted }: WantedRelease,
+  touched: ReadonlySet<string>,
+  { plan, inventory, hiddenFiles = [] }: StackData,
+): Ruling {
+  const changing = plan.specs.filter(({ Name }) => touched.has(Name));
+  const risks = changing.flatMap((spec) => risksOf(spec, inventory));
+  // The answers to these are in the user's files, which only a deployment reads.
+  if (purpose.kind === 'deployment') {
+    risks.push(...changing.flatMap((spec) => describeUnsharedFiles(spec, inventory)));
+    risks.push(...hiddenFiles.map((volume) => describeHiddenFiles(volume, inventory.record.stack)));
+  }
+  return { refusal: risks.length > 0 ? { ...attempted, ...joinCauses(risks) } : undefined, notices: [] };
+}
+
+function risksOf(spec: ServiceSpec, inventory: Inventory): Cause[] {
+  const workload = workloadOf(spec, inventory);
+  const hostname = hostnameOf(spec);
+  return [
+    describeSecondWriter(workload, inventory.record.policies),
+    describeUnmountedRows(workload, inventory),
+    // Whoever writes a host name has chosen the folder.
+    hostname === defaultHostname(spec) ? describeChangingHostname(spec.Name, hostname, inventory) : undefined,
+  ].filter((risk) => risk !== undefined);
 }
 
 function describeAddedMounts({ plan, inventory }: StackData): Notice[] {
