@@ -2,7 +2,7 @@
 import { headline, type Report, reportText } from '../../core/errors';
 import { type RepairStep } from '../../core/swarm/examination/ladder';
 
-/** The kind of each code. `status --json` prints both, and docs/swarm-details.md lists them. */
+/** The kind of each code. `status --json` prints both, and docs/operation-details.md lists them. */
 export const FINDING_KINDS = {
   'node-missing': 'membership',
   'no-quorum': 'node',

@@ -102,7 +102,7 @@ it('the README lists every page', () => {
 });
 
 it('the manual lists each code of `status --json` with its kind', () => {
-  const rows = [...read('docs/swarm-details.md').matchAll(/^\| `(\w+)` +\| (`[a-z]+-.*)\|$/gm)];
+  const rows = [...read('docs/operation-details.md').matchAll(/^\| `(\w+)` +\| (`[a-z]+-.*)\|$/gm)];
   const listed = rows.flatMap(([, kind, codes = '']) => (codes.match(/[a-z-]+/g) ?? []).map((code) => [code, kind]));
   expect(Object.fromEntries(listed)).toEqual(FINDING_KINDS);
 });

@@ -35,7 +35,7 @@ describe('a preview', () => {
 });
 
 describe('the import.json of the manual', () => {
-  const manual = readFileSync(path.join(projectRoot, 'docs/program-details.md'), 'utf8');
+  const manual = readFileSync(path.join(projectRoot, 'docs/swarm-details.md'), 'utf8');
   const [, text = ''] = /^```json\n([^]*?)^```/m.exec(manual) ?? [];
   const { resources } = JSON.parse(text) as { resources: { name: string; id?: string }[] };
   const idOf = (name: string): string => resources.find((resource) => resource.name === name)?.id ?? '';
