@@ -6,42 +6,33 @@ const HEAD = `# Compose files
 
 Generated from \`core/compose\`. Manual changes will be overwritten.
 
-A stack consists of a compose file and its settings under \`stacks.<name>\` in the environment file, see
-[environments.md](environments.md). Previews read the file as docker compose does, with short and long
-forms, anchors, aliases and merge keys. \`include\`, \`extends\`, \`profiles\`, \`!reset\` and \`!override\` work as in docker
-compose, see [stacks.md](stacks.md#include-and-extends). The lists below show how each key of the [Compose
-specification](https://compose-spec.io) is treated:
+Previews read a [stack's](stacks.md) file as docker compose does, with short and long forms, anchors and merge keys. Each key of the
+[Compose specification](https://compose-spec.io) is treated in one of four ways:
 
-- **honoured**: swarm supports the key as specified.
-- **translated**: the key is converted to one that swarm supports.
-- **warned**: swarm ignores the key, and the service works without it. Preview and \`up\` print a warning with file,
-  line, key and reason.
-- **refused**: swarm would run something else than the file describes. The preview fails with file, line, key, cause and
-  fix. An empty list is accepted.
+- **honoured**: it works as specified. This holds unless the lists below say otherwise.
+- **translated**: it is converted to a key that swarm supports.
+- **warned**: swarm ignores it, and the service works without it. Preview and \`up\` warn.
+- **refused**: swarm would run something else than the file describes, so the preview fails. Remove the key, or use the given
+  replacement. An empty list is accepted.
 
-Keys that aren't in any list are errors, too, with the most similar key as a suggestion. Extension keys, which begin
-with \`x-\`, are allowed at the top level and inside everything that the file declares.
+Unknown keys are errors. Extension keys, which begin with \`x-\`, are allowed at the top level and inside everything that the file declares.
 
 ## Variables
 
 \`$NAME\` and \`\${NAME}\` in values, but not in keys, are replaced by the variable of that name. Variables come
 from \`variables\`, \`images\` and [\`variablesFrom\`](stacks.md#variables-from-a-env-file) of the stack; an included file
-also has those of its own \`.env\` file. The shell's environment isn't read, so that a run has the same result on every
-computer.
+also has those of its own \`.env\` file. So that every computer deploys the same, the shell's variables are only read with
+[\`fromEnvironment\`](stacks.md#values-from-ci).
 
-- \`\${NAME}\`: the variable; an error in the preview if it isn't set
-- \`\${NAME-default}\`: the variable, or the default if it isn't set
-- \`\${NAME:-default}\`: the variable, or the default if it isn't set or empty
-- \`\${NAME?message}\`: the variable, or an error with the message if it isn't set
-- \`\${NAME:?message}\`: the variable, or an error if it isn't set or empty
-- \`\${NAME+other}\`: the other text if the variable is set, else nothing
-- \`\${NAME:+other}\`: the other text if the variable is set and not empty
+- \`\${NAME}\`: an error if the variable isn't set, where Docker would only warn
+- \`\${NAME-default}\`: the default if it isn't set
+- \`\${NAME?message}\`: an error with the message if it isn't set
+- \`\${NAME+other}\`: the other text if it is set, else nothing
+- \`:-\`, \`:?\` and \`:+\`: the same, but an empty variable counts as not set
 - \`$$\`: one dollar sign
 
 Defaults and messages can contain variables. A dollar sign that doesn't begin a variable, as in a password hash, is
-kept. A variable without value and default is an error, where Docker would print a warning and insert nothing. A key of
-\`environment\` without a value gets the value of the variable with its name. It stays unset if there is no such
-variable.
+kept. A key of \`environment\` without a value gets the variable of its name, or stays unset.
 
 ## Braces
 
@@ -58,10 +49,8 @@ A file that is listed as \`{ path: web.env, format: raw }\` is read as \`docker 
 first \`=\` of a line is the value, including quotes, spaces, \`#\` and \`$\`. \`envFileFormat: raw\` does that for all files
 of a stack. A name without a value then needs a variable, which also replaces an empty value.
 
-Lines that begin with \`#\` are comments. A name without \`=\` gets the value of the
-variable with its name. Later files override earlier ones, and \`environment\` overrides all of them; but in a layered
-compose file, everything including its \`env_file\`s overrides the files below it. Paths are relative to the folder of
-the first compose file, or to that of the included or extended file.
+Lines that begin with \`#\` are comments. A name without \`=\` gets the variable of that name. Later files override earlier ones, and
+\`environment\` overrides all of them; [merged compose files](stack-details.md#merging-compose-files) have further rules.
 
 ## Mounted files and folders
 
@@ -93,8 +82,7 @@ stacks:
 An absolute path is a path on the nodes, and must exist there, unless it has such a line too. Giving it one moves no data, so
 \`up\` refuses until you have [copied the files](volumes.md#change-a-mount-or-an-image).
 
-A volume without a name, or a \`VOLUME\` of the image, is [kept for one replica](volumes.md#volumes-of-images). To decide
-yourself, name it by its service and target, as in \`'web:/app/storage': data\`, or \`source\` to give each task a new one.
+A volume without a name is treated like [a \`VOLUME\` of the image](volumes.md#volumes-of-images).
 
 ## Configs and secrets
 
@@ -102,9 +90,8 @@ The content of a config or secret is in the \`file\` that the compose file names
 secret without a file gets its content from \`secrets\` of the stack in the environment file, where it can be encrypted.
 Binary content can be written there as \`data:;base64,…\`.
 
-Swarm can't change existing configs and secrets. Each is therefore created under a name that ends with a hash of its
-content. New content results in a new object and a regular update of the services; old objects are deleted when no task
-uses them. For secrets, the hash is computed with a secret key, so that it can't be used to guess passwords.`;
+Swarm can't change configs and secrets, so each name ends with a hash of its content. New content gives a new object, and updates the
+services. For secrets, the hash has a secret key, so that nobody can guess passwords from it.`;
 
 const FATES = ['honoured', 'translated', 'warned', 'refused'] as const;
 
@@ -135,7 +122,7 @@ function renderKeys(keys: SupportTable): string {
     }
   }
   const plain = Object.keys(keys).filter((key) => keys[key] === 'honoured');
-  const items = [...byNote].map(([note, names]) => `- ${codes(names)} ${note}`);
+  const items = [...byNote].map(([note, names]) => `- ${codes(names)}${note}`);
   return [plain.length > 0 ? `Honoured: ${codes(plain)}.` : '', items.join('\n')].filter(Boolean).join('\n\n');
 }
 
@@ -146,7 +133,9 @@ function noteOf(support: Support, fate: (typeof FATES)[number]): string | undefi
   const note = notes[fate];
   if (note === undefined) return undefined;
   const exception = notes.unless === undefined ? '' : ` (\`${notes.unless}\` is accepted)`;
-  return `(${fate === 'refused' ? `**${fate}**` : fate}): ${note}${exception}`;
+  const label = { honoured: '', translated: ' (translated)', warned: ' (warned)', refused: ' (**refused**)' }[fate];
+  // The head of the page gives this fix once.
+  return `${label}: ${note.replace(/; remove the key$/, '')}${exception}`;
 }
 
 function codes(keys: readonly string[]): string {

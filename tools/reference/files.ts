@@ -18,12 +18,10 @@ const HEAD = `# Environment files
 
 Generated from \`config/schema\` and \`core/settings\`. Manual changes will be overwritten.
 
-An environment is described by one file, \`Pulumi.<name>.yaml\`, under \`swarm:environment\`. This page lists all its keys.
-An unknown key is an error in a preview. The YAML on other pages goes under \`swarm:environment\`, too; where a key is there
-already, add to it. Several environments can take settings from a [shared file](teams.md#staging-shared-settings).
+These are all keys under \`swarm:environment\` in \`Pulumi.<name>.yaml\`; an unknown key is an error. The YAML on other pages goes there,
+too: if a key exists already, add to it.
 
-Editors can check and complete the file with \`environment.schema.json\`. For Visual Studio Code and other editors with
-the YAML language server, \`init\` makes this the first line of the file:
+With this first line, which \`init\` writes, editors with the YAML language server check and complete the file:
 
 \`\`\`yaml
 # yaml-language-server: $schema=./node_modules/pulumi-swarm/docs/environment.schema.json
@@ -31,7 +29,7 @@ the YAML language server, \`init\` makes this the first line of the file:
 
 ## Secrets
 
-Passwords, keys, and the secrets and variables of stacks can stand in the file encrypted, as \`secure: …\`.
+Values of the type "secret", and the secrets and variables of stacks, can be encrypted as \`{ secure: … }\`.
 [\`pulumi-swarm secret set\`](command.md#secrets) writes them; with plain Pulumi, that is
 \`pulumi config set --secret --path 'swarm:environment.ssh.password'\`.
 `;

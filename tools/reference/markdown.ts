@@ -5,7 +5,10 @@ import type { JsonSchema } from './schema';
 import { typeOf } from './types';
 
 const LEGEND =
-  'A key is optional unless it is marked as required, and has no default unless one is given. A linked key has its own section.';
+  'Unless it says otherwise, a key is optional, takes text, and has no default. A linked key has its own section.';
+
+/** The example of a key whose value should be encrypted. */
+const ENCRYPTED = '{ secure: … }';
 
 const GUESTS = `## Guests and applications
 
@@ -98,15 +101,20 @@ function renderItem({ path, schema }: Part, key: string): string {
   const { meaning } = explain(property);
   const fallback = defaultOf(property);
   const example = inside.length > 0 ? undefined : usefulExample(join(path, key), property);
+  const isSecret = example === ENCRYPTED;
   const kinds = only ? [] : inside.map((kind) => link(kind, kind.schema.properties?.kind?.const));
   const sentences = [
     only && explain(only.schema).meaning === meaning ? '' : meaning,
     kinds.length > 0 && `\`kind\` is one of ${kinds.join(', ')}.`,
     fallback !== 'none' && `Default: ${fallback}.`,
-    example !== undefined && `Example: \`${example}\`.`,
+    example !== undefined && !isSecret && `Example: \`${example}\`.`,
   ].filter(Boolean);
-  const type = `${typeOf(property)}${schema.required?.includes(key) ? '; **required**' : ''}`;
-  return `- ${only ? link(only, key) : `\`${key}\``} (${type})${sentences.length > 0 ? ': ' : ''}${sentences.join(' ')}`;
+  const type = isSecret ? 'secret' : typeOf(property);
+  const traits = [!['text', 'keys'].includes(type) && type, schema.required?.includes(key) && '**required**'].filter(
+    Boolean,
+  );
+  const head = `- ${only ? link(only, key) : `\`${key}\``}${traits.length > 0 ? ` (${traits.join('; ')})` : ''}`;
+  return sentences.length > 0 ? `${head}: ${sentences.join(' ')}` : head;
 }
 
 function link({ path }: Part, text = path): string {
@@ -141,6 +149,8 @@ function usefulExample(path: string, schema: JsonSchema): string | undefined {
   return isShown ? undefined : example;
 }
 
+/** Returns a value as one line of YAML, spaced as in the guides: `[a, b]` and `{ a: b }`. */
 function inline(value: unknown): string {
-  return stringify(value, { collectionStyle: 'flow', lineWidth: 0, blockQuote: false }).trim();
+  const style = { collectionStyle: 'flow', flowCollectionPadding: !Array.isArray(value) } as const;
+  return stringify(value, { ...style, lineWidth: 0, blockQuote: false }).trim();
 }

@@ -1,6 +1,6 @@
 import { isReferenceSchema, type JsonSchema } from './schema';
 
-/** Describes a type briefly: `text`, `whole number, 1 to 65535`, `list of text`. */
+/** Describes a type briefly: `text`, `integer, 1 to 65535`, `list of text`. */
 export function typeOf(schema: JsonSchema): string {
   if (schema.const !== undefined) return `\`${schema.const}\``;
   if (isReferenceSchema(schema)) return '[`fromEnvironment`](stacks.md#values-from-ci)';
@@ -12,7 +12,7 @@ export function typeOf(schema: JsonSchema): string {
     case 'string':
       return 'text';
     case 'integer':
-      return `whole number${bounds(schema)}`;
+      return `integer${bounds(schema)}`;
     case 'number':
       return `number${bounds(schema)}`;
     case 'boolean':

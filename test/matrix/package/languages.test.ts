@@ -1,5 +1,5 @@
 /**
- * The programs of docs/library.md with the real Pulumi engine, on simulated machines: each finds them as the one before has
+ * The programs of docs/languages.md with the real Pulumi engine, on simulated machines: each finds them as the one before has
  * left them. The first run on a computer builds what runs such programs, which takes minutes.
  * @steps
  */
