@@ -64,7 +64,7 @@ export interface OpenSwarmPorts {
 
 /** A folder that a host exports over NFS. */
 export interface NfsExport {
-  /** Folder on the server. It is created if it is missing. */
+  /** Folder on the server, created if missing. */
   path: string;
   /** Who may mount the folder: addresses, networks in CIDR form, and `members` for all nodes. */
   clients: readonly string[];
@@ -78,7 +78,7 @@ export interface NfsMount {
   server?: string;
   /** Folder on the server; / for everything that it exports. */
   source: string;
-  /** Folder on every host where it is mounted. It is created if it is missing. */
+  /** Mount point on every host, created if missing. */
   target: string;
   /** Options as in nfs(5). An empty list leaves them to the client. */
   options: readonly string[];
@@ -156,11 +156,11 @@ export interface FolderBackup {
 
 /** How many backups are kept; older ones are deleted. */
 export interface BackupRetention {
-  /** Number of days for which the last backup of the day is kept. Default: 7. */
+  /** Days whose last backup is kept. Default: 7. */
   daily?: pulumi.Input<number>;
-  /** Number of weeks for which the last backup of the week is kept. Default: 5. */
+  /** Weeks whose last backup is kept. Default: 5. */
   weekly?: pulumi.Input<number>;
-  /** Number of months for which the last backup of the month is kept. Default: 12. */
+  /** Months whose last backup is kept. Default: 12. */
   monthly?: pulumi.Input<number>;
 }
 
@@ -286,15 +286,15 @@ export interface GuestMachine {
   connection: ConnectionArgs;
 }
 
-/** How long to wait for machines and for the swarm, in seconds. A change of limits alone changes nothing else. */
+/** How long to wait for machines and for the swarm, in seconds. Changing them changes no machine or service. */
 export interface Limits {
-  /** Seconds to wait for tasks to leave a drained node. Docker gives a task 10 seconds to stop, unless its service asks for more. Tasks with a `stop_grace_period` over 50 s are waited for in addition. Default: 180. */
+  /** Seconds to wait for tasks to leave a drained node, in addition to any `stop_grace_period` over 50 s. Default: 180. */
   drainSeconds?: number;
   /** Seconds to wait until a node that joined or restarted is Ready and services have all their replicas again. Default: 180. */
   readySeconds?: number;
-  /** Seconds to wait until the managers report a node that left as Down. It is raised to seven heartbeats if it is lower. Default: 90. */
+  /** Seconds to wait until a node that left is Down; at least seven heartbeats. Default: 90. */
   downSeconds?: number;
-  /** Seconds to wait for the change of another node to finish, as nodes are changed one at a time. Default: 3600. */
+  /** Seconds to wait for the change of another node, as nodes change one at a time. Default: 3600. */
   turnSeconds?: number;
   /** Seconds to wait for other managers that have to join or leave first. Default: 900. */
   managersSeconds?: number;
@@ -302,7 +302,7 @@ export interface Limits {
   quorumSeconds?: number;
   /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry, its copy to a node, the pull of an image before a release. Default: 1800. */
   installSeconds?: number;
-  /** Seconds to wait for an engine to answer after it was started or restarted. Default: 120. */
+  /** Seconds to wait for a started engine to answer. Default: 120. */
   engineSeconds?: number;
 }
 
@@ -322,7 +322,7 @@ export interface ServiceOverrideArgs {
   replicas?: pulumi.Input<number>;
   /** All placement constraints of the service; an empty list for none. Default: as in the compose file. */
   constraints?: pulumi.Input<pulumi.Input<string>[]>;
-  /** When to run a job, as in a crontab: minute, hour, day of the month, month and day of the week. A deployment then doesn’t run it. Default: none. */
+  /** When to run a job, as in a crontab: minute, hour, day, month and weekday. A deployment then doesn’t run it. Default: none. */
   schedule?: pulumi.Input<string>;
   /** Time zone of the schedule. Default: UTC. */
   timeZone?: pulumi.Input<string>;
@@ -338,13 +338,13 @@ export interface RegistryLoginArgs {
 
 /** The settings of a build that environments can differ in. */
 export interface BuildOptions {
-  /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
+  /** Build arguments. Anyone who has the image can read them. */
   args?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Stage of the Dockerfile to build. Default: the last. */
   target?: pulumi.Input<string>;
   /** Platforms of the image. Default: those of all nodes. */
   platforms?: pulumi.Input<pulumi.Input<string>[]>;
-  /** Any text, such as a date. Changing it gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
+  /** Any new text gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
   rebuild?: pulumi.Input<string>;
 }
 
@@ -352,7 +352,7 @@ export interface BuildOptions {
 export interface ClusterSpec {
   /** Whether managers need an unlock key after a restart. `pulumi up --refresh` unlocks them. The key is the secret output `unlockKey`, in an environment `access.unlockKey`. Default: false. */
   autolock?: pulumi.Input<boolean>;
-  /** Number of finished tasks to keep for each replica of a service. Default: 5. */
+  /** Finished tasks to keep for each replica. Default: 5. */
   taskHistoryLimit?: pulumi.Input<number>;
   /** Seconds between the heartbeats of a node. Default: 5. */
   heartbeatPeriodSeconds?: pulumi.Input<number>;
@@ -392,7 +392,7 @@ export interface StaticAddressArgs {
   connection: ConnectionArgs;
   /** Address at which the machine is reached until then. Default: the new address. */
   foundAt?: pulumi.Input<string>;
-  /** Prefix length of the network, 1 to 30. */
+  /** Prefix length of the network. */
   prefixLength: pulumi.Input<number>;
   /** Address of the gateway. Default: none. */
   gateway?: pulumi.Input<string>;
@@ -458,9 +458,9 @@ export interface HostArgs {
   hostname?: pulumi.Input<string>;
   /** Packages to install. For a package that apt and dnf name differently: both names, separated by a space. Packages are never removed. */
   packages?: readonly string[];
-  /** Kernel modules to load now and at every boot, in addition to those that a swarm needs. Modules that are removed from the list stay loaded until the next boot. */
+  /** Kernel modules besides those that a swarm needs. Removed entries stay loaded until the next boot. */
   kernelModules?: readonly string[];
-  /** Kernel parameters to set now and at every boot, in addition to those that a swarm needs. Parameters that are removed keep their values until the next boot. */
+  /** Kernel parameters besides those that a swarm needs. Removed entries stay set until the next boot. */
   sysctl?: Readonly<Record<string, number | string>>;
   /** Certificates of the authorities that signed the certificates of registries: PEM, by host of the registry. */
   registryAuthorities?: Readonly<Record<string, string>>;
@@ -512,11 +512,11 @@ export interface ScriptArgs {
 export interface EngineArgs {
   /** Name of the machine. */
   name: pulumi.Input<string>;
-  /** Where Docker’s packages come from. A change updates one node at a time: conflicting packages are removed, images and volumes stay. Default: the Docker that is installed, otherwise the packages of the distribution. */
+  /** Where Docker’s packages come from. A change removes conflicting packages, one node at a time. Default: the installed Docker, otherwise the distribution’s. */
   source?: pulumi.Input<EngineSource>;
   /** Packages to install, the engine first. Default: docker-ce, docker-ce-cli and containerd.io, or what the distribution has in their place. */
   packages?: pulumi.Input<pulumi.Input<string>[]>;
-  /** Package version to install and to hold, or a prefix of that version. A change updates one node at a time. Default: the newest at the time of the installation. */
+  /** Package version, or a prefix of it, to install and hold. Default: the newest at installation. */
   version?: pulumi.Input<string>;
   /** Content of /etc/docker/daemon.json. Default: the file stays as it is; a newly installed Docker rotates its logs. */
   daemon?: pulumi.Input<Record<string, unknown> | undefined>;
@@ -542,7 +542,7 @@ export interface BackupArgs {
   environment: pulumi.Input<string>;
   /** Where backups are stored, as restic names it: a folder, `sftp:user@host:/folder`, `s3:…`, `rest:…` and others. */
   repository: pulumi.Input<string>;
-  /** Password that encrypts the backups. Without it, they are lost: keep it in another place, too. Machines keep only a key derived from it. */
+  /** Password that encrypts the backups. Keep a copy: without it, they are lost. */
   password: pulumi.Input<string>;
   /** Environment variables with which restic logs in to the storage, such as AWS_ACCESS_KEY_ID. */
   credentials?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
@@ -554,11 +554,11 @@ export interface BackupArgs {
   schedule?: pulumi.Input<string>;
   /** How many backups to keep, besides all of the last 48 hours. */
   keep?: pulumi.Input<BackupRetention>;
-  /** Longest pause of containers. After this time, the containers are resumed, and the backup of their volume fails. Default: 30. */
+  /** Longest pause of containers, after which their volume’s backup fails. Default: 30. */
   pauseSeconds?: pulumi.Input<number>;
   /** Time limit of each command under `before` and `after`. Default: 3600. */
   hookSeconds?: pulumi.Input<number>;
-  /** Options of volumes, by name. The volumes of stacks are saved without being listed, unless they are disposable. A listed volume is always saved, and the backup fails if no machine has it. */
+  /** Options of volumes, by name. The volumes of stacks need no entry. A listed volume is always saved, and the backup fails if no machine has it. */
   volumes?: pulumi.Input<Record<string, pulumi.Input<VolumeBackup>> | undefined>;
   /** Names of volumes that are neither saved, nor restored with the environment. */
   excludedVolumes?: pulumi.Input<pulumi.Input<string>[]>;
@@ -566,7 +566,7 @@ export interface BackupArgs {
   folders?: pulumi.Input<Record<string, pulumi.Input<FolderBackup>> | undefined>;
   /** URL that gets a POST request with the reason when a backup has failed. */
   onFailure?: pulumi.Input<string>;
-  /** URL that gets a POST request after each backup without failures, for monitors that raise an alarm when the request doesn’t come. */
+  /** URL that gets a POST request after each backup without failures, for monitors that notice its absence. */
   onSuccess?: pulumi.Input<string>;
 }
 
@@ -592,13 +592,13 @@ export interface NodeImageArgs {
   image: pulumi.Input<string>;
   /** How to reach the machine. */
   connection: ConnectionArgs;
-  /** Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out. */
+  /** Build context: a folder with a Dockerfile, relative to the project’s folder. */
   context: pulumi.Input<string>;
   /** Another environment of the project, which has released the image. The image is taken from there, and never built. */
   from?: pulumi.Input<string>;
   /** Path of the Dockerfile, relative to the context. Default: Dockerfile. */
   dockerfile?: pulumi.Input<string>;
-  /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
+  /** Build arguments. Anyone who has the image can read them. */
   args?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Contents of the secrets for `RUN --mount=type=secret`, by id. */
   secrets?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
@@ -614,11 +614,11 @@ export interface NodeImageArgs {
   bases?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Whether a build pulls base images that the builder has already. Default: false. */
   pull?: pulumi.Input<boolean>;
-  /** Any text, such as a date. Changing it gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
+  /** Any new text gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
   rebuild?: pulumi.Input<string>;
   /** Names of the machines that build, by platform; each is among the machines of Preflight. Default: the first manager of the platform by name, else another of its machines. */
   builders?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
-  /** Size in GB that the build cache of a builder is reduced to after each build without a registry. Default: 5. */
+  /** GB of cache that a builder keeps after a build without a registry. Default: 5. */
   cacheGigabytes?: pulumi.Input<number>;
   /** Logins for base images, by host. They are used besides those that the SSH user has on the builder. */
   registries?: pulumi.Input<Record<string, pulumi.Input<RegistryLoginArgs>> | undefined>;
@@ -640,17 +640,17 @@ export interface ClusterArgs {
   dataPathPort?: pulumi.Input<number>;
   /** Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the overlay networks of stacks. A change rebuilds the swarm, see `protect`. Default: what preflight measures when the swarm is formed, at most 1500. */
   mtu?: pulumi.Input<number>;
-  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change on a running swarm stops the services on these networks, replaces the networks, and starts the services again; jobs without a schedule run again. Default: true for a new swarm with a public address; a running swarm stays as it is. */
+  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change pauses their services, and runs unscheduled jobs again. Default: true for a new swarm with a public address; a running swarm stays as it is. */
   encryptNetworks?: pulumi.Input<boolean>;
-  /** Any text, such as a date. When it changes, the join tokens of managers and workers are replaced. */
+  /** Any new text replaces both join tokens. */
   rotateJoinTokens?: pulumi.Input<string>;
-  /** Any text, such as a date. When it changes, the unlock key is replaced. */
+  /** Any new text replaces the unlock key. */
   rotateUnlockKey?: pulumi.Input<string>;
   /** All managers of the swarm, an odd number, in any order. */
   managers: readonly ManagerEndpoint[];
   /** The smallest `mtu` that Preflight has found. Without `mtu`, a new swarm gets it, and a running swarm with a larger one gets a warning. Default: 1500. */
   pathMtu?: pulumi.Input<number>;
-  /** Whether to refuse changes that rebuild the swarm. In a rebuild, every node leaves and joins again, and every service stops. `pulumi destroy` is always allowed. Default: true. */
+  /** Whether to refuse changes that rebuild the swarm, which stops every service. `pulumi destroy` is always allowed. Default: true. */
   protect?: pulumi.Input<boolean>;
   /** How long to wait, in seconds. Used: `drainSeconds`, `readySeconds`, `quorumSeconds` and `engineSeconds`. */
   limits?: Limits;
@@ -666,7 +666,7 @@ export interface NodeArgs {
   address: pulumi.Input<string>;
   /** Role of the node: `manager` or `worker`. */
   role: pulumi.Input<NodeRole>;
-  /** Labels of the node, for the placement constraints of services. */
+  /** Labels for placement constraints. */
   labels?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Whether the node runs tasks: `active` does, `pause` takes no new ones, `drain` runs none. Default: active. */
   availability?: pulumi.Input<NodeAvailability>;
@@ -676,7 +676,7 @@ export interface NodeArgs {
   managers: readonly ManagerEndpoint[];
   /** How long to wait, in seconds. Not used: `turnSeconds`. */
   limits?: Limits;
-  /** What happens to node labels that were set by hand: `remove` or `keep`. Default: remove. */
+  /** What happens to node labels that were set by hand. Default: remove. */
   otherLabels?: pulumi.Input<OtherLabels>;
   /** Whether the program creates the machine, and so replaces it when its address changes. Default: false. */
   isMade?: pulumi.Input<boolean>;
@@ -766,11 +766,11 @@ export interface StackArgs {
   startFirst?: boolean;
   /** URLs of the sites that each service is behind, for `startFirst` and for previews. Default: none. */
   sites?: Readonly<Record<string, readonly string[]>>;
-  /** Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to newer images. Default: services keep their images. */
+  /** Any new text updates the services to the newest images of their tags. Default: services keep their images. */
   pull?: pulumi.Input<string>;
-  /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of its profiles is on. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
+  /** Profiles of the compose file that are on; `*` for all. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
   profiles?: pulumi.Input<pulumi.Input<string>[]>;
-  /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables, and leaves a name under `environment` unset if it has no value. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: compose. */
+  /** Whether `env_file` and names without a value are read as by docker compose, or (`raw`) as by docker stack deploy. Default: compose. */
   envFileFormat?: pulumi.Input<EnvFileFormat>;
   /** Whether a service without `hostname` gets a lasting host name: `db.task1` for one replica, `web-1` and `web-2` for several. With `false`, a task has the id of its container. Default: true, but for services that mount Docker’s socket. */
   stableHostnames?: pulumi.Input<boolean>;

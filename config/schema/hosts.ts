@@ -26,9 +26,9 @@ const dockerDisk = z
   .meta({
     description:
       'A separate disk for Docker’s storage. It is mounted before Docker is installed: at /var/lib/docker or ' +
-      '`engine.daemon.data-root`, and at /var/lib/containerd, where Docker 29 and later stores images. Only an empty disk is ' +
-      'accepted: without partitions and signatures, and with nothing but zeros in 64 MiB sampled across the disk. It becomes an ' +
-      'LVM volume; when the disk grows, the volume grows too. Removing this setting leaves the disk in use.',
+      '`engine.daemon.data-root`, and at /var/lib/containerd, where Docker 29 and later stores images. It ' +
+      'must have no partitions or signatures, and only zeros in 64 MiB of samples. It becomes an LVM volume ' +
+      'that grows with the disk, and stays in use without this setting.',
   });
 
 const entries = z.boolean().meta({
@@ -62,15 +62,12 @@ export const network = z.strictObject({
 
 const openSwarmPorts = z.boolean().meta({
   description:
-    'Opens the ports of the swarm to the other nodes in ufw or firewalld, on machines where one of them is active. Other ' +
-    'rules stay as they are. Removing the setting leaves the ports open. Default: false; preflight then prints the ' +
-    'commands for a firewall that keeps the ports closed.',
+    'Whether to open the swarm’s ports to the other nodes in an active ufw or firewalld. Removing the setting ' +
+    'leaves them open. Default: false; preflight then prints the commands.',
 });
 
 export const packages = z.array(textLike(packageName)).meta({
-  description:
-    'Packages to install with apt or dnf, under the names of the distribution. Packages that are removed from the list stay ' +
-    'installed. Default: none.',
+  description: 'Packages to install with apt or dnf. Removed entries stay installed. Default: none.',
 });
 
 const sshKeys = z
@@ -78,8 +75,8 @@ const sshKeys = z
   .refine((users) => new Set(users).size === users.length, { error: 'must not have a user twice' })
   .meta({
     description:
-      'Users who can log in from every host to every other over SSH, under the same name and without a password. They have to ' +
-      'exist on all hosts. Their keys are accepted only from the addresses of nodes. Default: none.',
+      'Existing users who can log in from every host to every other, with SSH keys that are accepted only ' +
+      'from nodes. Default: none.',
   });
 
 export const hosts = z.strictObject({
@@ -87,9 +84,8 @@ export const hosts = z.strictObject({
   packages: packages.optional(),
   network: network.optional().meta({
     description:
-      'Gives every existing machine the address of its node permanently, after preflight. Until then, the machine is reached ' +
-      'at `host`. The network has to be managed by systemd-networkd, with or without netplan. A machine that cannot be reached ' +
-      'at its new address within a minute restores its old settings. Default: addresses stay as they are.',
+      'Gives each existing machine its node’s `address` permanently; until then, it is reached at `host`. ' +
+      'Needs systemd-networkd, with or without netplan. Default: addresses stay as they are.',
   }),
   sshKeys: sshKeys.optional(),
   sysctl: sysctl.optional(),

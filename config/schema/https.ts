@@ -45,7 +45,7 @@ const issuer = z.enum(['acme', 'internal']);
 
 const site = z.strictObject({
   service: service.meta({
-    description: 'The service that gets the requests, with the port on which its containers listen for HTTP.',
+    description: 'The service, with its containers’ HTTP port.',
     examples: ['shop_web:8080'],
   }),
   host: inputWithStandIn(hostName)
@@ -89,7 +89,7 @@ const site = z.strictObject({
     .record(user, input(text))
     .optional()
     .meta({
-      description: 'Passwords for basic authentication, by user. Encrypt them. Default: no login.',
+      description: 'Passwords for basic authentication, by user. Default: no login.',
       examples: [{ alice: { secure: '…' } }],
     }),
   allow: z
@@ -112,10 +112,10 @@ const site = z.strictObject({
     }),
   issuer: issuer.optional().meta({ description: 'Who issues the site’s certificates. Default: `https.issuer`.' }),
   certificateFile: file.optional().meta({
-    description: 'Path of your own certificate for all names of the site, followed by its intermediates, PEM.',
+    description: 'PEM file with your own certificate for all names, followed by its intermediates.',
     examples: ['certificates/shop.pem'],
   }),
-  privateKey: input(text).optional().meta({ description: 'The key of `certificateFile`, PEM. Encrypt it.' }),
+  privateKey: input(text).optional().meta({ description: 'The key of `certificateFile`, PEM.' }),
   privateKeyFile: file
     .optional()
     .meta({ description: 'Path of that key, instead of `privateKey`.', examples: ['~/keys/shop.key'] }),

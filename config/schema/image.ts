@@ -13,8 +13,7 @@ export const platforms = z.record(platform, text).meta({
   description:
     'The node that builds for each platform. Without a registry, it has to be of that platform; default: the first manager of ' +
     'the platform by name, else another of its nodes. With a registry, these are the platforms of the image, and a node may ' +
-    'build for another one if the Dockerfile runs no programs; its login needs a key without a passphrase or an SSH agent, and ' +
-    'a user who may use Docker without sudo.',
+    'build for another one if the Dockerfile runs no programs.',
 });
 
 export const rebuild = text.optional().meta(about(inputs.rebuild));
@@ -24,8 +23,8 @@ export const image = z.strictObject({
   dockerfile: text.optional().meta(about(inputs.dockerfile)),
   repository: text.optional().meta({
     description:
-      'Repository that the image is pushed to and pulled from, such as 127.0.0.1:5000/swarm/httpd; needs `platforms`. The tag ' +
-      'is a hash of the image’s content. Default: none; the image is copied from node to node.',
+      'Repository that the image is pushed to and pulled from, such as 127.0.0.1:5000/swarm/httpd; needs ' +
+      '`platforms`. Default: none; the image is copied from node to node.',
   }),
   platforms: platforms.default({}),
   args: z

@@ -31,8 +31,8 @@ export const environmentSchema = z.strictObject({
     .optional()
     .meta({
       description:
-        'Path of a shared file with further settings, relative to the project’s folder, or a list of them. Later files and ' +
-        'the environment override: mappings are merged, lists and other values are replaced. Default: none.',
+        'Shared files with further settings, relative to the project’s folder. Later files and the ' +
+        'environment override; only mappings are merged. Default: none.',
       examples: ['shared.yaml'],
     }),
   without: z
@@ -44,7 +44,7 @@ export const environmentSchema = z.strictObject({
     }),
   machines: z
     .discriminatedUnion('kind', [umlMachines, existingMachines, containerMachines, virtualBoxMachines, awsMachines])
-    .meta({ description: 'Where the machines come from. All machines of an environment are of one kind.' }),
+    .meta({ description: 'Where all machines come from.' }),
   ssh: ssh.default({}).meta({ description: 'How to log in to machines. Settings of a node override these.' }),
   engine: engine.default({}).meta({ description: 'Docker on all machines: source, version and daemon.json.' }),
   registries,
@@ -55,7 +55,7 @@ export const environmentSchema = z.strictObject({
     .optional()
     .meta({
       description:
-        'Whether `up` has Pulumi write the whole state after each step. `false` writes it once, at the end, which is much ' +
+        'Whether `up` writes the state after each step. `false` writes it only at the end, which is much ' +
         'faster with many nodes; only for existing machines, without `cluster.autolock`. Default: true.',
       examples: [false],
     }),
@@ -64,8 +64,8 @@ export const environmentSchema = z.strictObject({
     .optional()
     .meta({
       description:
-        'Whether `down`, `off`, and an `up` that removes or replaces nodes or stacks list these removals and ask first. ' +
-        'So does an `up` from a checkout that lacks the deployed commit. ' +
+        'Whether `down` and `off` ask first, and an `up` that removes or replaces nodes or stacks, or lacks ' +
+        'the deployed commit. ' +
         'Scripts agree with `--yes`. Default: true.',
       examples: [false],
     }),
@@ -74,8 +74,8 @@ export const environmentSchema = z.strictObject({
     .optional()
     .meta({
       description:
-        'Whether other Pulumi projects and stacks may deploy to this swarm, by the output `target`. Each of them logs in to ' +
-        'all machines as root, or with sudo. Default: false.',
+        'Whether other environments may deploy to this swarm, by the output `target`. Each is root on all ' +
+        'machines. Default: false.',
       examples: [true],
     }),
   startFirst: z.boolean().optional().meta(about(startFirst)),

@@ -18,16 +18,14 @@ const login = (shared: Before = '') => ({
   port: port.optional().meta({ description: `${sshPort.description} Default: ${shared}${sshPort.default}.` }),
   privateKeyFile: file.optional().meta({
     description:
-      'File on this computer with the private key to log in with; `~` is the home folder. With an agent, it chooses the ' +
+      'File of the private key; `~` is the home folder. With an agent, it chooses the ' +
       'agent’s key, and may be the .pub file. ' +
       `Default: ${shared}~/.ssh/id_ed25519, unless a key, a password, an agent or the client \`openssh\` is set.`,
   }),
   privateKey: input(text)
     .optional()
     .meta({
-      description:
-        'The private key itself, in OpenSSH or PEM format, in place of `privateKeyFile`. Set it as a secret. ' +
-        `Default: ${shared}none.`,
+      description: 'The private key itself, in OpenSSH or PEM format. ' + `Default: ${shared}none.`,
     }),
   privateKeyPassword: input(text)
     .optional()
@@ -48,7 +46,7 @@ const privileges = (shared: Before = '') => ({
     .optional()
     .meta({
       description:
-        'Password that sudo asks for. Set it as a secret. ' +
+        'Password that sudo asks for. ' +
         (shared && 'For a node with its own `user`, the one under `ssh` is not used. ') +
         `Default: ${shared}sudo asks for none (NOPASSWD).`,
     }),
@@ -62,8 +60,8 @@ const hostKey = input(
   .optional()
   .meta({
     description:
-      'Public host key of the machine, `<type> <base64>` as in a known_hosts file. Default: the key in ' +
-      '`ssh.knownHostsFile`, otherwise the key that the machine shows on first contact.',
+      'Public host key, as in known_hosts. Default: the key in ' +
+      '`ssh.knownHostsFile`, otherwise the key at first contact.',
   });
 
 const jumpHost = z.strictObject({
@@ -79,17 +77,12 @@ export const ssh = z.strictObject({
   ...privileges(),
   knownHostsFile: file.optional().meta({
     description:
-      'File with the host keys of machines that set no `hostKey`. A key that it marks `@revoked` is refused. A file that is set ' +
-      'here has to exist. Default: ~/.ssh/known_hosts, or the files that the client `openssh` uses.',
+      'Existing file with the host keys of machines without `hostKey`. Default: ~/.ssh/known_hosts, or the ' +
+      'files that the client `openssh` uses.',
   }),
-  recordHostKeys: z
-    .boolean()
-    .optional()
-    .meta({
-      description:
-        'Whether an unknown host key is recorded on first contact and checked from then on. If false, a machine without ' +
-        '`hostKey` and without an entry in `knownHostsFile` is an error. Default: true.',
-    }),
+  recordHostKeys: z.boolean().optional().meta({
+    description: 'Whether an unknown host key is recorded on first contact. If false, it is an error. Default: true.',
+  }),
   jumpHost: jumpHost.optional().meta({ description: 'Machine through which all connections go.' }),
 });
 

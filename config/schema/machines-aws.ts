@@ -32,7 +32,7 @@ const publishedPort = z.strictObject({
     .array(network)
     .min(1)
     .default(['0.0.0.0/0'])
-    .meta({ description: 'Networks in CIDR form that can reach the port; 0.0.0.0/0 is everyone.' }),
+    .meta({ description: 'Networks in CIDR form that can reach the port.' }),
 });
 
 const ownOrGivenVpc = z.strictObject({
@@ -41,14 +41,14 @@ const ownOrGivenVpc = z.strictObject({
   }),
   id: input(z.string().regex(/^vpc-[0-9a-z]+$/, { error: 'must be the id of a VPC, such as vpc-0a1b2c3d4e5f67890' }))
     .optional()
-    .meta({ description: 'Id of an existing VPC to use instead of a new one. Requires `subnets`.' }),
+    .meta({ description: 'Id of an existing VPC. Requires `subnets`.' }),
   subnets: z
     .record(zone, input(z.string().regex(/^subnet-[0-9a-z]+$/, { error: 'must be the id of a subnet' })))
     .optional()
     .meta({
       description:
-        'Subnets of the existing VPC: the id of one subnet for each availability zone, by letter. Machines in them must reach ' +
-        'the internet to download packages and images.',
+        'Id of one existing subnet for each zone, by letter. Machines there must reach the internet, for ' +
+        'packages and images.',
     }),
 });
 
@@ -77,8 +77,7 @@ export const awsMachines = z
       .optional()
       .meta({
         description:
-          'Ids of further security groups that all machines join, each under a name of your choice. Requires an existing ' +
-          'VPC. Default: none.',
+          'Ids of further security groups for all machines, by any name. Requires an existing ' + 'VPC. Default: none.',
         examples: [{ database: 'sg-0a1b2c3d4e5f67890' }],
       }),
     publicAddresses: z
@@ -86,22 +85,20 @@ export const awsMachines = z
       .default(true)
       .meta({
         description:
-          'Whether machines have public addresses and are reached there. If false, this computer has to reach their private ' +
-          'addresses, for instance over a VPN. This requires an existing VPC.',
+          'Whether machines have public addresses and are reached there. If false, this computer has to reach ' +
+          'their private addresses, as over a VPN, in an existing VPC.',
       }),
     sshFrom: z.array(network).min(1).meta({
-      description:
-        'Networks in CIDR form from which SSH connections are allowed. Include the network of this computer.',
+      description: 'Networks in CIDR form that may use SSH, including this computer’s.',
     }),
     sshFromAnywhere: z.boolean().default(false).meta({
-      description: 'Whether `sshFrom` may contain networks so large that they cover most of the internet.',
+      description: 'Whether `sshFrom` may cover most of the internet.',
     }),
     publish: z.array(publishedPort).default([]).meta({
-      description: 'Ports that are open to the outside. All other ports that stacks publish stay behind the firewall.',
+      description: 'Published ports that are open to the outside.',
     }),
     loadBalancer: z.boolean().default(false).meta({
-      description:
-        'Whether to create a network load balancer, which takes connections to the TCP ports in `publish` instead of the nodes.',
+      description: 'Whether a network load balancer takes the TCP ports in `publish` instead of the nodes.',
     }),
     sharedFiles: z.boolean().default(false).meta({
       description:
@@ -130,26 +127,18 @@ export const awsMachines = z
       .optional()
       .meta({
         description:
-          'Another image, given by the Systems Manager parameter with its id. Write {architecture} in place of amd64 or arm64. The ' +
-          'image needs apt and cloud-init.',
+          'Systems Manager parameter with the id of another image, which needs apt and cloud-init. ' +
+          '{architecture} stands for amd64 or arm64.',
       }),
     imageId: input(z.string().regex(/^ami-[0-9a-z]+$/, { error: 'must be the id of an image, which begins with ami-' }))
       .optional()
       .meta({
-        description:
-          'Another image, given by its id. It needs apt, cloud-init, and the architecture of the instance types.',
+        description: 'Id of another image. It needs apt, cloud-init, and the architecture of the instance types.',
         examples: ['ami-0a1b2c3d4e5f67890'],
       }),
-    disk: z
-      .int()
-      .min(8)
-      .max(16384)
-      .default(30)
-      .meta({
-        description:
-          'Size of the disk of each machine in GiB. It can grow at any time, and the file system follows at the next boot. It ' +
-          'cannot shrink.',
-      }),
+    disk: z.int().min(8).max(16384).default(30).meta({
+      description: 'Disk of each machine in GiB. It can only grow; the file system follows at the next boot.',
+    }),
     diskType: z.enum(['gp3', 'gp2']).default('gp3').meta({ description: 'Volume type of the disk.' }),
   })
   .meta({ description: 'EC2 instances, and the network around them.' });

@@ -2,9 +2,7 @@ import * as z from 'zod';
 import { file, text } from './values';
 
 const image = z.strictObject({
-  file: file
-    .optional()
-    .meta({ description: 'Image file on this computer; `~` is the home folder. Set either this or `url`.' }),
+  file: file.optional().meta({ description: 'Image file on this computer, in place of `url`.' }),
   url: text.optional().meta({ description: 'Address from which the image is downloaded once. Requires `checksum`.' }),
   checksum: z
     .string()
@@ -13,8 +11,7 @@ const image = z.strictObject({
     })
     .optional()
     .meta({
-      description:
-        'Checksum of the image, `sha256:…` or `sha512:…`. An image with another one is refused. Default: a file is not checked.',
+      description: 'Checksum that the image must have, `sha256:…` or `sha512:…`. Default: a file is not checked.',
     }),
 });
 
@@ -57,15 +54,15 @@ export const virtualBoxMachines = z
       .min(1)
       .max(64)
       .default(1)
-      .meta({ description: 'Number of processors of each machine. To change it, shut the machine down first.' }),
+      .meta({ description: 'Processors of each machine. To change it, shut the machine down first.' }),
     disk: z
       .int()
       .min(2048)
       .default(10240)
       .meta({
         description:
-          'Size of the disk of each machine in MiB. It takes up space on this computer only as it fills. It can grow ' +
-          'while the machine is shut down, and cannot shrink.',
+          'Disk of each machine in MiB, which takes up space only as it fills. It can only grow, while the ' +
+          'machine is shut down.',
       }),
   })
   .meta({ description: 'Machines that VirtualBox 7 creates on this computer.' });

@@ -32,10 +32,10 @@ export const existingMachines = z
   .strictObject({
     kind: z.literal('existing'),
     architecture: z.enum(['amd64', 'arm64', 'arm', 's390x', 'ppc64le', 'riscv64', '386']).optional().meta({
-      description: 'Architecture that all machines must have. It is checked before anything is changed. Default: any.',
+      description: 'Architecture that preflight requires of all machines. Default: any.',
     }),
   })
-  .meta({ description: 'Machines that already exist. They are neither created nor destroyed.' });
+  .meta({ description: 'Existing machines, which are never destroyed.' });
 
 export const containerMachines = z
   .strictObject({

@@ -10,16 +10,14 @@ export const node = z.strictObject({
   name: text.meta({
     description: 'Name of the node and of its machine. Do not reuse it for another machine.',
   }),
-  role: z
-    .enum(['manager', 'worker'])
-    .meta({ description: 'Role of the node in the swarm. The number of managers must be odd.' }),
+  role: z.enum(['manager', 'worker']).meta({ description: 'Role of the node. The number of managers must be odd.' }),
   address: input(text)
     .optional()
     .meta({
       description:
         'Advertise address, at which other nodes reach this one. It cannot change. Default, for existing machines: `host`, ' +
         'if that is an address of the machine itself; otherwise its only address, preferring IPv4 and ignoring those of ' +
-        'Docker and of virtual bridges. If there are several, an error lists them.',
+        'Docker and of virtual bridges. Several are an error.',
     }),
   labels: inputs.default({}).meta(about(definition.echoed.labels)),
   availability: z

@@ -9,15 +9,15 @@ const registry = z.strictObject({
     .optional()
     .meta({
       ...about(username),
-      description: 'User name with which stacks pull images from this registry. Nodes need no login of their own.',
+      description: 'User name for pulls.',
     }),
   password: input(text).optional().meta({
-    description: 'Password or access token. Set it as a secret. Only stacks with images from this registry get it.',
+    description: 'Password or access token. Only stacks with images from this registry get it.',
   }),
   certificateAuthority: text.optional().meta({
     description:
-      'Certificate of the authority that signed the certificate of the registry, PEM. Every node trusts it for this registry, ' +
-      'without a restart of Docker. Use it rather than insecure-registries.',
+      'Certificate of the authority that nodes trust for this registry, PEM. It needs no restart of Docker, ' +
+      'unlike insecure-registries.',
   }),
 });
 
@@ -26,6 +26,6 @@ export const registries = z
   .default({})
   .meta({
     description:
-      'Private registries, by host as in the names of images, such as registry.lan:5000; Docker Hub is docker.io. A stack that ' +
+      'Private registries, by host, such as registry.lan:5000; Docker Hub is docker.io. A stack that ' +
       'pulls from a registry with a login here uses only the logins given here.',
   });

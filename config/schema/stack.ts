@@ -44,8 +44,8 @@ function composeError({ input: given }: { input?: unknown }): string {
 export const stack = z.strictObject({
   compose: z.union([file, z.array(file).min(1), composeObject], { error: composeError }).meta({
     description:
-      'Path of the compose file, or of a folder with a compose.yaml, relative to the project’s folder. With a list, each ' +
-      'file is merged over the files before it, as with `docker stack deploy -c one -c other`. A program can also pass a compose object.',
+      'Compose file, or folder with a compose.yaml, relative to the project’s folder. Later files of a list ' +
+      'are merged over earlier ones. A program can also pass a compose object.',
   }),
   variables: z.record(z.string(), variable).default({}).meta(about(variables)),
   variablesFrom: z
@@ -53,7 +53,7 @@ export const stack = z.strictObject({
     .optional()
     .meta({
       description:
-        'Path of a `.env` file with further variables, relative to the project’s folder, or a list of them. `variables` take ' +
+        '`.env` files with further variables, relative to the project’s folder. `variables` take ' +
         'precedence, then later files. Default: none.',
     }),
   profiles: z.array(text).optional().meta(about(profiles)),
@@ -72,8 +72,8 @@ export const stack = z.strictObject({
     .default({})
     .meta({
       description:
-        'Variables in the compose file that stand for an image of `images`, each with the name of the image. The value is ' +
-        'the reference of the last pushed version, with digest.',
+        'Variables in the compose file, each with the name of one of `images`. Its value is that image’s ' +
+        'reference, with a digest if it is pushed.',
     }),
   services: z
     .record(z.string(), service)
@@ -94,8 +94,8 @@ export const stack = z.strictObject({
     .optional()
     .meta({
       description:
-        'Any text, such as a date. When it changes, running tasks are redistributed over the nodes, one after another. With ' +
-        '`whenNodesJoin`, this happens whenever a node joins. Default: tasks stay where they are.',
+        'Any new text redistributes the tasks over the nodes, one after another; `whenNodesJoin` does so ' +
+        'whenever a node joins. Default: tasks stay where they are.',
     }),
   pull: text.optional().meta(about(pull)),
   startTimeoutSeconds: z.int().min(1).optional().meta(about(startTimeoutSeconds)),

@@ -42,12 +42,12 @@ export const folderBackup = object(
 );
 
 export const keep = object('BackupRetention', 'How many backups are kept; older ones are deleted.', {
-  daily: setting(integer, 'Number of days for which the last backup of the day is kept.', { default: 7, example: 14 }),
-  weekly: setting(integer, 'Number of weeks for which the last backup of the week is kept.', {
+  daily: setting(integer, 'Days whose last backup is kept.', { default: 7, example: 14 }),
+  weekly: setting(integer, 'Weeks whose last backup is kept.', {
     default: 5,
     example: 8,
   }),
-  monthly: setting(integer, 'Number of months for which the last backup of the month is kept.', {
+  monthly: setting(integer, 'Months whose last backup is kept.', {
     default: 12,
     example: 24,
   }),
@@ -73,14 +73,10 @@ export const backup = {
       'Where backups are stored, as restic names it: a folder, `sftp:user@host:/folder`, `s3:…`, `rest:…` and others.',
       { secret: true, example: 'sftp:backup@nas.lan:/srv/backups' },
     ),
-    password: setting(
-      text,
-      'Password that encrypts the backups. Without it, they are lost: keep it in another place, too. Machines keep only a key derived from it.',
-      {
-        secret: true,
-        example: { secure: '…' },
-      },
-    ),
+    password: setting(text, 'Password that encrypts the backups. Keep a copy: without it, they are lost.', {
+      secret: true,
+      example: { secure: '…' },
+    }),
     credentials: setting(
       map(text),
       'Environment variables with which restic logs in to the storage, such as AWS_ACCESS_KEY_ID.',
@@ -106,18 +102,17 @@ export const backup = {
       example: 'Mon,Thu 02:30',
     }),
     keep: setting(keep, 'How many backups to keep, besides all of the last 48 hours.'),
-    pauseSeconds: setting(
-      integer,
-      'Longest pause of containers. After this time, the containers are resumed, and the backup of their volume fails.',
-      { default: 30, example: 120 },
-    ),
+    pauseSeconds: setting(integer, 'Longest pause of containers, after which their volume’s backup fails.', {
+      default: 30,
+      example: 120,
+    }),
     hookSeconds: setting(integer, 'Time limit of each command under `before` and `after`.', {
       default: 3600,
       example: 600,
     }),
     volumes: setting(
       map(volumeBackup),
-      'Options of volumes, by name. The volumes of stacks are saved without being listed, unless they are disposable. A listed ' +
+      'Options of volumes, by name. The volumes of stacks need no entry. A listed ' +
         'volume is always saved, and the backup fails if no machine has it.',
     ),
     excludedVolumes: setting(list(text), 'Names of volumes that are neither saved, nor restored with the environment.'),
@@ -128,7 +123,7 @@ export const backup = {
     }),
     onSuccess: setting(
       text,
-      'URL that gets a POST request after each backup without failures, for monitors that raise an alarm when the request doesn’t come.',
+      'URL that gets a POST request after each backup without failures, for monitors that notice its absence.',
       { secret: true, example: 'https://hc.example.org/ping/1f0c' },
     ),
   },

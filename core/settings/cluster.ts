@@ -12,7 +12,7 @@ export const clusterSpec = object('ClusterSpec', 'Settings of the swarm that can
       '`unlockKey`, in an environment `access.unlockKey`.',
     { default: false },
   ),
-  taskHistoryLimit: setting(integer, 'Number of finished tasks to keep for each replica of a service.', {
+  taskHistoryLimit: setting(integer, 'Finished tasks to keep for each replica.', {
     default: 5,
     example: 2,
   }),
@@ -65,17 +65,13 @@ export const cluster = {
     ),
     encryptNetworks: setting(
       boolean,
-      'Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A ' +
-        'change on a running swarm stops the services on these networks, replaces the networks, and starts the services ' +
-        'again; jobs without a schedule run again. Default: true for a new swarm with a public address; a running swarm stays as it is.',
+      'Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the ' +
+        'nodes. A change pauses their services, and runs unscheduled jobs again. Default: true for a new swarm ' +
+        'with a public address; a running swarm stays as it is.',
       { example: true },
     ),
-    rotateJoinTokens: setting(
-      text,
-      'Any text, such as a date. When it changes, the join tokens of managers and workers are replaced.',
-      { example: '2026-11-21' },
-    ),
-    rotateUnlockKey: setting(text, 'Any text, such as a date. When it changes, the unlock key is replaced.', {
+    rotateJoinTokens: setting(text, 'Any new text replaces both join tokens.', { example: '2026-11-21' }),
+    rotateUnlockKey: setting(text, 'Any new text replaces the unlock key.', {
       example: '2026-11-21',
     }),
   },
@@ -89,8 +85,7 @@ export const cluster = {
     ),
     protect: setting(
       boolean,
-      'Whether to refuse changes that rebuild the swarm. In a rebuild, every node leaves and joins again, and every ' +
-        'service stops. `pulumi destroy` is always allowed.',
+      'Whether to refuse changes that rebuild the swarm, which stops every service. `pulumi destroy` is always allowed.',
       { default: true, example: false },
     ),
     limits: {

@@ -23,8 +23,8 @@ export const engineSource = object(
     }),
     keepInstalled: setting(
       boolean,
-      'Whether a machine that has Docker keeps it, unless `version` asks for another. A system that the repository does not ' +
-        'support then gets its own package.',
+      'Whether a machine that has Docker keeps it, unless `version` asks for another. An unsupported system ' +
+        'then gets its own package.',
       { default: false, example: true },
     ),
     suite: setting(
@@ -57,8 +57,8 @@ export const engine = {
     name: setting(text, 'Name of the machine.'),
     source: setting(
       engineSource,
-      'Where Docker’s packages come from. A change updates one node at a time: conflicting packages are removed, images ' +
-        'and volumes stay. Default: the Docker that is installed, otherwise the packages of the distribution.',
+      'Where Docker’s packages come from. A change removes conflicting packages, one node at a time. Default: ' +
+        'the installed Docker, otherwise the distribution’s.',
     ),
     packages: setting(
       list(text),
@@ -68,8 +68,7 @@ export const engine = {
     ),
     version: setting(
       text,
-      'Package version to install and to hold, or a prefix of that version. A change updates one node at a time. Default: the newest ' +
-        'at the time of the installation.',
+      'Package version, or a prefix of it, to install and hold. Default: the newest at installation.',
       { example: '28.5' },
     ),
     daemon: setting(

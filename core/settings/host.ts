@@ -88,7 +88,7 @@ export const nfsExport = object(
   'NfsExport',
   'A folder that a host exports over NFS.',
   {
-    path: setting(text, 'Folder on the server. It is created if it is missing.', { ...plain, example: '/srv/share' }),
+    path: setting(text, 'Folder on the server, created if missing.', { ...plain, example: '/srv/share' }),
     clients: setting(list(text), `Who may mount the folder: ${PLACES}`, { ...plain, example: ['192.168.1.0/24'] }),
     options: setting(list(text), 'Options as in exports(5).', plain),
   },
@@ -105,7 +105,7 @@ export const nfsMount = object(
       plain,
     ),
     source: setting(text, 'Folder on the server; / for everything that it exports.', plain),
-    target: setting(text, 'Folder on every host where it is mounted. It is created if it is missing.', plain),
+    target: setting(text, 'Mount point on every host, created if missing.', plain),
     options: setting(list(text), 'Options as in nfs(5). An empty list leaves them to the client.', plain),
     folders: setting(list(text), 'Folders to create inside the mounted folder if they are missing.', plain),
   },
@@ -152,14 +152,12 @@ export const host = {
     ),
     kernelModules: setting(
       list(text),
-      'Kernel modules to load now and at every boot, in addition to those that a swarm needs. Modules that are removed from the ' +
-        'list stay loaded until the next boot.',
+      'Kernel modules besides those that a swarm needs. Removed entries stay loaded until the next boot.',
       plain,
     ),
     sysctl: setting(
       map(textOrInteger),
-      'Kernel parameters to set now and at every boot, in addition to those that a swarm needs. Parameters that are removed ' +
-        'keep their values until the next boot.',
+      'Kernel parameters besides those that a swarm needs. Removed entries stay set until the next boot.',
       plain,
     ),
     registryAuthorities: setting(

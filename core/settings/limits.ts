@@ -12,10 +12,10 @@ const seconds = (description: string, value: number, example: number): Seconds =
 
 export const limitsType = object(
   'Limits',
-  'How long to wait for machines and for the swarm, in seconds. A change of limits alone changes nothing else.',
+  'How long to wait for machines and for the swarm, in seconds. Changing them changes no machine or service.',
   {
     drainSeconds: seconds(
-      'Seconds to wait for tasks to leave a drained node. Docker gives a task 10 seconds to stop, unless its service asks for more. Tasks with a `stop_grace_period` over 50 s are waited for in addition.',
+      'Seconds to wait for tasks to leave a drained node, in addition to any `stop_grace_period` over 50 s.',
       180,
       600,
     ),
@@ -25,16 +25,8 @@ export const limitsType = object(
       300,
     ),
     // Three missed heartbeats: 13 s were measured.
-    downSeconds: seconds(
-      'Seconds to wait until the managers report a node that left as Down. It is raised to seven heartbeats if it is lower.',
-      90,
-      120,
-    ),
-    turnSeconds: seconds(
-      'Seconds to wait for the change of another node to finish, as nodes are changed one at a time.',
-      3600,
-      7200,
-    ),
+    downSeconds: seconds('Seconds to wait until a node that left is Down; at least seven heartbeats.', 90, 120),
+    turnSeconds: seconds('Seconds to wait for the change of another node, as nodes change one at a time.', 3600, 7200),
     managersSeconds: seconds('Seconds to wait for other managers that have to join or leave first.', 900, 1800),
     // An election takes 12 to 14 s (measured).
     quorumSeconds: seconds(
@@ -48,7 +40,7 @@ export const limitsType = object(
       1800,
       3600,
     ),
-    engineSeconds: seconds('Seconds to wait for an engine to answer after it was started or restarted.', 120, 300),
+    engineSeconds: seconds('Seconds to wait for a started engine to answer.', 120, 300),
   },
 );
 

@@ -39,7 +39,7 @@ export const keyPair = {
 } satisfies ResourceDefinition;
 
 export const addressSettings = {
-  prefixLength: setting(integer, 'Prefix length of the network, 1 to 30.', { example: 24 }),
+  prefixLength: setting(integer, 'Prefix length of the network.', { example: 24 }),
   gateway: setting(text, 'Address of the gateway. Default: none.', { example: '192.168.1.1' }),
   nameservers: setting(
     list(text),

@@ -14,17 +14,14 @@ export const nodeImage = {
   },
   inputs: {
     connection: ownConnection,
-    context: setting(
-      text,
-      'Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out.',
-    ),
+    context: setting(text, 'Build context: a folder with a Dockerfile, relative to the project’s folder.'),
     from: setting(
       text,
       'Another environment of the project, which has released the image. The image is taken from there, and never built.',
       { example: 'staging' },
     ),
     dockerfile: setting(text, 'Path of the Dockerfile, relative to the context.', { default: 'Dockerfile' }),
-    args: setting(map(text), 'Build arguments. Anyone who has the image can read them, so do not put secrets here.'),
+    args: setting(map(text), 'Build arguments. Anyone who has the image can read them.'),
     secrets: setting(map(text), 'Contents of the secrets for `RUN --mount=type=secret`, by id.', { secret: true }),
     target: setting(text, 'Stage of the Dockerfile to build. Default: the last.'),
     network: setting(text, 'Network for RUN instructions. Default: that of the engine.'),
@@ -40,7 +37,7 @@ export const nodeImage = {
     pull: setting(boolean, 'Whether a build pulls base images that the builder has already.', { default: false }),
     rebuild: setting(
       text,
-      'Any text, such as a date. Changing it gives the image a new tag. While it is set, a build without a registry pulls the newest base images.',
+      'Any new text gives the image a new tag. While it is set, a build without a registry pulls the newest base images.',
       { example: 'December 2026' },
     ),
     builders: setting(
@@ -48,11 +45,10 @@ export const nodeImage = {
       'Names of the machines that build, by platform; each is among the machines of Preflight. Default: the first manager of the ' +
         'platform by name, else another of its machines.',
     ),
-    cacheGigabytes: setting(
-      integer,
-      'Size in GB that the build cache of a builder is reduced to after each build without a registry.',
-      { default: 5, example: 20 },
-    ),
+    cacheGigabytes: setting(integer, 'GB of cache that a builder keeps after a build without a registry.', {
+      default: 5,
+      example: 20,
+    }),
     registries: setting(
       map(registryLogin),
       'Logins for base images, by host. They are used besides those that the SSH user has on the builder.',

@@ -26,7 +26,7 @@ export const node = {
     name: setting(text, 'Name of the machine, unique in the swarm.'),
     address: setting(text, 'Advertise address, at which other nodes reach this one. It cannot change.'),
     role: setting(nodeRole, 'Role of the node: `manager` or `worker`.'),
-    labels: setting(map(text), 'Labels of the node, for the placement constraints of services.', {
+    labels: setting(map(text), 'Labels for placement constraints.', {
       example: { function: 'production' },
     }),
     availability: setting(
@@ -39,7 +39,7 @@ export const node = {
     connection: ownConnection,
     managers,
     limits: { ...limits, description: 'How long to wait, in seconds. Not used: `turnSeconds`.' },
-    otherLabels: setting(otherLabels, 'What happens to node labels that were set by hand: `remove` or `keep`.', {
+    otherLabels: setting(otherLabels, 'What happens to node labels that were set by hand.', {
       default: 'remove',
     }),
     isMade: setting(boolean, 'Whether the program creates the machine, and so replaces it when its address changes.', {

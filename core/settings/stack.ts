@@ -42,7 +42,7 @@ export const serviceOverride = object(
     ),
     schedule: setting(
       text,
-      'When to run a job, as in a crontab: minute, hour, day of the month, month and day of the week. A deployment then ' +
+      'When to run a job, as in a crontab: minute, hour, day, month and weekday. A deployment then ' +
         'doesn’t run it. Default: none.',
       { example: '15 4 * * 1-5' },
     ),
@@ -111,20 +111,18 @@ export const claim = {
 const unchanged = {
   pull: setting(
     text,
-    'Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to ' +
-      'newer images. Default: services keep their images.',
+    'Any new text updates the services to the newest images of their tags. Default: services keep their images.',
     { example: '2026-11-21' },
   ),
   profiles: setting(
     list(text),
-    'Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of its profiles is on. ' +
+    'Profiles of the compose file that are on; `*` for all. ' +
       'Default: those in the variable `COMPOSE_PROFILES` of the stack, else none.',
     { example: ['monitoring'] },
   ),
   envFileFormat: setting(
     envFileFormat,
-    '`compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables, and leaves a name ' +
-      'under `environment` unset if it has no value. With `raw`, everything after the first `=` is the value, as for docker stack deploy.',
+    'Whether `env_file` and names without a value are read as by docker compose, or (`raw`) as by docker stack deploy.',
     { default: 'compose', example: 'raw' },
   ),
   stableHostnames: setting(

@@ -63,7 +63,7 @@ export interface OpenSwarmPorts {
 
 /** A folder that a host exports over NFS. */
 export interface NfsExport {
-  /** Folder on the server. It is created if it is missing. */
+  /** Folder on the server, created if missing. */
   path: string;
   /** Who may mount the folder: addresses, networks in CIDR form, and `members` for all nodes. */
   clients: string[];
@@ -77,7 +77,7 @@ export interface NfsMount {
   server?: string;
   /** Folder on the server; / for everything that it exports. */
   source: string;
-  /** Folder on every host where it is mounted. It is created if it is missing. */
+  /** Mount point on every host, created if missing. */
   target: string;
   /** Options as in nfs(5). An empty list leaves them to the client. */
   options: string[];
@@ -155,11 +155,11 @@ export interface FolderBackup {
 
 /** How many backups are kept; older ones are deleted. */
 export interface BackupRetention {
-  /** Number of days for which the last backup of the day is kept. Default: 7. */
+  /** Days whose last backup is kept. Default: 7. */
   daily?: number;
-  /** Number of weeks for which the last backup of the week is kept. Default: 5. */
+  /** Weeks whose last backup is kept. Default: 5. */
   weekly?: number;
-  /** Number of months for which the last backup of the month is kept. Default: 12. */
+  /** Months whose last backup is kept. Default: 12. */
   monthly?: number;
 }
 
@@ -299,15 +299,15 @@ export interface GuestMachine {
   connection: Connection;
 }
 
-/** How long to wait for machines and for the swarm, in seconds. A change of limits alone changes nothing else. */
+/** How long to wait for machines and for the swarm, in seconds. Changing them changes no machine or service. */
 export interface Limits {
-  /** Seconds to wait for tasks to leave a drained node. Docker gives a task 10 seconds to stop, unless its service asks for more. Tasks with a `stop_grace_period` over 50 s are waited for in addition. Default: 180. */
+  /** Seconds to wait for tasks to leave a drained node, in addition to any `stop_grace_period` over 50 s. Default: 180. */
   drainSeconds?: number;
   /** Seconds to wait until a node that joined or restarted is Ready and services have all their replicas again. Default: 180. */
   readySeconds?: number;
-  /** Seconds to wait until the managers report a node that left as Down. It is raised to seven heartbeats if it is lower. Default: 90. */
+  /** Seconds to wait until a node that left is Down; at least seven heartbeats. Default: 90. */
   downSeconds?: number;
-  /** Seconds to wait for the change of another node to finish, as nodes are changed one at a time. Default: 3600. */
+  /** Seconds to wait for the change of another node, as nodes change one at a time. Default: 3600. */
   turnSeconds?: number;
   /** Seconds to wait for other managers that have to join or leave first. Default: 900. */
   managersSeconds?: number;
@@ -315,7 +315,7 @@ export interface Limits {
   quorumSeconds?: number;
   /** Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry, its copy to a node, the pull of an image before a release. Default: 1800. */
   installSeconds?: number;
-  /** Seconds to wait for an engine to answer after it was started or restarted. Default: 120. */
+  /** Seconds to wait for a started engine to answer. Default: 120. */
   engineSeconds?: number;
 }
 
@@ -327,7 +327,7 @@ export interface EngineSourceKeys {
   url?: string;
   /** Channel of Docker’s repositories. Default: stable. */
   channel?: 'stable' | 'test';
-  /** Whether a machine that has Docker keeps it, unless `version` asks for another. A system that the repository does not support then gets its own package. Default: false. */
+  /** Whether a machine that has Docker keeps it, unless `version` asks for another. An unsupported system then gets its own package. Default: false. */
   keepInstalled?: boolean;
   /** Suite of an apt repository. A suite that ends in a slash is a folder without components. Default: the code name of each machine’s release. */
   suite?: string;
@@ -357,7 +357,7 @@ export interface ServiceOverride {
   replicas?: number;
   /** All placement constraints of the service; an empty list for none. Default: as in the compose file. */
   constraints?: string[];
-  /** When to run a job, as in a crontab: minute, hour, day of the month, month and day of the week. A deployment then doesn’t run it. Default: none. */
+  /** When to run a job, as in a crontab: minute, hour, day, month and weekday. A deployment then doesn’t run it. Default: none. */
   schedule?: string;
   /** Time zone of the schedule. Default: UTC. */
   timeZone?: string;
@@ -373,13 +373,13 @@ export interface RegistryLogin {
 
 /** The settings of a build that environments can differ in. */
 export interface BuildOptions {
-  /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
+  /** Build arguments. Anyone who has the image can read them. */
   args?: Record<string, string>;
   /** Stage of the Dockerfile to build. Default: the last. */
   target?: string;
   /** Platforms of the image. Default: those of all nodes. */
   platforms?: string[];
-  /** Any text, such as a date. Changing it gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
+  /** Any new text gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
   rebuild?: string;
 }
 
@@ -387,7 +387,7 @@ export interface BuildOptions {
 export interface ClusterSpec {
   /** Whether managers need an unlock key after a restart. `pulumi up --refresh` unlocks them. The key is the secret output `unlockKey`, in an environment `access.unlockKey`. Default: false. */
   autolock?: boolean;
-  /** Number of finished tasks to keep for each replica of a service. Default: 5. */
+  /** Finished tasks to keep for each replica. Default: 5. */
   taskHistoryLimit?: number;
   /** Seconds between the heartbeats of a node. Default: 5. */
   heartbeatPeriodSeconds?: number;
@@ -427,7 +427,7 @@ export interface StaticAddressInputs {
   connection: Connection;
   /** Address at which the machine is reached until then. Default: the new address. */
   foundAt?: string;
-  /** Prefix length of the network, 1 to 30. */
+  /** Prefix length of the network. */
   prefixLength: number;
   /** Address of the gateway. Default: none. */
   gateway?: string;
@@ -493,9 +493,9 @@ export interface HostInputs {
   hostname?: string;
   /** Packages to install. For a package that apt and dnf name differently: both names, separated by a space. Packages are never removed. */
   packages?: string[];
-  /** Kernel modules to load now and at every boot, in addition to those that a swarm needs. Modules that are removed from the list stay loaded until the next boot. */
+  /** Kernel modules besides those that a swarm needs. Removed entries stay loaded until the next boot. */
   kernelModules?: string[];
-  /** Kernel parameters to set now and at every boot, in addition to those that a swarm needs. Parameters that are removed keep their values until the next boot. */
+  /** Kernel parameters besides those that a swarm needs. Removed entries stay set until the next boot. */
   sysctl?: Record<string, number | string>;
   /** Certificates of the authorities that signed the certificates of registries: PEM, by host of the registry. */
   registryAuthorities?: Record<string, string>;
@@ -547,11 +547,11 @@ export interface ScriptInputs {
 export interface EngineInputs {
   /** Name of the machine. */
   name: string;
-  /** Where Docker’s packages come from. A change updates one node at a time: conflicting packages are removed, images and volumes stay. Default: the Docker that is installed, otherwise the packages of the distribution. */
+  /** Where Docker’s packages come from. A change removes conflicting packages, one node at a time. Default: the installed Docker, otherwise the distribution’s. */
   source?: EngineSource;
   /** Packages to install, the engine first. Default: docker-ce, docker-ce-cli and containerd.io, or what the distribution has in their place. */
   packages?: string[];
-  /** Package version to install and to hold, or a prefix of that version. A change updates one node at a time. Default: the newest at the time of the installation. */
+  /** Package version, or a prefix of it, to install and hold. Default: the newest at installation. */
   version?: string;
   /** Content of /etc/docker/daemon.json. Default: the file stays as it is; a newly installed Docker rotates its logs. */
   daemon?: Record<string, unknown>;
@@ -577,7 +577,7 @@ export interface BackupInputs {
   environment: string;
   /** Where backups are stored, as restic names it: a folder, `sftp:user@host:/folder`, `s3:…`, `rest:…` and others. */
   repository: string;
-  /** Password that encrypts the backups. Without it, they are lost: keep it in another place, too. Machines keep only a key derived from it. */
+  /** Password that encrypts the backups. Keep a copy: without it, they are lost. */
   password: string;
   /** Environment variables with which restic logs in to the storage, such as AWS_ACCESS_KEY_ID. */
   credentials?: Record<string, string>;
@@ -589,11 +589,11 @@ export interface BackupInputs {
   schedule?: string;
   /** How many backups to keep, besides all of the last 48 hours. */
   keep?: BackupRetention;
-  /** Longest pause of containers. After this time, the containers are resumed, and the backup of their volume fails. Default: 30. */
+  /** Longest pause of containers, after which their volume’s backup fails. Default: 30. */
   pauseSeconds?: number;
   /** Time limit of each command under `before` and `after`. Default: 3600. */
   hookSeconds?: number;
-  /** Options of volumes, by name. The volumes of stacks are saved without being listed, unless they are disposable. A listed volume is always saved, and the backup fails if no machine has it. */
+  /** Options of volumes, by name. The volumes of stacks need no entry. A listed volume is always saved, and the backup fails if no machine has it. */
   volumes?: Record<string, VolumeBackup>;
   /** Names of volumes that are neither saved, nor restored with the environment. */
   excludedVolumes?: string[];
@@ -601,7 +601,7 @@ export interface BackupInputs {
   folders?: Record<string, FolderBackup>;
   /** URL that gets a POST request with the reason when a backup has failed. */
   onFailure?: string;
-  /** URL that gets a POST request after each backup without failures, for monitors that raise an alarm when the request doesn’t come. */
+  /** URL that gets a POST request after each backup without failures, for monitors that notice its absence. */
   onSuccess?: string;
 }
 
@@ -627,13 +627,13 @@ export interface NodeImageInputs {
   image: string;
   /** How to reach the machine. */
   connection: Connection;
-  /** Build context: a folder with a Dockerfile, relative to the project’s folder. Files listed in .dockerignore are left out. */
+  /** Build context: a folder with a Dockerfile, relative to the project’s folder. */
   context: string;
   /** Another environment of the project, which has released the image. The image is taken from there, and never built. */
   from?: string;
   /** Path of the Dockerfile, relative to the context. Default: Dockerfile. */
   dockerfile?: string;
-  /** Build arguments. Anyone who has the image can read them, so do not put secrets here. */
+  /** Build arguments. Anyone who has the image can read them. */
   args?: Record<string, string>;
   /** Contents of the secrets for `RUN --mount=type=secret`, by id. */
   secrets?: Record<string, string>;
@@ -649,11 +649,11 @@ export interface NodeImageInputs {
   bases?: Record<string, string>;
   /** Whether a build pulls base images that the builder has already. Default: false. */
   pull?: boolean;
-  /** Any text, such as a date. Changing it gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
+  /** Any new text gives the image a new tag. While it is set, a build without a registry pulls the newest base images. */
   rebuild?: string;
   /** Names of the machines that build, by platform; each is among the machines of Preflight. Default: the first manager of the platform by name, else another of its machines. */
   builders?: Record<string, string>;
-  /** Size in GB that the build cache of a builder is reduced to after each build without a registry. Default: 5. */
+  /** GB of cache that a builder keeps after a build without a registry. Default: 5. */
   cacheGigabytes?: number;
   /** Logins for base images, by host. They are used besides those that the SSH user has on the builder. */
   registries?: Record<string, RegistryLogin>;
@@ -675,17 +675,17 @@ export interface ClusterInputs {
   dataPathPort?: number;
   /** Largest IP packet between the nodes in bytes, 576 to 9216, for the ingress network, the gateway bridges and the overlay networks of stacks. A change rebuilds the swarm, see `protect`. Default: what preflight measures when the swarm is formed, at most 1500. */
   mtu?: number;
-  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change on a running swarm stops the services on these networks, replaces the networks, and starts the services again; jobs without a schedule run again. Default: true for a new swarm with a public address; a running swarm stays as it is. */
+  /** Whether Docker’s IPsec encrypts the ingress network and the overlay networks of all stacks between the nodes. A change pauses their services, and runs unscheduled jobs again. Default: true for a new swarm with a public address; a running swarm stays as it is. */
   encryptNetworks?: boolean;
-  /** Any text, such as a date. When it changes, the join tokens of managers and workers are replaced. */
+  /** Any new text replaces both join tokens. */
   rotateJoinTokens?: string;
-  /** Any text, such as a date. When it changes, the unlock key is replaced. */
+  /** Any new text replaces the unlock key. */
   rotateUnlockKey?: string;
   /** All managers of the swarm, an odd number, in any order. */
   managers: ManagerEndpoint[];
   /** The smallest `mtu` that Preflight has found. Without `mtu`, a new swarm gets it, and a running swarm with a larger one gets a warning. Default: 1500. */
   pathMtu?: number;
-  /** Whether to refuse changes that rebuild the swarm. In a rebuild, every node leaves and joins again, and every service stops. `pulumi destroy` is always allowed. Default: true. */
+  /** Whether to refuse changes that rebuild the swarm, which stops every service. `pulumi destroy` is always allowed. Default: true. */
   protect?: boolean;
   /** How long to wait, in seconds. Used: `drainSeconds`, `readySeconds`, `quorumSeconds` and `engineSeconds`. */
   limits?: Limits;
@@ -701,7 +701,7 @@ export interface NodeInputs {
   address: string;
   /** Role of the node: `manager` or `worker`. */
   role: NodeRole;
-  /** Labels of the node, for the placement constraints of services. */
+  /** Labels for placement constraints. */
   labels?: Record<string, string>;
   /** Whether the node runs tasks: `active` does, `pause` takes no new ones, `drain` runs none. Default: active. */
   availability?: NodeAvailability;
@@ -711,7 +711,7 @@ export interface NodeInputs {
   managers: ManagerEndpoint[];
   /** How long to wait, in seconds. Not used: `turnSeconds`. */
   limits?: Limits;
-  /** What happens to node labels that were set by hand: `remove` or `keep`. Default: remove. */
+  /** What happens to node labels that were set by hand. Default: remove. */
   otherLabels?: OtherLabels;
   /** Whether the program creates the machine, and so replaces it when its address changes. Default: false. */
   isMade?: boolean;
@@ -799,11 +799,11 @@ export interface StackInputs {
   startFirst?: boolean;
   /** URLs of the sites that each service is behind, for `startFirst` and for previews. Default: none. */
   sites?: Record<string, string[]>;
-  /** Any text, such as a date. When it changes, the tags of images are looked up again, and services are updated to newer images. Default: services keep their images. */
+  /** Any new text updates the services to the newest images of their tags. Default: services keep their images. */
   pull?: string;
-  /** Profiles of the compose file that are on; `*` for all. A service with `profiles` only runs if one of its profiles is on. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
+  /** Profiles of the compose file that are on; `*` for all. Default: those in the variable `COMPOSE_PROFILES` of the stack, else none. */
   profiles?: string[];
-  /** `compose` reads the files of `env_file` as docker compose does, with quotes, comments and variables, and leaves a name under `environment` unset if it has no value. With `raw`, everything after the first `=` is the value, as for docker stack deploy. Default: compose. */
+  /** Whether `env_file` and names without a value are read as by docker compose, or (`raw`) as by docker stack deploy. Default: compose. */
   envFileFormat?: EnvFileFormat;
   /** Whether a service without `hostname` gets a lasting host name: `db.task1` for one replica, `web-1` and `web-2` for several. With `false`, a task has the id of its container. Default: true, but for services that mount Docker’s socket. */
   stableHostnames?: boolean;

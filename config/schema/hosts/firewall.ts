@@ -21,7 +21,8 @@ export const firewall = z
       .default('accept')
       .meta({
         description:
-          'What happens to traffic to programs that run on the host itself. With `drop`, only SSH, ICMP, replies, the ports of the swarm ' +
+          'What happens to traffic to the host’s own programs. With `drop`, only SSH, ICMP, replies, the ' +
+          'ports of the swarm ' +
           'and the traffic under `allow` get through. For the ports of services, see `publishedPorts`.',
       }),
     publishedPorts: z
@@ -29,8 +30,9 @@ export const firewall = z
       .optional()
       .meta({
         description:
-          'What happens to ports that services of the swarm publish, if no rule under `allow` names them. With `closed`, no ' +
-          'other machine reaches them, except for the ports of the sites under `https`. Default: open, except for a registry without a login; if an existing machine ' +
+          'What happens to published ports without a rule under `allow`. `closed` keeps other machines from ' +
+          'all but those of `https`. Default: open, except for a registry without a login; if an existing ' +
+          'machine ' +
           'may be public, a port other than 80 and 443 is refused without a rule.',
       }),
     sshFrom: z
@@ -39,8 +41,8 @@ export const firewall = z
       .optional()
       .meta({
         description:
-          'With policy `drop`: networks from which SSH connections are allowed. The address from which the hosts are set up is ' +
-          'always allowed, and with `hosts.sshKeys` so are all nodes. Default: anywhere.',
+          'With policy `drop`: networks that may use SSH, besides the address that sets the hosts up and, ' +
+          'with `hosts.sshKeys`, all nodes. Default: anywhere.',
       }),
     allow: z
       .array(allowed)

@@ -33,34 +33,25 @@ const nfsMount = z.strictObject({
     .default([])
     .meta({
       description:
-        'Options as in nfs(5). A change unmounts the folder and mounts it again. Default: none, so that clients use NFS 4.2 if ' +
+        'Options as in nfs(5). A change remounts the folder. Default: none, so that clients use NFS 4.2 if ' +
         'the server supports it, and wait for a server that is down; for `machines.sharedFiles`, the options that AWS recommends.',
     }),
-  folders: z
-    .array(folderInside)
-    .default([])
-    .meta({
-      description:
-        'Folders to create inside the mounted folder if they are missing, owned by root. The swarm refuses to start a container ' +
-        'if a folder that it mounts is missing.',
-    }),
+  folders: z.array(folderInside).default([]).meta({
+    description:
+      'Folders to create inside, owned by root, as swarm starts no container whose mounted folder is missing.',
+  }),
 });
 
 export const nfs = z
   .strictObject({
     server: text.optional().meta({ description: 'Name of the node that exports folders. Default: no node does.' }),
     exports: z.array(nfsExport).default([]).meta({ description: 'Folders that this node exports.' }),
-    mounts: z
-      .array(nfsMount)
-      .default([])
-      .meta({
-        description:
-          'Folders that every host mounts. They are mounted on first use, so that machines can boot in any order. On the server ' +
-          'itself, the exported folder appears at the same path.',
-      }),
+    mounts: z.array(nfsMount).default([]).meta({
+      description: 'Folders that every host mounts on first use, including the server itself.',
+    }),
   })
   .meta({
     description:
-      'Folders shared over NFS by a node, by another server or, on AWS, by a file system created for them. Folders that are ' +
-      'removed from these settings are unmounted or no longer exported; their data stays.',
+      'Folders shared by a node, another server or EFS. Removed entries are unmounted or no longer exported; ' +
+      'their data stays.',
   });
