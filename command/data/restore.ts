@@ -19,7 +19,7 @@ export function addRestore(program: Command): void {
   environmentCommand(
     program,
     'restore',
-    'set up the environment on new machines, with the volumes and folders from their last backups; or restore one volume',
+    'set up the environment on new machines from its backups, or restore one volume',
   )
     .option(
       '--before <time>',

@@ -21,9 +21,7 @@ export function addVolumes(program: Command): void {
     });
   volumes
     .command('move')
-    .description(
-      'move a volume and its services to another node; the services pause near the end, and the old copy is kept',
-    )
+    .description('move a volume and its services to another node, with a pause; the old copy stays')
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<volume>', 'name of the volume, including its stack, as in shop_database')
     .requiredOption('--to <node>', 'the node that gets the volume')

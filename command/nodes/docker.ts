@@ -13,7 +13,7 @@ interface DockerOptions extends TtyOptions {
 
 export function addDocker(program: Command): void {
   withTtyOption(program.command('docker'))
-    .description('run docker on a manager that answers, connected to your standard input and output')
+    .description('run docker on a manager that answers, with your input')
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<arguments...>', 'arguments of docker, after --; paths refer to files on the node')
     .option('--node <name>', 'run docker on this node, which may be a worker or lack quorum')

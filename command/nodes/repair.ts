@@ -35,8 +35,7 @@ interface Sighting {
 }
 
 export function addRepair(program: Command): void {
-  const description =
-    'take the step that status names: start or restart Docker, join the swarm again, or form it again';
+  const description = 'take the step that status names: restart Docker, or join or form the swarm again';
   environmentCommand(program, 'repair', description)
     .addOption(yesOption())
     .addOption(verboseOption())

@@ -17,7 +17,7 @@ interface RunOptions {
 export function addRun(program: Command): void {
   program
     .command('run')
-    .description('run a command as root on all or some nodes of an environment, in parallel')
+    .description('run a command as root on all or some nodes, in parallel')
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<command...>', "command for the node's shell; after --, no word is taken for an option of run")
     .addOption(nodesOption())

@@ -16,7 +16,7 @@ interface SshOptions extends TtyOptions {
 
 export function addSsh(program: Command): void {
   withTtyOption(program.command('ssh'))
-    .description('open a root shell on a node, or run a command there, connected to your standard input and output')
+    .description('open a root shell on a node, or run a command there with your input')
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<node>', 'name of the node')
     .argument('[command...]', "command for the node's shell, after --")

@@ -26,9 +26,9 @@ export function addUpdate(program: Command): void {
   environmentCommand(
     program,
     'update',
-    'update the operating systems of all nodes, one drained node at a time, and reboot those that need it',
+    'update the operating systems, one drained node at a time, and reboot where needed',
   )
-    .option('--check', 'only show which nodes have updates, and which have to reboot for them')
+    .option('--check', 'only show which nodes have updates, and would reboot')
     .addOption(nodesOption())
     .action(async (name: string | undefined, { check, nodes }: UpdateOptions) => {
       const target = targetOf(name);

@@ -20,7 +20,7 @@ interface ExecOptions extends TaskChoice, TtyOptions {
 }
 
 export function addExec(program: Command): void {
-  const description = 'open a shell or run a command in a task of a service, or in a fresh container of it';
+  const description = 'open a shell or run a command in a container of a service';
   const fresh = new Option('--fresh', 'use a new container, and remove it afterwards; the service need not run');
   withTtyOption(withTaskChoice(serviceCommand(program, 'exec', description)))
     .argument('[command...]', 'the program and its arguments, after --; default: bash, or else sh')

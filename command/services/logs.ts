@@ -25,12 +25,7 @@ import { noSuchService, reachableBy, serviceCommand } from './services';
 const SILENT_SECONDS = 8;
 
 export function addLogs(program: Command): void {
-  serviceCommand(
-    program,
-    'logs',
-    'print the logs of a service or a stack in the order of time, with the node of each line',
-    ', or of a stack',
-  )
+  serviceCommand(program, 'logs', 'print the logs of a service or a stack, in order of time', ', or of a stack')
     .option('--follow', 'keep printing new lines')
     .option('--since <time>', 'only newer lines: a duration such as 10m or 2h, or a date', (text) =>
       parseSince(text, Date.now()),

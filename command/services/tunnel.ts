@@ -20,7 +20,7 @@ export interface TunnelEnd {
 
 export function addTunnel(program: Command): void {
   withTaskChoice(program.command('tunnel'))
-    .description("make a service's TCP port available on this computer's loopback address, published or not")
+    .description("reach a service's TCP port at this computer's loopback address")
     .argument('[environment]', ENVIRONMENT_HELP)
     .argument('<service:port>', 'the service and the port in its container, as in shop_db:5432', parseServicePort)
     .option('--port <number>', 'port on this computer; default: the same one if it is free, or else any', (text) =>

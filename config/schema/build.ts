@@ -11,8 +11,8 @@ export const build = z.strictObject({
     .optional()
     .meta({
       description:
-        'Another environment, such as `staging`. Nothing is built here: services run the images that it has released from the ' +
-        'same sources. The other keys of `build` are then taken from its file. Default: none; images are built here.',
+        'Another environment, such as `staging`. Services run the images that it has released from the same ' +
+        'sources, and the other keys of `build` come from its file. Default: none; images are built here.',
       examples: ['staging'],
     }),
   registry: text.optional().meta({
@@ -24,7 +24,6 @@ export const build = z.strictObject({
   rebuild,
   cacheGigabytes: z.int().min(0).optional().meta(about(nodeImage.inputs.cacheGigabytes)),
   dependsOn: z.array(z.string()).default([]).meta({
-    description:
-      'Stacks to deploy before images are pushed. A stack that is the registry itself, as with `127.0.0.1:5000`, needs no entry.',
+    description: 'Stacks to deploy before images are pushed. A registry at `127.0.0.1:5000` needs no entry.',
   }),
 });

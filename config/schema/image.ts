@@ -37,8 +37,7 @@ export const image = z.strictObject({
     .meta(about(inputs.secrets)),
   rebuild,
   dependsOn: z.array(z.string()).default([]).meta({
-    description:
-      'Stacks to deploy before the image is pushed. A stack that is its registry, as with `127.0.0.1:5000`, needs no entry.',
+    description: 'Stacks to deploy before the image is pushed. A registry at `127.0.0.1:5000` needs no entry.',
   }),
 });
 

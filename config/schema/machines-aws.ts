@@ -68,8 +68,8 @@ export const awsMachines = z
       .default(['a', 'b', 'c'])
       .meta({
         description:
-          'Letters of the availability zones to spread nodes over. Not every region or account has all of them. To remove a zone, ' +
-          'remove its machines first, or in the same change. With an existing VPC, the zones of its subnets are used.',
+          'Letters of the availability zones for the nodes; not every region or account has all. A zone can ' +
+          'only be removed without machines. With an existing VPC, the zones of its subnets are used.',
       }),
     vpc: ownOrGivenVpc.default({}).meta({ description: 'VPC of the machines. Default: a new one.' }),
     securityGroups: z

@@ -24,9 +24,7 @@ export const virtualBoxMachines = z
       .regex(/^[a-z][a-z0-9-]{0,30}$/, { error: 'must be at most 31 lower-case letters, digits and dashes' })
       .default('swarm')
       .meta({
-        description:
-          'Group of the machines in VirtualBox, and prefix of their names there. Environments that run at the same time need ' +
-          'different groups.',
+        description: 'Group and name prefix of the machines in VirtualBox. Each running environment needs its own.',
       }),
     subnet: z
       .string()
@@ -36,8 +34,8 @@ export const virtualBoxMachines = z
       .default('192.168.56')
       .meta({
         description:
-          'First three numbers of the host-only /24 network, in which this computer has address 1. VirtualBox on Linux allows ' +
-          'only 192.168.56 to 192.168.63, unless /etc/vbox/networks.conf allows others.',
+          'First three numbers of the host-only /24 network, where this computer is .1. On Linux, ' +
+          '/etc/vbox/networks.conf must allow any outside 192.168.56 to 63.',
       }),
     image: image.meta({
       description:

@@ -44,7 +44,7 @@ export const node = z.strictObject({
     .optional()
     .meta({
       description:
-        'Address of the network card by which the command `on` wakes an existing machine (Wake-on-LAN). Default: the ' +
+        'Network card by which `on` wakes an existing machine (Wake-on-LAN). Default: the ' +
         'cards that the last `off` has seen.',
       examples: ['00:1e:06:33:0a:ff'],
     }),

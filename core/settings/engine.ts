@@ -13,8 +13,8 @@ export const engineSource = object(
     ),
     url: setting(
       text,
-      'Address of the repository: https, http, or file for a folder on the machines. dnf replaces variables ' +
-        'such as $basearch. With `kind: docker`, a mirror that is signed with Docker’s keys. Default: Docker’s own repositories.',
+      'The repository: https, http, or file on the machines; dnf replaces variables such as $basearch. With ' +
+        '`kind: docker`, a mirror with Docker’s signatures. Default: Docker’s own repositories.',
       { example: 'https://mirror.example.org/docker' },
     ),
     channel: setting(oneOf('stable', 'test'), 'Channel of Docker’s repositories.', {
@@ -36,7 +36,7 @@ export const engineSource = object(
     components: setting(list(text), 'Components of an apt repository.', { default: ['main'], example: ['stable'] }),
     keyFingerprint: setting(
       text,
-      'Fingerprint of the key that signs the repository, 40 hexadecimal digits. Packages signed with another key are refused.',
+      'Fingerprint of the key that must have signed the repository, 40 hexadecimal digits.',
       { example: '9DC858229FC7DD38854AE2D88D81803C0EBFCD88' },
     ),
     keyUrl: setting(text, 'Address from which machines download the key. Set either this or `key`.', {

@@ -20,7 +20,7 @@ export const limitsType = object(
       600,
     ),
     readySeconds: seconds(
-      'Seconds to wait until a node that joined or restarted is Ready and services have all their replicas again.',
+      'Seconds to wait until a joined or restarted node is Ready, and services have all replicas.',
       180,
       300,
     ),

@@ -133,9 +133,9 @@ const unchanged = {
   ),
   mounts: setting(
     map(mountKind),
-    'What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the ' +
-      'files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the ' +
-      'image has the files. A `VOLUME` of an image is named like `web:/app/storage`. ' +
+    'What mounted paths stand for, by their paths from the folder of the compose file. `data` is a volume, ' +
+      '`content` is sent as configs and `secret` as secrets, and `source` is left out. A `VOLUME` of an image ' +
+      'is named like `web:/app/storage`. ' +
       'Default: a relative path must be a file, which is content; an absolute one is on the nodes.',
     { example: { './uploads': 'data', './nginx': 'content', './src': 'source' } },
   ),
@@ -169,9 +169,9 @@ export function pickUnchanged<Given extends Partial<Record<UnchangedKey, unknown
 
 export const startFirst = setting(
   boolean,
-  'Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out ' +
-    'are databases, services with a local volume, single replicas that write to any volume or folder, and services whose ' +
-    '`update_config` has an `order`.',
+  'Whether a service behind a site or a port of the routing mesh starts its new task before the old one ' +
+    'stops. Exceptions: databases, services with a local volume or their own `update_config.order`, and single ' +
+    'replicas that write to a volume or folder.',
   { default: false, example: true, plain: true },
 );
 

@@ -303,7 +303,7 @@ export interface GuestMachine {
 export interface Limits {
   /** Seconds to wait for tasks to leave a drained node, in addition to any `stop_grace_period` over 50 s. Default: 180. */
   drainSeconds?: number;
-  /** Seconds to wait until a node that joined or restarted is Ready and services have all their replicas again. Default: 180. */
+  /** Seconds to wait until a joined or restarted node is Ready, and services have all replicas. Default: 180. */
   readySeconds?: number;
   /** Seconds to wait until a node that left is Down; at least seven heartbeats. Default: 90. */
   downSeconds?: number;
@@ -323,7 +323,7 @@ export interface Limits {
 export interface EngineSourceKeys {
   /** The repositories of the distribution, those of Docker, or another repository of apt or dnf. */
   kind: 'distribution' | 'docker' | 'apt' | 'rpm';
-  /** Address of the repository: https, http, or file for a folder on the machines. dnf replaces variables such as $basearch. With `kind: docker`, a mirror that is signed with Docker’s keys. Default: Docker’s own repositories. */
+  /** The repository: https, http, or file on the machines; dnf replaces variables such as $basearch. With `kind: docker`, a mirror with Docker’s signatures. Default: Docker’s own repositories. */
   url?: string;
   /** Channel of Docker’s repositories. Default: stable. */
   channel?: 'stable' | 'test';
@@ -333,7 +333,7 @@ export interface EngineSourceKeys {
   suite?: string;
   /** Components of an apt repository. Default: main. */
   components?: string[];
-  /** Fingerprint of the key that signs the repository, 40 hexadecimal digits. Packages signed with another key are refused. */
+  /** Fingerprint of the key that must have signed the repository, 40 hexadecimal digits. */
   keyFingerprint?: string;
   /** Address from which machines download the key. Set either this or `key`. */
   keyUrl?: string;
@@ -795,7 +795,7 @@ export interface StackInputs {
   round?: number;
   /** The rules that the port filters and security groups of the swarm enforce, so that messages can say who reaches a port. It changes nothing by itself. Default: all ports are open. */
   portRules?: PortRules;
-  /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Left out are databases, services with a local volume, single replicas that write to any volume or folder, and services whose `update_config` has an `order`. Default: false. */
+  /** Whether a service behind a site or a port of the routing mesh starts its new task before the old one stops. Exceptions: databases, services with a local volume or their own `update_config.order`, and single replicas that write to a volume or folder. Default: false. */
   startFirst?: boolean;
   /** URLs of the sites that each service is behind, for `startFirst` and for previews. Default: none. */
   sites?: Record<string, string[]>;
@@ -807,7 +807,7 @@ export interface StackInputs {
   envFileFormat?: EnvFileFormat;
   /** Whether a service without `hostname` gets a lasting host name: `db.task1` for one replica, `web-1` and `web-2` for several. With `false`, a task has the id of its container. Default: true, but for services that mount Docker’s socket. */
   stableHostnames?: boolean;
-  /** What mounted paths stand for, by their paths from the folder of the compose file. `data`: a volume. `content`: the files are sent to the nodes, as configs. `secret`: likewise, as secrets. `source`: the mount is left out, as the image has the files. A `VOLUME` of an image is named like `web:/app/storage`. Default: a relative path must be a file, which is content; an absolute one is on the nodes. */
+  /** What mounted paths stand for, by their paths from the folder of the compose file. `data` is a volume, `content` is sent as configs and `secret` as secrets, and `source` is left out. A `VOLUME` of an image is named like `web:/app/storage`. Default: a relative path must be a file, which is content; an absolute one is on the nodes. */
   mounts?: Record<string, MountKind>;
   /** A deployment fails if no further task is ready for this many seconds. Raise it for a slow pull, import or migration. Default: `convergeTimeoutSeconds`. */
   startTimeoutSeconds?: number;
@@ -815,7 +815,7 @@ export interface StackInputs {
   answerTimeoutSeconds?: number;
   /** Seconds to wait for a removal. If set, it is also the default of `startTimeoutSeconds` and `answerTimeoutSeconds`. Default: 300. */
   convergeTimeoutSeconds?: number;
-  /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. Default: all are pinned. */
+  /** Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the node with the data; `disposable` lets them start empty elsewhere. Default: all are pinned. */
   volumes?: Record<string, VolumePolicy>;
   /** How the backups of the swarm’s owner save its volumes. A change restarts no task. Default: all volumes with data, with a pause. */
   backup?: StackBackup;

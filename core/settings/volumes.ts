@@ -10,7 +10,8 @@ export const volumePolicy = choice(
 
 export const volumes = setting(
   map(volumePolicy),
-  'Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` is for all others. `pinned` keeps services on the ' +
-    'node that has the volume, and they wait while it is down. `disposable` lets them start on an empty one. Default: all are pinned.',
+  'Policies of local volumes, by their names on the swarm, and of folders of nodes, by their paths; `default` ' +
+    'is for all others. `pinned` keeps services on the node with the data; `disposable` lets them start empty ' +
+    'elsewhere. Default: all are pinned.',
   { example: { shop_cache: 'disposable' } },
 );

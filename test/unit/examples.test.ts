@@ -1,4 +1,4 @@
-/** The programs that docs/library.md shows are those of examples/, which other tests run. */
+/** The programs that the manual shows are those of examples/, which other tests run. */
 import { readFileSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { providerScript } from '../../command/project/init/project-files';
@@ -19,8 +19,8 @@ const FILES = [
   'python/__main__.py',
 ];
 
-it.each(FILES)('docs/library.md shows examples/%s as it is', (file) => {
-  const blocks = read('docs/library.md').split(/^```\w*\n/m);
+it.each(FILES)('the manual shows examples/%s as it is', (file) => {
+  const blocks = (read('docs/library.md') + read('docs/languages.md')).split(/^```\w*\n/m);
   expect(blocks).toContain(read(`examples/${file}`));
 });
 

@@ -60,11 +60,15 @@ it('the program has the settings of the environment file', () => {
   expect(Environment.mock.calls).toEqual([['production', settingsIn(example('# Pulumi.production.yaml'))]]);
 });
 
+it('the guide to programs opens with the same program', () => {
+  expect(readmeBlock('// index.ts', 'docs/library.md')).toBe(readmeBlock('// index.ts'));
+});
+
 it('the preview is the one that a review prints', async () => {
   const file = example('# Pulumi.production.yaml');
   const before = await resourcesOf(file);
   writeFileSync(composeFile(), COMPOSE.replace('replicas: 2', 'replicas: 4').replace('1.4', '1.5'));
-  const after = await resourcesOf(file.replace('role: worker', 'role: worker, labels: { disk: ssd }'));
+  const after = await resourcesOf(file.replace('role: manager', 'role: manager, labels: { disk: ssd }'));
   const comment = renderComment([{ environment: 'production', ...planBetween(before, after) }]);
   expect(comment.split(/^```\w*\n/m)).toContain(readmeBlock('! '));
 });

@@ -15,7 +15,7 @@ Previews read a [stack's](stacks.md) file as docker compose does, with short and
 - **refused**: swarm would run something else than the file describes, so the preview fails. Remove the key, or use the given
   replacement. An empty list is accepted.
 
-Unknown keys are errors. Extension keys, which begin with \`x-\`, are allowed at the top level and inside everything that the file declares.
+Relative paths start at the folder of the first compose file, or of the included or extended one. Unknown keys are errors. Extension keys, which begin with \`x-\`, are allowed at the top level and inside everything that the file declares.
 
 ## Variables
 
@@ -56,19 +56,9 @@ Lines that begin with \`#\` are comments. A name without \`=\` gets the variable
 
 The nodes don't have the files beside a compose file. A **file** that is mounted by a relative path is sent to them as a
 config: read-only, owned by root, readable by all, and executable if it is here. For a **folder**, a line under \`mounts\`
-of the stack says what it is. \`add\` writes these lines.
+of the stack says what it is, such as \`./uploads: data\`. \`add\` writes these lines.
 
-\`\`\`yaml
-stacks:
-  shop:
-    compose: compose.yaml
-    mounts: # paths from the folder of the compose file
-      ./uploads: data
-      ./nginx: content
-      ./src: source
-\`\`\`
-
-- \`data\` becomes the volume \`shop_folder-uploads\`. It is [pinned](volumes.md) and can be [backed up](backups.md). It starts
+- \`data\` becomes the volume \`shop_folder-uploads\`. It starts
   with what the image has at that place, never with the files on this computer. A folder can't be data inside another that is.
   A new volume is given to the \`user\` of its service, or else to the image's \`USER\`. If services with different users share it,
   mount it with \`:ro\` in those that only read.
@@ -77,7 +67,7 @@ stacks:
   are left out, and links must lead to a file in the folder. For a file without \`:ro\`, the line confirms that it is only read.
 - \`secret\` is like \`content\`, with secrets in place of configs: they are encrypted in the state, and can't be read back from
   the swarm. Files with a private key, and those named like \`.env\` or \`db.env\`, are always sent this way.
-- \`source\` leaves the mount out. It is for sources that are mounted during development, and that the image has too.
+- \`source\` leaves the mount out, for sources that the image has too.
 
 An absolute path is a path on the nodes, and must exist there, unless it has such a line too. Giving it one moves no data, so
 \`up\` refuses until you have [copied the files](volumes.md#change-a-mount-or-an-image).

@@ -51,10 +51,9 @@ export function addInit(program: Command): void {
     .description('create a project in this folder, interactively or from options; it overwrites no file')
     .argument('[environment]', 'name of the first environment; default: production, or preview with --temporary')
     .addOption(
-      new Option(
-        '--from <manager>',
-        'describe the nodes and stacks of a running swarm, read over SSH from [user@]host[:port]; the swarm is not changed',
-      ).conflicts('kind'),
+      new Option('--from <manager>', 'describe the running swarm at [user@]host[:port], which is only read').conflicts(
+        'kind',
+      ),
     )
     .addOption(
       new Option(
@@ -63,20 +62,12 @@ export function addInit(program: Command): void {
       ).conflicts(['from', 'kind', 'managers', 'workers', 'user']),
     )
     .option('--temporary', 'with --target: a template for the previews of pull requests')
-    .addOption(
-      new Option(
-        '--kind <kind>',
-        'use existing machines, or create them as containers, on VirtualBox or on AWS',
-      ).choices(KINDS),
-    )
-    .option('--managers <addresses>', 'addresses or names of the managers, an odd number, separated by commas')
-    .option('--workers <addresses>', 'addresses or names of the workers, separated by commas')
-    .option(
-      '--user <name>',
-      'login user of the machines: root, or a user with sudo; default: as in ~/.ssh/config, else root',
-    )
+    .addOption(new Option('--kind <kind>', 'where the machines come from').choices(KINDS))
+    .option('--managers <addresses>', 'an odd number of addresses or names, separated by commas')
+    .option('--workers <addresses>', 'addresses or names, separated by commas')
+    .option('--user <name>', 'root, or a user with sudo; default: as in ~/.ssh/config, else root')
     .option('--key <file>', 'private key to log in with; default: as in ~/.ssh/config', fromHome)
-    .option('--state <url>', `keep the state where a team can share it: ${BACKEND_HELP}; default: ${LOCAL_STATE}`)
+    .option('--state <url>', `share the state: ${BACKEND_HELP}; default: ${LOCAL_STATE}`)
     .addOption(
       new Option('--ci <system>', 'write CI jobs that review changes; also for an existing project').choices(
         CI_SYSTEMS,

@@ -8,11 +8,9 @@ const unsupported = refused('not supported; remove the key');
 
 /** The keys of `build` of a service. */
 export const BUILD_KEYS = {
-  context: honoured<string>(
-    'a folder on the deploying computer, relative to the folder of the first compose file, or of the included or extended one',
-  ),
+  context: honoured<string>('a folder on the deploying computer'),
   dockerfile: honoured<string>('relative to the context; it may lie outside'),
-  args: honoured<Compose.Pairs>('an argument without a value gets that of the variable with the same name'),
+  args: honoured<Compose.Pairs>('an argument without a value gets the variable of its name'),
   target: honoured<string>(),
   network: honoured<string>('for RUN instructions'),
   extra_hosts: honoured<string[] | Record<string, string>>('for RUN instructions'),

@@ -1,7 +1,7 @@
 import type * as Compose from '../specification';
 import { honoured, refused, translated, type SupportTable } from '.';
 
-const external = honoured<boolean | Compose.External>('exists outside the stack; only its name can be set too');
+const external = honoured<boolean | Compose.External>('exists outside the stack; takes only a name');
 
 /** The keys of the older `external: {name: …}`. */
 export const EXTERNAL_KEYS = { name: honoured<string>() } satisfies SupportTable;
@@ -46,8 +46,8 @@ export const VOLUME_KEYS = {
 const template = honoured<'golang'>(
   'golang: the content is a template, expanded for each task, as in `{{ .Node.Hostname }}`',
 );
-const hashedName = translated<string>('a hash of the content is appended, because new content needs a new object');
-const hashedFile = translated<string>('relative to the compose file; the object’s name ends in a hash of the content');
+const hashedName = translated<string>('a hash of the content is appended');
+const hashedFile = translated<string>('its content is sent to the swarm');
 
 export const CONFIG_KEYS = {
   name: hashedName,

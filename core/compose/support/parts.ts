@@ -76,7 +76,7 @@ export const EXTENDS_KEYS = {
 } satisfies SupportTable;
 
 export const ENV_FILE_KEYS = {
-  path: honoured<string>('relative to the folder of the first compose file, or of the included or extended one'),
+  path: honoured<string>('a file on the deploying computer'),
   required: honoured<boolean>(),
   format: honoured<'raw'>('only raw; default: `envFileFormat` of the stack'),
 } satisfies SupportTable;

@@ -11,7 +11,7 @@ export const SERVICE_KEYS = {
   image: honoured<string>(),
   command: honoured<Compose.Texts>('text is split into words, without a shell'),
   entrypoint: honoured<Compose.Texts>('text is split into words, without a shell'),
-  environment: honoured<Compose.Pairs>('a key without a value gets that of the variable with the same name'),
+  environment: honoured<Compose.Pairs>('a key without a value gets the variable of its name'),
   env_file: honoured<string | (string | Compose.EnvFile)[]>(
     '`environment` takes precedence; see [Variables from files](#variables-from-files)',
   ),
