@@ -64,8 +64,8 @@ export const environmentSchema = z.strictObject({
     .optional()
     .meta({
       description:
-        'Whether `down` and `off` ask first, and an `up` that removes or replaces nodes or stacks, or lacks ' +
-        'the deployed commit. ' +
+        'Whether to ask before `down`, `off`, and an `up` that removes or replaces nodes or stacks, or whose ' +
+        'checkout is behind. ' +
         'Scripts agree with `--yes`. Default: true.',
       examples: [false],
     }),

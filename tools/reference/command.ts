@@ -33,7 +33,7 @@ export function withSubcommands(page: string): string {
 function linesOf(command: Command, parents: readonly string[] = []): string[] {
   const { commands, options, registeredArguments } = command;
   const names = [...parents, command.name()];
-  const shared = options.filter(isShared).map(({ long }) => `[${long}]`);
+  const shared = options.filter(isShared).map(({ long = '' }) => `[${long}]`);
   const usage = [...names, ...shared, ...registeredArguments.map(usageOf)].join(' ');
   const explained = registeredArguments.filter((one) => one.description !== '' && !COMMON.includes(one.name()));
   const own = [

@@ -9,13 +9,14 @@ Generated from \`core/compose\`. Manual changes will be overwritten.
 Previews read a [stack's](stacks.md) file as docker compose does, with short and long forms, anchors and merge keys. Each key of the
 [Compose specification](https://compose-spec.io) is treated in one of four ways:
 
-- **honoured**: it works as specified. This holds unless the lists below say otherwise.
+- **honoured**: it works as specified. Listed keys without a label are honoured.
 - **translated**: it is converted to a key that swarm supports.
 - **warned**: swarm ignores it, and the service works without it. Preview and \`up\` warn.
 - **refused**: swarm would run something else than the file describes, so the preview fails. Remove the key, or use the given
   replacement. An empty list is accepted.
 
-Relative paths start at the folder of the first compose file, or of the included or extended one. Unknown keys are errors. Extension keys, which begin with \`x-\`, are allowed at the top level and inside everything that the file declares.
+Relative paths start at the folder of the first compose file, or of the included or extended one. Unknown keys are errors.
+Extension keys, which begin with \`x-\`, are allowed at the top level and inside everything that the file declares.
 
 ## Variables
 
@@ -58,8 +59,8 @@ The nodes don't have the files beside a compose file. A **file** that is mounted
 config: read-only, owned by root, readable by all, and executable if it is here. For a **folder**, a line under \`mounts\`
 of the stack says what it is, such as \`./uploads: data\`. \`add\` writes these lines.
 
-- \`data\` becomes the volume \`shop_folder-uploads\`. It starts
-  with what the image has at that place, never with the files on this computer. A folder can't be data inside another that is.
+- \`data\` becomes a volume, here \`<stack>_folder-uploads\`. It starts with what the image has at that place, never with the files on this
+  computer. A folder can't be data inside another that is.
   A new volume is given to the \`user\` of its service, or else to the image's \`USER\`. If services with different users share it,
   mount it with \`:ro\` in those that only read.
 - \`content\` sends each file as a config, and hides what the image has in the folder. A change replaces the tasks. The limits are

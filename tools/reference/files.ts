@@ -29,7 +29,7 @@ With this first line, which \`init\` writes, editors with the YAML language serv
 
 ## Secrets
 
-Values of the type "secret", and the secrets and variables of stacks, can be encrypted as \`{ secure: … }\`.
+Passwords and keys, the secrets and variables of stacks, and the credentials and URLs of backups can be encrypted, as \`{ secure: … }\`.
 [\`pulumi-swarm secret set\`](command.md#secrets) writes them; with plain Pulumi, that is
 \`pulumi config set --secret --path 'swarm:environment.ssh.password'\`.
 `;
