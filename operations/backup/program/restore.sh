@@ -162,7 +162,7 @@ place_volume() {
     has_volume "$name" || recreate_volume "$name" "$stage$state/definitions/$name" || stop 'the volume could not be created'
     case $(volume_kind "$name") in
       plugin)
-        stop "only a container can mount a volume of the driver $(volume_field "$name" Driver)" \
+        stop "only a container can mount a volume of the driver $(docker volume inspect "$name" --format '{{.Driver}}')" \
           "copy $stage$3 into it with a container; to restore the rest, set $name: false under backup.volumes"
         ;;
       mount) mount_volume "$name" "$mounted" && target=$mounted ;;

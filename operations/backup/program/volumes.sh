@@ -3,32 +3,36 @@
 
 has_volume() { docker volume inspect "$1" >/dev/null 2>&1; }
 
-# volume_field NAME FIELD
-volume_field() { docker volume inspect "$1" --format "{{.$2}}"; }
-
 # volume_option NAME KEY
 volume_option() { docker volume inspect "$1" --format "{{with .Options}}{{or (index . \"$2\") \"\"}}{{end}}"; }
 
-# volume_kind NAME: prints plain, bind, mount (NFS and other file systems) or plugin.
-volume_kind() {
-  if [ "$(volume_field "$1" Driver)" != local ]; then
-    echo plugin
-  elif [ -z "$(volume_option "$1" device)" ]; then
-    echo plain
-  elif [[ ,$(volume_option "$1" o), =~ ,r?bind, ]]; then
-    echo bind
+# volume_place NAME: prints the volume's kind and, after a space, its folder. Asks once, as docker is slow to start.
+volume_place() {
+  local format='{{println .Driver}}{{println .Mountpoint}}{{with .Options}}{{println (or .device "")}}{{or .o ""}}{{end}}'
+  local answer driver folder device options
+  answer=$(docker volume inspect "$1" --format "$format") || return
+  { read -r driver && read -r folder && IFS= read -r device && read -r options; } <<<"$answer"$'\n\n'
+  if [ "$driver" != local ]; then
+    echo "plugin $folder"
+  elif [ -z "$device" ]; then
+    echo "plain $folder"
+  elif [[ ,$options, =~ ,r?bind, ]]; then
+    echo "bind $device"
   else
-    echo mount
+    echo "mount $folder"
   fi
 }
+
+# volume_kind NAME: prints plain, bind, mount (NFS and other file systems) or plugin.
+volume_kind() { volume_place "$1" | cut -d ' ' -f 1; }
 
 # volume_folder NAME: prints the folder with a volume's files. Fails if they aren't mounted: Docker mounts them only for
 # containers, and has an empty folder otherwise.
 volume_folder() {
-  local folder
-  folder=$(volume_field "$1" Mountpoint) || return
-  case $(volume_kind "$1") in
-    bind) folder=$(volume_option "$1" device) ;;
+  local place folder
+  place=$(volume_place "$1") || return
+  folder=${place#* }
+  case ${place%% *} in
     mount) findmnt --mountpoint "$folder" >/dev/null || return ;;
     plugin) [ -n "$(containers_of "$1")$(ls -A "$folder" 2>/dev/null)" ] || return ;;
   esac

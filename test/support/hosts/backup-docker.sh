@@ -10,7 +10,7 @@ case "$*" in
     cd "$volumes/$3" || exit
     case ${5:-} in
       '{{.Driver}}') echo local ;;
-      '{{.Mountpoint}}') echo "$PWD/_data" ;;
+      *.Mountpoint*) printf '%s\n' local "$PWD/_data" "$(cat device 2>/dev/null)" "$(cat o 2>/dev/null)" ;;
       *index*) cat "$(echo "$5" | cut -d '"' -f 2)" 2>/dev/null || true ;;
       *) echo "{\"Name\":\"$3\"}" ;;
     esac
