@@ -7,7 +7,7 @@ ENV = $(shell setup/default-environment)
 # YES=1 agrees beforehand where up and down would ask.
 YES =
 YES_OPTION = $(if $(filter 1 yes true,$(YES)),--yes)
-# Parts of the tests. Default: lint unit visualizer guarantees swarm. Others: system provider browser e2e. Also parts of the benchmark.
+# Parts of the tests. Default: lint unit visualizer pulumi swarm. Others: guarantees system provider browser e2e. Also parts of the benchmark.
 PARTS =
 # Test files for test-all, such as: ONLY='quorum storage'
 ONLY =

@@ -1,5 +1,5 @@
 /**
- * Limits of the files that are read, as docs/stacks.md states them. They are far above real files, and low enough that
+ * Limits of the files that are read, as docs/stack-details.md states them. They are far above real files, and low enough that
  * a file beyond them is refused within two seconds.
  */
 
