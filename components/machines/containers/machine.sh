@@ -65,9 +65,11 @@ copy_keys() (
   umask 077
   folder=$(mktemp -d "${TMPDIR:-/tmp}/machine.XXXXXX")
   trap 'rm -rf "$folder"' EXIT
-  printf '%s\n' "$2" >"$folder/host-key"
-  printf '%s\n' "${LOGIN_KEY:?}" >"$folder/root.pub"
-  docker cp "$folder/." "$1:/etc/ssh/machine" >/dev/null
+  mkdir "$folder/machine"
+  printf '%s\n' "$2" >"$folder/machine/host-key"
+  printf '%s\n' "${LOGIN_KEY:?}" >"$folder/machine/root.pub"
+  # Ubuntu's snap of Docker can read neither /tmp nor hidden folders. macOS would add attributes that Linux refuses.
+  COPYFILE_DISABLE=1 tar -cf - --no-xattrs -C "$folder" machine | docker cp - "$1:/etc/ssh" >/dev/null
 )
 
 # wait_for_ssh CONTAINER: waits for the server's greeting, as Docker accepts connections before the server does.

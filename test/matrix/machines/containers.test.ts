@@ -127,6 +127,14 @@ test('up names a container that was removed by hand, and leaves no volume of its
   expect(await run('docker ps -a; docker volume ls')).not.toContain('worker3');
 });
 
+test('a running node is removed from the swarm, with its container and volumes', async () => {
+  await set(['nodes', 2]);
+  expect(await run('pulumi-swarm up --yes')).toContain('local: healthy');
+  expect(await onManager('docker node ls')).not.toContain('worker2');
+  expect(await run('docker ps -a; docker volume ls')).not.toContain('worker2');
+  expect(await site()).toBe('second');
+});
+
 test('off stops the machines, and on starts them', async () => {
   await run('pulumi-swarm off --yes');
   expect(await runningMachines()).toBe('');
