@@ -61,7 +61,10 @@ export class Workstation {
     }
     await this.asRoot('useradd --create-home --shell /bin/bash --groups docker ada');
     const unpack = (folder: string): string => this.ssh(`su - ada -c 'mkdir -p ${folder} && tar -xC ${folder}'`);
-    await bash(`tar -cC ${quote(path.dirname(process.execPath))} node | ${unpack('bin')}
+    // Node.js 26 needs a library that the machines lack.
+    const library = `"$(ldd ${quote(process.execPath)} | awk '/libatomic/ { print $3 }')"`;
+    await bash(`${this.ssh('cat >/usr/local/lib/libatomic.so.1 && ldconfig')} <${library}
+      tar -cC ${quote(path.dirname(process.execPath))} node | ${unpack('bin')}
       tar -cC ${quote(path.dirname(labCache))} toolchain | ${unpack('.cache/pulumi-swarm')}
       tar -cC ${quote(project)} --exclude='*.map' --exclude='*.d.ts' . | ${unpack('shop')}`);
   }
