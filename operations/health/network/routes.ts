@@ -10,6 +10,7 @@ import type { Cause } from '../../../core/swarm/cause';
 import { ANSWER_SECONDS, brokenRoute, type ConnectionResult, type TaskSockets } from '../../../core/swarm/causes/route';
 import { compareNames, nameOf } from '../../../core/swarm/nodes';
 import { type RunningTask, runningTasks } from '../../../core/swarm/services/running-tasks';
+import { isWanted } from '../../../core/swarm/services/tasks';
 import { serviceNamed, type SwarmSnapshot } from '../../../core/swarm/snapshot';
 import { stackOf } from '../../../core/swarm/specs';
 import { type ConnectedMachine } from '../../access/access';
@@ -45,8 +46,10 @@ export async function readRoutes(
 ): Promise<RouteHealth[]> {
   const tasksOf = (name: string): RunningTask[] => {
     const id = serviceNamed(name, snapshot)?.ID;
-    // A task that isn't healthy yet has no entry in swarm's DNS.
-    const own = snapshot.tasks.filter(({ ServiceID, Status }) => ServiceID === id && Status.State === 'running');
+    // A task that isn't healthy yet, or that is being stopped, has no entry in swarm's DNS.
+    const own = snapshot.tasks.filter(
+      (task) => task.ServiceID === id && task.Status.State === 'running' && isWanted(task),
+    );
     return runningTasks(own, snapshot.nodes);
   };
   const all = [...labelsByStack(snapshot.services)].flatMap(([stack, labels]) =>

@@ -41,10 +41,11 @@ async function routesWith(
   state = 'running',
   byName?: string,
   gateways = ['node1', 'node2'],
+  otherTasks: ApiTask[] = [],
 ): Promise<(string | undefined)[]> {
   const nodes = [aNode({ name: 'node1' }), aNode({ name: 'node2' })];
   const tasks = [taskOn(proxy, 'node1'), taskOn(proxy, 'node2'), taskOn(web, 'node2', state)];
-  tasks.push(...gateways.map((node) => taskOn(gateway, node)));
+  tasks.push(...gateways.map((node) => taskOn(gateway, node)), ...otherTasks);
   const machine = (name: string): object => ({
     name,
     api: { container: () => Promise.resolve({ State: { Running: true, Pid: 7 }, NetworkSettings: { Networks: {} } }) },
@@ -101,6 +102,12 @@ it('a proxy that can’t be asked is not taken for one that works', async () => 
 it('the network isn’t blamed for a service that is not healthy yet', async () => {
   const results = { node1: 'unknown-name', node2: 'unknown-name' };
   expect(await routesWith(results, 'starting')).toEqual(['the service has no running task']);
+});
+
+it('the old task of a release, which is being stopped, is not asked', async () => {
+  const old = { ...taskOn(web, 'node2'), DesiredState: 'shutdown' };
+  old.NetworksAttachments = [{ Network: { ID: 'front' }, Addresses: ['10.0.1.4/24'] }];
+  expect(await routesWith({ node1: 'ok', node2: 'ok' }, 'running', undefined, undefined, [old])).toEqual([undefined]);
 });
 
 it('a proxy without its gateway reaches nothing', async () => {
