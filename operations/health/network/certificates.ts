@@ -21,7 +21,7 @@ export interface CertificateHealth {
 
 /**
  * Caddy renews a certificate when a third of its lifetime is left. The renewal counts as failed when only a sixth is
- * left, but not before the last two weeks.
+ * left, but not before the last two weeks. The visualizer's sites.go has the same rule.
  */
 const ENDING = { share: 1 / 6, mostMs: 14 * 24 * 3600 * 1000 };
 

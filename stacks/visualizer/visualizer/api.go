@@ -101,7 +101,10 @@ type apiTask struct {
 }
 
 type apiTaskSpec struct {
-	ContainerSpec struct{ Image string }
+	ContainerSpec struct {
+		Image  string
+		Labels siteNames
+	}
 	Placement     struct{ Constraints []string }
 	RestartPolicy apiRestartPolicy
 	ForceUpdate   uint64

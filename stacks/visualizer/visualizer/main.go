@@ -61,6 +61,7 @@ func serve(listen, socket string, settings Settings) error {
 		Engine:    NewEngine(socket),
 		Intervals: DefaultIntervals,
 		Reports:   Reports{Address: settings.Reports, Interval: DefaultReportInterval},
+		Sites:     Sites{Port: httpsPort, Interval: DefaultReportInterval},
 	}
 	notifier := &Notifier{
 		Watcher:   watcher,
@@ -71,6 +72,7 @@ func serve(listen, socket string, settings Settings) error {
 		Log:       os.Stderr,
 	}
 	go watcher.Reports.Run(ctx)
+	go watcher.Sites.Run(ctx)
 	go notifier.Run(ctx)
 	return listenAndServe(ctx, listen, NewHandler(watcher, NewHub(watcher.Run)), "reading "+socket)
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
@@ -37,19 +38,25 @@ func (m machine) write(path, text string) {
 	}
 }
 
-// certify writes a certificate of 90 days, of which some are left.
-func (m machine) certify(docker string, days int) {
-	m.t.Helper()
+// newCertificate returns a certificate of 90 days, of which some are left.
+func newCertificate(t *testing.T, days int) tls.Certificate {
+	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		m.t.Fatal(err)
+		t.Fatal(err)
 	}
 	end := time.Now().Add(time.Duration(days) * 24 * time.Hour)
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotBefore: end.Add(-90 * 24 * time.Hour), NotAfter: end}
 	encoded, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
 	if err != nil {
-		m.t.Fatal(err)
+		t.Fatal(err)
 	}
+	return tls.Certificate{Certificate: [][]byte{encoded}, PrivateKey: key}
+}
+
+func (m machine) certify(docker string, days int) {
+	m.t.Helper()
+	encoded := newCertificate(m.t, days).Certificate[0]
 	m.write(filepath.Join(docker, certificate), string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: encoded})))
 }
 

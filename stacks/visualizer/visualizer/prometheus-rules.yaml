@@ -67,7 +67,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: 'The certificates of {{ $value }} nodes are about to end.'
+          summary: '{{ $value }} certificates of nodes or sites are about to end.'
 
       - alert: SwarmBackupFailed
         expr: max without (instance) (swarm_alarms{kind="backup"}) > 0

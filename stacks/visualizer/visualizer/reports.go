@@ -17,8 +17,8 @@ const (
 	DefaultReportInterval = time.Minute
 	reportTimeout         = 5 * time.Second
 	maxReport             = 1 << 20
-	// reportsAtOnce limits the open connections in large swarms.
-	reportsAtOnce = 32
+	// connectionsAtOnce limits the open connections in large swarms.
+	connectionsAtOnce = 32
 )
 
 // Reports asks the nodes for their reports, and keeps the last one of each: a node that doesn't answer for a moment has
@@ -64,18 +64,23 @@ func (r *Reports) Refresh(ctx context.Context) {
 	if err != nil {
 		return // no such service yet, or none of its tasks runs
 	}
-	places := make(chan struct{}, reportsAtOnce)
+	askAll(addresses, func(address string) {
+		if report, err := fetchReport(ctx, net.JoinHostPort(address, port)); err == nil {
+			r.keep(report)
+		}
+	})
+}
+
+// askAll calls ask for each item, several at a time, and waits for all.
+func askAll[T any](items []T, ask func(T)) {
+	places := make(chan struct{}, connectionsAtOnce)
 	var all sync.WaitGroup
-	for _, address := range addresses {
-		all.Add(1)
-		go func() {
-			defer all.Done()
+	for _, item := range items {
+		all.Go(func() {
 			places <- struct{}{}
 			defer func() { <-places }()
-			if report, err := fetchReport(ctx, net.JoinHostPort(address, port)); err == nil {
-				r.keep(report)
-			}
-		}()
+			ask(item)
+		})
 	}
 	all.Wait()
 }

@@ -64,7 +64,7 @@ type Node struct {
 	Architecture  string   `json:"architecture"`
 	CPUs          float64  `json:"cpus"`
 	MemoryBytes   int64    `json:"memoryBytes"`
-	// Problems are those that only the node itself knows.
+	// Problems are those that swarm doesn't know.
 	Problems []NodeProblem `json:"problems,omitempty"`
 
 	// report is nil if the node has sent none.

@@ -42,6 +42,7 @@ type Watcher struct {
 	Intervals Intervals
 	// Reports are those of the nodes themselves.
 	Reports Reports
+	Sites   Sites
 
 	mu       sync.Mutex
 	snapshot Snapshot
@@ -64,6 +65,7 @@ func (w *Watcher) Read(ctx context.Context) (Snapshot, error) {
 	case err == nil:
 		state := NewState(objects, now)
 		state.addReports(w.Reports.Last(), now)
+		w.Sites.examine(state, objects.Services, now)
 		w.setProblem(state.Quorum(), now)
 		w.snapshot.State, w.snapshot.StaleSince, w.snapshot.ReadAt = state, nil, now
 	case errors.As(err, &problem):
