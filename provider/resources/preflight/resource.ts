@@ -88,6 +88,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     if (this.run.firstContact.intent) refuseDuringRestore(context.agreements);
     const machines = getResolved(news.machines);
     if (!machines || old.outputs.areOff) return;
+    this.run.downNodes.managers = withFormerManagers(machines, old.inputs.machines);
     const warning = await this.loss.check(old.inputs.machines, machines, context);
     await assertNoNodeShutOut(this.run, old, machines, context);
     await assertGuestsKept(this.run, old.inputs, context);
@@ -315,6 +316,15 @@ function sshAddressesOf(machines: PreviewInputs<PreflightInputs>['machines']): s
   if (machines === UNKNOWN) return [];
   const known = machines.filter((machine) => machine !== UNKNOWN);
   return known.map(({ connection }) => sshAddressOf(connection)).filter((address) => address !== undefined);
+}
+
+/** A worker that is to replace the only manager can't answer before its promotion, but the former manager can. */
+function withFormerManagers(
+  machines: readonly PreflightMachine[],
+  former: readonly PreflightMachine[],
+): PreflightMachine[] {
+  const managers = managersAmong(machines);
+  return [...managers, ...managersAmong(former).filter((old) => !managers.some(({ name }) => name === old.name))];
 }
 
 function managersAmong(machines: readonly PreflightMachine[]): PreflightMachine[] {

@@ -58,6 +58,10 @@ it.each([
   ['a database may leave a pruned volume for a folder', '1+0: prune-volumes db-stopped, change-mount folder, up'],
   ['the successor of a removed service starts', '1+0 unmounted: rename-stack shop, remove-by-hand db, up-refresh'],
   ['the only manager isn’t replaced', '1+0: replace Node node1'],
+  [
+    'a worker that was down replaces the only manager',
+    '1+1: off node2, source, up, remove-node node1, on node2, source',
+  ],
 ])('%s: %s', async (_, history) => {
   expect(await violationOf(parseHistory(history))).toBe('');
 });
