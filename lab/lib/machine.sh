@@ -67,6 +67,7 @@ check_memory() {
 }
 
 # kernel_start: boots the machine. Legacy terminals are off, as systemd would create a unit for each of the 512.
+# io_uring is off, as the kernel panics when a process with a ring forks, as Node.js 26 does.
 kernel_start() {
   local base size data=()
   check_memory
@@ -88,6 +89,7 @@ kernel_start() {
     mem="${MACHINE_MEMORY}M" umid=kernel uml_dir="$MACHINE_DIR/" \
     ubda="$MACHINE_DIR/disk.cow,$base/root-$size.img" ubdbr="$MACHINE_DIR/seed.tar" "${data[@]}" \
     root=/dev/ubda rw rootflags=barrier=0 con=null con0=null,fd:1 quiet lsm= pty.legacy_count=0 \
+    sysctl.kernel.io_uring_disabled=2 \
     vec0:transport=tap,ifname="$(tap_of "$MACHINE_ADDRESS")",depth=128,gro=1,mac="$(mac_of "$MACHINE_ADDRESS")" \
     systemd.hostname="$MACHINE" systemd.machine_id="$(machine_id)" systemd.show_status=auto
 }
