@@ -47,6 +47,7 @@ module.exports = {
     project('provider', first('with-pulumi.ts')),
     project('browser'),
     project('e2e', first('with-lab.ts', 'with-pulumi.ts')),
+    project('containers', first('with-pulumi.ts')),
     project('matrix', first('with-pulumi.ts')),
   ],
 };

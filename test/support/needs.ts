@@ -19,6 +19,7 @@ const CHECKS: Partial<Record<string, Check>> = {
     isInstalled('pulumi') && process.env.PULUMI_SKIP_UPDATE_CHECK !== undefined
       ? undefined
       : 'Pulumi with the project’s settings: eval "$(make env)"',
+  'docker engine': () => (succeeds('docker', 'info') ? undefined : 'a Docker engine'),
   lab: () =>
     lackOf('namespaces', 'go') ??
     (succeeds(path.join(__dirname, '../../lab/lab'), 'status') ? undefined : 'the lab; `lab/lab status` says why'),

@@ -22,6 +22,7 @@ export const DURATIONS: Durations = {
   causes: 900,
   'drift-issue': 100,
   'clone-review': 230,
+  'clone-on-containers': 600,
   cluster: 470,
   commands: 180,
   compose: 60,

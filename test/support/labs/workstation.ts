@@ -7,12 +7,13 @@ import { quote } from '../../../core/ssh/shell';
 import { lab, labCache, labKeyFile, machineSettings, machineUp } from '../lab';
 import { providedBy } from '../tools';
 
-/** Images of the lab, with the tags that they have on Docker Hub. */
+/** Images of the lab, with the names that they have on Docker Hub. */
 const PUBLIC_IMAGES = [
-  { name: 'nginx', tag: '1', publicTag: 'stable-alpine' },
-  { name: 'caddy', tag: '1', publicTag: '2.11' },
-  { name: 'httpd', tag: '1', publicTag: 'latest' },
-  { name: 'postgres', tag: '17', publicTag: '17' },
+  { name: 'nginx', tag: '1', publicName: 'nginx', publicTag: 'stable-alpine' },
+  { name: 'caddy', tag: '1', publicName: 'caddy', publicTag: '2.11' },
+  { name: 'httpd', tag: '1', publicName: 'httpd', publicTag: 'latest' },
+  { name: 'httpd', tag: '1', publicName: 'busybox', publicTag: '1.37' },
+  { name: 'postgres', tag: '17', publicName: 'postgres', publicTag: '17' },
 ];
 
 async function bash(script: string): Promise<string> {
@@ -49,11 +50,11 @@ export class Workstation {
       ${this.ssh('docker import - debian:13-slim')} <debian.tar`);
   }
 
-  /** Adds the user `ada`, who is only in the group docker. @param project a folder in which the package is installed */
+  /** Adds the user `ada`, who is only in the group docker. @param project a folder in which the package is installed, or a clone */
   async addUser(project: string): Promise<void> {
     const repositories = path.join(this.folder, 'registry/storage/docker/registry/v2/repositories');
-    for (const { name, tag, publicTag } of PUBLIC_IMAGES) {
-      const [own, copy] = [path.join(repositories, 'swarm', name), path.join(repositories, 'library', name)];
+    for (const { name, tag, publicName, publicTag } of PUBLIC_IMAGES) {
+      const [own, copy] = [path.join(repositories, 'swarm', name), path.join(repositories, 'library', publicName)];
       cpSync(own, copy, { recursive: true });
       cpSync(path.join(own, '_manifests/tags', tag), path.join(copy, '_manifests/tags', publicTag), {
         recursive: true,

@@ -6,7 +6,7 @@ import { projectRoot } from '../../support/plugin';
 import { filesIn } from '../../support/project-files';
 
 const all = filesIn('test').filter((file) => file.endsWith('.test.ts'));
-const ofMakeTest = ['unit', 'pulumi', 'swarm'].flatMap(filesOf);
+const ofMakeTest = ['unit', 'pulumi', 'swarm', 'containers'].flatMap(filesOf);
 
 /** Returns the test files that test/README.md names for each guarantee. */
 function testsOfGuarantees(): string[][] {
