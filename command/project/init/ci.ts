@@ -14,7 +14,8 @@ import { readProjectFile } from '../pulumi/settings';
 import { isCopy, isTemporary } from '../templates';
 import { isIgnored } from './gitignore';
 import { neededFiles } from './needed-files';
-import { canDeploy, stateSecrets, workflowFiles, type CI_SYSTEMS, type WorkflowSettings } from './workflows';
+import { workflowFiles, type CI_SYSTEMS } from './workflows';
+import { canDeploy, stateSecrets, type WorkflowSettings } from './workflows/settings';
 
 /** @throws Error if a file exists with other contents, which then stays */
 export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): void {

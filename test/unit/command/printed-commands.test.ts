@@ -51,7 +51,7 @@ function refused(file: string, text: string): string[] {
 
 it('the parser accepts the command lines in all messages', () => {
   // Workflows are scripts, which test/matrix/ci/workflows.test.ts runs.
-  const sources = filesOf('.ts', ...SOURCES).filter(([file]) => file !== 'command/project/init/workflows.ts');
+  const sources = filesOf('.ts', ...SOURCES).filter(([file]) => !file.startsWith('command/project/init/workflows/'));
   // That file builds each line from its parameters; its callers count.
   const texts = textsIn(sources).filter(({ file }) => file !== 'core/command-line.ts');
   const lines = texts.flatMap(({ text }) => commandLinesIn(text).map(({ words }) => words.join(' ')));

@@ -20,7 +20,7 @@ export function featuresSection(
     'The installed package and the plain way work on the same lab machines with the same data, in turn. A ratio below 1 ' +
       'means that the package needs less. Previewed stacks have five services, a volume, configs, a secret and a site each.',
     `${originLine(origin)} ${rounds === 1 ? 'Single runs' : `Medians of ${rounds} alternating rounds`}.`,
-    table(HEAD, [...rows.values()].flat()),
+    table(HEAD, [...rows.values()].flatMap(namedOnce)),
   ]);
 }
 
@@ -29,13 +29,21 @@ function rowOf({ feature, size, plainWay, ours, plain, unit = 's' }: Comparison)
   return [feature, size, plainWay, show(ours), show(plain), (ours / plain).toFixed(2)];
 }
 
+/** Leaves the feature and its plain way out of all its rows but the first. */
+function namedOnce(rows: readonly string[][]): string[][] {
+  return rows.map((row, index) => (index === 0 ? row : row.with(0, '').with(2, '')));
+}
+
 function rowsIn(page: string): string[][] {
   const text = page.split(/^## /m).find((part) => part.startsWith(`${TITLE}\n`)) ?? '';
   const lines = text.split('\n').filter((line) => line.startsWith('|'));
-  return lines.slice(2).map((line) =>
-    line
+  let feature = '';
+  return lines.slice(2).map((line) => {
+    const [name, ...cells] = line
       .split('|')
       .slice(1, -1)
-      .map((cell) => cell.trim()),
-  );
+      .map((cell) => cell.trim());
+    if (name) feature = name;
+    return [feature, ...cells];
+  });
 }
