@@ -18,42 +18,83 @@ export interface TaskChanges {
 }
 
 export interface DataPlan {
-  /** With the mounts that keep image volumes, and with the storage that keeps them on their nodes. */
+  /** The services to deploy, with their kept mounts, and with a label that lists the data which ties each to a node. */
   specs: ServiceSpec[];
   /** The running services that lose their tasks, each with the files to move beforehand. */
-  ending: { service: ApiService; carries: Carry[] }[];
+  ending: EndingService[];
+  /** The data that a service would no longer find. */
   losses: Loss[];
 }
 
+interface EndingService {
+  service: ApiService;
+  carries: Carry[];
+}
+
+/**
+ * For example, a release changes a service whose image has `VOLUME /data`, and whose compose file mounts nothing there.
+ * The plan adds a kept mount at `/data`, and a carry of the running task's files to that mount.
+ */
 export function planData({ specs, touched, nodeId }: TaskChanges, inventory: Inventory): DataPlan {
-  const { nodes, disks, services, record } = inventory;
-  const keep = (spec: ServiceSpec, before: ServiceSpec | undefined, all: readonly ServiceSpec[]): ServiceSpec =>
-    keepImageVolumes(workloadOf(spec, inventory), before, { policies: record.policies, nodes, disks, specs: all });
-  const running = services.map(({ Spec }) => Spec);
-  const kept = new Map(running.map((spec) => [spec.Name, touched.has(spec.Name) ? keep(spec, spec, running) : spec]));
-  const next = specs.map((spec) => {
-    const before = kept.get(spec.Name);
-    // A new mount would restart a service that nothing else restarts.
+  const before = runningSpecs(touched, inventory);
+  const after = specs.map((spec) => {
+    const running = before.get(spec.Name);
+    // An untouched service gets no new mount, as that would restart it.
     const mounted =
-      before && !touched.has(spec.Name) ? withKeptMounts(spec, keptMounts(before)) : keep(spec, before, specs);
+      running && !touched.has(spec.Name)
+        ? withKeptMounts(spec, keptMounts(running))
+        : addKeptMounts(spec, running, specs, inventory);
     return withNodeStorage(mounted, findNodeStorage(mounted, inventory));
   });
-  const ending = services
+  const ending = inventory.services
     .filter(({ Spec }) => touched.has(Spec.Name))
     .map((service) => {
       const { Name } = service.Spec;
-      const successor = next.find((spec) => spec.Name === Name);
-      return { service, carries: planCarries(service, kept.get(Name) ?? service.Spec, successor, inventory) };
+      const next = after.find((spec) => spec.Name === Name);
+      return { service, carries: planCarries(service, before.get(Name) ?? service.Spec, next, inventory) };
     });
-  const losses = [...touched].flatMap((name): Loss[] => {
-    const { service, carries = [] } = ending.find((one) => one.service.Spec.Name === name) ?? {};
-    const carried = new Map(carries.map(({ mount, place }) => [mount.Target, place]));
-    const spec = next.find(({ Name }) => Name === name);
-    if (spec) return findLosses({ spec, others: next.filter((other) => other !== spec), carried }, inventory);
-    // Named volumes outlast a removed service, but swarm deletes its unnamed ones.
-    const stuck = service ? unnamedData(service, inventory).filter(({ path }) => !carried.has(path)) : [];
-    return stuck.map((entry) => ({ entry, reason: 'unreadable', nodes: nodesThatMayHave(entry, inventory) }));
+  const losses = [...touched].flatMap((name) => lossesOf(name, after, ending, inventory));
+  const isOnOtherNode = (loss: Loss): boolean => nodeId !== undefined && 'node' in loss && loss.node?.ID !== nodeId;
+  return { specs: after, ending, losses: oncePerSource(losses.filter((loss) => !isOnOtherNode(loss))) };
+}
+
+/** Returns the running services by name. Touched ones have the kept mounts that they need before their tasks end. */
+function runningSpecs(touched: ReadonlySet<string>, inventory: Inventory): Map<string, ServiceSpec> {
+  const all = inventory.services.map(({ Spec }) => Spec);
+  return new Map(
+    all.map((spec) => [spec.Name, touched.has(spec.Name) ? addKeptMounts(spec, spec, all, inventory) : spec]),
+  );
+}
+
+/** @param all the services of its stack */
+function addKeptMounts(
+  spec: ServiceSpec,
+  running: ServiceSpec | undefined,
+  all: readonly ServiceSpec[],
+  inventory: Inventory,
+): ServiceSpec {
+  const { nodes, disks, record } = inventory;
+  return keepImageVolumes(workloadOf(spec, inventory), running, {
+    policies: record.policies,
+    nodes,
+    disks,
+    specs: all,
   });
-  const isElsewhere = (loss: Loss): boolean => nodeId !== undefined && 'node' in loss && loss.node?.ID !== nodeId;
-  return { specs: next, ending, losses: oncePerSource(losses.filter((loss) => !isElsewhere(loss))) };
+}
+
+function lossesOf(
+  name: string,
+  after: readonly ServiceSpec[],
+  ending: readonly EndingService[],
+  inventory: Inventory,
+): Loss[] {
+  const running = ending.find(({ service }) => service.Spec.Name === name);
+  const carried = new Map(running?.carries.map(({ mount, place }) => [mount.Target, place]));
+  const spec = after.find(({ Name }) => Name === name);
+  if (spec) return findLosses({ spec, others: after.filter((other) => other !== spec), carried }, inventory);
+  if (!running) return [];
+  // The service is removed. Its named volumes stay, but swarm deletes the unnamed ones whose files can't be carried.
+  return unnamedData(running.service, inventory)
+    .filter(({ path }) => !carried.has(path))
+    .map((entry) => ({ entry, reason: 'unreadable', nodes: nodesThatMayHave(entry, inventory) }));
 }

@@ -16,8 +16,12 @@ import { currentRelease, type History } from './history';
 import { isServer, type SiteRoute } from './servers';
 
 /**
- * Names the services that have never worked, and those that the user lets start without their data. The new services of
- * a released stack only count if one of them has data to set up, so that other broken releases fail quickly.
+ * Names the services that may have to set themselves up, so that their early crashes can be excused. These are:
+ * - all new services of a stack's first release;
+ * - all new services of a later release, if one of them has data, such as a new database with its application;
+ * - the services that the user lets start without their data.
+ *
+ * A service is new until it has worked once.
  * @param now milliseconds since 1970
  */
 export function findFirstStarts(
@@ -34,15 +38,16 @@ export function findFirstStarts(
     return judgeService(service, inventory.tasks, inventory.nodes).converged && !crashing.includes(Name);
   };
   const added = plan.specs.filter((spec) => !hasWorked(spec));
-  const isSetUp = !current || added.some((spec) => mountedData({ spec }).length > 0);
-  const isEmptied = ({ Name }: ServiceSpec): boolean =>
+  const hasSetUp = !current || added.some((spec) => mountedData({ spec }).length > 0);
+  // With the reason `target`, the service keeps its volume, but at another path.
+  const startsEmpty = ({ Name }: ServiceSpec): boolean =>
     plan.losses.some(({ entry, reason }) => entry.service === Name && reason !== 'target');
-  return plan.specs.filter((spec) => (isSetUp && added.includes(spec)) || isEmptied(spec)).map(({ Name }) => Name);
+  return plan.specs.filter((spec) => (hasSetUp && added.includes(spec)) || startsEmpty(spec)).map(({ Name }) => Name);
 }
 
 /**
- * Returns when a service counts as ready for a task that has crashed; undefined if the task can't have been waiting for it.
- * Without a health check, a database runs long before it opens its port.
+ * A task may crash because another service isn't ready yet, as an application does before its database listens. Returns
+ * what that other service has to do to be ready; undefined if the crashed task can't have been waiting for it.
  * @param started names of the services whose tasks the deployment starts
  */
 export function readinessOf(
@@ -56,7 +61,9 @@ export function readinessOf(
   if (isJob(Spec.Mode)) return isStarted ? 'completes' : undefined;
   // A worker has the variables of the database, but the image of the application.
   const isOtherProgram = imageOf(Spec) !== crash.Spec.ContainerSpec?.Image;
-  if (isOtherProgram && suggestsDatabase(Spec) && !runsClient(commandOf(Spec.TaskTemplate))) return 'listens';
+  const isDatabase = isOtherProgram && suggestsDatabase(Spec) && !runsClient(commandOf(Spec.TaskTemplate));
+  // Without a health check, a database runs long before it opens its port.
+  if (isDatabase) return 'listens';
   if (!isStarted) return undefined;
   return hasData(Spec) || isServer(Spec, routes) ? 'listens' : 'runs';
 }

@@ -44,30 +44,60 @@ export function shortagesOf(specs: readonly ServiceSpec[], stack: RunningStack):
   return specs.flatMap((spec) => shortageOf(spec, stack) ?? []);
 }
 
-function shortageOf(spec: ServiceSpec, { services, nodes, networkNames }: RunningStack): Shortage | undefined {
-  const replicas = tasksToPlace(spec);
-  if (replicas === 0) return undefined;
-  const running = services.find(({ Spec }) => Spec.Name === spec.Name);
-  const fitting = fittingNodes(spec, nodes);
-  const lacking = fitting.filter((node) => lacksImageOf(node, spec));
-  const others = fitting.filter((node) => !lacking.includes(node));
-  const room = roomOn(others.filter(takesTasks), spec);
+function shortageOf(spec: ServiceSpec, stack: RunningStack): Shortage | undefined {
+  if (tasksToPlace(spec) === 0) return undefined;
+  const fitting = fittingNodes(spec, stack.nodes);
+  const withImage = fitting.filter((node) => !lacksImageOf(node, spec));
+  const candidates = {
+    running: stack.services.find(({ Spec }) => Spec.Name === spec.Name),
+    fitting,
+    withImage,
+    room: roomOn(withImage.filter(takesTasks), spec),
+  };
+  return imageShortage(spec, candidates) ?? roomShortage(spec, candidates, stack);
+}
 
+/** The nodes for one service. */
+interface Candidates {
+  running: ApiService | undefined;
+  /** The nodes that its constraints allow, whatever their state. */
+  fitting: ApiNode[];
+  /** The fitting nodes that haven't missed its image. */
+  withImage: ApiNode[];
+  /** Number of its replicas that can run now. */
+  room: number;
+}
+
+/** For example, a database is pinned to node2, which was down when the new image was built. */
+function imageShortage(spec: ServiceSpec, { running, fitting, withImage, room }: Candidates): Shortage | undefined {
+  const lacking = fitting.filter((node) => !withImage.includes(node));
+  let needed: ApiNode[] = [];
+  if (roomOn(withImage, spec) < tasksToPlace(spec)) needed = lacking;
   // A global service would lose the task that it has on a node that still works.
-  const losing = isGlobal(spec.Mode) ? lacking.filter(takesTasks) : [];
-  const needed = roomOn(others, spec) < replicas ? lacking : losing;
-  if (needed.length > 0) {
-    const isRefused = running === undefined || imageOf(running.Spec) !== imageOf(spec);
-    return { spec, reason: 'image', nodes: needed, room, isRefused };
-  }
+  else if (isGlobal(spec.Mode)) needed = lacking.filter(takesTasks);
+  if (needed.length === 0) return undefined;
+  const getsNewImage = running === undefined || imageOf(running.Spec) !== imageOf(spec);
+  return { spec, reason: 'image', nodes: needed, room, isRefused: getsNewImage };
+}
 
-  // A service with no usable node at all is no shortage: it waits for its nodes, and swarm accepts its update at once.
-  const absent = fitting.filter((node) => !isReady(node) || lacking.includes(node));
-  if (room === 0 || room >= replicas || absent.length === 0 || isAnyJob(spec)) return undefined;
-  // Swarm's update would wait for ever at the replica that has no place.
+/**
+ * For example, three replicas may run one to a node, and one of three nodes is down. Swarm's update would wait for ever at
+ * the third replica.
+ */
+function roomShortage(
+  spec: ServiceSpec,
+  { running, fitting, withImage, room }: Candidates,
+  { networkNames }: RunningStack,
+): Shortage | undefined {
+  if (isAnyJob(spec) || room >= tasksToPlace(spec)) return undefined;
+  // Swarm accepts the update of a service without any usable node at once, and starts it when a node is back.
+  if (room === 0) return undefined;
+  const absent = fitting.filter((node) => !isReady(node) || !withImage.includes(node));
+  if (absent.length === 0) return undefined;
+  // Our own constraints and labels, such as a pin, are no change by the user.
   const unmarked = running && { ...running, Spec: withoutMarks(running.Spec) };
-  const isRefused = changeOf(unmarked, withoutMarks(spec), networkNames) !== 'keep';
-  return { spec, reason: 'room', nodes: absent, room, isRefused };
+  const isChanged = changeOf(unmarked, withoutMarks(spec), networkNames) !== 'keep';
+  return { spec, reason: 'room', nodes: absent, room, isRefused: isChanged };
 }
 
 /** @param all the services of the stack */

@@ -18,6 +18,8 @@ import { cleanUpNodes } from './clean-up';
 import { Interims } from './hand-over/interim';
 import { type StackInputs } from './state/properties';
 
+type RemovalRun = RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'images' | 'stacks'>;
+
 /** Seconds to wait for a network that services of other stacks use: the same run may remove them too. */
 const SHARED_NETWORK_SECONDS = 20;
 
@@ -26,12 +28,13 @@ const SHARED_NETWORK_SECONDS = 20;
  * services could be removed, this is a warning: after an error, Pulumi would assume that the stack still runs.
  */
 export async function removeStack(
-  run: RunParts<'access' | 'checked' | 'environment' | 'failures' | 'handOver' | 'images' | 'stacks'>,
+  run: RemovalRun,
   stack: string,
   swarm: SwarmTarget & Pick<StackInputs, 'convergeTimeoutSeconds' | 'model'>,
   context: OperationContext,
 ): Promise<void> {
   const onManager: RunOnManager = (work) => run.access.onManager(swarm, context, work);
+  // Renamed services that have only stayed for their sites go with the proxies.
   if (isHttpsStack(stack) && run.checked.isUpdate)
     await new Interims(run, dataAccess(run, swarm, context), context).end(isInterimService);
   const { tasks } = await onManager(({ api }) => viewStack(api, stack, context.signal));
@@ -49,24 +52,7 @@ export async function removeStack(
     fix: 'the services are removed; list what is left with `docker stack ps` and `docker network ls`',
   };
   const begun = Date.now();
-  const check = async (): Promise<Observation<Held[]>> => {
-    const found = await onManager((manager) => removeNetworks(manager, stack, context));
-    // A stack that waits for this removal can't leave the network yet. That stack's deployment removes the network later.
-    const later = found.held.filter(
-      ({ holder }) => holder !== undefined && run.handOver.waitsForRemovalOf(holder, stack),
-    );
-    const held = found.held.filter((one) => !later.includes(one));
-    const needed = later.filter(
-      ({ holder, network }) => isHttpsStack(holder) && isClaimed(network, run.stacks.claimsSoFar),
-    );
-    for (const one of needed) await disconnect(one, onManager, context);
-    const left = [...found.left, ...needed.map(({ network }) => network.Name)];
-    const canWait = ({ holder }: Held): boolean => holder !== undefined && run.handOver.canWaitFor(holder, stack);
-    const mayWaitLonger =
-      Date.now() - begun < SHARED_NETWORK_SECONDS * 1000 || (!run.failures.isRunEnding && held.some(canWait));
-    if (left.length === 0 && (held.length === 0 || !mayWaitLonger)) return { done: held };
-    return { pending: [...left, ...held.map(({ network }) => network.Name)].join(', ') };
-  };
+  const check = (): Promise<Observation<Held[]>> => tryRemovingNetworks(run, stack, begun, onManager, context);
   try {
     for (const held of await waitUntil(wait, context, check)) context.warn(describeHeld(held));
   } catch (error) {
@@ -75,6 +61,41 @@ export async function removeStack(
   // The images stay if the stack has a successor, which is about to start and most likely needs them.
   if (run.checked.isUpdate && !run.handOver.hasSuccessor(stack))
     await cleanUpNodes({ stack, dropped, tasks }, run, onManager, context);
+}
+
+/**
+ * Makes one attempt to remove the stack's networks. One that another stack's service uses is worth a wait, as this run
+ * may change or remove that stack too.
+ * @param begun when the first attempt was made, in milliseconds since 1970
+ * @returns once nothing is worth a wait: the networks that other services still use
+ */
+async function tryRemovingNetworks(
+  run: RemovalRun,
+  stack: string,
+  begun: number,
+  onManager: RunOnManager,
+  context: OperationContext,
+): Promise<Observation<Held[]>> {
+  const found = await onManager((manager) => removeNetworks(manager, stack, context));
+  // A stack that waits for this removal can't leave the network yet. That stack's deployment removes the network later.
+  const waitsForUs = ({ holder }: Held): boolean =>
+    holder !== undefined && run.handOver.waitsForRemovalOf(holder, stack);
+  const postponed = found.held.filter(waitsForUs);
+  const inUse = found.held.filter((one) => !waitsForUs(one));
+  // Later is too late if a new stack needs the network's name or subnet.
+  const urgent = postponed.filter(
+    ({ holder, network }) => isHttpsStack(holder) && isClaimed(network, run.stacks.claimsSoFar),
+  );
+  for (const one of urgent) await disconnect(one, onManager, context);
+
+  const nameOf = ({ network }: Held): string => network.Name;
+  const going = [...found.left, ...urgent.map(nameOf)];
+  const isStillToBeDeployed = ({ holder }: Held): boolean =>
+    holder !== undefined && run.handOver.canWaitFor(holder, stack);
+  const isEarly = Date.now() - begun < SHARED_NETWORK_SECONDS * 1000;
+  const mayBeFreed = inUse.length > 0 && (isEarly || (!run.failures.isRunEnding && inUse.some(isStillToBeDeployed)));
+  if (going.length === 0 && !mayBeFreed) return { done: inUse };
+  return { pending: [...going, ...inUse.map(nameOf)].join(', ') };
 }
 
 /** Leaves no record for the volumes that a successor has taken already, as that may have written them with a newer image. */

@@ -18,8 +18,8 @@ export interface DeclaredWriter {
   isDatabase: boolean;
 }
 
-/** With neither field, the tag is looked up as for any new service. */
 export interface ImageChoice {
+  /** With its digest. Default: the declared tag is looked up, as for any new service. */
   image?: string;
   warning?: string;
   refusal?: Cause;
@@ -54,43 +54,60 @@ export function formerImage(
   digests: Readonly<Record<string, string>> = {},
 ): string | undefined {
   const writers = backups.flatMap((backup) => Object.entries(backup.writers));
-  const [, written] =
-    writers.find(([service]) => service === name) ?? writers.find(([, other]) => hasName(other, image)) ?? [];
+  const ownEntry = writers.find(([service]) => service === name);
+  const renamedEntry = writers.find(([, written]) => hasName(written, image));
+  const written = (ownEntry ?? renamedEntry)?.[1];
   const digest = digests[digestKey(name, image)];
   return written ?? (digest && withDigest(image, digest));
 }
 
-/** @param failure why the former image can't be had; undefined if it can */
-export function chooseImage(
+/**
+ * A service gets the very image that wrote its backup. For example, `postgres:latest` was version 17 then, and is 18 now:
+ * the service gets the digest of 17, as 18 can't read the data.
+ * @param former the image that wrote its backup; undefined if that is unknown
+ * @param failure why the former image can't be pulled; undefined if it can
+ */
+export function chooseImage(writer: DeclaredWriter, former: string | undefined, failure?: string): ImageChoice {
+  if (isBuiltOnNodes(writer.image)) return forBuiltImage(writer, former);
+  if (former === undefined) return forUnknownImage(writer);
+  if (hasName(former, writer.image)) return forSameTag(writer, former, failure);
+  return forOtherTag(writer, former, failure);
+}
+
+function forBuiltImage({ name, image, isDatabase }: DeclaredWriter, former: string | undefined): ImageChoice {
+  const origin = originOf(image);
+  const how = origin === undefined ? 'built' : `taken from ${origin}`;
+  const rebuilt = `${name}: the image that wrote its backup is not in any backup, and was ${how} again`;
+  if (former !== undefined && former !== image) return { warning: `${rebuilt}, from files that have changed since` };
+  return isDatabase ? { warning: `${rebuilt}; the tag of its base image may have a newer version now` } : {};
+}
+
+function forUnknownImage({ name, image, isDatabase }: DeclaredWriter): ImageChoice {
+  if (!isDatabase || hasDigest(image)) return {};
+  return { warning: `${name}: its backup doesn't say which image wrote it, so it gets what ${image} stands for today` };
+}
+
+function forSameTag({ name }: DeclaredWriter, former: string, failure: string | undefined): ImageChoice {
+  if (failure === undefined) return { image: former };
+  const cause = `the backup of ${name} was written by ${former}, which can't be pulled: ${failure}`;
+  const fix =
+    'make that image available again, or name an image that can read the data by another tag or by its digest in the compose file';
+  return { refusal: { cause, fix } };
+}
+
+/** A database isn't upgraded in a restore while its former image is available: a new swarm can't judge that upgrade. */
+function forOtherTag(
   { name, image, isDatabase }: DeclaredWriter,
-  former: string | undefined,
-  failure?: string,
+  former: string,
+  failure: string | undefined,
 ): ImageChoice {
-  if (isBuiltOnNodes(image)) {
-    const origin = originOf(image);
-    const how = origin === undefined ? 'built' : `taken from ${origin}`;
-    const rebuilt = `${name}: the image that wrote its backup is not in any backup, and was ${how} again`;
-    if (former !== undefined && former !== image) return { warning: `${rebuilt}, from files that have changed since` };
-    return isDatabase ? { warning: `${rebuilt}; the tag of its base image may have a newer version now` } : {};
-  }
-  if (former === undefined) {
-    const warning = `${name}: its backup doesn't say which image wrote it, so it gets what ${image} stands for today`;
-    return isDatabase && !image.includes('@') ? { warning } : {};
-  }
-  if (hasName(former, image)) {
-    if (failure === undefined) return { image: former };
-    const cause = `the backup of ${name} was written by ${former}, which can't be pulled: ${failure}`;
-    const fix =
-      'make that image available again, or name an image that can read the data by another tag or by its digest in the compose file';
-    return { refusal: { cause, fix } };
-  }
   const cause = `the backup of ${name} was written by ${former}, but its compose file names ${image}`;
-  // The new swarm has no record by which the guard for data could judge an upgrade.
-  if (!isDatabase || failure !== undefined || !former.includes('@')) return { warning: cause };
-  return {
-    refusal: {
-      cause,
-      fix: `set \`image: ${former.replace(/(?<=:[^/:]+)@.*/, '')}\` for the restore, and upgrade afterwards`,
-    },
-  };
+  const isAvailable = failure === undefined && hasDigest(former);
+  if (!isDatabase || !isAvailable) return { warning: cause };
+  const formerTag = former.replace(/(?<=:[^/:]+)@.*/, '');
+  return { refusal: { cause, fix: `set \`image: ${formerTag}\` for the restore, and upgrade afterwards` } };
+}
+
+function hasDigest(image: string): boolean {
+  return image.includes('@');
 }

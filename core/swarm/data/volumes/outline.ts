@@ -45,9 +45,9 @@ export interface ServiceOutline {
    * with the stack's.
    */
   image?: string;
-  /** Absent if the mounts are unknown. */
+  /** For finding renames. Absent if the mounts are unknown. */
   mounts?: MountOutline[];
-  /** Absent for a running service, and without known volumes or folders. */
+  /** For judging whether a renamed service finds its data. Absent for a running service, and without known volumes or folders. */
   data?: DataOutline;
 }
 
@@ -69,42 +69,60 @@ export function outlineOf(
   unknownPlaces: readonly (readonly string[])[] = [],
 ): StackOutline | null {
   if (!isRecord(model) || !isRecord(model.services)) return null;
-  if (unknownPlaces.some(([section = 'services', service]) => section === 'services' && service === undefined))
-    return null;
-  const isUnknownAt = (...place: string[]): boolean => unknownPlaces.some((one) => overlap(one, place));
-  const volumes = isRecord(model.volumes) ? model.volumes : {};
-  const isKnown = (mount: unknown): mount is MountModel => {
-    if (!isRecord(mount) || typeof mount.type !== 'string') return false;
-    if (mount.type !== 'volume' || mount.source === undefined) return true;
-    if (typeof mount.source !== 'string' || typeof mount.target !== 'string') return false;
-    const volume = volumes[mount.source];
-    if (!isRecord(volume) || typeof volume.external !== 'boolean') return false;
-    const isNamed = typeof (volume.name ?? '') === 'string';
-    return isNamed && !isUnknownAt('volumes', mount.source, 'name');
+  const areServicesUnknown = unknownPlaces.some((place) => place.length <= 1 && overlap(place, ['services']));
+  if (areServicesUnknown) return null;
+  const declared: DeclaredStack = {
+    stack,
+    volumes: isRecord(model.volumes) ? model.volumes : {},
+    isUnknownAt: (...place) => unknownPlaces.some((one) => overlap(one, place)),
   };
-  const onSwarm = (mount: MountModel): ApiMount[] =>
-    mountsOf([mount], { stack, volumes: volumes as Record<string, VolumeModel> });
-  return mapValues(model.services, (service, name): ServiceOutline => {
-    const { image, volumes: mounts, environment, deploy } = isRecord(service) ? service : {};
-    const hasImage = typeof image === 'string' && !isUnknownAt('services', name, 'image');
-    const outline = hasImage ? imageOutline(stack, image) : {};
-    if (!Array.isArray(mounts) || !mounts.every(isKnown) || isUnknownAt('services', name, 'volumes')) return outline;
-    const [{ PGDATA }, { replicas }] = [isRecord(environment) ? environment : {}, isRecord(deploy) ? deploy : {}];
-    const data: DataOutline = {
-      // Without the variable, the image would seem to keep its data elsewhere.
-      ...(hasImage && !isUnknownAt('services', name, 'environment', 'PGDATA') && { image }),
-      mounts: mounts.flatMap(onSwarm).flatMap(dataMount),
-      ...(typeof PGDATA === 'string' && { postgresFolder: PGDATA }),
-      ...(typeof replicas === 'number' && { replicas }),
-    };
-    return {
-      ...outline,
-      mounts: mounts.flatMap((mount) => onSwarm(mount).flatMap((one) => mountOutline(one, mount.source ?? ''))),
-      ...(data.mounts.length > 0 && { data }),
-    };
-  });
+  return mapValues(model.services, (service, name) => serviceOutline(name, isRecord(service) ? service : {}, declared));
 }
 
+/** What the services of a model have in common. */
+interface DeclaredStack {
+  stack: string;
+  volumes: Record<string, unknown>;
+  isUnknownAt: (...place: string[]) => boolean;
+}
+
+function serviceOutline(name: string, service: Record<string, unknown>, declared: DeclaredStack): ServiceOutline {
+  const { stack, volumes, isUnknownAt } = declared;
+  const { image, volumes: mounts, environment, deploy } = service;
+  const hasImage = typeof image === 'string' && !isUnknownAt('services', name, 'image');
+  const outline = hasImage ? imageOutline(stack, image) : {};
+  if (!Array.isArray(mounts) || isUnknownAt('services', name, 'volumes')) return outline;
+  if (!mounts.every((mount) => isKnownMount(mount, declared))) return outline;
+
+  const onSwarm = (mount: MountModel): ApiMount[] =>
+    mountsOf([mount], { stack, volumes: volumes as Record<string, VolumeModel> });
+  const postgresFolder = isRecord(environment) ? environment.PGDATA : undefined;
+  const replicas = isRecord(deploy) ? deploy.replicas : undefined;
+  const data: DataOutline = {
+    // With an unknown PGDATA, the image's own value would point to the wrong folder.
+    ...(hasImage && !isUnknownAt('services', name, 'environment', 'PGDATA') && { image }),
+    mounts: mounts.flatMap(onSwarm).flatMap(dataMount),
+    ...(typeof postgresFolder === 'string' && { postgresFolder }),
+    ...(typeof replicas === 'number' && { replicas }),
+  };
+  return {
+    ...outline,
+    mounts: mounts.flatMap((mount) => onSwarm(mount).flatMap((one) => mountOutline(one, mount.source ?? ''))),
+    ...(data.mounts.length > 0 && { data }),
+  };
+}
+
+/** True unless the mount's type, or the name of its volume on the swarm, is unknown or encrypted. */
+function isKnownMount(mount: unknown, { volumes, isUnknownAt }: DeclaredStack): mount is MountModel {
+  if (!isRecord(mount) || typeof mount.type !== 'string') return false;
+  if (mount.type !== 'volume' || mount.source === undefined) return true;
+  if (typeof mount.source !== 'string' || typeof mount.target !== 'string') return false;
+  const volume = volumes[mount.source];
+  if (!isRecord(volume) || typeof volume.external !== 'boolean') return false;
+  return typeof (volume.name ?? '') === 'string' && !isUnknownAt('volumes', mount.source, 'name');
+}
+
+/** Returns nothing for an unnamed volume, a tmpfs, or a folder of the system such as Docker's socket. */
 function dataMount({ Type, Source, Target, ReadOnly, VolumeOptions: { Subpath } = {} }: ApiMount): DataMount[] {
   if (typeof Source !== 'string' || typeof Target !== 'string') return [];
   const mount = { Type, Source, Target: normalPath(Target), ...(ReadOnly === true && { ReadOnly }) };
@@ -115,7 +133,7 @@ function dataMount({ Type, Source, Target, ReadOnly, VolumeOptions: { Subpath } 
 
 /** Returns the stacks that run in a swarm. */
 export function runningOutlines(specs: readonly ServiceSpec[]): Record<string, StackOutline> {
-  const inStacks = specs.filter((spec) => spec.Name.startsWith(`${stackOf(spec) ?? '/'}_`));
+  const inStacks = specs.filter((spec) => stackOf(spec) !== undefined && spec.Name.startsWith(`${stackOf(spec)}_`));
   const stacks = [...grouped(inStacks, (spec) => stackOf(spec) ?? '')].map(([stack, own]): [string, StackOutline] => {
     const short = (name: string): string => (name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name);
     const services = own.map(({ Name, TaskTemplate: { ContainerSpec } }): [string, ServiceOutline] => {
@@ -144,6 +162,8 @@ function mountOutline({ Type, Source, Target, VolumeOptions }: ApiMount, key: st
 }
 
 function imageOutline(stack: string, reference: string): Pick<ServiceOutline, 'image'> {
-  const image = normalImage(reference).replace(/(:[^:/@]*)?(@.*)?$/, '');
-  return isBuiltOnNodes(reference) || image.includes(`/${stack}-`) ? {} : { image };
+  const repository = normalImage(reference).replace(/(:[^:/@]*)?(@.*)?$/, '');
+  // In a registry, a built image is called <stack>-<service>.
+  const isBuilt = isBuiltOnNodes(reference) || repository.includes(`/${stack}-`);
+  return isBuilt ? {} : { image: repository };
 }

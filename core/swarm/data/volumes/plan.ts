@@ -3,7 +3,7 @@ import type { ApiNode, ApiService, ApiVolume, ServiceSpec } from '../../../docke
 import { isStaleJoin, nameOf } from '../../nodes';
 import { matchesConstraints } from '../../services/constraints';
 import { isAnyJob, isGlobal } from '../../services/mode';
-import type { SwarmSnapshot } from '../../snapshot';
+import { serviceNamed, type SwarmSnapshot } from '../../snapshot';
 import { stackOf } from '../../specs';
 import { mountedData } from '../inventory';
 import { nodesWithFolder } from '../node-storage';
@@ -29,9 +29,18 @@ export type Copies = ReadonlyMap<string, readonly ApiVolume[]>;
 /** A service that has to stay with its volumes. */
 interface Demand {
   spec: ServiceSpec;
+  /** Names of its local volumes, and paths of the folders that it mounts from its node. */
   volumes: string[];
   /** The service as it is now. */
   running?: ApiService;
+}
+
+/** Where the data of a volume is, as seen by one service. */
+interface Location {
+  /** None for a new volume. */
+  nodes: ApiNode[];
+  /** `nobody`: no service will write to these copies but the one that asks, and it hasn't so far. */
+  usedBy: 'itself' | 'others' | 'nobody';
 }
 
 export interface Placement extends Demand {
@@ -48,7 +57,7 @@ export interface PinRefusal {
 }
 
 export interface PinPlan {
-  /** All services of the stack, with their marks. */
+  /** All services of the stack, with the constraints and labels of their pins. */
   specs: ServiceSpec[];
   placements: Placement[];
   refusals: PinRefusal[];
@@ -104,9 +113,9 @@ class Planner {
     private readonly copies: Copies,
   ) {
     this.disks = disks;
-    const isFree = (volume: string): boolean =>
+    const pinsNothing = (volume: string): boolean =>
       !isFolder(volume) && (policyOf(volume, policies) === 'disposable' || this.isShared(volume));
-    this.specs = specs.map((spec) => withDisposable(spec, localNames(volumeMounts(spec)).filter(isFree)));
+    this.specs = specs.map((spec) => withDisposable(spec, localNames(volumeMounts(spec)).filter(pinsNothing)));
     const stays = (spec: ServiceSpec): boolean => stackOf(spec) !== name && !predecessors.includes(spec.Name);
     this.future = [...this.specs, ...snapshot.services.map(({ Spec }) => Spec).filter(stays)];
     this.demands = this.specs.flatMap((spec): Demand[] => {
@@ -119,30 +128,40 @@ class Planner {
 
   plan(): PinPlan {
     const refusals: PinRefusal[] = [];
-    // Services that exist are placed first, so that new ones follow them.
-    const isNew = ({ running, spec }: Demand): number => Number(!running || isAnyJob(spec));
-    for (const demand of this.demands.toSorted((one, other) => isNew(one) - isNew(other))) {
+    // Running services are placed first, so that new ones and jobs follow them.
+    const follows = ({ running, spec }: Demand): boolean => !running || isAnyJob(spec);
+    for (const demand of [...this.demands.filter((one) => !follows(one)), ...this.demands.filter(follows)]) {
       const lost = this.lostPin(demand);
-      const nodes = lost ? [] : this.nodesFor(demand);
-      if ('reason' in nodes) {
-        refusals.push(nodes);
-      } else if (lost || nodes.length > 0) {
-        const pin: Pin = { kind: 'pinned', hostnames: lost?.hostnames ?? nodes.map(nameOf) };
-        this.placements.push({ ...demand, nodes, spec: withPin(demand.spec, pin, demand.volumes) });
+      if (lost) {
+        this.place(demand, [], lost.hostnames);
+        continue;
       }
+      const nodes = this.nodesFor(demand);
+      if ('reason' in nodes) refusals.push(nodes);
+      else if (nodes.length > 0) this.place(demand, nodes, nodes.map(nameOf));
     }
     const pinned = new Map(this.placements.map(({ spec }) => [spec.Name, spec]));
     return { specs: this.specs.map((spec) => pinned.get(spec.Name) ?? spec), placements: this.placements, refusals };
   }
 
-  /** Returns the pin to nodes that have left the swarm with the service's data. Other copies are older. */
+  private place(demand: Demand, nodes: ApiNode[], hostnames: Pin['hostnames']): void {
+    const spec = withPin(demand.spec, { kind: 'pinned', hostnames }, demand.volumes);
+    this.placements.push({ ...demand, nodes, spec });
+  }
+
+  /**
+   * Returns the pin of a service whose nodes have left the swarm with one of these volumes. It is kept, so that the service
+   * waits instead of starting on an old copy.
+   */
   private lostPin({ volumes, running }: Demand): Pin | undefined {
-    const isLost = (volume: string, service: ApiService): boolean =>
-      mounts(service.Spec, volume) &&
-      !this.snapshot.nodes.some((node) => this.hasFilesIn(volume, node)) &&
-      pinOf(service.Spec) !== undefined &&
-      nodesWithDataOf(service, this.snapshot).length === 0 &&
-      (service === running || liveNodes(volume, this.snapshot).length === 0);
+    const isLost = (volume: string, service: ApiService): boolean => {
+      if (!mounts(service.Spec, volume) || pinOf(service.Spec) === undefined) return false;
+      if (nodesWithDataOf(service, this.snapshot).length > 0) return false;
+      // A folder that the user has copied to another node.
+      if (this.snapshot.nodes.some((node) => this.hasFilesIn(volume, node))) return false;
+      // The pin of another service only counts while the volume has no live copy.
+      return service === running || liveNodes(volume, this.snapshot).length === 0;
+    };
     const lost = this.snapshot.services.find((service) => volumes.some((volume) => isLost(volume, service)));
     return lost && pinOf(lost.Spec);
   }
@@ -160,7 +179,8 @@ class Planner {
       const { nodes, usedBy } = this.locate(volume, demand);
       const usable = nodes.filter((node) => (withData ?? fitting).includes(node));
       const refusal = { service: spec.Name, volume };
-      if (usable.length > replicasOf(spec) && !usedBy) return { ...refusal, reason: 'ambiguous', nodes: usable };
+      const hasRivalCopies = usedBy === 'nobody' && usable.length > replicasOf(spec);
+      if (hasRivalCopies) return { ...refusal, reason: 'ambiguous', nodes: usable };
       if (usable.length > 0) {
         withData = usable;
         continue;
@@ -182,26 +202,31 @@ class Planner {
     return [...kept, ...rankNodes(others, spec, this.load(), this.preferencesOf(demand)).slice(0, missing)];
   }
 
-  /** Users copy folders themselves, so a service may follow its constraints to any node that has files there. */
+  /**
+   * A service stays where the folder is in use. Users copy folders themselves, so it may also follow its constraints to
+   * another node, but not from files to an empty folder.
+   */
   private nodesForFolder(folder: string, demand: Demand, allowed: readonly ApiNode[]): ApiNode[] | PinRefusal {
     const { spec, running, volumes } = demand;
     const homes = running ? nodesWithDataOf(running, this.snapshot) : [];
-    const having = this.snapshot.nodes.filter(({ ID }) => nodesWithFolder(folder, this.disks).includes(ID));
     const isMounted =
       running && mountedData({ spec: running.Spec }).some(({ source, device }) => [source, device].includes(folder));
-    const { nodes: inUse, usedBy } =
+    const { nodes: inUse, usedBy }: Location =
       isMounted && homes.length > 0 ? { nodes: homes, usedBy: 'itself' } : this.locate(folder, demand);
     const staying = inUse.filter((node) => allowed.includes(node));
     if (staying.length > 0) return staying;
-    const usable = having.filter((node) => allowed.includes(node));
-    const leavesFiles =
-      usedBy === 'itself' && inUse.some((node) => !this.disks.has(node.ID) || this.hasFilesIn(folder, node));
-    if (leavesFiles && !usable.some((node) => this.hasFilesIn(folder, node)))
-      return { reason: 'elsewhere', service: spec.Name, volume: folder, nodes: inUse };
-    const hasAll = ({ ID }: ApiNode): boolean =>
+
+    const withFolder = nodesWithFolder(folder, this.disks);
+    const usable = this.snapshot.nodes.filter((node) => withFolder.includes(node.ID) && allowed.includes(node));
+    const mayHaveFiles = (node: ApiNode): boolean => !this.disks.has(node.ID) || this.hasFilesIn(folder, node);
+    const leavesFiles = usedBy === 'itself' && inUse.some(mayHaveFiles);
+    const findsFiles = usable.some((node) => this.hasFilesIn(folder, node));
+    if (leavesFiles && !findsFiles) return { reason: 'elsewhere', service: spec.Name, volume: folder, nodes: inUse };
+
+    const hasAllFolders = ({ ID }: ApiNode): boolean =>
       volumes.filter(isFolder).every((one) => nodesWithFolder(one, this.disks).includes(ID));
     return rankNodes(usable, spec, this.load(), [
-      hasAll,
+      hasAllFolders,
       (node) => homes.includes(node),
       ...this.preferencesOf(demand),
     ]).slice(0, nodesNeeded(spec));
@@ -211,22 +236,30 @@ class Planner {
     return this.disks.get(ID)?.paths.get(folder)?.content === 'files';
   }
 
-  /** Returns the nodes with the data of a volume, and which services use it there. None for a new volume. */
-  private locate(volume: string, { spec, running }: Demand): { nodes: ApiNode[]; usedBy?: 'itself' | 'others' } {
+  /**
+   * Takes the first of these that has nodes: where the service has used the volume, where this plan has placed other
+   * services with it, its live copies, and any copies.
+   */
+  private locate(volume: string, { spec, running }: Demand): Location {
     const hasUsedIt = running && mounts(running.Spec, volume) && !isAnyJob(spec);
     const own = hasUsedIt ? nodesWithDataOf(running, this.snapshot) : [];
     if (own.length > 0) return { nodes: own, usedBy: 'itself' };
+
     const placed = this.placements.filter(({ volumes }) => volumes.includes(volume));
     const writers = placed.filter((other) => writesTo(other.spec, volume));
     const planned = new Set((writers.length > 0 ? writers : placed).flatMap(({ nodes }) => nodes));
     if (planned.size > 0) return { nodes: [...planned], usedBy: 'others' };
+
     const live = liveNodes(volume, this.snapshot);
-    if (live.length === 0) return { nodes: this.snapshot.nodes.filter((node) => this.hasCopy(node, volume)) };
-    const isUsed = this.snapshot.services.some(
-      ({ Spec }) =>
-        Spec.Name !== spec.Name && this.future.some((next) => next.Name === Spec.Name && writesTo(next, volume)),
-    );
-    return { nodes: live, usedBy: isUsed ? 'others' : undefined };
+    if (live.length > 0) return { nodes: live, usedBy: this.hasOtherWriter(volume, spec) ? 'others' : 'nobody' };
+
+    return { nodes: this.snapshot.nodes.filter((node) => this.hasCopy(node, volume)), usedBy: 'nobody' };
+  }
+
+  /** True if another running service writes to the volume after the deployment. */
+  private hasOtherWriter(volume: string, spec: ServiceSpec): boolean {
+    const writers = this.future.filter((next) => next.Name !== spec.Name && writesTo(next, volume));
+    return writers.some(({ Name }) => serviceNamed(Name, this.snapshot) !== undefined);
   }
 
   /** Prefers nodes that have a copy already, then those that also suit the services it shares volumes with. */
@@ -240,6 +273,7 @@ class Planner {
     ];
   }
 
+  /** Counts the new services of this plan too, so that they spread over the nodes. */
   private load(): Load {
     const load = loadIn(this.snapshot);
     return (node) => [

@@ -118,15 +118,8 @@ export class RenameGuard {
     if (wanted.length === 0 && !hadVolumes && records.length === 0) return [];
     const snapshot = await readSwarm(this.managerOf(inputs, context), context);
     const running = outlinesBefore(snapshot, name, old);
-    const own = snapshot.services.filter(({ Spec }) => stackOf(Spec) === name);
-    const mounted = own.flatMap(({ Spec }) => mountsIn(Spec).map((mount) => placeIn(mount)?.source));
-    const added = wanted.filter((source) => !mounted.includes(source));
-    const writers = snapshot.services.filter(
-      (service) =>
-        stackOf(service.Spec) !== name &&
-        !this.isDeclared(service) &&
-        mountedData({ spec: service.Spec }).some(({ source }) => added.includes(source)),
-    );
+    const newSources = notMountedYet(wanted, name, snapshot);
+    const writers = this.undeclaredWriters(newSources, name, snapshot);
     // An undeclared stack was either removed from the program or deployed by hand, and only the state tells which.
     // Reading the state takes time, so it is only read if such a stack is involved.
     const suspects = [
@@ -138,13 +131,12 @@ export class RenameGuard {
     const isOwn = (stack = ''): boolean => Object.hasOwn(this.declared, stack) || Object.hasOwn(stored, stack);
     const switches = this.switchesOf(inputs, only(running, isOwn), records);
     const change = { inputs, records, step: 'deploying it', outcome: 'nothing was changed' };
-    const found = await this.assertFilled(switches, change, snapshot, context);
-    await this.checkSuccessors(change, snapshot, context);
-    await this.labelLiveCopies(inputs, found, snapshot, context);
+    await this.guard(switches, change, snapshot, context);
+
     const removedByHand = records
       .filter(({ stack }) => stack !== name)
       .flatMap((record) => this.undeclaredEntriesIn(record))
-      .filter(({ service, source }) => added.includes(source) && !serviceNamed(service, snapshot));
+      .filter(({ service, source }) => newSources.includes(source) && !serviceNamed(service, snapshot));
     return [
       ...writers.filter(({ Spec }) => isOwn(stackOf(Spec))).map(({ Spec }) => Spec.Name),
       ...removedByHand.map(({ service }) => service),
@@ -191,9 +183,26 @@ export class RenameGuard {
     const policies = this.run.environment.declaration?.volumePolicies ?? inputs.volumes;
     const switches = this.switchesOf({ name, volumes: policies }, before, records);
     const change = { inputs, records, step: 'removing it', outcome: 'it keeps running' };
+    await this.guard(switches, change, snapshot, context);
+  }
+
+  /** Refuses a change after which a renamed service would miss its data. Otherwise leads that service to its data. */
+  private async guard(
+    switches: readonly VolumeSwitch[],
+    change: Change,
+    snapshot: SwarmSnapshot,
+    context: OperationContext,
+  ): Promise<void> {
     const found = await this.assertFilled(switches, change, snapshot, context);
     await this.checkSuccessors(change, snapshot, context);
-    await this.labelLiveCopies(inputs, found, snapshot, context);
+    await this.labelLiveCopies(change.inputs, found, snapshot, context);
+  }
+
+  /** Lists the services of other stacks that write to these volumes or folders, and that the program no longer has. */
+  private undeclaredWriters(sources: readonly string[], stack: string, { services }: SwarmSnapshot): ApiService[] {
+    return services
+      .filter((service) => stackOf(service.Spec) !== stack && !this.isDeclared(service))
+      .filter(({ Spec }) => mountedData({ spec: Spec }).some(({ source }) => sources.includes(source)));
   }
 
   private get declared(): StackOutlines {
@@ -264,6 +273,7 @@ export class RenameGuard {
     }
   }
 
+  /** Lists the switches from or to this stack. A switch is a service that would mount another volume at the same path. */
   private switchesOf(
     stack: Pick<StackInputs, 'name' | 'volumes' | 'mounts'>,
     before: StackOutlines,
@@ -337,7 +347,8 @@ export class RenameGuard {
     const others = Object.entries(this.declared).filter(([stack]) => stack !== inputs.name);
     const wanted = others.flatMap(([, outline]) => volumesIn(outline));
     const going = snapshot.services.filter((service) => isOwn(service) && !this.isDeclared(service));
-    const volumes = localNames(going.flatMap(({ Spec }) => volumeMounts(Spec))).filter(
+    // The only record of where these are is the pin of a service that is about to go.
+    const passedOn = localNames(going.flatMap(({ Spec }) => volumeMounts(Spec))).filter(
       (volume) =>
         wanted.includes(volume) &&
         !snapshot.services.some((service) => !isOwn(service) && mounts(service.Spec, volume)),
@@ -347,7 +358,7 @@ export class RenameGuard {
       const isLocated = isFolder(volume) || liveNodes(volume, snapshot).length > 0;
       if (!isLocated) labels.set(liveLabel(volume), nodes);
     }
-    for (const volume of volumes) labels.set(liveLabel(volume), liveNodes(volume, snapshot));
+    for (const volume of passedOn) labels.set(liveLabel(volume), liveNodes(volume, snapshot));
     if (labels.size === 0) return;
     await this.run.access.mutexes
       .get(VOLUME_LABELS)
@@ -362,6 +373,13 @@ export class RenameGuard {
 function outlinesBefore({ services }: SwarmSnapshot, stack: string, stored: StackInputs | undefined): StackOutlines {
   const running = runningOutlines(services.map(({ Spec }) => withoutKeptMounts(Spec)));
   return stored ? { ...running, [stack]: { ...outlineOf(stack, stored.model), ...ownValue(running, stack) } } : running;
+}
+
+/** Returns the volumes and folders that no running service of the stack mounts. */
+function notMountedYet(sources: readonly string[], stack: string, { services }: SwarmSnapshot): string[] {
+  const own = services.filter(({ Spec }) => stackOf(Spec) === stack);
+  const mounted = own.flatMap(({ Spec }) => mountsIn(Spec).map((mount) => placeIn(mount)?.source));
+  return sources.filter((source) => !mounted.includes(source));
 }
 
 function only(stacks: StackOutlines, isWanted: (stack: string) => boolean): StackOutlines {

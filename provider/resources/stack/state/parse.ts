@@ -6,6 +6,7 @@ import { overrideName, type ServiceOverride } from '../../../../core/compose/mer
 import { type StackModel } from '../../../../core/compose/model';
 import { parseCompose, type ParsedCompose } from '../../../../core/compose/parse';
 import { withStartFirst } from '../../../../core/compose/start-first';
+import { overlap } from '../../../../core/compose/yaml/paths';
 import { type ComposeProblem } from '../../../../core/compose/yaml/source';
 import { isRecordOrList } from '../../../../core/records';
 import { composeOf, type DeclaredCompose } from '../../../../core/state/compose-inputs';
@@ -41,45 +42,74 @@ const PLACEHOLDER = '?';
 
 const OVERRIDES = Object.keys(PLACEHOLDERS) as (keyof ServiceOverride)[];
 
-/** Parses inputs that may contain unknown values. @param secretPaths paths of the secrets in the inputs */
+/**
+ * Parses inputs that may contain unknown values. Each of these is replaced by a placeholder, and the parser tracks which
+ * parts of the model depend on it. Those parts become unknown again; parts that depend on a secret become secret.
+ * For example, with an unknown variable `TAG` in `image: shop:${TAG}`, only that service's image is unknown.
+ * @param secretPaths paths of the secrets in the inputs
+ */
 export function parseDeclared(
   declared: PreviewInputs<Declared>,
   secretPaths: ReadonlySet<PropertyPath>,
 ): ParsedStackInputs {
-  const { compose, layers, overrides, variables, variablesFrom, profiles, files, envFiles = {} } = declared;
-  const { envFileFormat, mounts, mountedFiles } = declared;
-  const isSecret = [...secretPaths].some(
+  const hasSecretFile = [...secretPaths].some(
     (path) => path === 'compose' || ['layers', 'files'].includes(String(pathSegments(path)[0])),
   );
-  const whole = isSecret ? ['model'] : [];
+  const wholeModelIfSecret = hasSecretFile ? ['model'] : [];
+  const input = parserInput(declared, secretPaths);
+  if (!input) return { model: UNKNOWN, problems: [], warnings: [], secretPaths: wholeModelIfSecret };
+  const parsed = parseCompose(input);
+  const { model, problems, warnings, hiddenValues } = parsed;
+  if (!model) return { problems, warnings, secretPaths: wholeModelIfSecret };
+
+  const unknownPlaces = parsed.dependents(input.unknown);
+  const secretPlaces = secretPlacesOf(namesAt(secretPaths, declared), parsed);
+  const served = declared.sites === UNKNOWN ? [] : Object.keys(declared.sites ?? {});
+  const final = getResolved(declared.startFirst) ? withStartFirst(model, served) : model;
+  const isUnknown = (section: string, key: string): boolean =>
+    unknownPlaces.some((place) => place.length <= 2 && overlap(place, [section, key]));
+  return {
+    problems,
+    warnings,
+    model: withUnknowns(final, unknownPlaces),
+    secretPaths: hasSecretFile ? wholeModelIfSecret : secretPlaces.map((place) => place.reduce(childPath, 'model')),
+    hiddenValues,
+    complete: { model, isUnknown },
+  };
+}
+
+/** Returns the inputs with placeholders, and the names of the unknown values. Undefined if too much is unknown to parse. */
+function parserInput(
+  declared: PreviewInputs<Declared>,
+  secretPaths: ReadonlySet<PropertyPath>,
+): (Parameters<typeof parseCompose>[0] & { unknown: string[] }) | undefined {
+  const { compose, layers, overrides, variables, variablesFrom, profiles, files, envFiles = {} } = declared;
+  const { envFileFormat, mounts, mountedFiles } = declared;
   const areSettingsKnown =
     isResolved(layers) &&
     isResolved(variablesFrom) &&
     isResolved(profiles) &&
     isResolved(envFileFormat) &&
     isResolved(mounts);
-  if (compose === UNKNOWN || overrides === UNKNOWN || variables === UNKNOWN || !areSettingsKnown)
-    return { model: UNKNOWN, problems: [], warnings: [], secretPaths: whole };
-  const given = new Set<PropertyPath>([...secretPaths].filter((path) => pathSegments(path)[0] === 'compose'));
-  const text = typeof compose === 'string' ? compose : JSON.stringify(withPlaceholders(compose, 'compose', given));
-  const over = knownOverrides(overrides ?? {});
-  const vars = Object.entries(variables ?? {});
+  if (compose === UNKNOWN || overrides === UNKNOWN || variables === UNKNOWN || !areSettingsKnown) return undefined;
+  // The secret and the unknown values of a compose file that is given as an object.
+  const tracked = new Set<PropertyPath>([...secretPaths].filter((path) => pathSegments(path)[0] === 'compose'));
+  const text = typeof compose === 'string' ? compose : JSON.stringify(withPlaceholders(compose, 'compose', tracked));
+  const overridden = knownOverrides(overrides ?? {});
   const unknown = [
-    ...vars.flatMap(([name, value]) => (value === UNKNOWN ? [name] : [])),
-    ...over.unknown,
-    ...[...given].filter((path) => isUnknownAt(compose as Value, path)),
+    ...unknownKeys(variables ?? {}),
+    ...overridden.unknown,
+    ...[...tracked].filter((path) => isUnknownAt(compose as Value, path)),
     ...(isResolved(files) ? [] : [ANY_FILE.files]),
     ...(isResolved(mountedFiles) ? [] : [ANY_FILE.mounted]),
-    ...(envFiles === UNKNOWN
-      ? [ANY_FILE.envFiles]
-      : Object.keys(envFiles).flatMap((path) => (envFiles[path] === UNKNOWN ? [envFileName(path)] : []))),
+    ...(envFiles === UNKNOWN ? [ANY_FILE.envFiles] : unknownKeys(envFiles).map(envFileName)),
   ];
   const known = composeOf({
     compose: text,
     layers,
     file: getResolved(declared.file) ?? '',
     name: getResolved(declared.name),
-    overrides: over.known,
+    overrides: overridden.known,
     overridesPlace: getResolved(declared.overridesPlace),
     variables: knownTexts(variables ?? {}),
     variablesFrom,
@@ -90,32 +120,7 @@ export function parseDeclared(
     files: getResolved(files),
     envFiles: envFiles === UNKNOWN ? {} : knownTexts(envFiles),
   });
-  const parsed = parseCompose({
-    ...known,
-    unknown,
-    given: [...given].map((name) => ({ name, path: pathSegments(name).slice(1) })),
-  });
-  const { model, problems, warnings, dependents, hiddenValues } = parsed;
-  if (!model) return { problems, warnings, secretPaths: whole };
-  const unknownPlaces = dependents(unknown);
-  const served = declared.sites === UNKNOWN ? [] : Object.keys(declared.sites ?? {});
-  const secret = secretPlacesOf(namesAt(secretPaths, declared), parsed).map((place) =>
-    place.reduce(childPath, 'model'),
-  );
-  return {
-    problems,
-    warnings,
-    model: withUnknowns(getResolved(declared.startFirst) ? withStartFirst(model, served) : model, unknownPlaces),
-    secretPaths: isSecret ? whole : secret,
-    hiddenValues,
-    complete: {
-      model,
-      isUnknown: (section, key) =>
-        unknownPlaces.some(
-          (place) => place.length <= 2 && [section, key].slice(0, place.length).join('.') === place.join('.'),
-        ),
-    },
-  };
+  return { ...known, unknown, given: [...tracked].map((name) => ({ name, path: pathSegments(name).slice(1) })) };
 }
 
 /** Parses inputs without unknown values. */
@@ -131,21 +136,25 @@ function secretPlacesOf(names: readonly string[], { dependents }: ParsedCompose)
   ]);
 }
 
+function unknownKeys(texts: Record<string, WithUnknowns<string>>): string[] {
+  return Object.keys(texts).filter((key) => texts[key] === UNKNOWN);
+}
+
 function knownTexts(texts: Record<string, WithUnknowns<string>>): Record<string, string> {
   const known = Object.entries(texts).filter((entry): entry is [string, string] => entry[1] !== UNKNOWN);
   return Object.fromEntries(known);
 }
 
-/** Replaces unknown values by placeholders and adds their paths to `given`. */
-function withPlaceholders(value: Value | undefined, path: PropertyPath, given: Set<PropertyPath>): unknown {
+/** Replaces unknown values by placeholders and adds them to `paths`. */
+function withPlaceholders(value: Value | undefined, path: PropertyPath, paths: Set<PropertyPath>): unknown {
   if (value === UNKNOWN) {
-    given.add(path);
+    paths.add(path);
     return PLACEHOLDER;
   }
-  if (Array.isArray(value)) return value.map((item, index) => withPlaceholders(item, childPath(path, index), given));
+  if (Array.isArray(value)) return value.map((item, index) => withPlaceholders(item, childPath(path, index), paths));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, withPlaceholders(item, childPath(path, key), given)]),
+    Object.entries(value).map(([key, item]) => [key, withPlaceholders(item, childPath(path, key), paths)]),
   );
 }
 
@@ -162,9 +171,9 @@ function knownOverrides(overrides: Record<string, WithUnknowns<ServiceOverride>>
 } {
   const unknown: string[] = [];
   const known = Object.entries(overrides).map(([service, override]): [string, ServiceOverride] => {
-    const unknownKeys = OVERRIDES.filter((key) => override === UNKNOWN || !isResolved(override[key]));
-    unknown.push(...unknownKeys.map((key) => overrideName(service, key)));
-    const standIns = unknownKeys.map((key) => [key, PLACEHOLDERS[key]]);
+    const missing = OVERRIDES.filter((key) => override === UNKNOWN || !isResolved(override[key]));
+    unknown.push(...missing.map((key) => overrideName(service, key)));
+    const standIns = missing.map((key) => [key, PLACEHOLDERS[key]]);
     return [service, { ...(override as ServiceOverride), ...(Object.fromEntries(standIns) as ServiceOverride) }];
   });
   return { known: Object.fromEntries(known), unknown };
@@ -185,6 +194,7 @@ function namesAt(paths: ReadonlySet<PropertyPath>, declared: PreviewInputs<Decla
   });
 }
 
+/** Returns a copy of the model that is unknown at these places. */
 function withUnknowns(model: StackModel, places: readonly string[][]): WithUnknowns<StackModel> {
   if (places.length === 0) return model;
   const root = { model: structuredClone(model) as unknown };
