@@ -13,7 +13,7 @@ import type { TargetSettings } from './swarm-settings';
 /** @internal Rises with a change that an older package would misread. */
 export const TARGET_FORMAT = 1;
 
-/** Stands for the owner if only the program knows its name. */
+/** Names the owner in messages if the guest hasn't named it, as with a `StackReference` in a program. */
 const SOME_OWNER = 'the other Pulumi stack';
 
 /** @internal */
@@ -75,10 +75,11 @@ export function targetSettingsOf({
  */
 export function targetProblem(value: unknown, owner = SOME_OWNER): string | undefined {
   if (!isRecord(value) || typeof value.format !== 'number') {
-    const environment = /[^/]+\/([^/]+)$/.exec(owner)?.[1] ?? [];
+    const environment = /[^/]+\/([^/]+)$/.exec(owner)?.[1];
+    const up = environment === undefined ? commandLine('up') : commandLine('up', environment);
     return withFix(
       `${owner} exports no target for guests`,
-      `in the owner's project, set \`guests: true\`, and run: ${commandLine('up', ...[environment].flat())}`,
+      `in the owner's project, set \`guests: true\`, and run: ${up}`,
       'a program has to export it: export const { target } = environment.outputs',
     );
   }

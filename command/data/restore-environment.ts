@@ -14,7 +14,7 @@ import { restoreCommand } from '../../core/swarm/data/volumes/advice';
 import { readSwarm } from '../../operations/access/services';
 import { requireSites } from '../../operations/backup/application';
 import { restoreResult } from '../../operations/backup/list';
-import { lookAt } from '../../operations/data/loss';
+import { probeMachine } from '../../operations/data/loss';
 import { showSummary } from '../deploy/summary/show-summary';
 import { up } from '../deploy/up';
 import { declaredSettings, presentMachines } from '../loss';
@@ -107,7 +107,7 @@ async function inspect(
   const [results, sightings] = await Promise.all([
     // A machine may only have got another address or host key.
     runOn(running, [...storedNodes, ...machines], SWARM_STATE),
-    Promise.all(machines.map((machine) => lookAt(running.access, machine, holdings, running.quietly))),
+    Promise.all(machines.map((machine) => probeMachine(running.access, machine, holdings, running.quietly))),
     storedNodes.length > 0 ? running.requireOwnSwarm() : undefined,
   ]);
   const members = results.filter(({ stdout }) => ['active', 'locked'].includes(stdout.trim())).map(({ name }) => name);

@@ -1,7 +1,7 @@
 /**
- * Prepares the verdict while `up` only waits. While Pulumi starts, it decrypts the state and logs in. Then, and again while
- * swarm watches new tasks, it asks the machines. Their answers count if they are good and recent, and no step, node,
- * service or task has changed since. Else the verdict asks again.
+ * Begins the health check that ends `up` (its verdict) while `up` only waits. While Pulumi starts, this decrypts the state,
+ * logs in and asks the machines; it asks again while swarm watches new tasks. The answers count if they are good and
+ * recent, and no step, node, service or task has changed since. Else the verdict asks again.
  */
 import type { ExportedState, StoredResource } from '../../core/state/exported';
 import { typeOf } from '../../core/state/urn';
@@ -55,7 +55,7 @@ export class HeadStart {
   private readonly busy = new Set<string>();
   private readonly ended = new AbortController();
 
-  /** Does nothing for a state that is in no folder, as only an export would tell its size. */
+  /** Does nothing with a remote backend, where counting the nodes would take a slow `pulumi stack export`. */
   begin(target: NamedEnvironment): void {
     const nodes = stateInFile(target)?.deployment?.resources?.filter(({ type }) => type === 'swarm:index:Node') ?? [];
     if (nodes.length === 0 || nodes.length > MAX_NODES) return;
@@ -64,7 +64,7 @@ export class HeadStart {
   }
 
   /** Returns the connections so far, and the decrypted resources that the run has left as they were. */
-  async result(): Promise<{ access: Access; decrypted: StoredResource[] } | undefined> {
+  async reusable(): Promise<{ access: Access; decrypted: StoredResource[] } | undefined> {
     const opened = await this.opened;
     if (!opened) return undefined;
     // The outputs of the program change without a step.
@@ -74,15 +74,12 @@ export class HeadStart {
   }
 
   follow(event: RunEvent): void {
-    if (event.type === 'begin' && event.step.op === 'refresh') {
-      void this.end();
-    } else if (event.type === 'begin' && actionOf(event.step)) {
+    if (spoilsHeadStart(event)) void this.end();
+    if (event.type === 'begin' && actionOf(event.step)) {
       this.changed.add(event.step.urn);
       this.markBusy(event.step.urn);
-      if (!RELEASE_TYPES.includes(typeOf(event.step.urn))) void this.end();
     } else if (event.type === 'end') {
       this.busy.delete(event.step.urn);
-      if (event.outcome !== 'done') void this.end();
     } else if (event.type === 'progress' && event.progress.state === 'running') {
       this.markBusy(event.urn);
     } else if (event.type === 'progress' && event.progress.state === 'watching') {
@@ -119,6 +116,14 @@ export class HeadStart {
   private ask(): void {
     this.inquiry = this.opened?.then((opened) => opened && inquire(opened.running)).catch(() => undefined);
   }
+}
+
+/** True if the state or the logins from before the run may be outdated: the run is more than a successful release. */
+function spoilsHeadStart(event: RunEvent): boolean {
+  if (event.type === 'end') return event.outcome !== 'done';
+  if (event.type !== 'begin') return false;
+  if (event.step.op === 'refresh') return true;
+  return actionOf(event.step) !== undefined && !RELEASE_TYPES.includes(typeOf(event.step.urn));
 }
 
 async function open(target: NamedEnvironment, signal: AbortSignal): Promise<Opened> {

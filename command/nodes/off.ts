@@ -81,13 +81,15 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   const { project, environment, nodes: machines, managers, access, signal } = running;
   const log = machineLog(machines);
   const before = readRecord(project.folder, environment);
-  if (before.unfinished === 'off' && project.isUnfinished(environment)) {
-    console.log('continuing the shutdown that was interrupted');
-  }
-  // After a successful `up`, the machines have been running again.
-  const switchedOff = project.isUnfinished(environment) ? (before.switchedOff ?? []) : [];
+  // A successful `up` clears this note. After it, the machines that the last `off` recorded are running again.
+  const hasHadNoUpSince = project.isUnfinished(environment);
+  if (hasHadNoUpSince && before.unfinished === 'off') console.log('continuing the shutdown that was interrupted');
+  const switchedOff = hasHadNoUpSince ? (before.switchedOff ?? []) : [];
   const hardwareAddresses = await hardwareAddressesOf(running, before.hardwareAddresses);
-  writeRecord(project.folder, environment, { ...before, hardwareAddresses, switchedOff, unfinished: 'off' });
+  const saveProgress = (record: PowerRecord): void => {
+    writeRecord(project.folder, environment, { ...record, unfinished: 'off' });
+  };
+  saveProgress({ ...before, hardwareAddresses, switchedOff });
   project.noteUnfinished(environment, 'off');
   const swarm = { managers, limits: { quorumSeconds: ELECTION_SECONDS } };
   const context = loggingContext('services', signal, log);
@@ -95,11 +97,10 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   const groups = shutDownGroups(machines, nodes);
   const [last] = groups.at(-1) ?? [];
   const lastManager = nodes.length > 0 ? last?.name : before.lastManager;
-  const record: PowerRecord = { lastManager, hardwareAddresses, switchedOff };
-  writeRecord(project.folder, environment, { ...record, unfinished: 'off' });
+  saveProgress({ lastManager, hardwareAddresses, switchedOff });
   const noteSwitchedOff = (name: string): void => {
     if (!switchedOff.includes(name)) switchedOff.push(name);
-    writeRecord(project.folder, environment, { ...record, unfinished: 'off' });
+    saveProgress({ lastManager, hardwareAddresses, switchedOff });
   };
   const failures: string[] = [];
   const unreachable: string[] = [];
@@ -112,7 +113,7 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   }
   if (unreachable.length > 0) failures.push(unreachableError(unreachable, nodes));
   if (failures.length > 0) throw new Error(failures.join('\n'));
-  writeRecord(project.folder, environment, record);
+  writeRecord(project.folder, environment, { lastManager, hardwareAddresses, switchedOff });
   const note = lastManager === undefined ? '' : `; ${lastManager}, the last manager, has the newest state of the swarm`;
   const isAlone = machines.length === 1;
   console.log(isAlone ? '\nThe machine is off' : `\nAll ${machines.length} machines are off${note}`);
@@ -136,22 +137,22 @@ async function stopAll(
     log('services', `are not stopped in order, but end with their machines: ${messageOf(error)}`);
     return [];
   }
-  const access = { environment, agreements: agreementsOf({ environment }), onManager: on, machineOf };
+  const dataAccess = { environment, agreements: agreementsOf({ environment }), onManager: on, machineOf };
   const stateful = servicesNeedingPins(snapshot);
   for (const { service, nodes, volumes } of stateful) {
     log(service.Spec.Name, `stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
   }
   await pinTemporarily(on, stateful, loggingContext('services', signal, log));
-  const running = snapshot.services.map(({ Spec }) => Spec.Name);
-  const groups = stopOrder(stackOrders(resources), running);
-  // A service that a rollback has brought back is in no group, and ends with its machine.
+  const names = snapshot.services.map(({ Spec }) => Spec.Name);
+  const groups = stopOrder(stackOrders(resources), names);
+  // A service that a rollback has brought back is in no group. It ends with its machine, so its data is secured now.
   await guardServices(
     ({ Spec }) => !groups.flat().includes(Spec.Name),
-    access,
+    dataAccess,
     loggingContext('services', signal, log),
   );
   for (const group of groups) {
-    await secureAndStop(group, access, loggingContext(group.join(', '), signal, log));
+    await secureAndStop(group, dataAccess, loggingContext(group.join(', '), signal, log));
     log(group.join(', '), 'stopped');
   }
   return snapshot.nodes;

@@ -20,15 +20,17 @@ export async function printInOrder(
 ): Promise<void> {
   const start = Date.now();
   let sorter = new LogSorter();
-  let lastBacklogLine: number | undefined;
+  /** When the last line arrived. With --follow, lines that were written after the start don't count, except the first. */
+  let lastArrival: number | undefined;
   const reading = read((line) => {
     sorter.add(line);
-    if (lastBacklogLine === undefined || !follow || Date.parse(line.time) < start) lastBacklogLine = Date.now();
+    const isOld = !follow || Date.parse(line.time) < start;
+    if (isOld || lastArrival === undefined) lastArrival = Date.now();
   });
-  const isDue = (): boolean => {
-    const gap = Date.now() - (lastBacklogLine ?? Date.now());
-    return follow ? gap >= BACKLOG_GAP_MS || Date.now() - start >= BACKLOG_LIMIT_MS : gap >= STALL_MS;
-  };
+  const quietMs = (): number => (lastArrival === undefined ? 0 : Date.now() - lastArrival);
+  const isBacklogComplete = (): boolean => quietMs() >= BACKLOG_GAP_MS || Date.now() - start >= BACKLOG_LIMIT_MS;
+  const hasStalled = (): boolean => quietMs() >= STALL_MS;
+  const isDue = follow ? isBacklogComplete : hasStalled;
   const printBatch = async (): Promise<void> => {
     const batch = sorter;
     sorter = new LogSorter();

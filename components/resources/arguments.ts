@@ -610,7 +610,7 @@ export interface NodeImageArgs {
   extraHosts?: pulumi.Input<pulumi.Input<string>[]>;
   /** Platform of the image, such as linux/arm64. Machines of other platforms do not get the image. Default: the platform of the machine. */
   platform?: pulumi.Input<string>;
-  /** Images of other resources of this type that the machine has, by the name that the Dockerfile has for them. */
+  /** Base images that another `NodeImage` builds. A key is the name after `FROM`, and its value the `image` of that resource. */
   bases?: pulumi.Input<Record<string, pulumi.Input<string>> | undefined>;
   /** Whether a build pulls base images that the builder has already. Default: false. */
   pull?: pulumi.Input<boolean>;

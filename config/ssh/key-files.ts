@@ -18,7 +18,7 @@ import type { LoginKeys } from '../schema';
  */
 export class KeyFiles {
   private readonly keys = new Map<string, string>();
-  private readonly failures = new Map<string, Failure>();
+  private readonly failures = new Map<string, UnusableKey>();
 
   /** @param isMocked true to read no file, so that a unit test has the same result on every computer */
   constructor(
@@ -34,37 +34,42 @@ export class KeyFiles {
     return [...this.failures.values()].filter(({ isAbsent }) => isAbsent).map(problemOf);
   }
 
-  read(file: string, name: string, place: string, fix: string, passphrase?: unknown): string | undefined {
+  /**
+   * Returns the key; a placeholder in a test, or in a preview without the file; undefined if it is unusable.
+   * @param setting path of the setting that names the file
+   * @param createCommand a command that creates the file, for the message
+   */
+  read(file: string, node: string, setting: string, createCommand: string, passphrase?: unknown): string | undefined {
     if (this.isMocked) return absentKey(file);
-    const failed = this.failures.get(`${place} ${file}`);
-    if (failed) failed.names.push(name);
-    else if (!this.keys.has(file)) this.readFirst(file, name, place, fix, passphrase);
+    const failed = this.failures.get(`${setting} ${file}`);
+    if (failed) failed.names.push(node);
+    else if (!this.keys.has(file)) this.readFirst(file, node, setting, createCommand, passphrase);
     return this.keys.get(file);
   }
 
   /** Checks a file that is only read at the login. */
-  checkExists(file: string, name: string, place: string): void {
+  checkExists(file: string, node: string, setting: string): void {
     if (this.isMocked) return;
     const read = readText(expandHome(file));
     if ('text' in read) return;
-    const names = [...(this.failures.get(`${place} ${file}`)?.names ?? []), name];
+    const names = [...(this.failures.get(`${setting} ${file}`)?.names ?? []), node];
     const what = `key file ${file}: ${read.failure}; ${commandLine('up')} needs it, so correct its path`;
-    this.failures.set(`${place} ${file}`, { path: place, names, what, isAbsent: this.isPreview });
+    this.failures.set(`${setting} ${file}`, { path: setting, names, what, isAbsent: this.isPreview });
   }
 
   /** Checks a key that is given as a text, and not as a file. @param at path of the login */
-  checkGiven({ privateKey, privateKeyFile, privateKeyPassword }: LoginKeys, name: string, at: string): void {
+  checkGiven({ privateKey, privateKeyFile, privateKeyPassword }: LoginKeys, node: string, at: string): void {
     const path = `${at}.privateKey`;
     const what =
       privateKeyFile === undefined ? unusableText(privateKey, privateKeyPassword) : 'remove it, or privateKeyFile';
-    const names = [...(this.failures.get(path)?.names ?? []), name];
+    const names = [...(this.failures.get(path)?.names ?? []), node];
     if (what !== undefined) this.failures.set(path, { path, names, what, isAbsent: false });
   }
 
-  private readFirst(file: string, name: string, place: string, fix: string, passphrase?: unknown): void {
+  private readFirst(file: string, node: string, setting: string, createCommand: string, passphrase?: unknown): void {
     const fail = (what: string, isAbsent = false): void => {
-      const failure = { path: place, names: [name], what: `private key file ${file}: ${what}`, isAbsent };
-      this.failures.set(`${place} ${file}`, failure);
+      const failure = { path: setting, names: [node], what: `private key file ${file}: ${what}`, isAbsent };
+      this.failures.set(`${setting} ${file}`, failure);
     };
     const read = readText(expandHome(file));
     if ('text' in read) {
@@ -74,11 +79,11 @@ export class KeyFiles {
     } else if (this.isPreview && read.kind === 'missing') {
       this.keys.set(file, absentKey(file));
       fail(
-        `${read.failure}; this preview assumes that the key is unchanged, but ${commandLine('up')} needs the file; create it with: ${fix}`,
+        `${read.failure}; this preview assumes that the key is unchanged, but ${commandLine('up')} needs the file; create it with: ${createCommand}`,
         true,
       );
     } else {
-      fail(`${read.failure}; create it with: ${fix}`);
+      fail(`${read.failure}; create it with: ${createCommand}`);
     }
   }
 }
@@ -91,7 +96,7 @@ export function choosesAgentKey(file: string, passphrase: unknown): boolean {
   return !read.text.includes('PRIVATE KEY') || (passphrase === undefined && needsPassphrase(read.text));
 }
 
-interface Failure extends Omit<Problem, 'message'> {
+interface UnusableKey extends Omit<Problem, 'message'> {
   /** Nodes that use the key. */
   names: string[];
   what: string;
@@ -99,7 +104,7 @@ interface Failure extends Omit<Problem, 'message'> {
   isAbsent: boolean;
 }
 
-function problemOf({ path, names, what }: Failure): Problem {
+function problemOf({ path, names, what }: UnusableKey): Problem {
   return { path, message: `${names.join(', ')}: ${what}` };
 }
 

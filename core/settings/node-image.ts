@@ -32,7 +32,7 @@ export const nodeImage = {
     ),
     bases: setting(
       map(text),
-      'Images of other resources of this type that the machine has, by the name that the Dockerfile has for them.',
+      'Base images that another `NodeImage` builds. A key is the name after `FROM`, and its value the `image` of that resource.',
     ),
     pull: setting(boolean, 'Whether a build pulls base images that the builder has already.', { default: false }),
     rebuild: setting(

@@ -645,7 +645,7 @@ export interface NodeImageInputs {
   extraHosts?: string[];
   /** Platform of the image, such as linux/arm64. Machines of other platforms do not get the image. Default: the platform of the machine. */
   platform?: string;
-  /** Images of other resources of this type that the machine has, by the name that the Dockerfile has for them. */
+  /** Base images that another `NodeImage` builds. A key is the name after `FROM`, and its value the `image` of that resource. */
   bases?: Record<string, string>;
   /** Whether a build pulls base images that the builder has already. Default: false. */
   pull?: boolean;

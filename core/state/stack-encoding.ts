@@ -1,6 +1,7 @@
 /**
  * How stacks are stored in the state. Each setting of a service is stored as one value, with lists and mappings as JSON
  * text. The fingerprint of each deployed service is one JSON text too. Pulumi shows JSON in a readable form.
+ * A setting with a secret or unknown part stays as it is, as Pulumi can't mark a part of a text.
  */
 import { type ServiceModel } from '../compose/model';
 import { isRecord, isRecordOrList, mapValues } from '../records';
@@ -35,30 +36,38 @@ const DEFAULTS = {
 
 export const stackEncoding: StateEncoding = {
   encode(properties, secretPaths) {
-    const places = secretPlaces(secretPaths);
-    const parentsOfSecrets = new Set(
-      places.flatMap((place) => place.map((_, length) => JSON.stringify(place.slice(0, length)))),
-    );
+    const containsSecret = secretFinder(secretPlaces(secretPaths));
     const encodeService = (service: PropertyMap, name: string): PropertyMap => {
       const declared = Object.entries(service).filter(
         ([key, value]) => !(Object.hasOwn(DEFAULTS, key) && isEmpty(value)),
       );
-      return mapKeys(Object.fromEntries(declared), (value, ...keys) =>
-        parentsOfSecrets.has(JSON.stringify(['services', name, ...keys])) || containsUnknown(value)
-          ? value
-          : encodeValue(value),
+      return mapSettings(Object.fromEntries(declared), (value, ...keys) =>
+        containsSecret(['services', name, ...keys]) || containsUnknown(value) ? value : encodeValue(value),
       );
     };
     return mapParts(properties, encodeService, encodeValue);
   },
 
   decode(properties) {
-    const decodeService = (service: PropertyMap): PropertyMap => ({ ...DEFAULTS, ...mapKeys(service, decodeValue) });
+    const decodeService = (service: PropertyMap): PropertyMap => ({
+      ...DEFAULTS,
+      ...mapSettings(service, decodeValue),
+    });
     return mapParts(properties, decodeService, decodeValue);
   },
 };
 
-/** Returns the path in the state of the value that contains a place of the model. */
+/** Returns a function that is true for each path above one of the secrets. */
+function secretFinder(secrets: readonly string[][]): (path: readonly string[]) => boolean {
+  const ancestors = secrets.flatMap((path) => path.map((_, length) => path.slice(0, length)));
+  const known = new Set(ancestors.map((path) => JSON.stringify(path)));
+  return (path) => known.has(JSON.stringify(path));
+}
+
+/**
+ * Shortens a path in the model to that of its stored value: `services.web.ports.0.target` to `services.web.ports`, and
+ * `services.web.deploy.placement.constraints` to `services.web.deploy.placement`.
+ */
 export function placeInState(place: readonly string[]): readonly string[] {
   if (place[0] !== 'services') return place;
   return place.slice(0, SPLIT_SETTINGS.includes(place[2] ?? '') ? 4 : 3);
@@ -67,7 +76,7 @@ export function placeInState(place: readonly string[]): readonly string[] {
 type Change = (value: Value | undefined, ...keys: string[]) => Value | undefined;
 
 /** Changes the settings of a service, except for its environment variables, which are texts anyway. */
-function mapKeys(service: PropertyMap, change: Change): PropertyMap {
+function mapSettings(service: PropertyMap, change: Change): PropertyMap {
   return mapValues(service, (value, key) => {
     if (key === 'environment') return value;
     const isSplit = SPLIT_SETTINGS.includes(key) && isRecord(value);
@@ -78,7 +87,7 @@ function mapKeys(service: PropertyMap, change: Change): PropertyMap {
 function mapParts(
   properties: PropertyMap,
   ofService: (service: PropertyMap, name: string) => PropertyMap,
-  ofPrint: Change,
+  ofFingerprint: Change,
 ): PropertyMap {
   const { model, deployed } = properties;
   const services = isRecord(model) && isRecord(model.services) ? model.services : undefined;
@@ -87,7 +96,7 @@ function mapParts(
   return {
     ...properties,
     ...(changed && { model: { ...(model as PropertyMap), services: changed } }),
-    ...(isRecord(deployed) && { deployed: mapValues(deployed, (print) => ofPrint(print)) }),
+    ...(isRecord(deployed) && { deployed: mapValues(deployed, (fingerprint) => ofFingerprint(fingerprint)) }),
   };
 }
 

@@ -23,40 +23,48 @@ export async function findLoss(
   stored: StoredEnvironment,
   context: AccessContext,
 ): Promise<SwarmLoss | undefined> {
-  const look = (role: string): Promise<MachineProbe[]> =>
-    Promise.all(machines.filter((one) => one.role === role).map((one) => lookAt(access, one, stored, context)));
-  const managers = await look('manager');
-  return judgeLoss(managers, managers.every(({ kind }) => kind === 'no manager') ? await look('worker') : [], stored);
+  const probeAll = (role: string): Promise<MachineProbe[]> =>
+    Promise.all(machines.filter((one) => one.role === role).map((one) => probeMachine(access, one, stored, context)));
+  const managers = await probeAll('manager');
+  // The workers only matter once the swarm is known to be gone: they may have some of its data left.
+  const isSwarmGone = managers.every(({ kind }) => kind === 'no manager');
+  return judgeLoss(managers, isSwarmGone ? await probeAll('worker') : [], stored);
 }
 
-export async function lookAt(
+/** Never fails for a machine: whatever can't be told apart from a living swarm is `unknown`. */
+export async function probeMachine(
   access: Access,
   { name, connection }: MachineEndpoint,
   { data }: StoredEnvironment,
   context: AccessContext,
 ): Promise<MachineProbe> {
   const machine = { name, connection: { ...connection, dialErrorLimit: 1 } };
-  const sighting = access.connect(machine, { ...context, mayBeDown: true }).then(
+  const probe = access.connect(machine, { ...context, mayBeDown: true }).then(
     (connected) => readMachine(connected, data.filter(isFolder), context.signal),
-    async (error: unknown): Promise<MachineProbe> => {
-      if (isUnreachable(error)) return { name, kind: 'unreachable' };
-      const pinned = parseHostKey(connection.hostKey ?? '');
-      if (!pinned || !(error instanceof StepError) || error.code !== 'host-key') throw error;
-      const shown = await access.hostKeyOf(machine, context, pinned);
-      // The key may be revoked.
-      if (shown.equals(pinned.blob)) throw error;
-      return {
-        name,
-        kind: 'other key',
-        cause: new HostKeyError(pinned.blob, shown).message,
-        hostKey: formatHostKey(shown),
-      };
-    },
+    (error: unknown) => explainFailedLogin(access, machine, error, context),
   );
-  return sighting.catch(() => {
+  return probe.catch(() => {
     context.signal.throwIfAborted();
     return { name, kind: 'unknown' };
   });
+}
+
+async function explainFailedLogin(
+  access: Access,
+  machine: MachineEndpoint,
+  error: unknown,
+  context: AccessContext,
+): Promise<MachineProbe> {
+  const { name, connection } = machine;
+  if (isUnreachable(error)) return { name, kind: 'unreachable' };
+  const expected = parseHostKey(connection.hostKey ?? '');
+  const isKeyRefused = error instanceof StepError && error.code === 'host-key';
+  if (!expected || !isKeyRefused) return { name, kind: 'unknown' };
+  const shown = await access.hostKeyOf(machine, context, expected);
+  // The expected key is refused if known_hosts revokes it. That is no sign of a new machine.
+  if (shown.equals(expected.blob)) return { name, kind: 'unknown' };
+  const cause = new HostKeyError(expected.blob, shown).message;
+  return { name, kind: 'other key', cause, hostKey: formatHostKey(shown) };
 }
 
 async function readMachine(
@@ -65,11 +73,13 @@ async function readMachine(
   signal: AbortSignal,
 ): Promise<MachineProbe> {
   const swarm = (await api.info({ signal }).catch(() => undefined))?.Swarm;
+  // An engine that is locked, still joining, in error or silent may be a manager too.
   const mayManage = swarm
     ? swarm.ControlAvailable || !['inactive', 'active'].includes(swarm.LocalNodeState)
     : (await ssh.run('looking for Docker', FIND_DOCKER, { signal, timeoutSeconds: 60 })) !== '';
   if (mayManage) return { name, kind: 'unknown' };
   const volumes = swarm ? await api.volumes({ signal }) : [];
+  // With the empty text, files of any age count.
   const paths = await inspectPaths(ssh, new Map(folders.map((folder) => [folder, ''])), signal);
   const filled = [...paths].filter(([, { content }]) => !['missing', 'empty'].includes(content));
   return { name, kind: 'no manager', data: [...volumes.map(({ Name }) => Name), ...filled.map(([path]) => path)] };

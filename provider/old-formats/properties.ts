@@ -16,7 +16,7 @@ interface Properties<Inputs = PropertyMap, Outputs = PropertyMap> {
 /** Releases up to 0.3.0 stored no record of a stack's data. */
 type OldStack = Properties<StackInputs, Omit<StackOutputs, 'data'> & { data?: string }>;
 
-/** Changes nothing when it is applied again: a refresh stores its result, but not the new number. */
+/** Changes nothing when it is applied again: a refresh stores its result, but not the new format number. */
 export function upgradeProperties(type: string, stored: Properties): Properties {
   if (type === 'swarm:index:Stack') return upgradeStack(stored as unknown as OldStack) as unknown as Properties;
   // The first releases failed if Docker didn't answer, and so stored nothing about that.
@@ -44,17 +44,22 @@ function upgradeStack({ inputs, outputs }: OldStack): Properties<StackInputs, St
 
 /**
  * With `stableHostnames`, 0.5.0 has written host names into the model, which a deployment now adds. A host name that is the
- * service's own name stays in the model, so that its tasks are replaced.
+ * service's own name stays in the model, so that the next run sees a change and replaces those tasks: Docker's DNS gives
+ * such a name the task's address too, which clients keep after the task has ended.
  */
 function withoutAddedNames(service: ServiceModel, name: string): ServiceModel {
   const { hostname, ...unnamed } = service;
+  // As 0.5.0 made it: with a node's id of 25 characters as its slot, a name of 37 fills DNS's limit of 63.
   const base = name.replaceAll(/[_.]/g, '-').slice(0, 37);
   const isAdded = hostname !== name && [base, `${base}-{{.Task.Slot}}`].includes(hostname ?? '');
   const extra_hosts = service.extra_hosts.filter((entry) => entry !== `${name}:127.0.0.1`);
   return { ...(isAdded ? unnamed : service), extra_hosts };
 }
 
-/** The deployed services are known to have had their declared volumes. */
+/**
+ * Makes the record of data for a stack that has none. Each running, replicated service is taken to have data in the local
+ * volumes that it writes to, except disposable ones. On which nodes is unknown, so that list is empty.
+ */
 function assumedEntries({ inputs: { name, model, volumes }, outputs: { deployed } }: OldStack): DataEntry[] {
   return Object.entries(outlineOf(name, model) ?? {}).flatMap(([key, { mounts = [] }]) => {
     const service = model?.services[key];

@@ -51,7 +51,7 @@ export async function showSummary(
   options: SummaryOptions = {},
 ): Promise<void> {
   try {
-    const { access, decrypted } = (await options.headStart?.result()) ?? {};
+    const { access, decrypted } = (await options.headStart?.reusable()) ?? {};
     const exported = exportForVerdict(target, { decrypted });
     const resources = ofOneSwarm(resourcesIn(exported), target.environment) ?? [];
     await withEnvironment(target, { resources, access }, (running) =>

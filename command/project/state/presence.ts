@@ -83,12 +83,14 @@ export function requireState(stack: NamedEnvironment): void {
   // A program that uses the library needs no file in Pulumi Cloud.
   if (!existsSync(file)) return;
   removeEmptyAttributes(stack);
+  // Pulumi writes `encryptionsalt` into the file when it creates a state. In Pulumi Cloud, a state needs none.
   const isSalted = hasSalt(file);
   const isInCloud = isPulumiCloud(backendOf(project.folder));
-  // Everybody has their own machines on their own computer, and so their own state.
-  if ((isSalted || isInCloud) && !isKnownAsLocal(stack)) {
+  const mayHaveState = isSalted || isInCloud;
+  // With machines on this computer, everybody begins a state of their own.
+  if (mayHaveState && !isKnownAsLocal(stack)) {
     if (hasOwnBackend(project.folder)) requireOwnState(stack);
-    else requireMovedState(stack);
+    else refuseUnmovedState(stack);
     if (isInCloud) requireCloudStack(stack, isSalted);
   }
   requirePassphrase(stack);
@@ -107,8 +109,8 @@ function isKnownAsLocal({ project, environment }: NamedEnvironment): boolean {
 export function requirePassphrase(stack: NamedEnvironment): void {
   const { project, environment } = stack;
   if (hasPassphrase(project.folder) || !hasSalt(project.fileOf(environment).path)) return;
-  const isUnused = hasOwnBackend(project.folder) && !existsSync(ownStateFile(stack));
-  if (isUnused && !hasEncryptedValues(project.fileOf(environment).document)) return;
+  const hasNoStateYet = hasOwnBackend(project.folder) && !existsSync(ownStateFile(stack));
+  if (hasNoStateYet && !hasEncryptedValues(project.fileOf(environment).document)) return;
   throw missingPassphrase(`the passphrase of ${environment} is not in this checkout`);
 }
 
@@ -134,7 +136,7 @@ function requireOwnState(stack: NamedEnvironment): void {
 }
 
 /** Refuses to begin a second state in a backend that was set while the first one is still in the project's folder. */
-function requireMovedState(stack: NamedEnvironment): void {
+function refuseUnmovedState(stack: NamedEnvironment): void {
   const file = ownStateFile(stack);
   if (!existsSync(file) || !readFileSync(file).includes('"swarm:index:') || stackExists(stack)) return;
   throw new Failure({

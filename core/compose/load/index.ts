@@ -22,15 +22,17 @@ export const VARIABLES_FROM = 'variablesFrom';
 
 /**
  * Returns the content of a stack; undefined if it is unknown, or if a problem leaves a part of it missing.
+ * @param reading collects the files and problems of each step, and notes when content is missing or unknown
  * @throws LimitError
  */
 export function loadStack(compose: ComposeFile, reading: Reading): (Layer & { profiles: Profiles }) | undefined {
   const { text, file, layers = [], given = [], overrides = {}, overridesPlace } = compose;
-  const isComplete = (): boolean => reading.isWhole && !reading.isUnknown;
+  const mustStop = (): boolean => !reading.isWhole || reading.isUnknown;
   const scope = scopeOf(compose, reading);
-  if (!isComplete()) return undefined;
+  if (mustStop()) return undefined;
   const documents = [{ text, file }, ...layers].map((layer, index) => {
     const document = reading.document(layer.text, layer.file, scope);
+    // Secret and unknown values that the caller has put into the first file are tracked like variables.
     if (index === 0) for (const { path: at, name } of given) document.source.use(at, [name]);
     return resolveDocument(document, reading, [path.relative(path.dirname(file), layer.file || '.')]);
   });
@@ -39,14 +41,15 @@ export function loadStack(compose: ComposeFile, reading: Reading): (Layer & { pr
     const removed = documents.slice(index + 1).flatMap((later) => later.removed);
     return withEnvFiles(withoutValues(document, removed), reading);
   });
-  if (!isComplete()) return undefined;
+  if (mustStop()) return undefined;
   const merged = layers.length === 0 && read[0] ? read[0] : mergeLayers(read);
+  // Overrides come from no file, so they get an empty source for their problems.
   const overridden =
     Object.keys(overrides).length === 0
       ? merged
       : applyOverrides(merged, overrides, reading.add(new Source('', scope, reading.unknown)), overridesPlace);
   const stack = applyProfiles(overridden, compose.profiles, reading);
-  if (!isComplete()) return undefined;
+  if (mustStop()) return undefined;
   retractUnusedServices(stack, reading);
   return stack;
 }
@@ -62,6 +65,7 @@ function scopeOf(
     folder: '',
     envFileFormat,
   };
+  // An empty source collects the problems of `variablesFrom`, which is in no compose file.
   const at = new Cursor(reading.add(new Source('', scope)), [VARIABLES_FROM], null);
   const files = variablesFrom.map((file) => ({ path: file, at, required: true }));
   return withVariableFiles(scope, files, reading);

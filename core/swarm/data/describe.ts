@@ -38,7 +38,7 @@ export function describeLoss(
   environment: string,
   keys: ReadonlyMap<string, string>,
 ): Cause {
-  if (!('nodes' in loss)) {
+  if (isMissing(loss)) {
     const { cause, fix } = describeMissing(loss, inventory, environment);
     return {
       cause: `${loss.entry.service} would start without its data: ${cause}`,
@@ -49,6 +49,10 @@ export function describeLoss(
   const unread = loss.nodes.filter(({ ID }) => !inventory.disks.has(ID));
   const doubt = unread.length > 0 ? `; the volumes on ${nodesText(unread)} could not be checked` : '';
   return { cause: cause + doubt, fix: `to keep the data, ${fix}` };
+}
+
+function isMissing(loss: Loss): loss is MissingData {
+  return loss.reason === 'missing' || loss.reason === 'replaced' || loss.reason === 'empty';
 }
 
 export function describeMissing(
@@ -62,6 +66,7 @@ export function describeMissing(
   const [home] = nodesOf(entry, inventory).filter((other) => other !== node);
   if (node && home && former.length === 1 && mayStillHave(home, entry, inventory)) {
     const cause = `its files are in ${place} on ${nameOf(home)}, but swarm has moved the service to ${nameOf(node)}`;
+    // A move from a node to itself copies nothing, and makes that node's copy the live one.
     return { cause, fix: `take it back to its data: ${moveCommand(environment, source, nameOf(home), nameOf(home))}` };
   }
   const state = { missing: 'is gone', replaced: 'was removed and created again', empty: 'is empty' }[reason];
@@ -72,6 +77,7 @@ export function describeMissing(
       cause: `swarm has deleted ${place}, which had the files of ${path}`,
       fix: 'load a dump after the start, if you have one',
     };
+  // A volume that is bound to a folder is empty, or looks new without a marker, while that folder's disk isn't mounted.
   const mayLackItsDisk = device !== undefined && (reason === 'empty' || !entry.isMarked);
   if (kind === 'folder' || mayLackItsDisk)
     return { cause, fix: `mount its disk again, or restore its files (${page('backups.md')})` };
@@ -83,50 +89,51 @@ export function describeMissing(
   return { cause, fix: `${copy}restore its backup if it has one: ${restoreCommand(environment, source, target)}` };
 }
 
-function describeLeft(
-  { entry, reason, nodes, place, path }: LeftData,
-  { record }: Inventory,
-  keys: ReadonlyMap<string, string>,
-): Cause {
-  const { service, source } = entry;
-  const old = `${placeText(entry)} on ${nodesText(nodes)}`;
+function describeLeft(loss: LeftData, { record }: Inventory, keys: ReadonlyMap<string, string>): Cause {
+  const { entry, reason, nodes, place: newPlace, path: newPath } = loss;
+  const { service, path: oldPath } = entry;
+  const oldPlace = `${placeText(entry)} on ${nodesText(nodes)}`;
   if (reason === 'unreadable')
     return {
-      cause: `${service} has the data of ${entry.path} in ${old}`,
+      cause: `${service} has the data of ${oldPath} in ${oldPlace}`,
       fix: 'run this again when that node answers',
     };
   if (reason === 'image') {
     return {
-      cause: `${service} would look for its data in ${path ?? ''} and start empty, while its data is at ${entry.path}, in ${old}`,
+      cause: `${service} would look for its data in ${newPath ?? ''} and start empty, while its data is at ${oldPath}, in ${oldPlace}`,
       fix: `stay with ${entry.image.replace(/@.*/, '')} and its settings, or migrate the data (${page('volumes.md#change-a-mount-or-an-image')})`,
     };
   }
-  if (path !== undefined) {
+  // The same volume is mounted at another path.
+  if (newPath !== undefined) {
     return {
-      cause: `${service} gets ${placeText(entry)} at ${path}, and starts empty if it still looks in ${entry.path}`,
-      fix: `mount it at ${entry.path} again, or tell the program the new path`,
+      cause: `${service} gets ${placeText(entry)} at ${newPath}, and starts empty if it still looks in ${oldPath}`,
+      fix: `mount it at ${oldPath} again, or tell the program the new path`,
     };
   }
-  const key = place && entry.kind === 'volume' && place.source !== source && keys.get(place.source);
-  if (key) {
+  // Another volume of the compose file is mounted at the same path.
+  const newKey = newPlace && keys.get(newPlace.source);
+  if (newKey && entry.kind === 'volume' && newPlace.source !== entry.source) {
+    const hasDevice = (entry.device ?? entry.isRemote) !== undefined;
     return {
-      cause: `${service} would start on an empty volume, ${place.source}, while its data is in ${source}`,
-      fix: namingLine(
-        { volume: source, hasDevice: (entry.device ?? entry.isRemote) !== undefined },
-        { stack: record.stack, key },
-      ),
+      cause: `${service} would start on an empty volume, ${newPlace.source}, while its data is in ${entry.source}`,
+      fix: namingLine({ volume: entry.source, hasDevice }, { stack: record.stack, key: newKey }),
     };
   }
-  const top = place?.source === source && place.subpath === undefined ? 'the top of ' : '';
-  // A volume that no compose file names is no place to copy to.
-  const isDeclared = place && (place.kind === 'folder' || keys.has(place.source));
-  const copying = isDeclared
-    ? `, or first ${top ? 'move' : 'copy'} the files to ${top}${placeText(place)} (${page('volumes.md#change-a-mount-or-an-image')})`
-    : '';
   return {
-    cause: `${service} would start without its data at ${entry.path}, which is in ${old}`,
-    fix: `leave its mounts${place ? '' : ' and replicas'} as they were${copying}`,
+    cause: `${service} would start without its data at ${oldPath}, which is in ${oldPlace}`,
+    fix: newPlace
+      ? `leave its mounts as they were${copyAdvice(entry, newPlace, keys)}`
+      : 'leave its mounts and replicas as they were',
   };
+}
+
+/** Returns the end of a fix. It is empty for a volume that no compose file names, which is no place to copy to. */
+function copyAdvice({ source }: DataEntry, newPlace: Place, keys: ReadonlyMap<string, string>): string {
+  if (newPlace.kind !== 'folder' && !keys.has(newPlace.source)) return '';
+  const leavesSubfolder = newPlace.source === source && newPlace.subpath === undefined;
+  const action = leavesSubfolder ? 'move the files to the top of' : 'copy the files to';
+  return `, or first ${action} ${placeText(newPlace)} (${page('volumes.md#change-a-mount-or-an-image')})`;
 }
 
 /** True if a node has the marked files, or couldn't be read. */

@@ -52,21 +52,24 @@ export async function convergeEngine(
   const limits = withDefaultLimits(inputs.limits);
   const ssh = await requireMachine(run, inputs, 'changing its engine', context);
   context.status('checking its engine');
+  // With a `version`, the package manager was told to keep these packages at it. The plan may have to undo that.
   const formerlyPinned = before?.version === undefined ? [] : before.packages;
   const facts = await collectFacts(ssh, [...packages, ...formerlyPinned], context.signal);
   const planned = planFor(inputs, facts, formerlyPinned);
   const { software, daemon, plan } = planned;
   await assertDataStays(ssh, daemon, facts, context);
-  if (!before && facts.isRunning) await assertCareful(run, inputs, engineHarms(name, planned, facts), context);
+  if (!before && facts.isRunning) await refuseHarmfulTakeover(run, inputs, engineHarms(name, planned, facts), context);
   const { version } = inputs;
-  const found = { version: before?.installedVersion, daemon: facts.daemonFile };
-  const next = { version: plan.install ? version : found.version, daemon: daemon ?? found.daemon };
-  const changesStore = plan.disruptive && mayChangeStore(found, next);
+  const storeBefore = { version: before?.installedVersion, daemon: facts.daemonFile };
+  const storeAfter = { version: plan.install ? version : storeBefore.version, daemon: daemon ?? storeBefore.daemon };
+  const changesStore = plan.disruptive && mayChangeStore(storeBefore, storeAfter);
   const work: EngineWork = { ssh, inputs, daemon, limits, facts, software, plan, changesStore, context };
   const { isRunning, hasDocker } = facts;
   const { machineOf } = dataAccess(run, { managers, limits }, context);
   const engineChange = { machine: { name, connection }, managers, machineOf, limits, isRunning };
-  if (plan.disruptive || (hasDocker && !isRunning)) {
+  // The updater also starts a stopped engine, and ends the drain that an interrupted update may have left.
+  const isStopped = hasDocker && !isRunning;
+  if (plan.disruptive || isStopped) {
     await updater.change({ ...engineChange, prepare: () => prepare(work), change: () => change(work) }, context);
   } else {
     await prepare(work);
@@ -78,8 +81,11 @@ export async function convergeEngine(
   return outputsOf(inputs, await collectFacts(ssh, packages, context.signal), answer);
 }
 
-/** Preflight has compared the engine too, unless the program didn't tell it the settings, or the file has changed since. */
-async function assertCareful(
+/**
+ * Refuses to disturb an engine that somebody else has set up and uses. Preflight makes the same check, but a program need
+ * not tell it the engine's settings, and they may have changed since.
+ */
+async function refuseHarmfulTakeover(
   run: RunParts<'access' | 'firstContact'>,
   inputs: EngineInputs,
   harms: readonly Harm[],

@@ -34,12 +34,14 @@ export function describeHost(
 ): string[] {
   const given = PART_NAMES.filter((name) => news[name] !== undefined);
   const parts = given.flatMap((name) => partLines(name, inputs[name], news[name]));
-  const { found, expected = {} } = outputs;
+  const { found, expected = {}, told: otherHostsDigest } = outputs;
+  // An empty text stands for a setting that should not exist.
+  const expectedAt = (path: string): string | undefined => (expected[path] === '' ? undefined : expected[path]);
   const drift = driftedPaths(outputs, news).filter((path) => !parts.some((line) => line.startsWith(`${path}: `)));
   return [
     ...parts,
-    ...drift.map((path) => driftLine(path, found[path], expected[path] === '' ? undefined : expected[path])),
-    ...(changes.includes(OTHER_HOSTS) && outputs.told !== undefined
+    ...drift.map((path) => driftLine(path, found[path], expectedAt(path))),
+    ...(changes.includes(OTHER_HOSTS) && otherHostsDigest !== undefined
       ? ['updating the names, addresses and keys of the other hosts']
       : []),
     ...(changes.includes(UNCHECKED) ? ['the machine could not be reached before: checking its host settings'] : []),
@@ -64,7 +66,7 @@ function partLines<Name extends keyof HostPartInputs>(
   if (known === undefined || known === UNKNOWN) return [`${name}: [unknown]`];
   const [old, wanted] = [settingsOf({ [name]: before }), settingsOf({ [name]: known })];
   const paths = [...new Set([...Object.keys(old), ...Object.keys(wanted)])].filter((key) => old[key] !== wanted[key]);
-  // An empty part, whose settings another resource has made.
+  // A new but empty key, such as a firewall with the policy `none`, removes what another resource has set up.
   if (paths.length === 0 && before === undefined) return [`${name}: removing the existing settings`];
   return paths.map((path) => changeLine(path, old[path], wanted[path] ?? LEFT[partOf(path)], false));
 }

@@ -51,8 +51,8 @@ export async function joinSwarm(
     const plan = planJoin(observed, wantedNode(inputs, own, formerly), local);
     const steps = allowedSteps(plan, inputs.name, 'joining the swarm', context);
     const nodeIds = steps.flatMap((step) => (step.kind === 'removeEntry' ? [step.nodeId] : []));
-    const returns = (volume: string): boolean => volumes.has(volume);
-    await prepareDeparture(run, inputs, { nodeIds, step: 'replacing the node by a new machine', returns }, context);
+    const comesBack = (volume: string): boolean => volumes.has(volume);
+    await prepareDeparture(run, inputs, { nodeIds, step: 'replacing the node by a new machine', comesBack }, context);
     const target = {
       ...inputs,
       machine,

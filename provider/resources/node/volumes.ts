@@ -36,7 +36,7 @@ export async function prepareRemoval(
     [...run.checked.nodesSoFar.values()].some(
       ({ name, connection }) => name === inputs.name && connection.hostKey === inputs.connection.hostKey,
     );
-  await prepareDeparture(run, inputs, { nodeIds, step: 'removing the node', returns: () => joinsAgain }, context);
+  await prepareDeparture(run, inputs, { nodeIds, step: 'removing the node', comesBack: () => joinsAgain }, context);
 }
 
 /** Also reaches the node itself after it has left the program. */

@@ -22,7 +22,7 @@ export interface StoredEnvironment {
   hasDockerDisk: boolean;
 }
 
-/** What a machine shows today. `unknown` includes a manager of any swarm. */
+/** What a machine shows today. `no manager`: it answers, and manages no swarm. `unknown` includes a manager of any swarm. */
 export type MachineProbe = { name: string } & (
   | { kind: 'unreachable' | 'unknown' }
   | { kind: 'other key'; cause: string; hostKey: string }

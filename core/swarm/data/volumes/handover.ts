@@ -19,7 +19,7 @@ export interface Handover {
   folders?: string[];
   /** All services that use the volumes, except for jobs. */
   stopping: ApiService[];
-  /** The services that get other nodes, with these. */
+  /** The services that get other nodes, each with its nodes afterwards. */
   moving: StatefulService[];
   /** The nodes with the live copy afterwards, by volume. */
   live: Map<string, ApiNode[]>;
@@ -78,9 +78,13 @@ export function planHandover(
   };
 }
 
-/** True if a service has never run, or one of its nodes has left the swarm. */
+/**
+ * True if the target would be an additional node for a service that has too few: it has never run, or one of the nodes that
+ * it is pinned to has left the swarm.
+ */
 function lacksNode({ Spec }: ApiService, nodes: readonly ApiNode[], target: ApiNode): boolean {
-  return !nodes.includes(target) && nodes.length < (pinOf(Spec)?.hostnames.length ?? 1);
+  const expectedCount = pinOf(Spec)?.hostnames.length ?? 1;
+  return nodes.length < expectedCount && !nodes.includes(target);
 }
 
 /** Returns the services that have to stop before the files of these volumes are copied or replaced. */
@@ -128,17 +132,25 @@ export function sourceOf(snapshot: SwarmSnapshot, volume: string, copies: readon
   );
 }
 
-/** A pinned service without a label has lost its node, unless its move was interrupted between the two labels. */
+/**
+ * Returns the copies that may be live, although no node has the label of the live copy. For a pinned service, that means
+ * that its node is lost, and the other copies are old. But a move takes the label from the old node before it gives it to
+ * the new one, so after an interruption the old node still counts.
+ */
 function candidatesWithoutLabel(users: readonly ApiService[], copies: readonly ApiNode[]): readonly ApiNode[] {
   const pinned = users.find(({ Spec }) => pinOf(Spec))?.Spec;
   if (!pinned) return copies;
-  if (replicasBeforeStop(pinned) === undefined) return [];
+  if (!isStoppedForMove(pinned)) return [];
   return copies.filter((node) => pinOf(pinned)?.hostnames.some((name) => isNamed(node, { name })));
+}
+
+function isStoppedForMove(spec: ServiceSpec): boolean {
+  return replicasBeforeStop(spec) !== undefined;
 }
 
 /** @throws StepError if a move or restore has stopped the service, as its files may be incomplete */
 export function assertNotStopped(spec: ServiceSpec, environment: string, work: Step): void {
-  if (replicasBeforeStop(spec) === undefined) return;
+  if (!isStoppedForMove(spec)) return;
   const [volume = '<volume>'] = volumeMounts(spec).map((mount) => mount.volume);
   throw new StepError({
     ...work,

@@ -7,24 +7,24 @@ import { nodesText, servicesWithDataOnlyOn, type StatefulService } from './locat
 
 export interface LeavingNodes {
   nodeIds: readonly string[];
-  /** Policies of this run, which its stacks only get later. */
+  /** Which volumes are disposable, from the new settings: the stacks are only deployed after the nodes. */
   policies?: VolumePolicies;
-  /** True for a volume that comes back with the machine. Default: none does. */
-  returns?: (volume: string) => boolean;
+  /** True for a volume that is back when the machine joins again, as with a new address. Default: none is. */
+  comesBack?: (volume: string) => boolean;
 }
 
 interface LeavingVolumes {
   /** The services that have their data only on these nodes. */
   affected: StatefulService[];
-  /** The affected services with only the volumes that don't come back, and their leaving nodes. */
+  /** The affected services that lose data for good. Each lists only the lost volumes, and only the leaving nodes. */
   losing: StatefulService[];
 }
 
 export function volumesLeaving(
   snapshot: SwarmSnapshot,
-  { nodeIds, policies, returns = () => false }: LeavingNodes,
+  { nodeIds, policies, comesBack = () => false }: LeavingNodes,
 ): LeavingVolumes {
-  // The owner may give up a guest's volume by its name, but the owner's default says nothing about it.
+  // The owner may call a guest's volume disposable by its name, but not by the default for its own volumes.
   const forGuests: VolumePolicies = { ...policies, [DEFAULT_KEY]: 'pinned' };
   const dataOf = ({ service, volumes }: StatefulService): string[] =>
     volumes.filter((volume) => policyOf(volume, guestOf(service.Spec) ? forGuests : policies) !== 'disposable');
@@ -33,7 +33,7 @@ export function volumesLeaving(
     .map((one) => ({
       ...one,
       nodes: one.nodes.filter(({ ID }) => nodeIds.includes(ID)),
-      volumes: dataOf(one).filter((volume) => !returns(volume)),
+      volumes: dataOf(one).filter((volume) => !comesBack(volume)),
     }))
     .filter(({ volumes }) => volumes.length > 0);
   return { affected, losing };

@@ -3,7 +3,10 @@ import { commandLine } from '../../../command-line';
 import { type Check, type MachineAnswers, valuesOf } from '../evidence';
 import { type TaskContainer, taskName } from '../task-containers';
 
-/** Prints the ids in the cgroups of all processes that are neither stopped nor zombies. A container's cgroup has its id. */
+/**
+ * Prints the ids in the cgroups of all processes that are neither stopped nor zombies. A container's cgroup has its id. The
+ * line `listed` shows that the list is complete.
+ */
 const SCRIPT = `
 files='' last=''
 # shellcheck disable=SC2013 # the paths have no spaces
@@ -17,10 +20,10 @@ echo listed=processes`;
 
 export const processes: Check = {
   question: { about: 'whether its tasks run', script: SCRIPT },
-  // A task may have started or ended between the two questions.
+  // A task may just have been starting or ending, so it is only dead if a second list lacks it too.
   followUp: ({ answers }) => (deadTasks(answers).length > 0 ? `sleep 1\n${SCRIPT}` : undefined),
   judge({ answers }, { environment }) {
-    const dead = valuesOf(answers, 'listed').length > 1 ? deadTasks(answers) : [];
+    const dead = completeLists(answers) >= 2 ? deadTasks(answers) : [];
     if (!dead[0]) return undefined;
     return {
       cause: `Docker lists ${dead.map(taskName).join(', ')} as running, but the processes are frozen or gone`,
@@ -29,8 +32,13 @@ export const processes: Check = {
   },
 };
 
+function completeLists(answers: MachineAnswers): number {
+  return valuesOf(answers, 'listed').length;
+}
+
+/** Returns the tasks that are in none of the lists so far. */
 function deadTasks(answers: MachineAnswers): TaskContainer[] {
-  if (valuesOf(answers, 'listed').length === 0) return [];
+  if (completeLists(answers) === 0) return [];
   const alive = new Set(valuesOf(answers, 'alive'));
   return answers.engine?.tasks.filter(({ id }) => !alive.has(id)) ?? [];
 }

@@ -92,7 +92,7 @@ it('a release has the answers from the time when all its stacks only watch their
   expect(answers.askMachines).toHaveBeenCalledTimes(1);
   await follow(progress(BLOG, 'watching'), progress(SHOP, 'watching'), end(SHOP), end(BLOG));
   expect(await verdict()).toBe('2 early');
-  expect((await headStart.result())?.decrypted.map(({ urn }) => urn)).toEqual(['n0']);
+  expect((await headStart.reusable())?.decrypted.map(({ urn }) => urn)).toEqual(['n0']);
 });
 
 it.each<[string, () => unknown]>([
@@ -116,7 +116,7 @@ it.each([
   await start();
   await follow(event, begin(SHOP), progress(SHOP, 'watching'));
   expect(close).toHaveBeenCalledTimes(1);
-  expect([await headStart.result(), await verdict()]).toEqual([undefined, '2 now']);
+  expect([await headStart.reusable(), await verdict()]).toEqual([undefined, '2 now']);
 });
 
 it('an early failure is left to the verdict', async () => {
