@@ -2,7 +2,6 @@
  * Swarms of simulated machines that released versions set up (test/released): this version takes them over.
  * matrix/package/released-first-commands.test.ts begins with other commands than `up`.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiService } from '../../../core/docker/types';
 import { mapValues } from '../../../core/records';
 import { FirstRun, REPLACED } from '../../support/released/first-run';
@@ -10,7 +9,6 @@ import { readReleased, releasedEnvironments } from '../../support/released/fixtu
 import { ReleasedMachines } from '../../support/released/machines';
 import { realChanges } from '../../support/released/project';
 import { PGDATA } from '../../support/simulation/data/scene';
-import { QUICK } from '../../support/simulation/pace';
 
 describe.each(releasedEnvironments())('the state that %s wrote for its environment %s', (release, name) => {
   let run: FirstRun;
@@ -25,8 +23,7 @@ describe.each(releasedEnvironments())('the state that %s wrote for its environme
     const { project, simulation } = run.machines;
     simulation.machine('n3').setPower('off');
     // As long as the swarm takes the node for ready, a service isn't pinned without a look at its volumes.
-    simulation.swarm.settle();
-    await sleep(QUICK.down);
+    simulation.swarm.noticeDownNodes();
     run.noteTasks();
     const first = await project.run('up');
     expect(realChanges(first)).toEqual(run.changes);
@@ -82,8 +79,7 @@ describe.each(['guided', 'plain'])('the data of %s, as 0.5.0 has left it', (name
       simulation.machines.flatMap((machine) => (machine.partsSetUp.includes('firewall') ? machine.name : []));
     await run.machines.configure({ ...run.config, hosts: {} });
     simulation.machine('n3').setPower('off');
-    simulation.swarm.settle();
-    await sleep(QUICK.down);
+    simulation.swarm.noticeDownNodes();
     run.noteTasks();
     await project.run('up');
     expect([withFirewall(), run.replacedServices()]).toEqual([['n1', 'n2'], REPLACED[name]]);

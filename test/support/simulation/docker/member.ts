@@ -70,6 +70,11 @@ export class Member {
     this.roleDue = Date.now() + this.pace.rejoin;
   }
 
+  /** Makes an unreachable node Down now. */
+  missHeartbeats(): void {
+    if (!this.isConnected) this.unreachableSince = Date.now() - this.pace.down;
+  }
+
   /** Applies the changes since the last call. */
   settle(): void {
     if (this.isConnected) this.unreachableSince = undefined;

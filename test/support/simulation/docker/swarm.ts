@@ -126,6 +126,12 @@ export class SimulatedSwarm {
     if (this.leader) this.workload.settle(this.members);
   }
 
+  /** Skips the time until unreachable nodes are Down, and moves their tasks. A timer could end a millisecond too early. */
+  noticeDownNodes(): void {
+    for (const member of this.members) member.missHeartbeats();
+    this.settle();
+  }
+
   inspect(): ApiSwarm {
     return {
       ID: this.id,
