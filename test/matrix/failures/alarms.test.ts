@@ -1,4 +1,7 @@
-/** Alarms about what only a node itself knows, from two real machines to a webhook. */
+/** Alarms about what swarm doesn't know, from two real machines to a webhook. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import * as path from 'node:path';
 import { Environment, succeed } from '../../support/environment';
 import { existingEnvironment, LabMachines } from '../../support/existing';
 import { fetchText } from '../../support/lab';
@@ -23,6 +26,8 @@ const RECEIVER = `
 
 describe('a swarm whose nodes report on themselves', () => {
   const machines = LabMachines.withDocker('alarms', '10.72.0', '22 8080');
+  const folder = mkdtempSync(path.join(tmpdir(), 'alarms-'));
+  let config: object;
   let environment: Environment;
 
   /** With an alarm, the status is 503. */
@@ -51,13 +56,15 @@ describe('a swarm whose nodes report on themselves', () => {
     };
     const nodes = [machines.node(1, 'manager'), machines.node(2, 'worker')];
     const backup = { repository: '/srv/backups', password: 'for this test', folders: { '/srv/photos': {} } };
-    environment = await Environment.create('e2e-alarms', existingEnvironment(nodes, { backup, stacks: { home } }));
+    config = existingEnvironment(nodes, { backup, stacks: { home } });
+    environment = await Environment.create('e2e-alarms', config);
     succeed(await environment.up());
   });
 
   afterAll(async () => {
     await machines.end();
     environment.forget();
+    rmSync(folder, { recursive: true });
   });
 
   it('has metrics of each node for Prometheus, and no alarm', async () => {
@@ -86,5 +93,23 @@ describe('a swarm whose nodes report on themselves', () => {
     expect(await until(/^ok$/m, alarms)).toEqual([]);
     expect(await until(/resolved: node node2: the disk at /, messages)).toEqual([]);
     expect(await messages()).not.toMatch(/node node1/);
+  });
+
+  it('raises an alarm for a site’s certificate on each proxy, also on its own node behind a firewall', async () => {
+    const date = (days: number): string => `$(date -u -d '${days} days' +%Y%m%d%H%M%SZ)`;
+    const pem = await machines.run(
+      1,
+      `openssl req -x509 -newkey rsa:2048 -noenc -keyout - -subj /CN=home.test -addext subjectAltName=DNS:home.test \
+        -not_before ${date(-87)} -not_after ${date(3)} 2>/dev/null`,
+    );
+    const [privateKey, certificate = ''] = `${pem.join('\n')}\n`.split(/(?=-----BEGIN CERTIFICATE)/);
+    const certificateFile = path.join(folder, 'home.pem');
+    writeFileSync(certificateFile, certificate);
+    const sites = { 'home.test': { service: 'home_httpd:80', certificateFile, privateKey } };
+    const https = { http: false, nodes: ['node1', 'node2'], image: labImage('caddy:1'), sites };
+    environment.configure({ ...config, https, hosts: { firewall: { policy: 'drop', publishedPorts: 'open' } } });
+    succeed(await environment.up());
+    const onBoth = /node node1: the certificate of home\.test ends at .*\nnode node2: the certificate of home\.test/;
+    expect(await until(onBoth, alarms)).toEqual([]);
   });
 });
