@@ -1,6 +1,10 @@
 'use strict';
 const { GLOBALS, names } = require('./test/support/packages/names');
 
+// swc unpacks itself into ~/.cache or TMPDIR, and refuses both below a folder that the user's group may write to. With the
+// umask of Debian 13 and Ubuntu, that is any new folder.
+process.env.SWC_NATIVE_BINDING_CACHE ??= '/tmp';
+
 const support = (file) => `<rootDir>/test/support/jest/${file}`;
 
 /** Packages that only come as ES modules, which Jest can't require. */
