@@ -28,7 +28,10 @@ export function backupNodesAmong(resources: readonly StoredResource[]): BackupNo
   });
 }
 
-/** Returns undefined without backups. All nodes have the same settings for volumes. */
+/**
+ * Returns the settings for pausing services while their volumes are saved; undefined without backups. It reads the
+ * first node, as all nodes have the same settings for volumes.
+ */
 export function pausesOf([node]: readonly BackupNode[]): BackupPauses | undefined {
   if (!node) return undefined;
   const { volumes = {}, excludedVolumes = [], pauseSeconds = definition.inputs.pauseSeconds.default } = node.backup;

@@ -1,3 +1,8 @@
+/**
+ * The subcommand `backup`. Each node has the backup program that its timer starts at night. This starts the program on
+ * all nodes now, and adds an encrypted archive of the project. `--list` shows the backups, `--verify` test-restores
+ * them.
+ */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { type Command, Option } from 'commander';
@@ -50,7 +55,7 @@ interface StackData {
   snapshot: SwarmSnapshot;
 }
 
-/** In the order of the nodes; undefined for a node that has given no result. */
+/** The result of each node's backup, in the order of the nodes; undefined for a node that has given no result. */
 type Results = readonly (BackupResult | undefined)[];
 
 export function addBackup(program: Command): void {
@@ -63,7 +68,7 @@ export function addBackup(program: Command): void {
     .action(async (name: string | undefined, { verify, list }: { verify?: true; list?: true }) => {
       await withEnvironment(targetOf(name), {}, async (running) => {
         const fleet = { nodes: nodesWithBackups(running), running };
-        // The list is needed most when the swarm is gone.
+        // `--list` also works if the state has no nodes, as the list is needed most when the swarm is gone.
         if (!list || running.storedNodes.length > 0) await running.requireOwnSwarm();
         await (list ? listBackups(fleet) : backUp(fleet, verify ?? false));
       });
@@ -73,14 +78,14 @@ export function addBackup(program: Command): void {
 async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
   const screen = await createScreen(fleet.running, 'backing up');
   const data = await screen.during('listing the volumes', () => updateNotes(fleet, screen));
-  const leave = (): never => {
+  const exitOnInterrupt = (): never => {
     screen.endSteps();
     printError(
       `interrupted; the nodes finish their backups by themselves, see: ${commandLine('backup', fleet.running.environment, '--list')}`,
     );
     process.exit(INTERRUPTED);
   };
-  process.once('SIGINT', leave);
+  process.once('SIGINT', exitOnInterrupt);
   const [results, projectFailures] = await screen.during('saving the data and the project', () =>
     Promise.all([
       Promise.all(fleet.nodes.map((node) => backUpNode(fleet, node, screen))),
@@ -91,7 +96,7 @@ async function backUp(fleet: Fleet, verify: boolean): Promise<void> {
       }),
     ]),
   );
-  process.off('SIGINT', leave);
+  process.off('SIGINT', exitOnInterrupt);
   let failed = reportFailures(fleet, results, data, screen) + projectFailures;
   if (verify) failed += await screen.during('verifying the backups', () => verifyBackups(fleet, results, data, screen));
   screen.endSteps();
@@ -130,7 +135,10 @@ async function readStackData(running: RunningEnvironment): Promise<StackData> {
   return { records: [...records.values(), ...lostRecords(snapshot, records, running.copies.recordOf)], snapshot };
 }
 
-/** Tells the nodes of the deployments that they have missed. A swarm without quorum needs its backup all the more. */
+/**
+ * Rewrites the notes on each node that say which volumes it saves, as the node may have missed a deployment. If the
+ * swarm can't be asked, this only warns and returns undefined: a swarm without quorum needs its backup all the more.
+ */
 async function updateNotes({ running }: Fleet, screen: Screen): Promise<StackData | undefined> {
   try {
     const data = await readStackData(running);
@@ -153,7 +161,10 @@ function volumesOfStacks(data: StackData | undefined): string[] {
   return data?.records.flatMap((record) => requiredVolumes(record, data.snapshot)) ?? [];
 }
 
-/** @returns the number of nodes where something failed, or else of the volumes that no node has saved */
+/**
+ * Counts the failures: the nodes whose backup has failed, which are printed already. If all nodes have succeeded,
+ * prints and counts the expected volumes that none of them has saved.
+ */
 function reportFailures(
   { nodes, running }: Fleet,
   results: Results,
@@ -194,14 +205,17 @@ async function backUpNode(
   }
 }
 
-/** Stores the project with the state of its environments, through the first node that takes it. @returns 0 or 1 */
+/**
+ * Stores the project with Pulumi's state in the backup repository. Tries one node after another, until one succeeds.
+ * @returns the number of failed steps: 0 or 1
+ */
 async function storeProject({ nodes, running }: Fleet, screen: Screen): Promise<number> {
   const { project, environment } = running;
   const state = exportState(running);
   const plain = archiveOf(project, environment, JSON.stringify(state, undefined, 4));
   const archive = sealProject(plain, nodes[0].backup.password);
-  // The key of Pulumi Cloud, or of a cloud's key service, never leaves it.
-  const key =
+  // Only a passphrase can be saved. Pulumi Cloud, or a cloud's key service, never gives out its key.
+  const aboutKey =
     state.deployment?.secrets_providers?.type === 'passphrase'
       ? 'and its passphrase'
       : `but not the key of its secrets: ${page('teams.md#state-and-outputs')}`;
@@ -209,12 +223,15 @@ async function storeProject({ nodes, running }: Fleet, screen: Screen): Promise<
   for (const node of nodes) {
     const result = await runOnNode(running, node, `${BACKUP_PROGRAM} store`, archive);
     if (result.status === 0) {
-      screen.printResult('done', `project: ${sizeText(archive.length)} saved, with the state ${key}`);
+      screen.printResult('done', `project: ${sizeText(archive.length)} saved, with the state ${aboutKey}`);
       return 0;
     }
     screen.printResult('failed', `${node.name}: the project could not be stored: ${textOf(result)}`);
-    // The fault is then in the storage, so every other node would wait for it as well.
-    if (result.failure === undefined && ++refusals === 2) break;
+    // Gives up once the program has run and failed on two nodes. The fault is then in the storage, and every other node
+    // would wait for it as well.
+    const hasProgramRun = result.failure === undefined;
+    if (hasProgramRun) refusals++;
+    if (refusals === 2) break;
   }
   return 1;
 }
@@ -238,7 +255,11 @@ function archiveOf(project: Project, environment: string, state: string): Buffer
   }
 }
 
-/** Restores the backups that each node has just made on the next one, if that has the same repository. @returns how many could not be restored */
+/**
+ * Restores the backups that each node has just made, and compares the files. Those of node1 are restored on node2, and
+ * so on. If the next node doesn't see a backup, as with a folder on each node's own disk, its own node restores it.
+ * @returns how many backups could not be restored
+ */
 async function verifyBackups(
   fleet: Fleet,
   results: Results,
@@ -252,21 +273,25 @@ async function verifyBackups(
   await Promise.all(
     nodes.map(async (node, index) => {
       const next = nodes[(index + 1) % nodes.length] ?? node;
-      const mayDiffer = next !== node && node.backup.repository.startsWith('/');
-      const shared = mayDiffer ? await readSnapshots([next], fleet.running).catch(() => []) : snapshots;
+      const mayHaveOtherRepository = next !== node && node.backup.repository.startsWith('/');
+      const snapshotsOfNext = mayHaveOtherRepository
+        ? await readSnapshots([next], fleet.running).catch(() => [])
+        : snapshots;
       for (const backup of restorationsOf(node.name, snapshots)) {
         const item = `${backup.kind} ${backup.name}`;
         if (!mentions(results[index], item)) continue;
-        const other = shared.some(({ id }) => id === backup.snapshot) ? next : node;
+        const verifier = snapshotsOfNext.some(({ id }) => id === backup.snapshot) ? next : node;
         try {
-          const size = await restoreStep(await logIn(other), 'verify', 'verify', backup, signal);
+          const size = await restoreStep(await logIn(verifier), 'verify', 'verify', backup, signal);
           const isListed = Object.hasOwn(node.backup.volumes ?? {}, backup.name);
+          // An empty backup gets a warning if its volume is in use, and is only saved because `backup.volumes` lists
+          // it.
           const isUseless =
             size === 'no files' &&
             backup.usage === 'in use' &&
             isListed &&
             !volumesOfStacks(data).includes(backup.name);
-          const [subject, time] = [`${node.name}: ${item}, on ${other.name}`, formatTime(backup.time)];
+          const [subject, time] = [`${node.name}: ${item}, on ${verifier.name}`, formatTime(backup.time)];
           if (isUseless) warn(screen, `${subject}: it is in use, but its backup has no files (${time})`);
           else screen.printResult('done', `${subject}: ${size} restored and compared (${time})`);
         } catch (error) {

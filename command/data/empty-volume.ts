@@ -1,4 +1,7 @@
-/** Empties a volume that is in use, as `docker compose down -v` and `up` would. Asks first. */
+/**
+ * The subcommand `volumes empty`: empties a volume that is in use, as `docker compose down -v` and `up` would. It asks
+ * without the swarm's lock. So it plans again once it has the lock, and refuses if that plan differs from the first.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
@@ -29,11 +32,12 @@ export function addEmpty(volumes: Command): void {
         if (agreed && !isDeepStrictEqual(emptying, agreed))
           throw refusal(volume, 'its copies or services have changed since the question', 'run the command again');
         await emptyVolume(swarm, emptying);
-        await nameJobs(swarm, emptying);
+        await suggestJobs(swarm, emptying);
       });
     });
 }
 
+/** Shows what would be deleted, and asks. @returns the plan that the user has agreed to */
 async function ask(target: CommandTarget, volume: string): Promise<Emptying> {
   const { emptying, list } = await withVolumes(target, console.error, async (swarm, running) => ({
     emptying: await planEmptying(swarm, volume),
@@ -46,8 +50,11 @@ async function ask(target: CommandTarget, volume: string): Promise<Emptying> {
   return emptying;
 }
 
-/** A migration may have made the tables, but only the user knows whether a job may run twice. */
-async function nameJobs(swarm: VolumeSwarm, { services }: Emptying): Promise<void> {
+/**
+ * Prints the command to run each unscheduled job of the affected stacks again. Such a job may be the migration that has
+ * made the deleted tables, but only the user knows whether it may run twice.
+ */
+async function suggestJobs(swarm: VolumeSwarm, { services }: Emptying): Promise<void> {
   const specs = (await swarm.snapshot()).services.map(({ Spec }) => Spec);
   const stacks = specs.filter(({ Name }) => services.includes(Name)).map(stackOf);
   const jobs = specs.filter((spec) => isJob(spec.Mode) && !isScheduled(spec) && stacks.includes(stackOf(spec)));

@@ -1,4 +1,7 @@
-/** Removes an unused volume, or the old files that a restore or move has set aside. Asks first. */
+/**
+ * The subcommand `volumes remove`: removes an unused volume, or the old files that a restore or move has set aside. It
+ * asks without the swarm's lock. So it plans again once it has the lock, and refuses if that plan differs.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { type Command } from 'commander';
 import { type StoredResource } from '../../core/state/exported';
@@ -47,14 +50,17 @@ export function addRemove(volumes: Command): void {
           throw refusal(volume, 'the copies of the volume have changed since the question', 'run the command again');
         }
         await removeCopies(swarm, volume, removals);
-        const isNamed = backupNodesAmong(running.resources).some(({ backup }) => volume in (backup.volumes ?? {}));
-        if (isNamed && !choice.kept && declaredUsers(running.resources, volume).length === 0) {
+        const isListedForBackup = backupNodesAmong(running.resources).some(
+          ({ backup }) => volume in (backup.volumes ?? {}),
+        );
+        if (isListedForBackup && !choice.kept && declaredUsers(running.resources, volume).length === 0) {
           swarm.context.warn('remove the volume from backup.volumes: backups fail if no node has the volume');
         }
       });
     });
 }
 
+/** Lists the services that mount the volume according to Pulumi's state, such as `shop_db`. */
 function declaredUsers(resources: readonly StoredResource[], volume: string): string[] {
   return stacksAmong(resources).flatMap(({ name: stack, model }) =>
     Object.entries(model?.services ?? {})
@@ -66,22 +72,22 @@ function declaredUsers(resources: readonly StoredResource[], volume: string): st
 /** Returns the text of the question: which copies are deleted, and which stay. @param list only has `volume` */
 export function consequences(volume: string, removals: readonly Removal[], list: VolumeList): string {
   const size = (bytes: number | null): string => (bytes === null ? 'size unknown' : sizeText(bytes));
-  const goes = ({ node }: { node: string }): boolean => removals.some((one) => one.node === node && one.includesVolume);
-  const rowOf = ({ node, bytes, services, ...copy }: VolumeList['copies'][number]): string[] => [
-    `  ${volume} on ${node}`,
-    size(bytes),
-    [`last backup: ${lastBackupText(copy)}`, ...(services.length > 0 ? [`used by ${services.join(', ')}`] : [])].join(
-      '; ',
-    ),
-  ];
-  const kept = list.kept
+  const isDeleted = ({ node }: { node: string }): boolean =>
+    removals.some((one) => one.node === node && one.includesVolume);
+  const rowOf = ({ node, bytes, services, ...copy }: VolumeList['copies'][number]): string[] => {
+    const remarks = [`last backup: ${lastBackupText(copy)}`];
+    if (services.length > 0) remarks.push(`used by ${services.join(', ')}`);
+    return [`  ${volume} on ${node}`, size(bytes), remarks.join('; ')];
+  };
+  // `list.kept` has the folders with files that restores and moves have set aside.
+  const oldFileRows = list.kept
     .filter(({ node, path }) => removals.some((one) => one.node === node && one.folders.includes(path)))
     .map(({ node, path, bytes }) => [`  ${path} on ${node}`, size(bytes), 'is not backed up']);
   const containers = removals.flatMap((one) => one.containers).length;
-  const staying = list.copies.filter((copy) => !goes(copy));
+  const staying = list.copies.filter((copy) => !isDeleted(copy));
   return [
     'This permanently deletes:',
-    align([...list.copies.filter(goes).map(rowOf), ...kept]),
+    align([...list.copies.filter(isDeleted).map(rowOf), ...oldFileRows]),
     ...(containers > 0
       ? [`  the containers of ended tasks that mounted the volume, with their logs: ${containers}`]
       : []),

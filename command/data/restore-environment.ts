@@ -1,4 +1,8 @@
-/** Sets up a lost environment again, with its backups. */
+/**
+ * `restore` without `--volume`: sets up a lost environment again. It checks that the old swarm is gone, removes the
+ * lost machines from Pulumi's state, and runs `up` with a variable that makes the provider restore the backups before
+ * any service starts. A run record (restore-record.ts) lets the same command continue after an interruption.
+ */
 import { writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { commandLine } from '../../core/command-line';
@@ -31,6 +35,7 @@ import { readRestoreRecord, type RestoreRecord, writeRestoreRecord } from './res
 /** Prints "active" on a machine that is in a swarm, or "locked" while it waits for the unlock key. */
 const SWARM_STATE = "docker info --format '{{.Swarm.LocalNodeState}}'";
 
+/** @param before backups made after this time aren't used; undefined to use the newest */
 export async function restoreEnvironment(
   target: CommandTarget,
   screen: Screen,
@@ -63,7 +68,7 @@ export async function restoreEnvironment(
         }),
       );
     } catch (error) {
-      // An old backup or an empty volume may be the cause.
+      // Prints what was restored before the error, as an old backup or an empty volume may be why a site fails.
       screen.endSteps();
       for (const line of lines) print(line);
       throw error;
@@ -82,9 +87,9 @@ async function begin(target: CommandTarget, before: Date | undefined): Promise<R
     recover(target);
   }
   const lost = stackExists(target)
-    ? await withEnvironment(target, {}, (running) => inspect(running, earlier !== undefined))
+    ? await withEnvironment(target, {}, (running) => inspectLostSwarm(running, earlier !== undefined))
     : undefined;
-  // Another time begins again, as after the error that there are no backups until the first one.
+  // Another `--before` starts a new restore with a new id, as when the first attempt found no backups before its time.
   const isNew = !earlier || (before && before.getTime() !== earlier.before?.getTime());
   const record = isNew ? { ...lost, ...earlier, id: new Date().toISOString(), before } : earlier;
   writeRestoreRecord(target, record);
@@ -93,21 +98,23 @@ async function begin(target: CommandTarget, before: Date | undefined): Promise<R
 }
 
 /**
- * @param isContinued true if machines may be in a swarm: those that the interrupted restore has set up
+ * Checks that the restore may begin: no machine is in a swarm, the file has backups (or the user agrees to start
+ * empty), and the machines with a known host key answer with that key.
+ * @param isContinued true after an interrupted restore, which may have formed the new swarm already
  * @returns what is known of the lost swarm; undefined if the new one exists
  * @throws Error if the restore can't begin
  */
-async function inspect(
+async function inspectLostSwarm(
   running: RunningEnvironment,
   isContinued: boolean,
 ): Promise<Pick<RestoreRecord, 'digests' | 'surviving'> | undefined> {
   const { environment, agreements, resources, storedNodes } = running;
   const machines = presentMachines(running, resources).filter(({ isDeclared }) => isDeclared);
-  const holdings = storedEnvironmentIn(agreements, resources);
-  const [results, sightings] = await Promise.all([
-    // A machine may only have got another address or host key.
+  const storedEnvironment = storedEnvironmentIn(agreements, resources);
+  const [results, probes] = await Promise.all([
+    // Asks at the addresses of both the state and the file: a machine may only have got another address or host key.
     runOn(running, [...storedNodes, ...machines], SWARM_STATE),
-    Promise.all(machines.map((machine) => probeMachine(running.access, machine, holdings, running.quietly))),
+    Promise.all(machines.map((machine) => probeMachine(running.access, machine, storedEnvironment, running.quietly))),
     storedNodes.length > 0 ? running.requireOwnSwarm() : undefined,
   ]);
   const members = results.filter(({ stdout }) => ['active', 'locked'].includes(stdout.trim())).map(({ name }) => name);
@@ -123,19 +130,21 @@ async function inspect(
     ] as const;
     throw new Failure({ cause: `${environment} has no backups: its file has no section backup`, fix: fixes });
   }
-  // With the machines, the state forgets their host keys. Only a new address is a first contact.
-  const pinned = sightings.filter(({ name }) =>
+  // The state is about to forget the host keys with the machines, so the keys are checked now. Only a machine at a new
+  // address without a declared key is left out: its key is trusted on first contact.
+  const withKnownKey = probes.filter(({ name }) =>
     machines.some((one) => one.name === name && (one.hasDeclaredKey || !one.hasMoved)),
   );
-  if (pinned.some(({ kind }) => kind === 'other key')) throw new Error(otherKeysText(pinned, holdings));
-  const off = pinned.filter(({ kind }) => kind === 'unreachable').map(({ name }) => name);
+  if (withKnownKey.some(({ kind }) => kind === 'other key'))
+    throw new Error(otherKeysText(withKnownKey, storedEnvironment));
+  const off = withKnownKey.filter(({ kind }) => kind === 'unreachable').map(({ name }) => name);
   if (off.length > 0) {
     const fix = `start each machine, or write the address of its successor into Pulumi.${environment}.yaml; then run: ${commandLine('restore', environment)}`;
     throw new Failure({ cause: `${off.join(', ')}: no answer over SSH; nothing was changed`, fix });
   }
   return {
     digests: digestsIn(resources),
-    surviving: sightings.flatMap((one) => (one.kind === 'no manager' ? one.data : [])),
+    surviving: probes.flatMap((one) => (one.kind === 'no manager' ? one.data : [])),
   };
 }
 
@@ -164,6 +173,7 @@ function forgetMachines(target: CommandTarget, isContinued: boolean): void {
     print(`The lost machines were removed from the state. ${path.relative(project.folder, copy)} is a copy of it.`);
 }
 
+/** Returns the digests of the images that the lost swarm ran, by service and image. */
 function digestsIn(resources: readonly StoredResource[]): Record<string, string> {
   const stacks = resources.filter(({ type }) => type === 'swarm:index:Stack');
   const digests = stacks.flatMap(({ outputs }) => {

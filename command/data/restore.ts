@@ -1,3 +1,7 @@
+/**
+ * The subcommand `restore`. With `--volume`, it restores one volume on the running swarm, and checks that the services
+ * around it work. Without, it sets up the whole environment again (restore-environment.ts).
+ */
 import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine, page } from '../../core/command-line';
 import { Failure, hasCode, usageError, withFix } from '../../core/errors';
@@ -44,7 +48,7 @@ export function addRestore(program: Command): void {
     );
 }
 
-/** Commander would keep only the last value, and the other volumes would seem to be restored. */
+/** Refuses a second `--volume`. Commander would keep only the last one, and the others would seem to be restored. */
 function onlyVolume(volume: string, earlier: string | undefined): string {
   if (earlier !== undefined) throw new InvalidArgumentError('Run restore once for each volume.');
   return volume;
@@ -76,10 +80,10 @@ async function restoreOneVolume(target: CommandTarget, request: VolumeRestore): 
     const snapshots = await readSnapshots(nodesWithBackups(running), running);
     const stacks = stacksAmong(running.resources);
     const names = servicesAround(request.volume, await swarm.snapshot(), stacks);
-    const withOldPasswords = await restoreVolume(swarm, snapshots, request);
+    const databasesWithOldPasswords = await restoreVolume(swarm, snapshots, request);
     await requireHealthChecks(names, running, swarm.context);
     await requireSites(names, running, swarm.context);
-    await requireLogins(withOldPasswords, stacks, running, swarm.context);
+    await requireLogins(databasesWithOldPasswords, stacks, running, swarm.context);
     const settled = await settle(running, { hasService: (name) => names.includes(name) });
     reportVerdict(running.environment, settled, restoreEnding(running.environment, request.volume, settled.health));
   });

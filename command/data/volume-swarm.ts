@@ -30,6 +30,7 @@ export async function changeVolume(
   );
 }
 
+/** Runs `work` without the lock. @param print shows the progress @throws ProgramFailure after Ctrl-C */
 export async function withVolumes<T>(
   target: CommandTarget,
   print: (message: string) => void,
@@ -54,7 +55,10 @@ export async function withVolumes<T>(
   }
 }
 
-/** @param only a volume's name. Default: all volumes */
+/**
+ * Lists the copies of the volumes, each with its last backup. A guest only gets its own volumes.
+ * @param only a volume's name. Default: all volumes
+ */
 export async function listWithBackups(
   swarm: VolumeSwarm,
   running: RunningEnvironment,
@@ -62,12 +66,13 @@ export async function listWithBackups(
 ): Promise<VolumeList> {
   if (only !== undefined) await requireOwnVolume(swarm, running, only);
   const backingUp = backupNodesAmong(running.resources);
-  // Only the owner can read the backups of a guest.
-  let withoutBackup = running.guest === undefined ? 'never' : 'unknown';
+  // A copy for which no backup is found shows `never`. It shows `unknown` if the list of backups is incomplete, and in
+  // a guest, whose backups only the swarm's owner can read.
+  let textWithoutBackup = running.guest === undefined ? 'never' : 'unknown';
   const read = async (): Promise<Snapshot[]> =>
-    backingUp.length > 0 ? readSnapshots(backingUp, running, () => (withoutBackup = 'unknown')) : [];
+    backingUp.length > 0 ? readSnapshots(backingUp, running, () => (textWithoutBackup = 'unknown')) : [];
   const list = await listVolumes(swarm, read, only);
-  for (const copy of list.copies) if (copy.lastBackup === 'never') copy.lastBackup = withoutBackup;
+  for (const copy of list.copies) if (copy.lastBackup === 'never') copy.lastBackup = textWithoutBackup;
   const isOwn = await readOwnVolumes(swarm, running);
   return {
     ...list,

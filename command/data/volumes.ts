@@ -40,16 +40,18 @@ export function addVolumes(program: Command): void {
 function volumesTable({ copies, kept }: VolumeList): string {
   if (copies.length + kept.length === 0) return 'No volumes were found.';
   const size = (bytes: number | null): string => (bytes === null ? 'unknown' : sizeText(bytes));
-  const local = grouped(
+  // A volume with copies on the disks of several nodes gets a remark such as `; on 2 nodes`.
+  const localCopies = grouped(
     copies.filter(({ state }) => state !== 'not local' && state !== 'lost'),
     ({ volume }) => volume,
   );
   const rows = copies.map((copy) => {
     const { volume, node, bytes, services, state } = copy;
-    const same: readonly (typeof copy)[] = local.get(volume) ?? [];
-    const mark = same.length > 1 && same.includes(copy) ? `; on ${same.length} nodes` : '';
-    return [volume, node, size(bytes), services.join(' ') || '-', lastBackupText(copy), state + mark];
+    const allCopies: readonly (typeof copy)[] = localCopies.get(volume) ?? [];
+    const remark = allCopies.length > 1 && allCopies.includes(copy) ? `; on ${allCopies.length} nodes` : '';
+    return [volume, node, size(bytes), services.join(' ') || '-', lastBackupText(copy), state + remark];
   });
+  // The old files that restores and moves have set aside.
   const keptRows = kept.map(({ volume, node, bytes, path }) => [
     volume,
     node,
