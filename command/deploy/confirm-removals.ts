@@ -1,4 +1,7 @@
-/** Asks before `up` or `down` removes something, or `up` undoes a commit. */
+/**
+ * Asks the user before `up` or `down` removes nodes, machines or stacks. `up` also asks if the checkout lacks a commit
+ * that the environment runs, as it would undo that commit.
+ */
 import { restoreRequest } from '../../core/restore-request';
 import { type StoredResource } from '../../core/state/exported';
 import type { CheckoutStatus } from '../project/checkout';
@@ -26,7 +29,7 @@ export function mustAskBeforeUp(settings: CommandSettings, options: readonly str
   return mustAsk({ ...settings, confirm: settings.confirm || isDeployJob() }, options);
 }
 
-/** The jobs of `init --ci` set the variable, so that they remove nothing unasked in environments with `confirm: false` either. */
+/** True in the CI jobs that `init --ci` writes. They remove nothing unasked, even with `confirm: false`. */
 function isDeployJob(): boolean {
   return process.env.SWARM_CONFIRM === '1';
 }
@@ -42,22 +45,29 @@ export async function confirmUp(
   planned?: readonly Planned[],
 ): Promise<void> {
   const { environment } = target;
-  // A restore only runs once the swarm is lost.
+  // A restore needs no question, as it only runs once the swarm is lost.
   if (restoreRequest(environment)) return;
-  const lines = !planned && removesNothing(target) ? [] : await removalLines(target, screen, 'up', planned);
+  const canSkipPreview = !planned && removesNothing(target);
+  const lines = canSkipPreview ? [] : await removalLines(target, screen, 'up', planned);
   if (checkout === 'behind')
     lines.unshift(`This deploys a checkout that is behind ${environment}, and may undo newer changes.`);
   const reason = isDeployJob() ? 'SWARM_CONFIRM is set' : undefined;
   if (lines.length > 0) await confirm(environment, lines.join('\n'), reason, fixesFor(checkout));
 }
 
-/** What a checkout that is behind would remove is most likely what a colleague has added, so `--yes` comes second. */
+/**
+ * Returns the fixes for a run that can't ask. If the checkout may be behind, `git pull` comes before `--yes`: the run
+ * would most likely remove something that a colleague has added.
+ */
 function fixesFor(checkout: CheckoutStatus): [string, ...string[]] {
   const agree = isDeployJob() ? 'to agree, start the deploy job with --yes' : AGREE_FIX;
   return checkout === 'current' ? [agree] : ['git pull', `or, ${agree}`];
 }
 
-/** True if file and state show that a run removes nothing. A preview would take as long as a run without changes. */
+/**
+ * True if the environment file and the state alone prove that the run removes nothing. That saves a preview, which
+ * takes as long as a run without changes. Options for Pulumi, or a program of the user's own, allow no such proof.
+ */
 function removesNothing(target: CommandTarget): boolean {
   if (target.options.length > 0 || !runsOnlyItsFile(target)) return false;
   const { value } = target.project.fileOf(target.environment).merged;
@@ -70,7 +80,10 @@ export async function confirmDestroy(target: CommandTarget, screen: Screen): Pro
   if (lines.length > 0) await confirm(target.environment, lines.join('\n'));
 }
 
-/** Describes what a run removes; no lines if it removes nothing. @param known the preview of the run, if there is one already */
+/**
+ * Describes what a run removes; no lines if it removes nothing.
+ * @param known the preview of the run, if there is one already
+ */
 async function removalLines(
   target: CommandTarget,
   screen: Screen,
@@ -82,12 +95,12 @@ async function removalLines(
   const resources = removals.size > 0 ? allResourcesOf(target) : [];
   const text = describeRemovals(resources, removals, planned);
   if (text === undefined) return [];
-  const going = resources.filter(({ urn }) => removals.has(urn));
-  const givenUp = operation === 'up' ? await givenUpVolumeLines(target, going) : [];
+  const removed = resources.filter(({ urn }) => removals.has(urn));
+  const givenUp = operation === 'up' ? await givenUpVolumeLines(target, removed) : [];
   return [`This removes parts of ${target.environment}:`, text, ...givenUp];
 }
 
-/** @param resources the whole state @throws Error unless the user agrees */
+/** Asks before `down` deletes everything. @param resources the whole state @throws Error unless the user agrees */
 export async function confirmDeletion(target: CommandTarget, resources: readonly StoredResource[]): Promise<void> {
   const owner = guestAmong(resources)?.owner;
   const extent = owner === undefined ? 'with its swarm and its state' : `from the swarm of ${owner}, with its state`;

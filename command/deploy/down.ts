@@ -1,3 +1,7 @@
+/**
+ * The subcommand `down`. It checks that the swarm runs nobody else's services, asks the user, runs `pulumi destroy`
+ * under the swarm's lock, and removes the state. A "lab" is a set of virtual machines on this computer (lab/README.md).
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
@@ -64,19 +68,22 @@ export function addDown(program: Command): void {
     });
 }
 
-/** With options, only runs `pulumi destroy`: they may select some resources, or ask for a preview. */
+/**
+ * Deletes the environment. With options for Pulumi, it only runs `pulumi destroy` and keeps the state, as such options
+ * may select some resources, or ask for a preview.
+ */
 async function down(target: CommandTarget, { yes, leave: leaves, verbose }: DownOptions): Promise<void> {
   const { project, environment, options } = target;
   if (leaves && options.length > 0) throw usageError('--leave takes no options for Pulumi', 'remove them');
   const settings = project.fileOf(environment).settings;
   requireState(target);
   requireCompleteState(target);
-  // Another environment's machines may be in the lab.
+  // The lab is only removed if no other environment has machines in it.
   const ownsLab = settings.lab !== '' && labSharer(target, settings.lab) === undefined;
   if (!stackExists(target)) {
     if (ownsLab && options.length === 0 && !leaves) await removeLab(target, settings.lab);
-    const place = hasOwnBackend(project.folder) ? 'this project' : backendOf(project.folder);
-    printError(`environment ${environment}: nothing to delete, as it has no state in ${place}`);
+    const backend = hasOwnBackend(project.folder) ? 'this project' : backendOf(project.folder);
+    printError(`environment ${environment}: nothing to delete, as it has no state in ${backend}`);
     forgetState(target);
     return;
   }
@@ -89,16 +96,18 @@ async function down(target: CommandTarget, { yes, leave: leaves, verbose }: Down
   const deletesMachines = settings.machines.isCreated;
   if (options.length === 0) {
     await requireNoGuests(target);
-    // Machines that are deleted aren't asked, so only a question needs the state.
+    // Machines that will be deleted aren't contacted, so the environment is opened without resources. The state is then
+    // only read for the question to the user.
     const all = deletesMachines && !asks ? [] : allResourcesOf(target);
     const resources = deletesMachines ? [] : (ofOneSwarm(all, environment) ?? []);
     return withEnvironment(target, { resources }, async (running) => {
       await requireOnlyOwnWork(running, all);
       if (asks) await confirmDeletion(target, withDeletableFiles(all));
       await running.withLock(REMOVAL_WORK, async () => {
+        // Shares the lock with the providers that Pulumi starts.
         process.env[RUN_VARIABLE] = running.access.lock.holder.run;
         await secureData(running);
-        if (settings.machines.needsAws || all.some(isSharedFiles)) releaseSharedFiles(target);
+        if (settings.machines.needsAws || all.some(isSharedFiles)) allowDeletingSharedFiles(target);
         await deleteEnvironment(target, screen, settings, ownsLab);
       });
       if (deletesMachines) print(MACHINES_DELETED);
@@ -121,7 +130,8 @@ async function down(target: CommandTarget, { yes, leave: leaves, verbose }: Down
 }
 
 /**
- * The provider refuses the same, but only after the question, and after the environment's own stacks are removed.
+ * Refuses to dissolve a swarm on existing machines that runs other people's services. The provider has the same check,
+ * but gets to it only after the question, and after the environment's own stacks are removed.
  * @throws Error if the swarm is another environment's, or has services that this one didn't make
  */
 async function requireOnlyOwnWork(running: RunningEnvironment, all: readonly StoredResource[]): Promise<void> {
@@ -134,7 +144,10 @@ async function requireOnlyOwnWork(running: RunningEnvironment, all: readonly Sto
   if (foreign.length > 0) throw serviceLossError(agreements, foreign, 'down');
 }
 
-/** Saves the files in unnamed volumes. The provider does the same, but a destroy gives it no login for the workers. */
+/**
+ * Saves the files in the unnamed volumes of the environment's services, if the swarm has workers. The provider does
+ * this too, but in a destroy it only has logins for the managers.
+ */
 async function secureData(running: RunningEnvironment): Promise<void> {
   const { storedNodes, resources, signal } = running;
   if (storedNodes.every(({ role }) => role === 'manager') || !(await running.requireOwnSwarm())) return;
@@ -145,8 +158,8 @@ async function secureData(running: RunningEnvironment): Promise<void> {
   await guardServices(isOwn, running, context);
 }
 
-/** Lets Pulumi delete the shared files on AWS, which it retains in every other run. */
-function releaseSharedFiles(target: CommandTarget): void {
+/** Edits the state so that Pulumi deletes the shared file system on AWS (EFS), which every other run retains. */
+function allowDeletingSharedFiles(target: CommandTarget): void {
   const { deployment, ...state } = exportState(target);
   const stored = deployment?.resources ?? [];
   const resources = withDeletableFiles(stored);
@@ -154,7 +167,10 @@ function releaseSharedFiles(target: CommandTarget): void {
     importState(target, { ...state, deployment: { ...deployment, resources } });
 }
 
-/** Lab machines are removed even if `pulumi destroy` fails, unless another run has the swarm's lock. */
+/**
+ * Runs `pulumi destroy`, and removes the lab and the state. After a failure, it only goes on if the environment has a
+ * lab of its own, and the run was neither interrupted nor refused, as when another run has the swarm's lock.
+ */
 async function deleteEnvironment(
   target: CommandTarget,
   screen: Screen,
@@ -197,11 +213,14 @@ async function reportExistingMachines(
   });
 }
 
-/** Lists the machines that may still be in the swarm, each with the reason. The provider removes a node that is Down. */
+/**
+ * Lists the machines that may still be in the swarm, each with the reason. A successful destroy doesn't rule that out,
+ * as the provider also removes a node that is Down.
+ */
 async function possibleMembers(access: Access, resources: readonly StoredResource[]): Promise<string[]> {
   const nodeIds = new Set(resources.flatMap(({ outputs = {} }) => ('nodeId' in outputs ? [outputs.nodeId] : [])));
   const signal = interruption();
-  const found = await Promise.all(
+  const members = await Promise.all(
     nodesAmong(resources).map(async ({ name, connection }) => {
       try {
         const machine = { name, connection: { ...connection, ...SHORT_TIMEOUTS } };
@@ -213,5 +232,5 @@ async function possibleMembers(access: Access, resources: readonly StoredResourc
       }
     }),
   );
-  return found.flat();
+  return members.flat();
 }

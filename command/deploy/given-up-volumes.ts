@@ -1,4 +1,7 @@
-/** Names the volumes that SWARM_ALLOW_VOLUME_LOSS gives up, for the question before a removal of nodes. */
+/**
+ * With the variable SWARM_ALLOW_VOLUME_LOSS, the user lets `up` remove nodes that have the only copy of a volume. This
+ * file names those volumes, for the question that `up` asks before it removes the nodes.
+ */
 import { firstLineOf } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
 import { describeOnlyCopy, volumesLeaving } from '../../core/swarm/data/volumes/leaving';
@@ -12,11 +15,12 @@ import { agreementsOf, type CommandTarget } from '../target';
 const AGREEMENT = 'SWARM_ALLOW_VOLUME_LOSS';
 
 /**
- * Asks the swarm, as the state doesn't know of volumes that were moved or restored since the last run.
- * @param going the resources that the run removes or replaces
+ * Returns a line for each volume that would be lost; none if the variable isn't set. Asks the swarm, as the state
+ * doesn't know of volumes that were moved or restored since the last run.
+ * @param removed the resources that the run removes or replaces
  */
-export async function givenUpVolumeLines(target: CommandTarget, going: readonly StoredResource[]): Promise<string[]> {
-  const leaving = nodesAmong(going);
+export async function givenUpVolumeLines(target: CommandTarget, removed: readonly StoredResource[]): Promise<string[]> {
+  const leaving = nodesAmong(removed);
   if (leaving.length === 0 || !agreementsOf(target).has(AGREEMENT)) return [];
   try {
     const snapshot = await withEnvironment(target, {}, (running) => readSwarm(running.onManager, running));

@@ -1,7 +1,12 @@
 /**
- * Begins the health check that ends `up` (its verdict) while `up` only waits. While Pulumi starts, this decrypts the state,
- * logs in and asks the machines; it asks again while swarm watches new tasks. The answers count if they are good and
- * recent, and no step, node, service or task has changed since. Else the verdict asks again.
+ * Speeds up the health check that ends `up` (its verdict), by doing the slow work while `up` only waits.
+ *
+ * While Pulumi starts, this decrypts the state, logs in, and asks the machines the health check's questions. A change
+ * discards the answers, and it asks again while swarm watches the new tasks. The health check uses these early answers
+ * if they are all good and recent, and no node, service or task has changed since. Otherwise it asks by itself.
+ *
+ * up.ts calls `begin` before Pulumi starts, `follow` with each event of the run, and `end` last. The summary of the run
+ * calls `reusable` and `askMachines`.
  */
 import type { ExportedState, StoredResource } from '../../core/state/exported';
 import { typeOf } from '../../core/state/urn';
@@ -27,15 +32,18 @@ import { stateWithoutExport } from '../verdict-state';
 /** In a larger swarm, the logins would compete with those of the provider, and the time saved hardly counts. */
 const MAX_NODES = 8;
 
-/** Longer than swarm's watch of 5 s and the end of Pulumi take together. */
+/** Maximum age of early answers. Swarm's watch of new tasks (5 s) and the end of Pulumi together take less. */
 const RECENT_MS = 15_000;
 
-/** The resources of a release. Any other may change a machine, its login or its rules. */
+/** The types that a release changes. A change of any other type may change a machine, its login or its rules. */
 const RELEASE_TYPES = ['swarm:index:Stack', 'swarm:index:NodeImage', 'swarm:index:PromotedImage'];
 
 interface Inquiry {
   questions: Questions;
-  /** Undefined unless all answers are good: a busy moment must not cause a warning. `at` is in milliseconds since 1970. */
+  /**
+   * The answers, with their time in milliseconds since 1970. Undefined unless all are good, as a bad answer in a busy
+   * moment of the run must not cause a warning.
+   */
   result: Promise<{ answers: Answers; at: number } | undefined>;
 }
 
@@ -48,6 +56,7 @@ interface Opened {
 export class HeadStart {
   /** Undefined before {@link begin}, after {@link end}, and if the state can't be read. */
   private opened?: Promise<Opened | undefined>;
+  /** The latest round of questions. Undefined once a change has made it outdated, or the health check has used it. */
   private inquiry?: Promise<Inquiry | undefined>;
   /** URNs of the resources that the run has begun to change. */
   private readonly changed = new Set<string>();
@@ -55,7 +64,10 @@ export class HeadStart {
   private readonly busy = new Set<string>();
   private readonly ended = new AbortController();
 
-  /** Does nothing with a remote backend, where counting the nodes would take a slow `pulumi stack export`. */
+  /**
+   * Opens the environment and asks its machines, if it has 1 to MAX_NODES nodes. Does nothing with a remote backend,
+   * where counting the nodes would take a slow `pulumi stack export`.
+   */
   begin(target: NamedEnvironment): void {
     const nodes = stateInFile(target)?.deployment?.resources?.filter(({ type }) => type === 'swarm:index:Node') ?? [];
     if (nodes.length === 0 || nodes.length > MAX_NODES) return;
@@ -67,12 +79,13 @@ export class HeadStart {
   async reusable(): Promise<{ access: Access; decrypted: StoredResource[] } | undefined> {
     const opened = await this.opened;
     if (!opened) return undefined;
-    // The outputs of the program change without a step.
+    // The root resource is never reused: it has the program's outputs, which change without a step.
     const isUnchanged = ({ urn, type }: StoredResource): boolean =>
       !this.changed.has(urn) && type !== 'pulumi:pulumi:Stack';
     return { access: opened.running.access, decrypted: opened.state.deployment?.resources?.filter(isUnchanged) ?? [] };
   }
 
+  /** Discards the answers when a resource begins to change, and asks again once all running steps only watch. */
   follow(event: RunEvent): void {
     if (spoilsHeadStart(event)) void this.end();
     if (event.type === 'begin' && actionOf(event.step)) {
@@ -88,7 +101,7 @@ export class HeadStart {
     }
   }
 
-  /** Gives the early answers to the first caller, if they still count. */
+  /** Returns the early answers if they are recent and for the same questions, but only once. Otherwise asks now. */
   readonly askMachines: AskMachines = async (questions, access) => {
     const pending = this.inquiry;
     this.inquiry = undefined;
@@ -112,7 +125,7 @@ export class HeadStart {
     this.inquiry = undefined;
   }
 
-  /** Failures are left to the verdict, which meets them again. */
+  /** Starts a round of questions. Failures are ignored: the health check then asks by itself, and reports them. */
   private ask(): void {
     this.inquiry = this.opened?.then((opened) => opened && inquire(opened.running)).catch(() => undefined);
   }

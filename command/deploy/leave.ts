@@ -1,4 +1,7 @@
-/** Forgets an environment, and leaves everything on its machines running (docs/import.md). */
+/**
+ * `down --leave`: deletes an environment's state, and leaves everything on its machines running (docs/import.md). It
+ * also removes the swarm's mark, the label that names this environment as its owner, so another one can take it over.
+ */
 import { takeFromHint } from '../../core/agreements';
 import { align } from '../../core/text/columns';
 import { commandLine, page } from '../../core/command-line';
@@ -23,17 +26,21 @@ export async function leave(target: CommandTarget, { asks }: { asks: boolean }):
   const stays = whatStaysRunning(resources);
   if (asks) await confirm(environment, [`This deletes the state of ${environment}.`, ...stays].join('\n'));
   const owner = guestAmong(resources)?.owner;
-  const mark =
+  const ownershipLines =
     owner === undefined ? await withEnvironment(target, { resources }, removeMark) : [stillGuest(target, owner)];
   removeState(target, { force: true });
-  print([`${environment} is forgotten; nothing was stopped or removed.`, ...stays, ...mark].join('\n'));
+  print([`${environment} is forgotten; nothing was stopped or removed.`, ...stays, ...ownershipLines].join('\n'));
 }
 
-/** Only the state knows the machines that were created for an environment, and has their key. */
+/**
+ * Refuses a state with several swarms, or with resources of other providers, such as machines that were created for the
+ * environment: only the state knows those machines, and has their key.
+ */
 function assertOnlySwarm(environment: string, resources: readonly StoredResource[]): void {
-  const isOfOthers = ({ type, id }: StoredResource): boolean =>
+  const isOfOtherProvider = ({ type, id }: StoredResource): boolean =>
     id !== undefined && !/^(swarm|pulumi|docker|command:remote):/.test(type);
-  const [other] = resources.filter(isOfOthers);
+  const [other] = resources.filter(isOfOtherProvider);
+  // No swarm has the empty name, so `ofOneSwarm` returns undefined exactly if the state has several swarms.
   if (other === undefined && ofOneSwarm([...resources], '') !== undefined) return;
   throw new Failure({
     cause:
@@ -68,7 +75,7 @@ async function removeMark(running: RunningEnvironment): Promise<string[]> {
   }
 }
 
-/** @throws Error if the state may have the only key to the swarm */
+/** Returns the line for a swarm where no manager answers. @throws Error if the state may have its only unlock key */
 function markStays(running: RunningEnvironment): string {
   const { environment, resources } = running;
   const takeFrom = takeFromHint(ownerName(ownerNamed(running)));
@@ -88,7 +95,7 @@ function hasAutolock(resources: readonly StoredResource[]): boolean {
   );
 }
 
-/** The settings of hosts that are in a state, with what they leave on a machine. */
+/** The inputs of a `Host` resource that leave something on its machine. */
 interface StoredHost {
   firewall?: { policy: string };
   nfs?: { exports: unknown[]; mounts: unknown[] };

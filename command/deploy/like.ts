@@ -1,4 +1,8 @@
-/** `--like`: makes a temporary environment, such as the preview of a pull request, from the file of another one. */
+/**
+ * The option `--like` of `up` and `down`, for temporary environments such as the preview of a pull request.
+ * `up pr-12 --like preview` copies the template Pulumi.preview.yaml to Pulumi.pr-12.yaml, hides the copy from git, and
+ * deploys it. `down pr-12 --like preview` writes the copy again, deletes the environment, and removes the copy.
+ */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { Option } from 'commander';
@@ -27,7 +31,8 @@ export async function prepareLike(target: NamedEnvironment, template: string): P
   const { project, environment } = target;
   const { hasState } = writeCopy(target, template);
   if (hasState || !hasSalt(project.fileOf(environment).path)) return;
-  // `up` would take the template's salt for the trace of a state that this checkout can't see.
+  // Creates the Pulumi stack here. `up` would refuse to: for it, a file with an encryption salt means that a state
+  // exists which this checkout can't see. But this salt only comes from the template.
   requirePassphrase(target);
   await initStack(target);
 }
@@ -49,6 +54,7 @@ export async function downLike(target: CommandTarget, template: string, down: ()
   includeLocally(copy);
 }
 
+/** Writes the environment's file from the template. Refuses to overwrite an environment that isn't such a copy. */
 function writeCopy(target: NamedEnvironment, template: string): { hasState: boolean } {
   const { project, environment } = target;
   // The name becomes part of the names of stacks and sites.
@@ -62,12 +68,13 @@ function writeCopy(target: NamedEnvironment, template: string): { hasState: bool
   if (state && !isTemporaryState(state)) throw notACopy(environment, 'is deployed, and is not temporary');
   excludeLocally(file.path);
   writeFileSync(file.path, copyHeading(environment, template) + original);
-  // Without a salt, Pulumi would write the file again, without its heading.
+  // A copy without a salt gets that of the state. Otherwise Pulumi would rewrite the file to add it, and drop the
+  // heading that marks the file as a copy.
   const salt = valueAt(state, ['deployment', 'secrets_providers', 'state', 'salt']);
   const lacksSalt = salt !== undefined && !hasSalt(file.path);
-  // An edit also forgets what was read of the earlier copy.
+  // `edit` is called even without a change, as it also clears the cached content of the earlier copy.
   file.edit((text) => (lacksSalt ? withValue(text, ['encryptionsalt'], salt) : text));
-  // Unlike `findStack`, this refuses a state that is in another organization.
+  // Unlike `findStack`, `stackExists` refuses a state that is in another organization.
   return { hasState: state !== undefined || stackExists(target) };
 }
 

@@ -1,7 +1,11 @@
 /**
- * Gets `up` past a bad machine or stack. Pulumi stops at the first failure, so it runs again without what has failed and
- * what depends on that, and without deletions. Its own `--continue-on-error` would delete resources whose successors have
- * failed, and never ends if a deletion fails that a replacement waits for.
+ * Lets `up` finish the rest of its work when one machine or stack fails. Pulumi stops at the first failure, so `up`
+ * runs it several times, and each `pulumi up` is a "pass". A later pass excludes the failed resources, the resources
+ * that depend on them, and all deletions. In a file of notes (core/failure-notes.ts), the providers tell of their
+ * failures.
+ *
+ * Pulumi's own `--continue-on-error` won't do: it deletes resources whose successors have failed, and it hangs if a
+ * deletion fails that a replacement waits for.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,12 +32,13 @@ export interface Pass extends Exit {
 
 /** The end of all passes. */
 export interface Outcome extends Exit {
-  /** True if the run has failed, but only in releases that have left a true state: the next run needs no refresh. */
+  /** True if only releases have failed, and Pulumi's state is still accurate, so that the next run needs no refresh. */
   isContained: boolean;
   /** The resources that have failed, and the nodes and stacks that were left out because of them. */
   unfinishedSteps: UnfinishedStep[];
   /** True if everything else was done. */
   hasFinishedOtherSteps: boolean;
+  /** True if any pass has begun to change a resource. */
   hasBegun: boolean;
 }
 
@@ -47,7 +52,7 @@ export interface PassRunner {
   say(message: string): void;
 }
 
-/** Pulumi takes either targets or exclusions, and a plan binds it to one pass. */
+/** Options that rule out further passes: Pulumi takes either targets or exclusions, and a saved plan fits one pass. */
 const ONE_PASS_ONLY = /^(-t|--(target|target-replace|plan|continue-on-error)(=|$))/;
 
 /**
@@ -59,7 +64,8 @@ export async function upInPasses(runner: PassRunner, options: readonly string[])
   const passes = new Passes(runner, path.join(folder, 'failures'));
   try {
     const hasFailed = await passes.up(options);
-    if (hasFailed && !options.some((option) => ONE_PASS_ONLY.test(option))) await passes.goOn(forLaterPasses(options));
+    if (hasFailed && !options.some((option) => ONE_PASS_ONLY.test(option)))
+      await passes.continueAfterFailure(forLaterPasses(options));
     return passes.outcome;
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -72,7 +78,8 @@ class Passes {
   private readonly failed = new Set<string>();
   private readonly errors = new Map<string, RecordedFailure>();
   /** The changes that depend on a failure; undefined while they are unknown. */
-  private left?: Planned[];
+  private blocked?: Planned[];
+  /** True if the last pass was interrupted or killed, or has failed without a newly failed resource. */
   private isStopped = false;
   private hasBegun = false;
 
@@ -84,12 +91,13 @@ class Passes {
 
   get outcome(): Outcome {
     const failed = [...this.failed].map((urn) => ({ urn, error: 'its change has failed', ...this.errors.get(urn) }));
-    const left = new Set(this.left?.filter(({ kind }) => kind === 'stack' || kind === 'node').map(({ urn }) => urn));
+    const blockedStacksAndNodes = this.blocked?.filter(({ kind }) => kind === 'stack' || kind === 'node') ?? [];
+    const leftOut = [...new Set(blockedStacksAndNodes.map(({ urn }) => urn))].filter((urn) => !this.failed.has(urn));
     return {
       ...this.exit,
       isContained: this.isContained,
-      unfinishedSteps: [...failed, ...[...left].filter((urn) => !this.failed.has(urn)).map((urn) => ({ urn }))],
-      hasFinishedOtherSteps: this.left !== undefined && !this.isStopped,
+      unfinishedSteps: [...failed, ...leftOut.map((urn) => ({ urn }))],
+      hasFinishedOtherSteps: this.blocked !== undefined && !this.isStopped,
       hasBegun: this.hasBegun,
     };
   }
@@ -100,7 +108,7 @@ class Passes {
     return !this.isStopped && this.failed.size > 0 && [...this.failed].every(isContained);
   }
 
-  /** Runs one pass. @returns true if further resources have failed, and the next pass can do without them */
+  /** Runs one pass. @returns true if further resources have failed, and another pass may exclude them */
   async up(options: readonly string[]): Promise<boolean> {
     const [notesBefore, failedBefore] = [readNotes(this.notes).length, this.failed.size];
     const pass = await this.runner.up(options, { [NOTES_VARIABLE]: this.notes });
@@ -109,6 +117,7 @@ class Passes {
     this.hasBegun ||= hasBegun;
     this.exit = { status: status === 0 ? this.exit.status : status, isInterrupted };
     const notes = readNotes(this.notes).slice(notesBefore);
+    // A resource that only stopped waiting for another one isn't excluded, so that the next pass tries it again.
     const waited = new Set(notes.filter(({ kind }) => kind === 'wait').map(({ name }) => name));
     for (const urn of failed) if (!waited.has(urn)) this.failed.add(urn);
     // Each pass excludes more than the one before, so the passes end.
@@ -118,15 +127,21 @@ class Passes {
     return hasNewFailures && !this.isStopped;
   }
 
-  /** Makes the changes that don't depend on a failure, and deletes only if no failure matters. */
-  async goOn(options: readonly string[]): Promise<void> {
+  /**
+   * Runs the passes after a failure, in three stages:
+   * 1. It creates and updates what doesn't depend on a failed resource, until a pass has no new failure.
+   * 2. If only stacks have failed, it updates the sites of the other stacks.
+   * 3. It deletes what has left the program, but only if nothing else is due, and all failed resources merely tell a
+   *    host about the other hosts.
+   */
+  async continueAfterFailure(options: readonly string[]): Promise<void> {
     const excluding = (more: readonly string[] = []): string[] => [
       ...options,
       ...[...this.failed, ...more].flatMap((urn) => ['--exclude', urn]),
     ];
     for (let hasNewFailures = true; hasNewFailures;) {
       const planned = await this.runner.preview([...excluding(), '--exclude-dependents']);
-      // An exclusion doesn't keep Pulumi from deleting a resource again that is in the way of a replacement.
+      // Gives up if a failed resource is in the way of a replacement: Pulumi would try to delete it, even if excluded.
       if (!planned || planned.some(({ deletesOld, urn }) => deletesOld && this.failed.has(urn))) return;
       if (!planned.some(isDue)) break;
       if (isUnsafeToExclude((await this.runner.preview(options)) ?? [], this.failed)) {
@@ -142,19 +157,22 @@ class Passes {
     if (this.isStopped) return;
     // With --exclude-dependents, Pulumi keeps all that is connected to a failed resource, so deletions need another pass.
     const previewed = await this.runner.preview(excluding());
-    this.left = previewed?.filter((one) => isDue(one) || isDeletion(one));
+    this.blocked = previewed?.filter((one) => isDue(one) || isDeletion(one));
     const rest = previewed ?? [];
     const areSitesLeft = rest.some((one) => isDue(one) && isProxies(one));
     if (areSitesLeft && [...this.failed].every((urn) => subjectOf(urn).kind === 'stack'))
       await this.updateSites(options);
     if (!rest.some(isDeletion)) return;
-    if ([...this.failed].every(onlyTellsOfOthers) && !rest.some(isDue)) {
+    if ([...this.failed].every(onlyListsOtherHosts) && !rest.some(isDue)) {
       await this.up(excluding());
-      this.left = [];
+      this.blocked = [];
     } else this.runner.say('some resources failed, so what has left the environment is not deleted yet');
   }
 
-  /** The proxies depend on all stacks with sites, but the sites of a released stack can't wait for a failed one. */
+  /**
+   * Runs a pass for the HTTPS proxies. They depend on all stacks with sites, so the earlier passes have left them out.
+   * But the sites of a released stack must not wait for a failed stack.
+   */
   private async updateSites(options: readonly string[]): Promise<void> {
     const planned = await this.runner.preview(options);
     const excluded = planned && exclusionsForSites(planned);
@@ -164,7 +182,7 @@ class Passes {
     }
     this.runner.say('updating the sites of the stacks that were released');
     await this.up([...options, ...excluded.flatMap((urn) => ['--exclude', urn])]);
-    this.left = this.left?.filter((one) => !isProxies(one));
+    this.blocked = this.blocked?.filter((one) => !isProxies(one));
   }
 }
 
@@ -185,7 +203,10 @@ function isDue(resource: Planned): boolean {
   return isChanged(resource) && resource.action !== 'delete' && resource.before?.outputs?.isPending !== true;
 }
 
-/** Returns true for a resource that tells a host about the others. A host that is off mustn't keep a node from leaving. */
-function onlyTellsOfOthers(urn: string): boolean {
+/**
+ * True for a resource such as `node2-members`, which tells a host about the other hosts. Its failure prevents no
+ * deletion, as a host that is off must not keep another node from leaving.
+ */
+function onlyListsOtherHosts(urn: string): boolean {
   return urn.endsWith(MEMBERS_SUFFIX) && ['swarm:index:Host', 'command:remote:Command'].includes(typeOf(urn));
 }

@@ -1,3 +1,7 @@
+/**
+ * The subcommand `preview`: runs `pulumi preview`, and prints its changes on the command's own screen. With `--verbose`
+ * or `--json`, the user gets Pulumi's output instead.
+ */
 import type { Command } from 'commander';
 import { warnIfBehind } from '../project/checkout';
 import { runOperation } from '../project/pulumi/operation';
@@ -29,7 +33,7 @@ export function addPreview(program: Command): void {
       await project.setUp();
       const unfinished = project.needsRefresh(environment) && describeUnfinished(target);
       if (unfinished) printError(`warning: ${unfinished}, so up may change more than the state shows`);
-      // For large swarms: Pulumi checks the next resource while the provider compares one.
+      // `checkpoints: false` is the setting for large swarms. There, Pulumi also gets to compare resources in parallel.
       if (!settings.checkpoints) process.env.PULUMI_PARALLEL_DIFF ??= 'true';
       const state = await prepareState(target, settings);
       if (!state.isNew) warnIfBehind(target);

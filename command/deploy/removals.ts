@@ -18,15 +18,17 @@ export type RemovalsByUrn = ReadonlyMap<string, 'remove' | 'replace'>;
 const STACK = 'swarm:index:Stack';
 const NODE = 'swarm:index:Node';
 
+/** Returns the resources that a previewed run deletes or replaces, without the nodes that are only renamed. */
 export function removalsIn(planned: readonly Planned[]): RemovalsByUrn {
-  const joining = new Set(
+  const addressesOfNewNodes = new Set(
     planned.flatMap(({ action, after }) => (action === 'create' ? [existingAddress(after)] : [])),
   );
   const removals = new Map<string, 'remove' | 'replace'>();
   for (const { urn, action, deletesOld, before } of planned) {
-    // Pulumi deletes the resource of a renamed node, but its machine stays in the swarm.
+    // A node is renamed if a new node gets its address. Pulumi deletes its resource, but its machine stays in the
+    // swarm.
     const address = existingAddress(before);
-    const isRenamed = address !== undefined && joining.has(address);
+    const isRenamed = address !== undefined && addressesOfNewNodes.has(address);
     if (action === 'replace') removals.set(urn, 'replace');
     else if (deletesOld || (action === 'delete' && !isRenamed)) removals.set(urn, 'remove');
   }
@@ -59,8 +61,8 @@ export function describeRemovals(
   });
   if (rows.length === 0) return undefined;
   rows.sort((one, other) => compareNames(one.join(' '), other.join(' ')));
-  const going = resources.filter(({ urn }) => removals.has(urn));
-  return [align(rows), ...whatStays(resources, going), ...emptyVolumeLines(resources, removals, planned)].join('\n');
+  const removed = resources.filter(({ urn }) => removals.has(urn));
+  return [align(rows), ...whatStays(resources, removed), ...emptyVolumeLines(resources, removals, planned)].join('\n');
 }
 
 /** Warns of services that would get a new, empty volume, while their data stays behind in the old volume. */
@@ -79,6 +81,7 @@ function emptyVolumeLines(
   );
 }
 
+/** Returns the name and the details of a resource for the list of removals; undefined if it isn't worth a row. */
 function cellsOf(resource: StoredResource): string[] | undefined {
   const [stack] = stacksAmong([resource]);
   if (stack) return [`stack ${stack.name}`, `services: ${Object.keys(stack.model?.services ?? {}).join(', ')}`];
@@ -93,7 +96,10 @@ function cellsOf(resource: StoredResource): string[] | undefined {
   return machine === undefined ? undefined : [`machine ${machine}`, 'deleted with its disks and all volumes on them'];
 }
 
-/** Returns the name of the machine that is deleted with this resource. Commands that delete nothing only set it up. */
+/**
+ * Returns the name of the machine that is deleted with this resource, if any. A `command:` resource without a `delete`
+ * script only sets a machine up, and doesn't count.
+ */
 function machineOf({ urn, type, inputs = {} }: StoredResource): string | undefined {
   const isOfMachine = ['machine', 'forwarded ports'].includes(subjectOf(urn).kind);
   const deletesNothing = type.startsWith('command:') && !('delete' in inputs);
@@ -101,19 +107,19 @@ function machineOf({ urn, type, inputs = {} }: StoredResource): string | undefin
   return nameOf(urn);
 }
 
-/** Returns a line each about volumes and backups that outlast the resources in `going`. */
-export function whatStays(resources: readonly StoredResource[], going: readonly StoredResource[]): string[] {
+/** Returns a line each about volumes and backups that outlast the resources in `removed`. */
+export function whatStays(resources: readonly StoredResource[], removed: readonly StoredResource[]): string[] {
   const guest = guestAmong(resources);
-  // The routes of a guest only use the volumes of the owner's proxies.
-  const stacks = stacksAmong(going).filter(({ name }) => !(guest && isHttpsStack(name)));
+  // A guest's generated HTTPS stack is left out, as its volumes are those of the owner's proxies.
+  const stacks = stacksAmong(removed).filter(({ name }) => !(guest && isHttpsStack(name)));
   const volumes = stacks.flatMap(({ name, model }) =>
     Object.entries(model?.volumes ?? {}).map(([key, one]) => one.name ?? (one.external ? key : `${name}_${key}`)),
   );
   const named = volumes.length > 0 ? `: ${[...new Set(volumes)].join(', ')}` : '.';
-  if (guestAmong(going)?.temporary)
+  if (guestAmong(removed)?.temporary)
     return [`It is temporary, so its built images and its volumes are deleted too${named}`];
   if (guest) return [`Volumes stay in the swarm of ${guest.owner}${named}`];
-  const deletesMachines = going.some((resource) => machineOf(resource) !== undefined);
+  const deletesMachines = removed.some((resource) => machineOf(resource) !== undefined);
   const hasBackups = resources.some(({ type }) => type === 'swarm:index:Backup');
   const backups = `Backups stay in their repository${deletesMachines ? ', unless it is on a deleted machine' : ''}.`;
   return [

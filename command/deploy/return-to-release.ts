@@ -1,4 +1,4 @@
-/** Carries out a rollback, and records it in Pulumi's state. */
+/** The last step of `rollback`, once the user has agreed: changes the services, and records that in Pulumi's state. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
@@ -23,6 +23,7 @@ export async function returnToRelease(
 ): Promise<void> {
   const { name: stack, registries = {} } = stored;
   const images = builtImagesAmong(running.resources);
+  // True if, according to the state, the last `up` has brought a built image to the node.
   const hasGot = (node: ApiNode, image: string): boolean =>
     running.nodes.some((one) => isAt(node, one) && images.get(one.name)?.includes(image));
   await refreshingAfter(running, stored, () =>
@@ -33,8 +34,11 @@ export async function returnToRelease(
 }
 
 /**
- * Records the rollback in Pulumi's state, even a failed rollback: without a refresh, `up` compares the files only with
- * the state. If that fails, the next `up` on this computer refreshes.
+ * Runs the rollback, and then refreshes its stack in Pulumi's state, even after a failure. `up` compares the files only
+ * with the state, and wouldn't notice the rollback otherwise.
+ *
+ * Meanwhile a run record marks the environment as unfinished. If the refresh fails or is interrupted, that record
+ * stays, and makes the next `up` in this checkout refresh.
  */
 async function refreshingAfter(
   running: RunningEnvironment,
@@ -47,7 +51,9 @@ async function refreshingAfter(
   try {
     await work();
   } finally {
-    if (!signal.aborted && refresh(running, urn) && !neededRefresh) {
+    const isRefreshed = !signal.aborted && refresh(running, urn);
+    // Puts the run record back as it was. An earlier run that needs no refresh can only be a failed release.
+    if (isRefreshed && !neededRefresh) {
       if (wasUnfinished) project.noteUnfinished(environment, 'failed release');
       else project.noteFinished(environment);
     }
@@ -56,7 +62,8 @@ async function refreshingAfter(
 
 /** Refreshes one resource. @returns false, after a warning, if that fails */
 function refresh({ project, environment }: NamedEnvironment, urn: string): boolean {
-  // Pulumi would write a new salt into the file of a commit from before the first `up`.
+  // Pulumi gets a copy of the environment file. If a commit from before the first `up` is checked out, the file has no
+  // encryption salt, and Pulumi would write a new one into it.
   const folder = mkdtempSync(path.join(tmpdir(), 'swarm-refresh-'));
   const copy = path.join(folder, 'Pulumi.yaml');
   try {

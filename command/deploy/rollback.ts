@@ -1,4 +1,4 @@
-/** Lists the last releases of a stack, and returns to one of them. */
+/** The subcommand `rollback`: lists the last releases of a stack, and returns to one of them. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { Failure, usageError } from '../../core/errors';
@@ -80,6 +80,7 @@ function historyOf(running: RunningEnvironment, stack: string): Promise<History>
   return running.onManager((manager) => readHistory(manager, stack, running));
 }
 
+/** Chooses the release, shows its changes, asks if they are risky, and applies them. The caller has the lock. */
 async function rollBack(
   running: RunningEnvironment,
   stored: StoredStack,
@@ -100,6 +101,8 @@ async function rollBack(
       : history.releases.find(({ number }) => number === options.to);
   if (!to) throw noSuchRelease(environment, stack, options.to);
   const unready = stored.failedServices?.map((service) => `${stack}_${service}`);
+  // An older image may not read a service's data. So working services with data keep their image (`staying`), or get
+  // the older one only if the user agrees (`downgraded`). The second plan takes that into account.
   const { staying, downgraded } = await limitDowngrades(planRollback(to, now), view, running, unready);
   const plan = planRollback(to, now, { staying, exposure: exposuresOf([stored])[0] });
   if (plan.changes.length === 0 && to === currentRelease(history)) {
@@ -131,7 +134,10 @@ function noSuchRelease(environment: string, stack: string, number: number | unde
   return usageError(`the swarm has ${missing} of ${stack}`, fix);
 }
 
-/** Shows the changes. @throws Error if they are impossible, or put data or a private port at risk and the user doesn't agree */
+/**
+ * Shows the changes, and asks if they put data at risk or open a private port.
+ * @throws Error if the changes are impossible, or if the user doesn't agree
+ */
 async function approve(
   { environment }: NamedEnvironment,
   stack: string,
@@ -149,8 +155,8 @@ async function approve(
   }
   print([`Returning to release ${number}:`, ...(changes.length > 0 ? changes : ['no service changes'])].join('\n  '));
   for (const warning of warnings) printError(`warning: ${warning}`);
-  const ofData = `An earlier image may not read the data that ${downgraded.join(', ')} has written since, or is still converting.`;
-  const risk = [...(downgraded.length > 0 ? [ofData] : []), ...exposed.map((line) => `The ${line}.`)].join('\n');
+  const dataRisk = `An earlier image may not read the data that ${downgraded.join(', ')} has written since, or is still converting.`;
+  const risk = [...(downgraded.length > 0 ? [dataRisk] : []), ...exposed.map((line) => `The ${line}.`)].join('\n');
   if (risk === '') return;
   if (yes) printError(`warning: ${risk}`);
   else await confirm(environment, risk, 'this rollback needs your agreement');

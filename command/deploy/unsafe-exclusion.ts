@@ -1,7 +1,10 @@
 /**
- * Finds exclusions with which Pulumi 3.259 can write a state that it then refuses to read. For an excluded resource, it keeps
- * the former dependencies as they are, even if the program is about to change them. That happens if the resource no longer
- * waits for one of them: after the demotion of a manager, the swarm doesn't wait for that manager's engine.
+ * Finds the resources that must not be passed to Pulumi's `--exclude`, which `up` uses for `--only` and after a
+ * failure.
+ *
+ * Pulumi 3.259 keeps an excluded resource's former dependencies in the state, even if the program has changed them. If
+ * the resource no longer waits for one of them, Pulumi can write a state that it then refuses to read. For example,
+ * after the demotion of a manager, the swarm no longer waits for that manager's engine.
  */
 import { type Planned } from '../project/pulumi/steps';
 
@@ -22,13 +25,18 @@ export interface DroppedDependency {
   awaited: ReadonlySet<string>;
 }
 
-/** Lists the resources that must not be excluded. @param resources of a whole run, with those that change nothing */
+/**
+ * Lists each resource with a former dependency that stays in the program, but that the resource no longer waits for,
+ * not even indirectly. These resources must not be excluded.
+ * @param resources of a whole run, with those that change nothing
+ */
 export function droppedDependencies(resources: readonly Planned[]): DroppedDependency[] {
   const declared = new Map(resources.filter(({ after }) => after).map((one) => [one.urn, one]));
   return [...declared.values()].flatMap((resource) => {
     const kept = new Set(resource.after?.dependencies);
-    const dropped = resource.before?.dependencies?.flatMap((urn) => (kept.has(urn) ? [] : (declared.get(urn) ?? [])));
-    if (!dropped?.length) return [];
+    const droppedUrns = resource.before?.dependencies?.filter((urn) => !kept.has(urn)) ?? [];
+    const dropped = droppedUrns.flatMap((urn) => declared.get(urn) ?? []);
+    if (dropped.length === 0) return [];
     const awaited = new Set([resource.urn]);
     // The loop also visits the URNs that it adds.
     for (const urn of awaited) for (const next of declared.get(urn)?.after?.dependencies ?? []) awaited.add(next);

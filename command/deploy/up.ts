@@ -1,3 +1,10 @@
+/**
+ * The subcommand `up`, and the function `up` that `on`, `repair` and `restore` call too. It prepares this computer and
+ * the state, asks before removals, and runs `pulumi up`: after a failure in several passes (passes.ts).
+ *
+ * Before Pulumi starts, a run record marks the environment as unfinished, and the caller clears it after a success. So
+ * the run after an interrupted one knows that it has to refresh.
+ */
 import type { Command } from 'commander';
 import { ONLY_VARIABLE } from '../../core/agreements';
 import { BEGUN_RESOURCES_VARIABLE } from '../../core/begun-resources';
@@ -73,14 +80,15 @@ async function upAndSummarize(
   const run = await up({ ...target, options }, screen, { only, headStart });
   process.exitCode = run.status;
   if (run.status !== 0) return;
-  // What an earlier run has left unfinished may be in the parts that --only leaves out.
+  // With --only, an earlier failure stays noted, as it may be in a stack that this run has left out.
   const isFinished = !only || !wasUnfinished;
   if (isFinished) target.project.noteFinished(target.environment);
+  // Copies built images back to the nodes that have lost them. A second run of Pulumi builds those that no node has.
   const repair = async (running: RunningEnvironment): Promise<void> => {
-    const building = await copyPrunedImages(running, screen, only);
-    // The user's own options for Pulumi may have left the images out.
-    if (building.length === 0 || target.options.length > 0) return;
-    process.exitCode = (await up({ ...target, options: building }, screen)).status;
+    const rebuildOptions = await copyPrunedImages(running, screen, only);
+    // There is no second run if the user has passed options to Pulumi, as these may have left the images out.
+    if (rebuildOptions.length === 0 || target.options.length > 0) return;
+    process.exitCode = (await up({ ...target, options: rebuildOptions }, screen)).status;
     if (isFinished && process.exitCode === 0) target.project.noteFinished(target.environment);
   };
   await showSummary(target, screen, run, { only, headStart, repair });
@@ -104,6 +112,7 @@ export async function up(
   requireUntrackedPassphrase(project);
   await prepareComputer(target, settings);
   const hasBooted = await bootLocalMachines(target, settings);
+  // A journal is left by a killed run with `checkpoints: false`, whose work the state may lack.
   const isContinued = hasJournal(target);
   // A refresh finds what Pulumi's state doesn't show: locked managers, nodes that are still down, or the rest of an
   // interrupted run.
@@ -116,14 +125,14 @@ export async function up(
   const limit = only && (await limitTo(only, { ...target, options: given }, screen, { isNew }));
   const options = [...given, ...(limit?.options ?? [])];
   if (!isNew && mustAskBeforeUp(settings, options)) {
-    // As in the first run of upWithJournal.
+    // After a killed run, upWithJournal first runs Pulumi without a refresh, so the preview does the same.
     const previewed = isContinued ? [...options, '--refresh=false'] : options;
     await confirmUp({ ...target, options: previewed }, screen, checkout, limit?.planned);
   }
   const restoreUnfinished = saveUnfinished(target);
   project.noteUnfinished(environment);
   let lastPass: OperationExit | undefined;
-  let last: Outcome | undefined;
+  let lastOutcome: Outcome | undefined;
   const run = async (chosen: readonly string[]): Promise<Outcome> => {
     const outcome = await upInPasses(
       {
@@ -138,8 +147,10 @@ export async function up(
       },
       chosen,
     );
+    // After a `failed release`, the next run needs no refresh.
     if (outcome.isContained && !wasInterrupted) project.noteUnfinished(environment, 'failed release');
-    return (last = outcome);
+    lastOutcome = outcome;
+    return outcome;
   };
   const needsJournal = !settings.checkpoints || isContinued;
   if (!options.includes('--refresh')) headStart?.begin(target);
@@ -148,9 +159,11 @@ export async function up(
     const status = needsJournal
       ? await upWithJournal({ ...target, options }, settings, run)
       : (await run(options)).status;
-    const isRefused = last?.unfinishedSteps.length === 0 && lastPass?.isRefused === true;
+    // A run that was refused, as for another run's lock, has left nothing unfinished: the earlier run record is put
+    // back.
+    const isRefused = lastOutcome?.unfinishedSteps.length === 0 && lastPass?.isRefused === true;
     if (isRefused && !hasBooted) restoreUnfinished();
-    if (status !== 0 && last && !isRefused) await showFailure({ ...target, options }, screen, last);
+    if (status !== 0 && lastOutcome && !isRefused) await showFailure({ ...target, options }, screen, lastOutcome);
     return { status, options };
   }).finally(() => {
     // An exception must not swallow the errors before it.
@@ -158,7 +171,7 @@ export async function up(
   });
 }
 
-/** Starts machines on this computer again, as after its restart. @returns true if any was off */
+/** Starts the containers or virtual machines (the lab) that are nodes on this computer. @returns true if any was off */
 async function bootLocalMachines(target: CommandTarget, { kind, lab }: CommandSettings): Promise<boolean> {
   if (kind === 'containers' && stackExists(target)) return startContainers(allResourcesOf(target), home);
   return lab !== '' && bootLab(lab);

@@ -1,4 +1,8 @@
-/** Finds the services that get new volumes in place of their old ones, from the inputs of stacks. */
+/**
+ * Finds the services that would get a new, empty volume instead of the one with their data, as when the stack `shop` is
+ * renamed to `store`, and `shop_data` becomes `store_data`. It only compares the inputs of the Stack resources, for the
+ * warnings in the question of `up` and in `review`.
+ */
 import { isRecord } from '../../core/records';
 import { secretPlaces, stackEncoding } from '../../core/state/stack-encoding';
 import type { PropertyMap, PropertyPath } from '../../core/state/values';
@@ -12,8 +16,9 @@ interface PlannedStack {
   secretPaths?: ReadonlySet<PropertyPath>;
 }
 
-/** @param after of two with the same name, the later one counts */
+/** @param after the stacks after the change. If two have the same name, the later one counts. */
 export function switchesBetween(before: readonly PlannedStack[], after: readonly PlannedStack[]): VolumeSwitch[] {
+  // The input `volumes` has the policies of volumes. They are taken from the last stack that has any.
   const policies = after.map(({ inputs }) => inputs.volumes).findLast(isRecord) as VolumePolicies | undefined;
   return switchesToNewVolumes(outlinesOf(before), outlinesOf(after), policies);
 }

@@ -1,4 +1,7 @@
-/** The option `--only` of `up` and `preview`. */
+/**
+ * The option `--only` of `up` and `preview`, which limits a run to some stacks. It previews the whole run first, and
+ * then has Pulumi exclude the resources that select.ts chooses.
+ */
 import { Option } from 'commander';
 import { usageError } from '../../../core/errors';
 import { listFirst } from '../../../core/text/list-first';
@@ -20,7 +23,10 @@ export function onlyOption(): Option {
   return new Option('--only <stack>', description).argParser(collect);
 }
 
-/** @throws Failure (`usage`) for a word that is probably a stack, or options for Pulumi that choose resources beside `--only` */
+/**
+ * @throws Failure (`usage`) for a stray word, as in `up production shop`, where the user probably means `--only shop`;
+ * and if `--only` is combined with an option of Pulumi that chooses resources, such as `--target`
+ */
 export function checkOptions({ options }: CommandTarget, only: readonly string[] = []): void {
   const [first = '-'] = options;
   if (!first.startsWith('-')) {
@@ -44,7 +50,8 @@ export async function limitTo(
 ): Promise<{ options: string[]; planned: Planned[] }> {
   if (isNew) throw notDeployed();
   requireCompleteState(target);
-  // For this preview and the run: both execute the whole program, with the stacks that are left out.
+  // This preview and the run both execute the whole program, which also reads the environment variables of the other
+  // stacks. Those needn't be set: the program gets their deployed values as substitutes.
   const unset = unsetOutside(stacks, target.project.fileOf(target.environment).merged.value, process.env);
   Object.assign(process.env, substitutesVariable(unset, target));
   const planned = await screen.during(`finding the changes of ${stacks.join(', ')}`, () =>
@@ -56,8 +63,8 @@ export async function limitTo(
   }
   const { excluded, postponed } = select(stacks, planned);
   if (postponed.length > 0) screen.say(`left for a run without --only: ${listFirst(postponed, MAX_NAMED)}`);
-  const left = new Set(excluded);
-  // A refresh rejects the URN of a resource that is still to be created, but no pattern.
+  const excludedUrns = new Set(excluded);
+  // The `*` makes each URN a pattern: a refresh rejects the plain URN of a resource that is still to be created.
   const options = excluded.flatMap((urn) => ['--exclude', `*${urn}`]);
-  return { options, planned: planned.filter(({ urn }) => !left.has(urn)) };
+  return { options, planned: planned.filter(({ urn }) => !excludedUrns.has(urn)) };
 }

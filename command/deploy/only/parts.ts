@@ -1,19 +1,22 @@
-/** Finds the stack that a resource belongs to, and the resources that it needs. */
+/** For `--only`: finds the stack that a resource of a preview belongs to, and the resources that it needs. */
 import { describeResource } from '../../../core/state/subject';
 import { type StepState, type Planned } from '../../project/pulumi/steps';
 
-/** Returns an input of a resource before and after the run, without repeating it. */
+/** Returns the values of a string input before and after the run: one value, or two if it changes. */
 export function valuesOf({ before, after }: Planned, input: string): string[] {
   return [...new Set([before, after].map((state) => state?.inputs?.[input]))].filter((one) => typeof one === 'string');
 }
 
-/** Returns the stacks that a resource is a part of: two for a Claim that passes on, and none for most kinds. */
+/**
+ * Returns the names of the stacks that a resource belongs to; none for most kinds. A Claim (of the kind `record`)
+ * reserves a port, volume or network for a stack, and has two names if it passes from one stack to another.
+ */
 export function stacksOf(resource: Planned): string[] {
   if (resource.kind === 'stack') return valuesOf(resource, 'name');
   return ['record', 'schedules'].includes(resource.kind) ? valuesOf(resource, 'stack') : [];
 }
 
-/** Returns the URNs of the resources that a state needs, with its parent and its provider. */
+/** Returns the URNs that a resource refers to, before or after its step: its dependencies, parent and provider. */
 export function needsOf({ dependencies = [], parent, provider }: Partial<StepState> = {}): string[] {
   return [...dependencies, ...(parent ? [parent] : []), ...(provider ? [provider.replace(/::[^:]*$/, '')] : [])];
 }

@@ -1,6 +1,10 @@
 /**
- * Decides what `--only` leaves out, from the preview of a whole run. It uses exclusions and not Pulumi's targets: with these,
- * the provider learns nothing of the port filters, and the run fails if another stack has left the file.
+ * Decides which resources `up --only shop` leaves out, from the preview of a whole run. The run includes the named
+ * stacks with their images, and the HTTPS proxies and port filters if they only change for those stacks. If the stacks
+ * can't be separated from the other changes, it is refused with the code `inseparable`.
+ *
+ * The result is a list for Pulumi's `--exclude`. With `--target`, the provider would learn nothing of the port filters,
+ * and the run would fail if another stack has been removed from the file.
  */
 import { Failure, usageError } from '../../../core/errors';
 import { HTTPS_STACK } from '../../../core/https/sites';
@@ -28,44 +32,51 @@ export function select(names: readonly string[], resources: readonly Planned[]):
   const stacks = resources.filter(({ kind }) => kind === 'stack');
   requireKnown(names, stacks);
   requireSameNodes(resources);
-  const withSites = stacks.filter((stack) => isProxies(stack) && includesProxies(names, stack, stacks));
-  const chosen = [...names, ...withSites.flatMap(stacksOf)];
-  const parts = resources.filter((resource) => stacksOf(resource).some((name) => chosen.includes(name)));
-  for (const part of parts) requireNoHandover(part, chosen);
-  // Preflight only inspects the machines, and tells the provider what it needs to know about them. A guest's
-  // resource stands in for it.
+  const neededProxies = stacks.filter((stack) => isProxies(stack) && includesProxies(names, stack, stacks));
+  const chosen = [...names, ...neededProxies.flatMap(stacksOf)];
+  const ofChosen = resources.filter((resource) => stacksOf(resource).some((name) => chosen.includes(name)));
+  for (const resource of ofChosen) requireNoHandover(resource, chosen);
+  // Preflight is always included: it only inspects the machines, and tells the provider what it needs to know about
+  // them. In a guest, the resource `Guest` does that.
   const checks = resources.filter(({ kind }) => kind === 'check' || kind === 'guest');
-  const own = new Set([...parts, ...imagesOf(parts, resources), ...filtersFor(chosen, resources, stacks), ...checks]);
-  // Components and providers change nothing on a machine.
-  const others = resources.filter((resource) => !own.has(resource) && isReal(resource));
-  const postponed = others.filter(isChanged);
+  const included = new Set([
+    ...ofChosen,
+    ...imagesOf(ofChosen, resources),
+    ...filtersFor(chosen, resources, stacks),
+    ...checks,
+  ]);
+  const outside = resources.filter((resource) => !included.has(resource) && isReal(resource));
+  const postponed = outside.filter(isChanged);
   const uncreated = postponed.filter(({ before }) => !before);
-  for (const resource of own) requireNeeds(resource, uncreated);
-  const deleted = [...own].filter(({ action, deletesOld }) => action === 'delete' || deletesOld);
+  for (const resource of included) requireNeeds(resource, uncreated);
+  const deleted = [...included].filter(({ action, deletesOld }) => action === 'delete' || deletesOld);
   const dropped = droppedDependencies(resources);
-  const excluded = others.filter(
-    (other) =>
-      isChanged(other) ||
-      // The state must not refer to a resource that it lacks.
-      uncreated.some(({ urn }) => needsOf(other.after).includes(urn)) ||
-      // An unchanged stack is excluded too, as its files may change after the preview.
-      (other.kind === 'stack' &&
-        !dropped.some(({ resource }) => resource === other) &&
-        !deleted.some((resource) => isKeptBy(other, resource))),
-  );
+  const isExcluded = (other: Planned): boolean => {
+    if (isChanged(other)) return true;
+    // The state must not refer to a resource that it lacks.
+    if (uncreated.some(({ urn }) => needsOf(other.after).includes(urn))) return true;
+    if (other.kind !== 'stack') return false;
+    // An unchanged stack is excluded too, as its files may change after the preview. It stays in the run if excluding
+    // it could corrupt the state (../unsafe-exclusion.ts), or would prevent a deletion.
+    const hasDroppedDependency = dropped.some(({ resource }) => resource === other);
+    const preventsDeletion = deleted.some((resource) => isKeptBy(other, resource));
+    return !hasDroppedDependency && !preventsDeletion;
+  };
+  const excluded = outside.filter(isExcluded);
   for (const one of dropped) if (excluded.includes(one.resource)) refuseExclusion(one);
-  const kept = deleted.filter((resource) => excluded.some((other) => isKeptBy(other, resource)));
-  for (const stack of kept.filter(({ kind }) => kind === 'stack')) refuseRemoval(stack, excluded);
-  const keepsRules = kept.some(({ kind }) => kind === 'port rules');
+  const undeletable = deleted.filter((resource) => excluded.some((other) => isKeptBy(other, resource)));
+  for (const stack of undeletable.filter(({ kind }) => kind === 'stack')) refuseRemoval(stack, excluded);
+  const keepsRules = undeletable.some(({ kind }) => kind === 'port rules');
   const labels = [...postponed.map(labelOf), ...(keepsRules ? ['removal of old rules for ports'] : [])];
   return { excluded: excluded.map(({ urn }) => urn), postponed: [...new Set(labels)].sort() };
 }
 
+/** False for components and providers, which change nothing on a machine, and so are never excluded. */
 function isReal({ urn, before, after }: Planned): boolean {
   return Boolean((after ?? before)?.custom) && !typeOf(urn).startsWith('pulumi:providers:');
 }
 
-/** Pulumi deletes nothing that an excluded resource has depended on. */
+/** True if `excluded` has depended on the other resource before the run. Pulumi then doesn't delete that resource. */
 function isKeptBy(excluded: Planned, { urn }: Planned): boolean {
   return needsOf(excluded.before).includes(urn);
 }
@@ -78,7 +89,10 @@ function requireKnown(names: readonly string[], stacks: readonly Planned[]): voi
   throw usageError(`--only: there is no stack '${unknown}'`, fix);
 }
 
-/** A stack stores the managers, and must not be placed on nodes that are about to go, or have none of its images. */
+/**
+ * Refuses if a node joins, leaves or changes its role, or if the swarm is new or replaced. A stack stores the managers,
+ * and its tasks must not start on nodes that are about to leave, or that have none of its images.
+ */
 function requireSameNodes(resources: readonly Planned[]): void {
   const swarm = resources.filter(({ kind }) => kind === 'swarm' || kind === 'node');
   if (swarm.some(({ kind, before }) => kind === 'swarm' && !before)) throw notDeployed();
@@ -93,14 +107,19 @@ export function notDeployed(): Error {
   return refusal('the environment has no swarm yet', `${WHOLE_RUN} first`);
 }
 
-function requireNoHandover(part: Planned, chosen: readonly string[]): void {
-  const holders = stacksOf(part);
+/** Refuses if a port, volume or network passes between a chosen stack and one that isn't chosen. */
+function requireNoHandover(resource: Planned, chosen: readonly string[]): void {
+  const holders = stacksOf(resource);
   const others = holders.filter((name) => !chosen.includes(name));
   if (others.length === 0) return;
-  throw refusal(`${valuesOf(part, 'name').join()} passes from stack ${holders.join(' to ')}`, including(others));
+  throw refusal(`${valuesOf(resource, 'name').join()} passes from stack ${holders.join(' to ')}`, including(others));
 }
 
-/** True if sites of these stacks change. @throws Error if other changes of the proxies would go out with them */
+/**
+ * True if the run has to include a generated HTTPS stack: it changes, and the user has named either it or a stack whose
+ * sites change in it.
+ * @throws Error if that would also deploy the sites of other stacks, new settings of the proxies, or the first proxies
+ */
 function includesProxies(names: readonly string[], proxies: Planned, stacks: readonly Planned[]): boolean {
   if (!isChanged(proxies)) return false;
   const [name = HTTPS_STACK] = stacksOf(proxies);
@@ -115,10 +134,13 @@ function includesProxies(names: readonly string[], proxies: Planned, stacks: rea
   throw refusal(`all sites share the proxies, where ${what.join(' and ')} change too`, fix);
 }
 
-/** Returns the port filters if ports of these stacks change in them. @throws Error if they would change for others too */
+/**
+ * Returns the port filters, the nodes' firewall rules for published ports, if ports of the chosen stacks change there.
+ * @throws Error if ports of other stacks change there too, or if the rules themselves change
+ */
 function filtersFor(chosen: readonly string[], resources: readonly Planned[], stacks: readonly Planned[]): Planned[] {
   const filters = resources.filter(({ kind }) => kind === 'port rules');
-  // A stack records the rules, and `status` would show them as being in force.
+  // New rules can't be postponed: the deployed stack would record them, and `status` would show them as being in force.
   if (changesPortRules(filters))
     throw refusal('the rules for published ports change, which all stacks share', WHOLE_RUN);
   const owners = [...ownersOfPortChanges(filters, stacks)];
@@ -129,23 +151,30 @@ function filtersFor(chosen: readonly string[], resources: readonly Planned[], st
   throw refusal('all stacks share the rules for published ports, where ports of other stacks change too', fix);
 }
 
-/** Lists the images that these resources run, with their bases and builders. */
-function imagesOf(parts: readonly Planned[], resources: readonly Planned[]): Planned[] {
-  const inputs = JSON.stringify(parts.map(({ after }) => [after?.inputs?.variables, after?.inputs?.overrides]));
+/** Returns the resources of the chosen stacks, with the images that they run, and those images' bases and builders. */
+function imagesOf(ofChosen: readonly Planned[], resources: readonly Planned[]): Planned[] {
+  // An image that is built on the nodes is found by its name in a stack's variables or overrides.
+  const inputs = JSON.stringify(ofChosen.map(({ after }) => [after?.inputs?.variables, after?.inputs?.overrides]));
   const onNodes = resources.filter(
     ({ kind, after }) => kind === 'image' && after && inputs.includes(JSON.stringify(after.inputs?.image)),
   );
-  const isAwaited = ({ urn, kind }: Planned): boolean => urn.includes('swarm:images:') || kind === 'promoted image';
-  const pushed = new Map(resources.filter(isAwaited).map((one) => [one.urn, one]));
-  const copied = new Map(resources.filter(({ kind }) => kind === 'image').map((one) => [one.urn, one]));
-  const needed = new Set([...onNodes, ...parts]);
-  // The loop also visits the resources that it adds.
-  for (const { kind, after } of needed)
-    for (const other of needsOf(after).flatMap((urn) => (kind === 'image' ? copied : pushed).get(urn) ?? []))
-      needed.add(other);
+  const isPushedOrPromoted = ({ urn, kind }: Planned): boolean =>
+    urn.includes('swarm:images:') || kind === 'promoted image';
+  const pushedOrPromoted = new Map(resources.filter(isPushedOrPromoted).map((one) => [one.urn, one]));
+  const nodeImages = new Map(resources.filter(({ kind }) => kind === 'image').map((one) => [one.urn, one]));
+  const needed = new Set([...onNodes, ...ofChosen]);
+  // The rest is found by dependencies. The loop also visits the resources that it adds.
+  for (const { kind, after } of needed) {
+    const candidates = kind === 'image' ? nodeImages : pushedOrPromoted;
+    for (const urn of needsOf(after)) {
+      const dependency = candidates.get(urn);
+      if (dependency) needed.add(dependency);
+    }
+  }
   return [...needed];
 }
 
+/** Refuses if an included resource needs a new resource that the run would leave out. */
 function requireNeeds(resource: Planned, uncreated: readonly Planned[]): void {
   const missing = uncreated.find(({ urn }) => needsOf(resource.after).includes(urn));
   if (!missing) return;

@@ -1,4 +1,8 @@
-/** Finds out whose changes are pending in the resources that all stacks share: the HTTPS proxies and the port filters. */
+/**
+ * All stacks share the HTTPS proxies and the port filters (the nodes' firewall rules for published ports). A run for
+ * some stacks, such as `up --only shop`, may only change these if no other stack's change goes out with them. So this
+ * file compares their inputs before and after a previewed run, and finds the owners: the stacks that cause a change.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { StackModel } from '../../../core/compose/model';
 import { networkName } from '../../../core/compose/swarm-spec';
@@ -11,17 +15,17 @@ import { urlOf } from '../../../core/swarm/releases/servers';
 import { type Planned, type StepState } from '../../project/pulumi/steps';
 import { stacksOf } from './parts';
 
-/** Stands for settings of the environment, where a change belongs to no stack. */
+/** The owner of a change that no stack causes, such as a change of the environment's settings. */
 export const SETTINGS = '';
 
-/** The parts of core/https/compose.ts that are compared. */
+/** The compose file that core/https/compose.ts generates, as far as it is compared here. */
 interface ProxyCompose {
   services: Record<string, { image: string; ports: unknown; labels?: Record<string, string> } | undefined>;
   networks: Record<string, { name: string }>;
   configs: Record<string, { content: string } | undefined>;
 }
 
-/** Returns undefined for any other stack, also one of the user's with that name. */
+/** Returns the compose file of a generated HTTPS stack; undefined for a user's stack, even with such a name. */
 function proxyComposeOf(state: StepState | undefined): ProxyCompose | undefined {
   const { name, compose } = state?.inputs ?? {};
   if (typeof name !== 'string' || !isHttpsStack(name) || typeof compose !== 'string' || !compose.startsWith('{'))
@@ -46,34 +50,38 @@ export function keepsAllUrls({ before, after }: Planned): boolean {
   return urlsOf(before).every((url) => kept.has(url));
 }
 
-/** Lists the stacks whose sites change in the proxies' stack, and {@link SETTINGS}. */
+/** Lists the stacks whose sites change in the proxies' stack; also {@link SETTINGS} if the proxies' settings change. */
 export function ownersOfSiteChanges(proxies: Planned, stacks: readonly Planned[]): Set<string> {
   const [before, after] = [proxies.before, proxies.after].map(proxyComposeOf);
   const routes = [...routesOf(before), ...routesOf(after)];
-  // Keys and passwords are hidden, and the names of passwords are only numbers.
+  // A preview hides the values of keys and passwords, so only the paths of its diff show their changes.
   const changesSecret = (name: string): boolean =>
     Object.keys(proxies.diff).some((path) => path === 'secrets' || (/^secrets\b/.test(path) && path.includes(name)));
-  const hasOtherFiles = ({ name, hasLogin }: LabelledRoute): boolean => {
+  const changesCertificateOrLogin = ({ name, hasLogin }: LabelledRoute): boolean => {
     const site = { names: [name] } as const;
     const [old, next] = [before, after].map((compose) => compose?.configs[FILES.chain(site)]?.content);
     if (old !== next || changesSecret(FILES.key(site))) return true;
+    // Passwords are only named by numbers, so any changed password counts for every site with a login.
     return hasLogin && changesSecret('password-');
   };
-  const changed = [...difference(routesOf(before), routesOf(after)), ...routes.filter(hasOtherFiles)];
+  const changedRoutes = [...difference(routesOf(before), routesOf(after)), ...routes.filter(changesCertificateOrLogin)];
   const networksOf = (compose?: ProxyCompose): string[] =>
     Object.values(compose?.networks ?? {}).map(({ name }) => name);
-  const networks = difference(networksOf(before), networksOf(after));
+  const changedNetworks = difference(networksOf(before), networksOf(after));
+  // A stack is an owner if a route to it changes, or if it has any route and the proxies' stack joins or leaves one of
+  // its networks.
   const owners = modelsOf(stacks).filter(({ name, model }) => {
-    const isBehind = (some: readonly LabelledRoute[]): boolean =>
+    const isTargetOf = (some: readonly LabelledRoute[]): boolean =>
       some.some(({ service }) => Object.keys(model.services).some((key) => `${name}_${key}` === service));
     const declared = Object.entries({ ...model.networks }).map(([key, network]) => networkName(name, key, network));
-    const joined = [`${name}_default`, ...declared];
-    return isBehind(changed) || (isBehind(routes) && joined.some((network) => networks.includes(network)));
+    const hasChangedNetwork = [`${name}_default`, ...declared].some((network) => changedNetworks.includes(network));
+    return isTargetOf(changedRoutes) || (isTargetOf(routes) && hasChangedNetwork);
   });
   const hasOtherSettings = before && after && !haveSameSettings(before, after);
   return new Set([...owners.map(({ name }) => name), ...(hasOtherSettings ? [SETTINGS] : [])]);
 }
 
+/** Compares what no site decides: the proxies' image, ports and scripts, trusted proxies, and the ACME account. */
 function haveSameSettings(...composes: [ProxyCompose, ProxyCompose]): boolean {
   const [before, after] = composes.map(({ services, configs }) => {
     const { image, ports } = services[PROXY_SERVICE] ?? {};
@@ -84,12 +92,13 @@ function haveSameSettings(...composes: [ProxyCompose, ProxyCompose]): boolean {
     const trusted = configs[FILES.configuration]?.content.match(/"trusted_proxies":[^}]*/)?.[0];
     return { fixed: { image, ports, files, trusted }, acme };
   });
-  // The configuration only names an ACME account while a site uses it.
+  // The configuration only names an ACME account while a site uses it, so the account is only compared if both have
+  // one.
   const usesAcme = Boolean(before?.acme.size) && Boolean(after?.acme.size);
   return isDeepStrictEqual(before?.fixed, after?.fixed) && (!usesAcme || isDeepStrictEqual(before?.acme, after?.acme));
 }
 
-/** Lists the stacks whose ports change in the filters of the nodes, and {@link SETTINGS}. */
+/** Lists the stacks whose ports change in the port filters; also {@link SETTINGS} if no stack has a changed port. */
 export function ownersOfPortChanges(filters: readonly Planned[], stacks: readonly Planned[]): Set<string> {
   const portsOf = (state?: StepState): RuledPort[] => [state?.inputs?.ports ?? []].flat() as RuledPort[];
   const changed = new Set(
@@ -102,8 +111,8 @@ export function ownersOfPortChanges(filters: readonly Planned[], stacks: readonl
   });
   // A port without an owner is secret, or that of a stack which has gone in an earlier run.
   const owners = [...changed].flatMap((port) => {
-    const found = declared.filter((one) => one.port === port).map(({ name }) => name);
-    return found.length > 0 ? found : [SETTINGS];
+    const publishers = declared.filter((one) => one.port === port).map(({ name }) => name);
+    return publishers.length > 0 ? publishers : [SETTINGS];
   });
   return new Set(owners);
 }
@@ -114,7 +123,7 @@ export function changesPortRules(filters: readonly Planned[]): boolean {
   return filters.some(({ before, after }) => !isDeepStrictEqual(rulesOf(before), rulesOf(after)));
 }
 
-/** Returns the old and the new model of each stack. */
+/** Returns the parsed compose file (model) of each stack before and after the run, as far as it is known. */
 function modelsOf(stacks: readonly Planned[]): { name: string; model: StackModel }[] {
   return stacks.flatMap((stack) =>
     [stack.before, stack.after].flatMap((state) => {

@@ -1,4 +1,4 @@
-/** Prints the tables of nodes, ports and sites after a run that has changed them. `status` always has them. */
+/** After a run of `up`, prints the tables of nodes, ports and sites: each only if the run has changed its content. */
 import { isHttpsStack, originOf } from '../../../core/https/sites';
 import { portsText } from '../../../operations/health/network/ports';
 import { serviceOf } from '../../../operations/health/network/routes';
@@ -10,7 +10,7 @@ import { print, printError } from '../../terminal/print';
 import { type CheckedSites, summarizeHttps } from './https-summary';
 import { nodesTable } from './summary';
 
-/** A longer table would push the steps off the screen. */
+/** With more nodes, only their number is printed. A longer table would push the steps off the screen. */
 const MAX_NODES = 10;
 
 export function printChangedTables(
@@ -29,7 +29,7 @@ export function printChangedTables(
       nodes.length > MAX_NODES ? `Nodes: ${nodes.length}; managers among them: ${managers}` : nodesTable(nodes),
     );
   }
-  // A stack has a record for each port that it publishes.
+  // Each published port has a resource of the kind `record` (a Claim), with the port in its name.
   const changesPorts = changed.some(
     ({ kind, name }) => kind === 'port rules' || (kind === 'record' && /\bport \d/.test(name)),
   );
@@ -38,7 +38,8 @@ export function printChangedTables(
   const changesSites = stacks.some(({ name }) => isHttpsStack(name));
   if (https && changesSites) tables.push(https.text.trimEnd());
   for (const table of tables) print(`${table}\n`);
-  // A site isn't live for its visitors until DNS leads to it.
+  // Warns of wrong DNS for the sites of the released stacks, or for all sites if the proxies have changed. A site isn't
+  // live for its visitors until DNS leads to it.
   const urls = stacks.flatMap((stack) => (stack.hasFailed ? [] : siteUrls(stack, sites)));
   for (const { name, warning } of sites?.dns ?? [])
     if (warning && (changesSites || urls.includes(urlOf(name, sites?.port)))) printError(`warning: ${warning}`);
@@ -53,8 +54,8 @@ export function changedStacks({ resources }: RunningEnvironment, { changed }: Sc
 export function siteUrls({ name, model }: StoredStack, sites: CheckedSites | undefined): string[] {
   const services = Object.keys(model?.services ?? {}).map((service) => `${name}_${service}`);
   const live = sites?.sites.filter(({ inMaintenance }) => !inMaintenance) ?? [];
-  const own = live.filter(({ targets }) => targets.some((target) => services.includes(serviceOf(target))));
-  return own.map((site) => urlOf(site.name, sites?.port));
+  const ofStack = live.filter(({ targets }) => targets.some((target) => services.includes(serviceOf(target))));
+  return ofStack.map((site) => urlOf(site.name, sites?.port));
 }
 
 function urlOf(site: string, port: number | undefined): string {

@@ -1,4 +1,4 @@
-/** Compares what DNS says of the sites' names with the addresses of the proxies. */
+/** Checks whether DNS points each site's name at the HTTPS proxies, and works out the records that it should have. */
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { hostFor } from '../../../core/https/sites';
@@ -14,8 +14,8 @@ const LOOKUP_MS = 5000;
 export async function resolveHere(name: string): Promise<string[]> {
   if (isLocalhost(name)) return ['127.0.0.1'];
   try {
-    const found = await untilAborted(AbortSignal.timeout(LOOKUP_MS), lookup(name, { all: true }));
-    return found.map(({ address }) => address);
+    const resolved = await untilAborted(AbortSignal.timeout(LOOKUP_MS), lookup(name, { all: true }));
+    return resolved.map(({ address }) => address);
   } catch (error) {
     if (['ENOTFOUND', 'ENODATA'].includes((error as NodeJS.ErrnoException).code ?? '')) return [];
     throw error;
@@ -36,6 +36,7 @@ export interface DnsFinding {
 }
 
 /**
+ * Returns a finding for each of the sites' names that isn't an IP address.
  * @param targets addresses or host names of the proxies
  * @param publicNames the names that Let's Encrypt has to reach
  */
@@ -47,53 +48,67 @@ export async function checkDns(
 ): Promise<DnsFinding[]> {
   const domains = names.filter((name) => !isIP(name));
   if (domains.length === 0) return [];
+  // Returns an empty list for a name that doesn't exist, and undefined if DNS doesn't answer.
   const addressesOf = async (name: string): Promise<string[] | undefined> =>
     (isIP(name) ? [name] : await resolve(hostFor(name)).catch(() => undefined))?.map(canonicalAddress);
-  const [ofTargets, ofDomains] = await Promise.all([
+  const [addressesOfTargets, addressesOfDomains] = await Promise.all([
     Promise.all(targets.map(addressesOf)),
     Promise.all(domains.map(addressesOf)),
   ]);
-  const own = ofTargets.flatMap((addresses) => addresses ?? []);
-  // The addresses of a load balancer change, and a name can have only one CNAME.
+  const proxyIps = addressesOfTargets.flatMap((addresses) => addresses ?? []);
+  // A single host name as the target becomes a CNAME, as the addresses of a load balancer change. A name can have only
+  // one CNAME, so several targets are replaced by their addresses, as far as they have any.
   const isAlias = targets.length === 1 && !isIP(targets[0] ?? '');
-  const values = new Set(
-    targets.flatMap((target, index) => (isAlias || !ofTargets[index]?.length ? target : ofTargets[index])),
+  const recordValues = new Set(
+    targets.flatMap((target, index) =>
+      isAlias || !addressesOfTargets[index]?.length ? target : addressesOfTargets[index],
+    ),
   );
   const typeOf = (value: string): string => ({ 4: 'A', 6: 'AAAA' })[isIP(value)] ?? 'CNAME';
-  const areAllPrivate = own.length > 0 && !own.some(isPublicAddress);
+  const areAllPrivate = proxyIps.length > 0 && !proxyIps.some(isPublicAddress);
   return domains.map((name, index) => {
     const isPublic = publicNames.includes(name);
-    if (isPublic && areAllPrivate) return { name, warning: privateWarningOf(name, ofDomains[index], own), records: [] };
-    const usable = [...values].filter(
+    if (isPublic && areAllPrivate)
+      return { name, warning: privateWarningOf(name, addressesOfDomains[index], proxyIps), records: [] };
+    // A name can't point at itself, and Let's Encrypt can't reach a private address.
+    const usable = [...recordValues].filter(
       (value) => value !== name && !(isPublic && isIP(value) && !isPublicAddress(value)),
     );
     return {
       name,
-      warning: warningOf(name, ofDomains[index], own),
+      warning: warningOf(name, addressesOfDomains[index], proxyIps),
       records: isLocalhost(name) ? [] : usable.map((value) => [name, typeOf(value), value]),
     };
   });
 }
 
-/** Judges a name for Let's Encrypt if only private addresses of the proxies are known. Any public one may lead to them. */
+/**
+ * Returns the warning for a name that Let's Encrypt has to reach, if only private addresses of the proxies are known.
+ * Any public address in DNS is accepted then, as it may lead to a proxy.
+ */
 function privateWarningOf(
   name: string,
-  found: readonly string[] | undefined,
-  own: readonly string[],
+  resolved: readonly string[] | undefined,
+  proxyIps: readonly string[],
 ): string | undefined {
-  if (!found) return warningOf(name, found, own);
-  if (found.some(isPublicAddress)) return undefined;
+  if (!resolved) return warningOf(name, resolved, proxyIps);
+  if (resolved.some(isPublicAddress)) return undefined;
   return (
-    `${name} has no public address in DNS, and Let’s Encrypt can’t reach ${own.join(', ')}; point it at the public ` +
-    'address that leads to a proxy, and put that into https.addresses'
+    `${name} has no public address in DNS, and Let’s Encrypt can’t reach ${proxyIps.join(', ')}; point it at the ` +
+    'public address that leads to a proxy, and put that into https.addresses'
   );
 }
 
-function warningOf(name: string, found: readonly string[] | undefined, own: readonly string[]): string | undefined {
-  if (!found) return `it is unknown where ${name} points: DNS doesn’t answer`;
-  if (found.length === 0) return `${name} is not in DNS yet`;
-  if (own.length === 0) return `it is unknown whether ${name} points at the proxies: their names aren’t in DNS`;
-  const others = found.filter((address) => !own.includes(address));
-  if (others.length === 0) return undefined;
-  return `${name} points at ${others.join(', ')}, which is no proxy; if that leads to one, add it to https.addresses`;
+function warningOf(
+  name: string,
+  resolved: readonly string[] | undefined,
+  proxyIps: readonly string[],
+): string | undefined {
+  if (!resolved) return `it is unknown where ${name} points: DNS doesn’t answer`;
+  if (resolved.length === 0) return `${name} is not in DNS yet`;
+  if (proxyIps.length === 0) return `it is unknown whether ${name} points at the proxies: their names aren’t in DNS`;
+  const otherIps = resolved.filter((address) => !proxyIps.includes(address));
+  if (otherIps.length === 0) return undefined;
+  const listed = otherIps.join(', ');
+  return `${name} points at ${listed}, which is no proxy; if that leads to one, add it to https.addresses`;
 }

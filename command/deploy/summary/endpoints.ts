@@ -1,4 +1,7 @@
-/** Tries the endpoints and the managers of an environment from this computer. */
+/**
+ * For the summary after `up`: tries from this computer whether the endpoints (the URLs of published ports) and the
+ * managers' SSH ports answer, and chooses the URLs to show.
+ */
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { connect, BlockList, isIPv4, isIP } from 'node:net';
@@ -17,10 +20,10 @@ export interface Outputs {
   dockerHosts?: string[];
 }
 
-/** Leaves only the URLs of published ports. The summary has its own check of sites, which trusts their authority. */
+/** Removes the URLs of sites. The summary has a separate check for those, which trusts their certificate authority. */
 export function withoutSites(outputs: Outputs): Outputs {
   const endpoints = mapValues(outputs.endpoints, (services) => {
-    // A program may export the endpoints of a single stack under this name.
+    // `urls` is no array if a user's program exports the endpoints of a single stack as `endpoints`.
     const ofPorts = mapValues(services, (urls) =>
       Array.isArray(urls) ? urls.filter((url) => !url.startsWith('https:')) : [],
     );
@@ -138,7 +141,7 @@ export function isOnThisComputer(url: string, interfaces = networkInterfaces()):
   return networks.check(host);
 }
 
-/** Returns the URLs with the hosts that aliases stand for, as a browser doesn't know those. */
+/** Replaces aliases from the configuration of `ssh` by their real hosts in the URLs, as a browser knows no aliases. */
 export async function withoutAliases(
   endpoints: Outputs['endpoints'],
   connections: readonly Connection[],
@@ -158,9 +161,11 @@ export async function withoutAliases(
 export async function urlsToOpen(services: Record<string, string[]>, downHosts: readonly string[]): Promise<string[]> {
   const choose = async (all: readonly string[]): Promise<string[]> => {
     const url = all.find((one) => isWebUrl(one) && !downHosts.includes(new URL(one).hostname));
-    // The verdict has waited for the port, so one try is enough.
-    const isMute = url && isOnThisComputer(url) && (await ask(url, TIMEOUTS, 0)).startsWith(NO_ANSWER);
-    return url === undefined || isMute ? [] : [url];
+    if (url === undefined) return [];
+    if (!isOnThisComputer(url)) return [url];
+    // The health check has waited for the port, so one try is enough.
+    const answer = await ask(url, TIMEOUTS, 0);
+    return answer.startsWith(NO_ANSWER) ? [] : [url];
   };
   return (await Promise.all(Object.values(services).map(choose))).flat();
 }

@@ -1,4 +1,4 @@
-/** The part of the summary after `up` that is about HTTPS: URLs, certificates, and the DNS records to set. */
+/** The section of the summary after `up` that is about HTTPS: URLs, certificates, and the DNS records to set. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { align } from '../../../core/text/columns';
@@ -22,11 +22,11 @@ export interface HttpsSummary {
 /** The sites of an environment, and what DNS says about them. */
 export interface CheckedSites extends DeployedHttps, Pick<HttpsAccess, 'port'> {
   dns: DnsFinding[];
-  /** Returns true for a certificate that may still come by itself. */
+  /** True for a missing certificate that is worth waiting for: no error is known, and for ACME, DNS is correct. */
   isBeingIssued: (certificate: CertificateHealth) => boolean;
 }
 
-/** Returns undefined if the environment has no sites. */
+/** Looks up the sites' names in DNS. Returns undefined if the environment has no sites. */
 export async function checkSites(
   running: RunningEnvironment,
   resolve: Resolver = resolveHere,
@@ -39,11 +39,12 @@ export async function checkSites(
   const connections = proxies.map(({ connection }) => connection);
   const aliases = await hostNamesOf(connections);
   const addresses = (access?.addresses ?? connections.map(({ host }) => host)).map((host) => aliases.get(host) ?? host);
+  const forLetsEncrypt = https.sites.filter(({ issuer }) => issuer === 'acme' && access?.usesLetsEncrypt);
   const dns = await checkDns(
     https.sites.map(({ name }) => name),
     addresses,
     resolve,
-    https.sites.flatMap(({ name, issuer }) => (issuer === 'acme' && access?.usesLetsEncrypt ? name : [])),
+    forLetsEncrypt.map(({ name }) => name),
   );
   const isBeingIssued = ({ name, issuer, state, reason }: CertificateHealth): boolean => {
     const isReachable = issuer !== 'acme' || !dns.some((finding) => finding.name === name && finding.warning);
@@ -52,12 +53,15 @@ export async function checkSites(
   return { ...https, proxies, port: access?.port, dns, isBeingIssued };
 }
 
-/** Returns none if no manager answers, which the verdict explains. */
+/** Asks the swarm which nodes have a proxy, as a guest's state doesn't say. Returns none if no manager answers. */
 async function readProxies({ nodes, onManager, signal }: RunningEnvironment): Promise<DeployedHttps['proxies']> {
   return proxiesAmong(nodes, await onManager(({ api }) => api.nodes({}, { signal })).catch(() => []));
 }
 
-/** Saves the certificate of the internal authority. @param health undefined if it is unknown */
+/**
+ * Returns the section's text and warnings. Also saves the internal authority's certificate to the file that it names.
+ * @param health undefined if it is unknown
+ */
 export function summarizeHttps(
   running: RunningEnvironment,
   { sites, proxies, port, dns }: CheckedSites,
@@ -97,12 +101,14 @@ export function renderHttps(
   rootFile?: string,
 ): HttpsSummary {
   const rows = sites.map(({ name, service, targets, inMaintenance }) => {
-    const own = certificates.filter((certificate) => certificate.name === name);
-    const ways = targets.flatMap((target) => routeState(routes.filter((route) => route.target === target)) ?? []);
-    const problems = [
-      ...(stateOf(own) === 'ok' ? [] : [stateOf(own)]),
-      ...(inMaintenance ? ['in maintenance'] : new Set(ways)),
-    ];
+    const certificateState = stateOf(certificates.filter((certificate) => certificate.name === name));
+    // `routeState` is undefined for a service that all proxies reach.
+    const routeProblems = targets.flatMap(
+      (target) => routeState(routes.filter((route) => route.target === target)) ?? [],
+    );
+    const problems = certificateState === 'ok' ? [] : [certificateState];
+    if (inMaintenance) problems.push('in maintenance');
+    else problems.push(...new Set(routeProblems));
     return [`${originOf(name, port)}/`, service, problems.join('; ') || 'ok'];
   });
   const sections = [

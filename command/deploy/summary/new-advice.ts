@@ -1,4 +1,7 @@
-/** Lets `up` give each piece of advice once in a checkout. `status` always has it. */
+/**
+ * Keeps `up` from repeating the same advice (the mildest findings of the health check) in every run. A file in
+ * `.state/` has the headlines of the last run's advice. `status` always shows all of it.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { headline } from '../../../core/errors';
 import { readText } from '../../../core/read-text';

@@ -1,3 +1,7 @@
+/**
+ * Ends `up`, `on`, `repair` and `restore` after a successful run of Pulumi: waits until the services are healthy, and
+ * prints the changed tables, a line for each released stack, and the verdict on the environment's health.
+ */
 import { isHttpsStack } from '../../../core/https/sites';
 import { usesOpenSsh } from '../../../core/ssh/connection';
 import { outputsIn, resourcesIn } from '../../../core/state/exported';
@@ -35,7 +39,7 @@ interface SummaryOptions {
   allNodes?: boolean;
   /** Names of the stacks whose services are shown and have to run. Default: all. */
   only?: readonly string[];
-  /** Default: no machine has been asked yet. */
+  /** Has the connections and answers that `up` has gathered during the run. Default: there are none. */
   headStart?: HeadStart;
   /** Work before the verdict, which shares its connections. Default: none. */
   repair?: (running: RunningEnvironment) => Promise<void>;
@@ -75,7 +79,8 @@ async function summarize(
   const outputs = only ? outputsOf(only, all, nodes) : all;
   running.logInEarly();
   const sites = await checkSites(running);
-  // A program may deploy stacks to a swarm that it doesn't manage.
+  // Without nodes in the state, there is no health check. A program may deploy stacks to a swarm that it doesn't
+  // manage.
   if (nodes.length === 0) {
     screen.endSteps();
     if (screen.isVerbose) await printTables(running, outputs, undefined, sites, only);
@@ -94,25 +99,29 @@ async function summarize(
     finished: run.options,
     status: screen.showWait,
   };
-  const found = await screen
+  const checked = await screen
     .during('checking the services', () => settle(running, scope, waiting))
     .catch(async (error: unknown) => {
       if (screen.isVerbose) await printTables(running, outputs, undefined, undefined, only);
       throw error;
     });
-  screen.endSteps(found.health.nodes.filter(({ state }) => state === 'down').map(({ name }) => name));
-  const settled = await withRecordsRestored(running, found);
+  screen.endSteps(checked.health.nodes.filter(({ state }) => state === 'down').map(({ name }) => name));
+  const settled = await withRecordsRestored(running, checked);
   if (screen.isVerbose) await printTables(running, outputs, settled.health, sites, only);
   else printChangedTables(running, screen, settled.health, sites);
+  const changeNote = screen.changed.size > 0 ? '' : '; nothing to change';
   const ending = {
     advice: takeNewAdvice(running, settled.health.findings),
     results: [...conclusion, ...(await releaseLines(running, screen, outputs, settled, sites))],
-    remark: screen.isVerbose ? '' : `${screen.changed.size > 0 ? '' : '; nothing to change'} (${screen.elapsed})`,
+    remark: screen.isVerbose ? '' : `${changeNote} (${screen.elapsed})`,
   };
   reportVerdict(environment, settled, ending);
 }
 
-/** Without a refresh, Pulumi doesn't notice a missing record of data. The verdict has judged by its copy, and so stays true. */
+/**
+ * If the health check has found records of data missing from the swarm, writes them again, and drops those findings.
+ * Pulumi doesn't notice that loss without a refresh. The other findings stay valid, as the check used the state's copy.
+ */
 async function withRecordsRestored(running: RunningEnvironment, settled: Settled): Promise<Settled> {
   const { health } = settled;
   const findings = health.findings.filter(({ code }) => code !== 'record-missing');
@@ -173,7 +182,8 @@ async function printTables(
   const connections = nodes.map(({ connection }) => connection);
   const outputs = { ...stored, endpoints: await withoutAliases(stored.endpoints, connections) };
   const [managers, answers] = await Promise.all([
-    // Only ssh knows where its hosts answer. A manager that is down is still among the findings.
+    // Managers aren't tried if the connections use OpenSSH, as only `ssh` knows their real addresses. The health check
+    // still reports a manager that is down.
     askManagers(connections.some(usesOpenSsh) ? [] : (stored.dockerHosts ?? [])),
     askEndpoints(outputs, undefined, downHostsOf(running, health)),
   ]);
@@ -206,7 +216,10 @@ function serviceRows(
     });
 }
 
-/** The outputs are those of the whole program, with labels that a run for some stacks hasn't set. */
+/**
+ * Limits the program's outputs to the stacks of `--only`. The nodes get their labels from the state, as the outputs
+ * also have the labels that this run has left for later.
+ */
 function outputsOf(stacks: readonly string[], all: Outputs, stored: readonly StoredNode[]): Outputs {
   const labels = new Map(stored.map((node) => [node.name, node.labels]));
   return {

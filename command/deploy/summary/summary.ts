@@ -52,9 +52,11 @@ export function renderSummary(
   }
   if (outputs.nodes.length > 0)
     sections.push(`Docker on a manager:  ${commandLine('docker', environment, '--', 'service ls')}`);
+  // A URL that wasn't tested counts as answering.
   const answering = onWeb.filter(({ urls }) => urls.some((url) => !answers.get(url)?.startsWith(NO_ANSWER)));
-  const mute = onWeb.filter((service) => service.urls.length > 0 && !answering.includes(service));
-  if (mute.length > 0) sections.push(`No answer over HTTP from ${mute.map(({ name }) => name).join(', ')}`);
+  const unanswering = onWeb.filter((service) => service.urls.length > 0 && !answering.includes(service));
+  if (unanswering.length > 0)
+    sections.push(`No answer over HTTP from ${unanswering.map(({ name }) => name).join(', ')}`);
   if (answering.length > 0) {
     const rows = answering.map(({ name, urls }) => [name, addressToOpen(urls, answers)]);
     sections.push(`Open in a browser:\n${indent(align(rows))}`);
@@ -70,7 +72,7 @@ function listServices({ endpoints }: Outputs, rows: readonly ServiceRow[] = []):
   const tasks = new Map(rows.map((row) => [row.name, row.tasks]));
   const urls = new Map<string, string[]>(
     Object.entries(endpoints).flatMap(([stack, services]) =>
-      Object.entries(services).map(([name, own]) => [`${stack}_${name}`, own] as const),
+      Object.entries(services).map(([name, serviceUrls]) => [`${stack}_${name}`, serviceUrls] as const),
     ),
   );
   const names = new Set([...urls.keys(), ...tasks.keys()]);
@@ -88,12 +90,14 @@ function nodeRow({ name, role, address, labels = {} }: NodeRow): string[] {
   return [name, role, address, pairs.join(' ')];
 }
 
+/** Returns a function that makes a service's rows: one for each URL, with the name and tasks in the first only. */
 function serviceRows(answers: UrlResults, ports: readonly PortStatus[]) {
   const publishing = new Set(ports.map(({ service }) => service));
-  return ({ name, tasks, urls }: Service): string[][] =>
-    urls.length === 0
-      ? [[name, tasks, publishing.has(name) ? 'see its ports below' : 'no published port', '']]
-      : urls.map((url, index) => [...(index === 0 ? [name, tasks] : ['', '']), url, answers.get(url) ?? '']);
+  return ({ name, tasks, urls }: Service): string[][] => {
+    if (urls.length === 0)
+      return [[name, tasks, publishing.has(name) ? 'see its ports below' : 'no published port', '']];
+    return urls.map((url, index) => [...(index === 0 ? [name, tasks] : ['', '']), url, answers.get(url) ?? '']);
+  };
 }
 
 /** Returns the first URL that answered, or else the first one. */

@@ -1,4 +1,4 @@
-/** Says in a line what runs of a stack: the result of a release, and the comfort or the alarm after a failure. */
+/** Words the line for each stack at the end of `up`, also a failed one: which release runs, and whether it works. */
 import { type Release } from '../../../core/swarm/releases/history';
 import { isJob } from '../../../core/swarm/services/mode';
 import { isProblem } from '../../../operations/health/findings';
@@ -29,25 +29,28 @@ export function describeStackNow({ name, release, isOld, differing = [], urls }:
     return `${name}: has no release yet; ${running}`;
   }
   const [hash] = release.commit?.split(' ') ?? [];
-  const title = `${name}: release ${release.number}${hash === undefined ? '' : ` (${hash.replace('+', ' with edits')})`}`;
-  const lasting = release.services.filter(({ Mode }) => !isJob(Mode)).map(({ Name }) => Name);
-  const broken = brokenServices(health, (service) => lasting.includes(service));
+  // A `+` after the hash stands for uncommitted changes.
+  const commit = hash === undefined ? '' : ` (${hash.replace('+', ' with edits')})`;
+  const title = `${name}: release ${release.number}${commit}`;
+  const longRunning = release.services.filter(({ Mode }) => !isJob(Mode)).map(({ Name }) => Name);
+  const broken = brokenServices(health, (service) => longRunning.includes(service));
   const exceptions = [
     ...(differing.length > 0 ? [`not back at that release: ${listNames(differing)}`] : []),
     ...(broken.length > 0 ? [`not working fully: ${listNames(broken)}`] : []),
   ];
   if (exceptions.length > 0)
     return [`${title} is ${isOld ? 'the last good one' : 'deployed'}`, ...exceptions].join('; ');
-  return `${title} is ${isOld ? 'still ' : ''}live${urls.length > 0 ? ` at ${urls.join(', ')}` : ''}`;
+  const where = urls.length > 0 ? ` at ${urls.join(', ')}` : '';
+  return `${title} is ${isOld ? 'still ' : ''}live${where}`;
 }
 
 /** Lists the services that lack tasks, or can't be reached, as in `shop_web (1/2)`. */
 export function brokenServices({ services, findings }: Health, isWanted: (service: string) => boolean): string[] {
-  const disturbed = new Set(findings.filter(isProblem).flatMap((finding) => finding.services ?? []));
+  const withProblems = new Set(findings.filter(isProblem).flatMap((finding) => finding.services ?? []));
   return services.flatMap((service) => {
     const { name, running, desired, state } = service;
     if (!isWanted(name) || state === 'complete') return [];
     if (running < desired || state === 'missing') return `${name} (${tasksCell(service)})`;
-    return disturbed.has(name) ? name : [];
+    return withProblems.has(name) ? name : [];
   });
 }
