@@ -1,4 +1,7 @@
-/** Refuses the commands by which a guest would change its owner's machines, or an owner would end its guests. */
+/**
+ * Two refusals between a swarm's owner and its guests: a guest can't run subcommands such as `off` that act on the
+ * owner's machines, and the owner can't run `down` while guests still use the swarm.
+ */
 import type { Command } from 'commander';
 import { Failure } from '../../core/errors';
 import { outputsIn, type StoredResource } from '../../core/state/exported';
@@ -29,27 +32,37 @@ export function reserveForOwners(program: Command): void {
   }
 }
 
-/** Returns undefined unless the environment is a guest. Only the state tells that of a program. */
+/**
+ * Returns the owner of the swarm that a guest runs on; undefined if the environment is no guest. A guest's file names
+ * the owner as `target`. For a guest that a user's program declares, only the state has it.
+ */
 function ownerOf(target: NamedEnvironment): string | undefined {
   const declared: Record<string, unknown> = declaredSettings(target);
   if (typeof declared.target === 'string') return declared.target;
   return guestAmong(knownResourcesOf(target))?.owner;
 }
 
-/** Starts Pulumi for a remote state only if the file doesn't describe the environment, as with a program. */
+/**
+ * Returns the resources of the state. A remote state takes a slow start of Pulumi, so it is only read if the file has
+ * no nodes or machines, as with a user's program. Otherwise a remote state counts as empty.
+ */
 function knownResourcesOf(target: NamedEnvironment): StoredResource[] {
   const { nodes, machines } = declaredSettings(target);
   if (!nodes && !machines) return encryptedResourcesOf(target);
   return stateInFile(target)?.deployment?.resources ?? [];
 }
 
-/** True if the file allows guests, or the last `up` has. */
+/** True if the file has `guests: true`, or if the last `up` has exported the output `target` for guests. */
 export function allowsGuests(target: NamedEnvironment): boolean {
   if (declaredSettings(target).guests === true) return true;
   return 'target' in outputsIn({ deployment: { resources: knownResourcesOf(target) } });
 }
 
-/** The provider refuses the same, but only after the question, and not for deleted machines. @throws Failure (`held`) */
+/**
+ * Refuses `down` while the swarm has guests, unless SWARM_ALLOW_SERVICE_LOSS is set. The provider has the same check,
+ * but only gets to it after the question to the user, and skips it if the machines are deleted.
+ * @throws Failure (`held`)
+ */
 export async function requireNoGuests(target: NamedEnvironment): Promise<void> {
   const agreements = agreementsOf(target);
   if (agreements.has('SWARM_ALLOW_SERVICE_LOSS') || !allowsGuests(target)) return;

@@ -1,4 +1,4 @@
-/** Limits the commands for volumes to those of a guest's own stacks. */
+/** In a guest, limits the subcommand `volumes` to the volumes of the guest's own stacks. */
 import { commandLine } from '../../core/command-line';
 import { usageError } from '../../core/errors';
 import { isHttpsStack } from '../../core/https/sites';
@@ -11,8 +11,9 @@ import type { RunningEnvironment } from '../open';
 import { guestAmong } from '../stored';
 
 /**
- * Returns a test for the name of a volume. The owner may act on all. A guest has the volumes that only its services mount,
- * and the unused volumes that are named after one of its stacks, also a former one.
+ * Returns a function that tells whether the environment may act on a volume. The swarm's owner may act on all. A guest
+ * may act on the volumes that only its own services mount. It may also act on an unused volume such as `shop_data`, if
+ * it has or had the stack `shop`, and nobody else has that stack today.
  */
 export async function readOwnVolumes(
   swarm: VolumeSwarm,
@@ -29,6 +30,7 @@ export async function readOwnVolumes(
   return (volume) => {
     const users = services.map(({ Spec }) => Spec).filter((spec) => mounts(spec, volume));
     if (users.length === 0) return stacks.some((stack) => volume.startsWith(`${stack}_`));
+    // The guest's generated HTTPS stack mounts volumes of the owner's proxies.
     return users.every((spec) => guestOf(spec) === guest && !isHttpsStack(stackOf(spec)));
   };
 }

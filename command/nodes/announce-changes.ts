@@ -1,4 +1,7 @@
-/** For commands that bring machines back, and end with a run of `up`. */
+/**
+ * `on` and `repair` end with a run of `up`, which also deploys any edits of the files, and ends a rollback. A user who
+ * only wants the machines back may not expect that, so these commands show the changes first.
+ */
 import { prepareState } from '../deploy/up';
 import { messagesIn } from '../project/pulumi/messages';
 import { type Preview, previewWithNotes } from '../project/pulumi/preview';
@@ -8,7 +11,10 @@ import type { CommandTarget } from '../target';
 import { print } from '../terminal/print';
 import { canAsk, confirm } from '../terminal/question';
 
-/** Names what the files would change. Asks only on a terminal, as a start after a power cut must need nobody. */
+/**
+ * Shows the changes of a preview, if there are any, and asks whether to go on. With `--yes` or without a terminal it
+ * only warns, as a start after a power cut must work unattended.
+ */
 export async function announceChanges(
   subcommand: string,
   target: CommandTarget,
@@ -25,12 +31,15 @@ export async function announceChanges(
   else await confirm(target.environment, text);
 }
 
+/** Returns the changes with their notes; nothing if there are only notes. */
 function changeLines({ resources, diagnostics }: Preview): string[] {
   const notes = diagnostics.flatMap(messagesIn).filter(({ severity }) => severity === 'info');
   return planLines(resources, []).length > 0 ? planLines(resources, notes) : [];
 }
 
-/** Returns undefined after an error in the files. It must not keep the machines off, and the run reports it. */
+/**
+ * Returns undefined if the preview fails. An error in the files must not keep the machines off; `up` reports it later.
+ */
 async function tryPreview(target: CommandTarget, screen: Screen): Promise<Preview | undefined> {
   const { project, environment } = target;
   try {

@@ -1,3 +1,8 @@
+/**
+ * The subcommand `off`: stops the services in order, and switches the machines off, the swarm's leader last. After each
+ * step it saves a run record (operations/power/record.ts). With that, an interrupted `off` can continue, and `on` knows
+ * the network cards to wake.
+ */
 import type { Command } from 'commander';
 import { wantsConfirmation } from '../../config/file/environment-file';
 import { commandLine } from '../../core/command-line';
@@ -28,7 +33,10 @@ import { interruption } from '../terminal/process';
 import { confirm, yesOption } from '../terminal/question';
 import { runOn } from './run-on';
 
-/** Wait for a new leader if one dies: an election begins after 10 to 20 s. Longer would use up the battery in an emergency. */
+/**
+ * Time to wait for a new leader if one dies: an election begins after 10 to 20 s. In a power cut, a longer wait would
+ * use up the battery.
+ */
 const ELECTION_SECONDS = 30;
 
 export function addOff(program: Command): void {
@@ -52,6 +60,7 @@ export function addOff(program: Command): void {
     });
 }
 
+/** True unless the environment file has `confirm: false`. */
 function mustAsk({ project, environment }: CommandTarget): boolean {
   const file = project.fileOf(environment);
   const read = readText(file.path);
@@ -59,7 +68,8 @@ function mustAsk({ project, environment }: CommandTarget): boolean {
   try {
     return wantsConfirmation(file.merged.value);
   } catch {
-    // A shutdown needs only the state, and must work in an emergency while the file is being edited.
+    // The file is invalid, so its text is searched. A shutdown needs only the state, and must work in an emergency
+    // while the file is being edited.
     return !/^[^#\n]*\bconfirm: *false\b/m.test(read.text);
   }
 }
@@ -81,7 +91,8 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   const { project, environment, nodes: machines, managers, access, signal } = running;
   const log = machineLog(machines);
   const before = readRecord(project.folder, environment);
-  // A successful `up` clears this note. After it, the machines that the last `off` recorded are running again.
+  // `off` marks the environment as unfinished, and a successful `up` clears that. After such an `up`, the machines that
+  // the last `off` has recorded as switched off are running again.
   const hasHadNoUpSince = project.isUnfinished(environment);
   if (hasHadNoUpSince && before.unfinished === 'off') console.log('continuing the shutdown that was interrupted');
   const switchedOff = hasHadNoUpSince ? (before.switchedOff ?? []) : [];
@@ -96,6 +107,7 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   const nodes = await stopAll((work) => access.onManager(swarm, context, work), running, log);
   const groups = shutDownGroups(machines, nodes);
   const [last] = groups.at(-1) ?? [];
+  // `nodes` is empty if no manager has answered. The last manager is then the one that an earlier `off` has recorded.
   const lastManager = nodes.length > 0 ? last?.name : before.lastManager;
   saveProgress({ lastManager, hardwareAddresses, switchedOff });
   const noteSwitchedOff = (name: string): void => {
@@ -105,7 +117,7 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
   const failures: string[] = [];
   const unreachable: string[] = [];
   for (const group of groups) {
-    // Without quorum, the lock would stay, and `on` would have to wait for it.
+    // Releases the swarm's lock before managers go off. Without quorum that is impossible, and `on` would wait for it.
     if (group.some(({ role }) => role === 'manager')) await access.lock.unlock();
     const result = await shutDown(access, group, { switchedOff, noteSwitchedOff }, signal, log);
     failures.push(...result.failures);
@@ -125,27 +137,29 @@ async function switchOff(running: RunningEnvironment): Promise<void> {
  * @returns the nodes; empty if no manager answers
  */
 async function stopAll(
-  on: RunOnManager,
+  onManager: RunOnManager,
   { environment, resources, machineOf, signal }: RunningEnvironment,
   log: MachineLog,
 ): Promise<readonly ApiNode[]> {
   let snapshot: SwarmSnapshot;
   try {
-    snapshot = await readSwarm(on, { signal });
+    snapshot = await readSwarm(onManager, { signal });
   } catch (error) {
     signal.throwIfAborted();
     log('services', `are not stopped in order, but end with their machines: ${messageOf(error)}`);
     return [];
   }
-  const dataAccess = { environment, agreements: agreementsOf({ environment }), onManager: on, machineOf };
+  const dataAccess = { environment, agreements: agreementsOf({ environment }), onManager, machineOf };
+  // Services with data are pinned, or swarm would start them on other nodes, away from their data.
   const stateful = servicesNeedingPins(snapshot);
   for (const { service, nodes, volumes } of stateful) {
     log(service.Spec.Name, `stays on ${nodesText(nodes)}, with its ${volumesText(volumes)}`);
   }
-  await pinTemporarily(on, stateful, loggingContext('services', signal, log));
+  await pinTemporarily(onManager, stateful, loggingContext('services', signal, log));
   const names = snapshot.services.map(({ Spec }) => Spec.Name);
   const groups = stopOrder(stackOrders(resources), names);
-  // A service that a rollback has brought back is in no group. It ends with its machine, so its data is secured now.
+  // The groups only have the services in Pulumi's state. Any other, such as one that a rollback has brought back, isn't
+  // stopped but ends with its machine, so its data is secured now.
   await guardServices(
     ({ Spec }) => !groups.flat().includes(Spec.Name),
     dataAccess,
@@ -159,7 +173,8 @@ async function stopAll(
 }
 
 /**
- * Returns the addresses of Ethernet cards; others, such as InfiniBand's, can't wake a machine.
+ * Returns the MAC addresses of each machine's Ethernet cards, for Wake-on-LAN. Other cards, such as InfiniBand, can't
+ * wake a machine.
  * @param known addresses from an earlier `off`, for the machines that are off already
  */
 async function hardwareAddressesOf(

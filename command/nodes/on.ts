@@ -1,3 +1,7 @@
+/**
+ * The subcommand `on`, which undoes `off`: wakes the machines, waits until they answer over SSH, and runs
+ * `up --refresh`, which starts the services again. `off` has left a run record (operations/power/record.ts) for it.
+ */
 import * as path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
@@ -38,7 +42,8 @@ export function addOn(program: Command): void {
       const screen = await openScreen(target, { verbose }, 'starting the swarm and its services');
       const record = readRecord(project.folder, environment);
       const resources = resourcesOf(target);
-      // After the refresh of an interrupted start, each stopped service would look like an edit.
+      // An interrupted `on` continues without showing changes: after its refresh, each stopped service looks like an
+      // edit.
       if (record.unfinished === 'on' && project.isUnfinished(environment))
         print('continuing the start that was interrupted, which deploys what the files say');
       else await announceChanges('on', target, screen, yes);
@@ -61,11 +66,11 @@ export function addOn(program: Command): void {
 async function switchOn(running: RunningEnvironment, record: PowerRecord): Promise<void> {
   const { project, environment, resources, storedNodes: machines, signal } = running;
   const declared = declaredMacAddresses(path.join(project.folder, `Pulumi.${environment}.yaml`));
-  const cards = machines.flatMap(({ name }) => declared.get(name) ?? record.hardwareAddresses[name] ?? []);
+  const macAddresses = machines.flatMap(({ name }) => declared.get(name) ?? record.hardwareAddresses[name] ?? []);
   project.noteUnfinished(environment);
   writeRecord(project.folder, environment, { ...record, switchedOff: [], unfinished: 'on' });
   const instances = instancesAmong(resources);
-  if (instances.length === 0) await wake(resources, { home, project: project.folder }, cards);
+  if (instances.length === 0) await wake(resources, { home, project: project.folder }, macAddresses);
   await waitForMachines(
     running,
     machines,
@@ -101,7 +106,10 @@ const AT_KNOWN_ADDRESSES: Waiting = {
   advice: 'switch on machines that do not start by themselves',
 };
 
-/** Starts instances at each attempt: right after `off`, they still count as running, then as stopping, and refuse a start. */
+/**
+ * Tries to start the EC2 instances in every round of the wait. Right after `off`, they still count as running, and then
+ * as stopping, so a single try could be refused.
+ */
 export function onAws(instances: readonly Ec2Instance[]): Waiting {
   return {
     locate: async (machines) => withAddresses(machines, await startInstances(instances)),

@@ -1,4 +1,8 @@
-/** Takes the steps that `status` names for broken nodes, the mildest first, and examines the machines after each. */
+/**
+ * The subcommand `repair`. It takes the mildest step that a broken node needs, examines the machines again, and repeats
+ * that. The steps are: `start` Docker; `restart` it; `rejoin`, where a node discards its swarm state; and `reform`,
+ * where all nodes do. A final `up --refresh` then joins the nodes, forms the swarm or unlocks it, if that is needed.
+ */
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { Failure, firstLineOf } from '../../core/errors';
@@ -29,7 +33,8 @@ interface RepairOptions extends ScreenChoice {
   yes?: true;
 }
 
-interface Sighting {
+/** The result of one examination of all machines. */
+interface SwarmCondition {
   machines: ExaminedMachine[];
   hasLeader: boolean;
 }
@@ -46,7 +51,7 @@ async function repair(target: CommandTarget, options: RepairOptions): Promise<vo
   // Ctrl-C ends the process at once, also at a question. A machine finishes its step by itself.
   const last = await withEnvironment(target, {}, (running) =>
     running.access.lock.during('a repair', { signal: running.signal, status: printError }, () =>
-      climb(running, options),
+      takeSteps(running, options),
     ),
   );
   if (needsRun(last.machines, last.hasLeader)) {
@@ -62,24 +67,24 @@ async function repair(target: CommandTarget, options: RepairOptions): Promise<vo
 }
 
 /** Takes steps until none is left. @returns what the machines show then */
-async function climb(running: RunningEnvironment, { yes }: RepairOptions): Promise<Sighting> {
+async function takeSteps(running: RunningEnvironment, { yes }: RepairOptions): Promise<SwarmCondition> {
   const taken: Repair[] = [];
-  let sighting = await examine(running);
+  let condition = await examine(running);
   for (;;) {
-    const next = nextRepair(sighting.machines, sighting.hasLeader, taken);
-    if (!next) return sighting;
-    for (const { name, faults } of sighting.machines)
+    const next = nextRepair(condition.machines, condition.hasLeader, taken);
+    if (!next) return condition;
+    for (const { name, faults } of condition.machines)
       if (faults[0] && next.machines.includes(name)) print(`${name}: ${faults[0].cause}`);
     const consequences = consequencesOf(next, running.environment);
     if (consequences !== undefined && !yes) await confirm(running.environment, consequences);
-    if (costsQuorum(next, sighting.machines)) print('the swarm has no leader until that manager is back');
+    if (costsQuorum(next, condition.machines)) print('the swarm has no leader until that manager is back');
     const machines = await take(next, running);
     taken.push(next);
-    sighting = await examineAfter({ ...next, machines }, running);
+    condition = await examineAfter({ ...next, machines }, running);
   }
 }
 
-async function examine(running: RunningEnvironment): Promise<Sighting> {
+async function examine(running: RunningEnvironment): Promise<SwarmCondition> {
   const { nodes } = running;
   const patience = PATIENT * (await patienceFor(nodes, running));
   const { examination, managers } = examineWithManagers(nodes, running, patience);
@@ -88,18 +93,21 @@ async function examine(running: RunningEnvironment): Promise<Sighting> {
   return { machines, hasLeader: 'answer' in answer };
 }
 
-/** Waits until the managers' list shows the effect of a step, or the machines have a fault that won't pass. */
-async function examineAfter({ step, machines: names }: Repair, running: RunningEnvironment): Promise<Sighting> {
+/** Examines the machines until the step has shown its effect on each of its machines, or SETTLE_SECONDS are over. */
+async function examineAfter({ step, machines: names }: Repair, running: RunningEnvironment): Promise<SwarmCondition> {
   const end = Date.now() + SETTLE_SECONDS * 1000;
   const hasSettled = ({ inSwarm, faults, answers }: ExaminedMachine): boolean => {
+    // After `reform`, no swarm is left to notice anything. A final fault won't pass by waiting.
     if (step === 'reform' || faults.some(({ isFinal }) => isFinal)) return true;
+    // If the engine is in no swarm, the managers have to notice that it has left.
     if (faults.some(({ isOutside }) => isOutside)) return inSwarm !== 'ready' && inSwarm !== 'unreachable';
+    // A locked manager only gets ready once the final `up` unlocks it.
     return inSwarm === 'ready' || answers.engine?.swarm?.LocalNodeState === 'locked';
   };
   for (;;) {
-    const sighting = await examine(running);
-    if (Date.now() > end || sighting.machines.filter(({ name }) => names.includes(name)).every(hasSettled))
-      return sighting;
+    const condition = await examine(running);
+    if (Date.now() > end || condition.machines.filter(({ name }) => names.includes(name)).every(hasSettled))
+      return condition;
     await pause(2, running.signal);
   }
 }
@@ -116,7 +124,7 @@ function consequencesOf({ step, machines }: Repair, environment: string): string
   );
 }
 
-/** @returns the names of the machines on which the step has succeeded */
+/** Takes one step on its machines. @returns the names of the machines on which the step has succeeded */
 async function take({ step, machines }: Repair, running: RunningEnvironment): Promise<string[]> {
   const takeOn = async (name: string): Promise<string[]> => {
     const node = running.nodes.find((one) => one.name === name);
@@ -127,12 +135,12 @@ async function take({ step, machines }: Repair, running: RunningEnvironment): Pr
     return [name];
   };
   if (step === 'start' || step === 'restart') {
-    const goOn = (error: unknown): string[] => {
+    const warnAndSkip = (error: unknown): string[] => {
       printError(`warning: ${firstLineOf(error)}`);
       return [];
     };
     // At the same time, as managers may only have quorum together. After a failure, the next step may help.
-    return (await Promise.all(machines.map((name) => takeOn(name).catch(goOn)))).flat();
+    return (await Promise.all(machines.map((name) => takeOn(name).catch(warnAndSkip)))).flat();
   }
   const fix = `see what is wrong there, and continue: ${commandLine('status', running.environment)}`;
   for (const name of machines) {

@@ -11,8 +11,9 @@ export function nodesOption(): Option {
 }
 
 /**
- * Selects nodes. @param words names and roles, separated by spaces or commas; empty for all @throws Error for unknown
- * words
+ * Selects the nodes that `--nodes` names.
+ * @param words names and roles, separated by spaces or commas; empty for all
+ * @throws Error for unknown words
  */
 export function selectNodes(targets: readonly StoredNode[], words: string): StoredNode[] {
   const wanted = words.split(/[\s,]+/).filter(Boolean);

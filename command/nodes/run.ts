@@ -1,3 +1,4 @@
+/** The subcommand `run`: runs a shell command as root on the nodes, in parallel, and prints each node's output. */
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { usageError } from '../../core/errors';

@@ -7,7 +7,7 @@ import { remoteCommand, SPLIT_WARNING } from '../terminal/remote-command';
 import { runWithStdio, type TtyOptions, withTtyOption } from '../terminal/stdio';
 import { nodeNamed } from './run-on';
 
-/** sudo stays in the folder of the user who has logged in. */
+/** Starts root's shell in root's home folder. Without `cd`, sudo would stay in that of the user who has logged in. */
 const LOGIN_SHELL = 'cd; exec "${SHELL:-/bin/sh}" -l';
 
 interface SshOptions extends TtyOptions {

@@ -1,3 +1,7 @@
+/**
+ * The subcommand `update`: lists the pending updates of the nodes' operating systems, names the services that will
+ * pause, and then has operations/update/ install the updates under the swarm's lock.
+ */
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { Failure, messageOf } from '../../core/errors';
@@ -37,12 +41,12 @@ export function addUpdate(program: Command): void {
         await withEnvironment(target, { signal }, async (running) => {
           const chosen = selectNodes(running.nodes, nodes);
           await running.requireOwnSwarm();
-          const found = await findUpdates(running.access, chosen, signal);
-          console.log(updatesTable(found));
-          await announceDowntime(running, found);
+          const checked = await findUpdates(running.access, chosen, signal);
+          console.log(updatesTable(checked));
+          await announceDowntime(running, checked);
           const isDone = check
-            ? found.every(hasSucceeded)
-            : await running.withLock('an update of the machines', () => update(running, found));
+            ? checked.every(hasSucceeded)
+            : await running.withLock('an update of the machines', () => update(running, checked));
           if (!isDone) process.exitCode = 1;
         });
       } catch (error) {
@@ -56,8 +60,8 @@ export function addUpdate(program: Command): void {
 }
 
 /** Names the services that will wait for their nodes, while the user can still choose another time. */
-async function announceDowntime(running: RunningEnvironment, found: readonly UpdateResult[]): Promise<void> {
-  const names = new Set(found.filter(needsUpdate).map(({ name }) => name));
+async function announceDowntime(running: RunningEnvironment, checked: readonly UpdateResult[]): Promise<void> {
+  const names = new Set(checked.filter(needsUpdate).map(({ name }) => name));
   if (names.size === 0) return;
   const { access, nodes: all, managers, quietly: context, signal } = running;
   try {
@@ -74,10 +78,12 @@ async function announceDowntime(running: RunningEnvironment, found: readonly Upd
 }
 
 /** Updates the nodes that need it. @returns true if all nodes are up to date now */
-async function update(running: RunningEnvironment, found: readonly UpdateResult[]): Promise<boolean> {
+async function update(running: RunningEnvironment, checked: readonly UpdateResult[]): Promise<boolean> {
   const { access, nodes: all, managers, machineOf, signal } = running;
   const interrupted = await nodesLeftDrained(running);
-  const due = new Set(found.filter((node) => needsUpdate(node) || interrupted.has(node.name)).map(({ name }) => name));
+  const due = new Set(
+    checked.filter((node) => needsUpdate(node) || interrupted.has(node.name)).map(({ name }) => name),
+  );
   const log = machineLog(all);
   for (const name of interrupted)
     if (due.has(name)) log(name, 'was left drained by an interrupted update, so it is updated first');
@@ -88,9 +94,9 @@ async function update(running: RunningEnvironment, found: readonly UpdateResult[
   for (const result of results) if ('failure' in result) console.error(`error: ${messageOf(result.failure)}`);
   const updated = results.filter(hasSucceeded);
   const rebooted = updated.filter(({ updates }) => updates.rebootFor.length > 0);
-  const failed = [...found, ...results].filter((node) => !hasSucceeded(node)).length;
+  const failed = [...checked, ...results].filter((node) => !hasSucceeded(node)).length;
   console.log(
-    `\n${updated.length} of ${found.length} nodes updated, ${rebooted.length} of them rebooted; ${failed} failed${heldBackNote([...found, ...results])}`,
+    `\n${updated.length} of ${checked.length} nodes updated, ${rebooted.length} of them rebooted; ${failed} failed${heldBackNote([...checked, ...results])}`,
   );
   return failed === 0;
 }
@@ -112,19 +118,19 @@ function needsUpdate(node: UpdateResult): boolean {
 }
 
 /** Returns a line for each node: how many packages have newer versions, and why it has to reboot; then the errors. */
-export function updatesTable(found: readonly UpdateResult[]): string {
-  const errors = found.flatMap((node) => (hasSucceeded(node) ? [] : [`error: ${messageOf(node.failure)}`]));
-  return [align(found.map((node) => [node.name, ...updateCells(node)])), ...errors].join('\n');
+export function updatesTable(checked: readonly UpdateResult[]): string {
+  const errors = checked.flatMap((node) => (hasSucceeded(node) ? [] : [`error: ${messageOf(node.failure)}`]));
+  return [align(checked.map((node) => [node.name, ...updateCells(node)])), ...errors].join('\n');
 }
 
 function updateCells(node: UpdateResult): string[] {
   if (!hasSucceeded(node)) return ['unknown'];
   const { packages, rebootFor, heldBack = [] } = node.updates;
-  const held = heldBack.length > 0 ? [`held back: ${shortList(heldBack)}`] : [];
-  if (packages.length + rebootFor.length + held.length === 0) return ['up to date'];
+  const heldBackCells = heldBack.length > 0 ? [`held back: ${shortList(heldBack)}`] : [];
+  if (packages.length + rebootFor.length + heldBackCells.length === 0) return ['up to date'];
   const count =
     packages.length === 0 ? 'nothing to install' : `${packages.length} package${packages.length === 1 ? '' : 's'}`;
-  return [count, rebootFor.length > 0 ? `reboots for ${shortList(rebootFor)}` : 'no reboot', ...held];
+  return [count, rebootFor.length > 0 ? `reboots for ${shortList(rebootFor)}` : 'no reboot', ...heldBackCells];
 }
 
 /** Returns the end of the last line, which names the packages that are still outdated; empty if there are none. */
