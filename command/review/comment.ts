@@ -9,20 +9,20 @@ import { effectsOf } from './effects';
 import { codeBlock, md } from './markdown';
 import { type Plan, type ResourceChange } from './plan';
 
-/** Plans of an environment at two revisions. */
+/** What a pull request does to one environment: the plan of the update, and what changes in its file. */
 export interface Reviewed extends Plan {
   environment: string;
   /** Errors of the preview at the earlier revision. */
   baseErrors?: readonly string[];
-  /** Places in the environment file whose value changed. */
+  /** Paths of the settings whose value changed, such as `backup.repository`. */
   settings?: readonly string[];
-  /** Places in the environment file whose encrypted value changed. */
+  /** Paths of the settings whose encrypted value changed. */
   secrets?: readonly string[];
   /** Settings whose environment variable isn't set, so that the plan lacks their changes. */
   unset?: readonly Reference[];
   /** True if the environment file was deleted. */
   isForgotten?: boolean;
-  /** For a guest that wasn't previewed, the target whose state that would need. */
+  /** Set for a guest that wasn't previewed: its `target`, the environment whose state the preview would need. */
   unreadTarget?: string;
 }
 
@@ -43,16 +43,22 @@ export function failedBefore({ errors, baseErrors = [] }: Pick<Reviewed, 'errors
   return errors.length > 0 && isDeepStrictEqual(errors, baseErrors);
 }
 
+/** Orders the sections: first the previews that this change breaks, then the working ones, then those broken before. */
+function rank(reviewed: Reviewed): number {
+  if (failedBefore(reviewed)) return 2;
+  return reviewed.errors.length > 0 ? 0 : 1;
+}
+
+function needsSection({ errors, changes, settings = [], unset = [], isForgotten, unreadTarget }: Reviewed): boolean {
+  if (isForgotten || unreadTarget !== undefined) return true;
+  return errors.length + changes.length + settings.length + unset.length > 0;
+}
+
+/** Returns the comment, with a section for each affected environment. The sections share its maximum length. */
 export function renderComment(reviewed: readonly Reviewed[]): string {
-  const rank = (one: Reviewed): number => (failedBefore(one) ? 2 : Number(one.errors.length === 0));
   const environments = reviewed
     .map((one) => ({ ...one, changes: one.errors.length > 0 ? [] : worthShowing(one.changes) }))
-    .filter(
-      ({ errors, changes, settings = [], unset = [], isForgotten, unreadTarget }) =>
-        errors.length + changes.length + settings.length + unset.length > 0 ||
-        unreadTarget !== undefined ||
-        isForgotten,
-    )
+    .filter(needsSection)
     .sort((one, other) => rank(one) - rank(other));
   if (environments.length === 0) return `${TITLE}\n\nNothing: no environment changes.\n`;
   let room = LONGEST - TITLE.length;
@@ -77,6 +83,7 @@ export function renderFailure(message: string): string {
   return `${TITLE}\n\n❓ **Unknown**: the review failed\n\n${errorBlock([message])}\n`;
 }
 
+/** Returns an environment's section without the collapsed block: its title, and its errors or effects. */
 function headOf({
   environment,
   errors,
@@ -115,9 +122,9 @@ function headOf({
 }
 
 function unknownLine(unset: readonly Reference[]): string {
-  const places = unset.map(({ keys }) => pathText(keys));
+  const paths = unset.map(({ keys }) => pathText(keys));
   const variables = [...new Set(unset.map(({ variable }) => variable))];
-  return md`- ❓ **Unknown**: whether ${places} will change; not set here: ${variables}`;
+  return md`- ❓ **Unknown**: whether ${paths} will change; not set here: ${variables}`;
 }
 
 function errorBlock(errors: readonly string[]): string {

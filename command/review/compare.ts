@@ -1,6 +1,8 @@
 /**
- * Plans an update without a state. It takes the earlier revision as deployed, and lets the provider compare each resource
- * with the later one, by the same `diff` and `describe` as in a real preview.
+ * Plans an update without Pulumi's state, for `review` of a pull request. It gets the resources that two revisions of
+ * the project declare. For each resource of the earlier revision, it makes up the state that a deployment would have
+ * left. The provider then compares that with the later revision, by the same `diff` and `describe` as in a real
+ * preview.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { Agreements } from '../../core/agreements';
@@ -18,24 +20,28 @@ import { type AnyResource, type Diff } from '../../provider/protocol/resource';
 import { provider } from '../../provider/provider';
 import { ofType, type Plan, type PlannedResource, type ResourceChange, type Resources } from './plan';
 
-/** Stands for what only a deployment finds out, such as ids and host keys. It is the same in both revisions. */
-const FOUND = '[unknown]';
+/**
+ * Replaces the values that only a deployment finds out, such as ids and host keys. The provider takes Pulumi's UNKNOWN
+ * for a change, but this text is the same in both revisions.
+ */
+const PLACEHOLDER = '[unknown]';
 
-/** Inputs of a stack that come from files, so that they can't be taken as unchanged while they are unknown. */
+/** Inputs of a stack that come from files. If one is unknown, it gets no placeholder, as its files may have changed. */
 const CONTENTS = ['model', 'configs', 'secrets'];
 
-/** What a deployment would have found on new machines, where `diff` needs more than {@link FOUND}. */
-const ASSUMED: Readonly<Record<string, (inputs: PropertyMap) => PropertyMap>> = {
+/** Outputs that a deployment to new machines would have, where `diff` needs more than {@link PLACEHOLDER}. */
+const ASSUMED_OUTPUTS: Readonly<Record<string, (inputs: PropertyMap) => PropertyMap>> = {
   'swarm:index:Cluster': () => mapValues(cluster.echoed, (setting) => (setting as { default?: Value }).default),
   'swarm:index:Engine': ({ version }) => ({ installedVersion: version, daemonFile: withLogRotation({}) }),
   'swarm:index:Host': () => ({ found: {} }),
   'swarm:index:Node': () => ({ state: 'ready' }),
-  'swarm:index:Stack': () => ({ deployed: { [FOUND]: {} }, data: '[]' }),
+  'swarm:index:Stack': () => ({ deployed: { [PLACEHOLDER]: {} }, data: '[]' }),
 };
 
 /** These types compare their inputs with the state of the machines, which a review doesn't know. */
 const OBSERVERS = ['swarm:index:Preflight', 'swarm:index:HostKey'];
 
+/** These types have the input `members`, the list of all nodes. */
 const NEED_MEMBERS = ['swarm:index:Host', 'swarm:index:PortFilter'];
 
 /** Returns the plan of an update from one revision to the other. Changes that the provider refuses are its errors. */
@@ -53,6 +59,7 @@ export function planBetween(earlier: Resources, later: Resources): Plan {
       changes.push({ kind: 'add', resource, diff: {}, lines: [] });
       continue;
     }
+    // The provider's implementation of the type; undefined for OBSERVERS, and for the types of other providers.
     const kind = resources.find(({ token }) => token === resource.type && !OBSERVERS.includes(token));
     const mask = maskFor(
       urn,
@@ -70,7 +77,7 @@ export function planBetween(earlier: Resources, later: Resources): Plan {
   return { before, after, changes, errors, warnings: [] };
 }
 
-/** Tells each host of the others, as the preflight does in a real run. */
+/** Adds the input `members` from the declared nodes. In a real run, the preflight provides that list. */
 function withMembers(resources: Resources): Resources {
   const nodes = ofType(resources, 'Node').sort((one, other) => (one.name < other.name ? -1 : 1));
   const members = nodes.map(({ name, inputs: { address } }): PropertyMap => ({ name, address }));
@@ -90,12 +97,14 @@ function askProvider(
     ...(kind.stateEncoding?.decode(inputs) ?? inputs),
   });
   const [earlier, later] = [decoded(before), decoded(resource)];
-  // For example an address that was detected, and is now declared: it may be the same, so it must not be refused.
+  // Inputs that are unknown in only one revision, such as an address that was detected and is now declared. The value
+  // may be the same, so the provider must not refuse it: it sees the later value on both sides. They are still listed
+  // as updates.
   const undecided = Object.keys(later).filter((key) => (earlier[key] === UNKNOWN) !== (later[key] === UNKNOWN));
-  const inputs = settled({ ...earlier, ...Object.fromEntries(undecided.map((key) => [key, later[key]])) });
-  const news = settled(later);
+  const inputs = comparableInputs({ ...earlier, ...Object.fromEntries(undecided.map((key) => [key, later[key]])) });
+  const news = comparableInputs(later);
   const old = {
-    id: FOUND,
+    id: PLACEHOLDER,
     inputs: mapValues(inputs, (value) => (value === UNKNOWN ? undefined : value)),
     outputs: { ...outputsOf(kind, inputs), format: FORMAT },
   };
@@ -106,7 +115,8 @@ function askProvider(
     secretPaths,
     warn: () => undefined,
   });
-  // A setting of a service is unknown as a whole if it contains the digest of an image.
+  // A setting of a service is unknown as a whole if it contains the digest of an image, so the provider can miss its
+  // change. If it has found none, the inputs that the compose model is made from are compared instead.
   if (Object.keys(changes).length === 0 && containsUnknown(later.model)) {
     undecided.push(...COMPOSE_INPUTS.filter((key) => !isDeepStrictEqual(earlier[key], later[key])));
   }
@@ -122,23 +132,23 @@ function askProvider(
 
 /** Returns the outputs that a deployment of the inputs would have left in the state. */
 function outputsOf(kind: AnyResource, inputs: PropertyMap): PropertyMap {
-  const assumed = ASSUMED[kind.token]?.(inputs) ?? {};
+  const assumed = ASSUMED_OUTPUTS[kind.token]?.(inputs) ?? {};
   return mapValues(kind.preview(inputs) as PropertyMap, (value, key) =>
-    asFound(value === UNKNOWN ? (assumed[key] ?? value) : value),
+    withPlaceholders(value === UNKNOWN ? (assumed[key] ?? value) : value),
   );
 }
 
-/** Replaces unknown inputs, which a provider would take for changes. Shared managers aren't in a plan, and stay unknown. */
-function settled(inputs: PropertyMap): PropertyMap {
+/** Puts placeholders into unknown inputs. CONTENTS stay unknown, and so does `managers`, which a plan may lack. */
+function comparableInputs(inputs: PropertyMap): PropertyMap {
   return mapValues(inputs, (value, key) =>
-    value === UNKNOWN && [...CONTENTS, 'managers'].includes(key) ? value : asFound(value),
+    value === UNKNOWN && [...CONTENTS, 'managers'].includes(key) ? value : withPlaceholders(value),
   );
 }
 
-function asFound(value: Value | undefined): Value | undefined {
-  if (value === UNKNOWN) return FOUND;
-  if (Array.isArray(value)) return value.map((entry) => asFound(entry) ?? null);
-  return isRecord(value) ? mapValues(value, asFound) : value;
+function withPlaceholders(value: Value | undefined): Value | undefined {
+  if (value === UNKNOWN) return PLACEHOLDER;
+  if (Array.isArray(value)) return value.map((entry) => withPlaceholders(entry) ?? null);
+  return isRecord(value) ? mapValues(value, withPlaceholders) : value;
 }
 
 /** Counts every input that differs as a change, as no provider can be asked. */

@@ -24,11 +24,12 @@ export async function reportDrift({ project, environment }: CommandTarget): Prom
   const unset = unsetIn(project.folder, environment);
   const env = { ...process.env, ...substitutesVariable(unset, { project, environment }) };
   const refreshed = await preview(project.folder, environment, ['--refresh'], env);
-  // A preview without a refresh only tells which changes and warnings come from the program itself.
+  // A second preview, without a refresh, shows which of the changes and warnings come from the files and not from the
+  // machines. It is skipped if there are none.
   const isQuiet = refreshed.changes.length === 0 && refreshed.warnings.length === 0;
   const stored = isQuiet ? refreshed : await preview(project.folder, environment, [], env);
   const { lines, unknown } = findDrift(stored, refreshed);
-  // No reason for status 2: a change by hand is a difference from the deployed value.
+  // An unset variable is no reason for status 2: the deployed value stands in for it, so manual changes still show.
   for (const { keys, variable } of unset)
     console.log(`${pathText(keys)}: unknown, as ${variable} is not set; the swarm is compared with what was deployed`);
   const note = stored.changes.length > 0 ? ['This includes changes that have not been deployed yet.'] : [];
@@ -62,6 +63,7 @@ export function findDrift(stored: Plan, refreshed: Plan): Drift {
       unknown: [withFix('its state is empty', 'run this where it was deployed, or set PULUMI_BACKEND_URL')],
     };
   }
+  // A refresh sets the output `areOff` of Preflight if it finds all managers off.
   if (refreshed.changes.some(({ diff }) => 'areOff' in diff)) {
     return {
       lines: [],

@@ -1,4 +1,7 @@
-/** Describes what the changes of an environment mean for the swarm, most important first, as lines of Markdown. */
+/**
+ * For the pull request comment of `review`: turns the changed resources of a preview into their effects on the swarm,
+ * such as "**Nodes that join**: `node4`". Each effect is a line of Markdown, and the most important ones come first.
+ */
 import { describePorts, type Exposure, newlyOpen } from '../../core/hosts/published-ports';
 import { stackEncoding } from '../../core/state/stack-encoding';
 import { serviceNameOf } from '../../core/swarm/data/volumes/switches';
@@ -29,6 +32,7 @@ function is(type: string, ...kinds: ResourceChange['kind'][]): Test {
   return ({ resource, kind }) => resource.type === `swarm:index:${type}` && kinds.includes(kind);
 }
 
+/** Matches the updates that set a property of a node to a value, such as `role` to `manager`. */
 function nodeGets(property: string, value: string): Omit<Group, 'line'> {
   return {
     property,
@@ -67,9 +71,10 @@ const GROUPS: readonly Group[] = [
   { has: is('Stack', 'delete'), line: (names) => md`**Removed stacks**, with all of their services: ${names}` },
 ];
 
+/** The verbs for the changes that no other line describes. */
 const OTHERS = { delete: 'deleted', replace: 'replaced', update: 'changed', add: 'created' };
 
-/** Accounts for every change: one whose effect isn't known here is named as it is. */
+/** Returns lines that cover every change. A resource whose effect isn't known here is listed by its type and name. */
 export function effectsOf({ before, after, changes: all }: Pick<Plan, 'before' | 'after' | 'changes'>): string[] {
   const changes = all.filter((change) => !goesWithItsNode(change, all));
   const stacks = changes.filter((change) => is('Stack', 'update')(change) && Object.keys(change.diff).length > 0);
@@ -88,12 +93,12 @@ export function effectsOf({ before, after, changes: all }: Pick<Plan, 'before' |
   ];
 }
 
+/** True if the lines of GROUPS describe the whole change: one of them does, or each changed property has a line. */
 function isInGroups(change: ResourceChange): boolean {
   const covered = GROUPS.filter(({ has }) => has(change)).map(({ property }) => property);
-  return (
-    covered.includes(undefined) ||
-    (covered.length > 0 && Object.keys(change.diff).every((path) => covered.includes(path)))
-  );
+  if (covered.length === 0) return false;
+  if (covered.includes(undefined)) return true;
+  return Object.keys(change.diff).every((path) => covered.includes(path));
 }
 
 /** Returns true for the host, engine and so on of a node that joins or leaves. */
@@ -107,7 +112,8 @@ function goesWithItsNode({ kind, resource }: ResourceChange, changes: readonly R
 }
 
 function resourceNames(changes: readonly ResourceChange[]): string[] {
-  // A host has a second resource, `n1-members`, and an image one for each node, `n1/web`.
+  // A host's second resource, `n1-members`, is listed as `n1`. An image's resource on a node, `n1/web`, is listed as
+  // `web`.
   const names = changes.map(({ resource: { type, name } }) =>
     name.replace(type.endsWith(':Host') ? /-members$/ : /^.*\//, ''),
   );
@@ -117,6 +123,7 @@ function resourceNames(changes: readonly ResourceChange[]): string[] {
 function restartsDocker(change: ResourceChange): boolean {
   const { before, resource, diff } = change;
   if (!before || !is('Engine', 'update')(change)) return false;
+  // An engine only gets a rank in the rolling update if its change stops containers.
   return (
     expectedRank(before.outputs as unknown as EngineOutputs, resource.inputs as unknown as EngineInputs, diff) !==
     undefined
@@ -164,7 +171,7 @@ function managerLines(before: Resources, after: Resources): string[] {
   ];
 }
 
-/** Lists ports, volumes and networks that move to another stack. */
+/** Lists ports, volumes and networks that move to another stack. Each has a Claim resource that names its stack. */
 function handoverLines(before: Resources, after: Resources): string[] {
   const claims = (resources: Resources): Map<string, string> =>
     new Map(

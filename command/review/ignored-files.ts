@@ -1,4 +1,7 @@
-/** Corrects the errors of a review for files that exist, but that its copies lack because git ignores them. */
+/**
+ * `review` can preview copies of the project, which lack the files that git ignores. An error such as `.env: no such
+ * file` would puzzle a user who has that file, so it is reworded to name the real cause.
+ */
 
 const MISSING_FILE = /(?<=^|: )([^:\n]+): no such file$/gm;
 

@@ -1,4 +1,4 @@
-/** What a preview plans to do, as read from Pulumi's output. */
+/** Reads Pulumi's output of a preview into a `Plan`, the form in which `review` and `drift` work with it. */
 import { isRecord } from '../../core/records';
 import { nameOf, typeOf } from '../../core/state/urn';
 import { SIGNATURE_KEY, type PropertyMap, type PropertyPath } from '../../core/state/values';
@@ -12,7 +12,7 @@ export interface PlannedResource {
   type: string;
   name: string;
   inputs: PropertyMap;
-  /** Empty unless it exists. */
+  /** Empty for a resource that doesn't exist yet. */
   outputs: PropertyMap;
   /** Paths of the inputs that must not be shown. */
   secretPaths: ReadonlySet<PropertyPath>;
@@ -75,19 +75,21 @@ interface SavedPlan {
 
 /** Returns the resources in the file of `pulumi preview --save-plan --show-secrets`, made with an empty state. */
 export function readSavedPlan(text: string): Resources {
+  // The file has each secret as an object with SIGNATURE_KEY, whose `plaintext` is JSON. `decode` wants it as `value`.
   const parse = (json: string): unknown =>
     JSON.parse(json, (_, value: unknown) =>
       isRecord(value) && SIGNATURE_KEY in value && typeof value.plaintext === 'string'
         ? { ...value, value: parse(value.plaintext) }
         : value,
     );
-  const planned = Object.entries((parse(text) as SavedPlan).resourcePlans).flatMap(([urn, { goal }]) =>
-    // Previews don't show default providers, whose inputs are the whole environment file.
-    goal?.custom && !/::pulumi:providers:\w+::default(_\w+)?$/.test(urn)
-      ? [[urn, resourceOf(urn, { inputs: goal.inputDiff.adds })] as const]
-      : [],
-  );
-  return new Map(planned);
+  const resources = new Map<string, PlannedResource>();
+  for (const [urn, { goal }] of Object.entries((parse(text) as SavedPlan).resourcePlans)) {
+    // Default providers are left out, as in other previews. Their inputs are the whole environment file.
+    const isDefaultProvider = /::pulumi:providers:\w+::default(_\w+)?$/.test(urn);
+    // With an empty state, all inputs are additions.
+    if (goal?.custom && !isDefaultProvider) resources.set(urn, resourceOf(urn, { inputs: goal.inputDiff.adds }));
+  }
+  return resources;
 }
 
 function resourceOf(urn: string, { inputs, outputs }: Partial<StepState>): PlannedResource {

@@ -1,4 +1,4 @@
-/** Runs `preview` in a process of its own, and parses its output. */
+/** For `review` and `drift`: runs this command's `preview` in a child process, and parses its output. */
 import { execFile } from 'node:child_process';
 import { readFileSync, realpathSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
@@ -29,7 +29,8 @@ export async function preview(
   env = process.env,
 ): Promise<Plan> {
   const words = ['preview', environment, '--', ...PREVIEW_OPTIONS, ...options];
-  // A clone runs the command of the revision itself, which installs that revision's packages.
+  // The npm package starts itself. A git clone of pulumi-swarm starts the script of the previewed revision instead,
+  // which installs that revision's packages.
   const [program, args] = isPackaged()
     ? [process.execPath, [path.join(home, 'command/pulumi-swarm.js'), ...words]]
     : [path.join(cwd, 'setup/command'), words];
@@ -44,10 +45,10 @@ export async function preview(
 }
 
 /**
- * Returns the resources that an environment declares, with their secrets: Pulumi's JSON shows every secret as the same
- * text, which would hide a changed env file.
+ * Returns the resources that an environment declares, as `after`, with their secrets. It reads them from a saved plan,
+ * as Pulumi's JSON shows every secret as the same text, which would hide a changed env file.
  * @param copy a copy of the project without a state, in a folder that only this user can read
- * @param unset its references whose variables aren't set
+ * @param unset the settings that refer to an environment variable that isn't set
  */
 export async function declaredIn(copy: string, environment: string, unset: readonly Reference[]): Promise<Plan> {
   const kept = Object.entries(process.env).filter(([name]) => !STATE_VARIABLES.test(name));
@@ -60,7 +61,7 @@ export async function declaredIn(copy: string, environment: string, unset: reado
   const file = path.join(copy, SAVED_PLAN);
   try {
     const { errors } = await preview(copy, environment, ['--show-secrets', `--save-plan=${SAVED_PLAN}`], env);
-    // Errors of two copies have to be comparable.
+    // The copy's path is removed from the errors, so that those of two copies can be compared.
     if (errors.length > 0) return { ...NO_PLAN, errors: errors.map((error) => error.replaceAll(`${copy}/`, '')) };
     return { ...NO_PLAN, after: readSavedPlan(readFileSync(file, 'utf8')) };
   } finally {

@@ -1,4 +1,8 @@
-/** What CI needs for the previews of pull requests, besides `up --like` and `down --like`. */
+/**
+ * The subcommand `previews`. A preview is here a temporary environment for a pull request, such as `pr-12`, which CI
+ * creates with `up --like` and deletes with `down --like`. These subcommands post its URLs, and list the ones to
+ * delete.
+ */
 import type { Command } from 'commander';
 import { Project } from '../project/project';
 import { readProjectFile } from '../project/pulumi/settings';

@@ -1,7 +1,9 @@
 /**
- * Describes the effects of the current changes on each environment, as a pull request comment in Markdown.
- * With a shared backend, the preview is that of `preview`. Otherwise both revisions are previewed with an empty state and
- * compared, which needs no secrets.
+ * The subcommand `review`: describes what a branch changes in each environment, as a pull request comment in Markdown.
+ *
+ * If the state is in a shared backend, it previews the current files against that state. Otherwise it copies the
+ * project twice, as it is now and as it was where the branch forked. It previews both copies with an empty state, which
+ * needs no secrets, and compares the results (compare.ts).
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -48,9 +50,10 @@ async function withoutState(
       return { ...plan, errors: plan.errors.map((error) => withIgnoredFiles(error, isIgnored)) };
     };
     const reviewed: Reviewed[] = [];
-    // Environments that git ignores are no part of the change.
+    // The copy lacks the environment files that git ignores, so those environments are skipped.
     for (const environment of environmentsIn(work).filter((name) => environments.includes(name))) {
       const { target }: { target?: unknown } = { ...settingsOf(environment, filesIn(work)) };
+      // A guest can't be previewed without the state of its owner.
       if (typeof target === 'string') {
         reviewed.push({ environment, ...NO_PLAN, unreadTarget: target });
         continue;
@@ -74,6 +77,7 @@ async function review(project: Project, revision: string, hasState: boolean): Pr
   const fork = repository.forkPoint(revision);
   const changed = repository.changedSince(fork);
   const affected = affectedBy(changed, environmentsIn(folder));
+  // Environments whose file was deleted.
   const forgotten = environmentsAmong(changed).filter((name) => !affected.includes(name));
   const previewed = await (hasState ? withState(project, affected) : withoutState(repository, fork, affected));
   const withSettings = (one: Reviewed): Reviewed => {
@@ -94,7 +98,7 @@ async function review(project: Project, revision: string, hasState: boolean): Pr
 
 /**
  * Writes the comment to the file in the variable OUTPUT, or to standard output. The exit status is 1 if a preview fails,
- * unless it did so before and MAY_FAIL names its environment.
+ * unless it also fails without this change, and the variable MAY_FAIL names its environment.
  */
 export async function writeReview(project: Project, revision: string, ignoresState: boolean): Promise<void> {
   await project.setUp();

@@ -1,4 +1,7 @@
-/** Copies a repository at two revisions to folders in which environments can be previewed without secrets. */
+/**
+ * The work with git for `review`: finds the files that a branch has changed, and copies two revisions of the project to
+ * folders in which environments can be previewed without secrets.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -97,7 +100,7 @@ export function affectedBy(files: readonly string[], environments: readonly stri
  * Prepares a copy for previews: links its packages, and removes the need for a passphrase from its environment files.
  */
 export function prepareCopy(copy: string, packages: string): void {
-  // Permissions count for the tag of an image, and git only stores whether a file is executable.
+  // Gives both copies the same permissions. They count for the tag of an image, and git only stores the executable bit.
   execFileSync('chmod', ['-R', 'u=rwX,go=rX', copy]);
   const lockOf = (folder: string): string => {
     const file = path.join(folder, 'package-lock.json');
@@ -105,7 +108,7 @@ export function prepareCopy(copy: string, packages: string): void {
   };
   const modules = path.join(packages, 'node_modules');
   if (existsSync(modules) && lockOf(copy) === lockOf(packages)) symlinkSync(modules, path.join(copy, 'node_modules'));
-  // In a clone, setup/command installs them.
+  // Other packages have to be installed. In a git clone of pulumi-swarm, setup/command does that by itself.
   else if (isPackaged()) installPackages(copy);
   for (const name of environmentsIn(copy)) {
     const file = path.join(copy, `Pulumi.${name}.yaml`);
@@ -116,9 +119,11 @@ export function prepareCopy(copy: string, packages: string): void {
 }
 
 function installPackages(copy: string): void {
-  // The revision may be older than the project's .npmrc.
+  // npm 12 needs a permission to install pulumi-swarm from git or a URL. It is passed as an option, as the revision may
+  // be older than the project's .npmrc.
   const permission = npmPermission(copy);
-  // From git, the package is built by a script. The preview runs the revision's code in any case.
+  // Scripts only run for a package from git, which a script has to build. That adds no risk, as the preview runs the
+  // revision's code in any case.
   const options = [
     ...(permission === 'allow-git' ? [] : ['--ignore-scripts']),
     '--no-audit',
@@ -127,7 +132,7 @@ function installPackages(copy: string): void {
   execFileSync('npm', ['ci', ...options], { cwd: copy, stdio: 'pipe' });
 }
 
-/** Keys that may be encrypted and whose value is checked, with a beginning that passes the check. */
+/** Settings that may be encrypted, and whose value is validated. Their hash gets this prefix, so that it is valid. */
 const PREFIXES: Readonly<Record<string, string>> = {
   onFailure: 'https://',
   onSuccess: 'https://',
@@ -144,6 +149,7 @@ export function withoutEncryption(text: string): string {
   for (const key of ENCRYPTION_KEYS) document.delete(key);
   visit(document, {
     Map(_, { items }, parents) {
+      // Pulumi writes an encrypted value as a mapping with the single key `secure`.
       const [only] = items;
       if (items.length !== 1 || !only || !isScalar(only.key) || only.key.value !== 'secure') return undefined;
       const encrypted = isScalar(only.value) ? String(only.value.value) : '';

@@ -1,4 +1,7 @@
-/** Finds out what a changed property of a stack does to its services. */
+/**
+ * For the pull request comment of `review`: turns the changed properties of a Stack resource into their effects on its
+ * services. For example, `model.services.web.image` becomes "**New tasks** for `web` in stack `shop`".
+ */
 import { effectOf } from '../../core/compose/diff';
 import { hasSchedule, uses } from '../../core/compose/diff/describe';
 import { isRecord } from '../../core/records';
@@ -31,9 +34,11 @@ export function serviceLines({ resource, diff }: ResourceChange): string[] {
   const effects = Object.entries(diff).map(([path, { kind }]): ServiceEffect => {
     const [input] = keysOf(path);
     if (input === 'pull' || input === 'rebalance' || input === 'volumes') return [input, [path]];
-    const place = path.replace(/^model\./, '');
-    const isOfCompose = place !== path || input === 'configs' || input === 'secrets';
-    return (isOfCompose ? effectAt(keysOf(place), kind, services) : undefined) ?? ['other', [place]];
+    // The input `model` is the parsed compose file. `configs` and `secrets` have the same keys as its sections.
+    const composePath = path.replace(/^model\./, '');
+    const isOfCompose = composePath !== path || input === 'configs' || input === 'secrets';
+    const effect = isOfCompose ? effectAt(keysOf(composePath), kind, services) : undefined;
+    return effect ?? ['other', [composePath]];
   });
   return Object.entries(LINES).flatMap(([effect, line]) => {
     const names = new Set(effects.flatMap(([one, affected]) => (one === effect ? affected : [])));
@@ -41,7 +46,10 @@ export function serviceLines({ resource, diff }: ResourceChange): string[] {
   });
 }
 
-/** @param keys a place in the compose file */
+/**
+ * Returns the effect of one change, with the services that it affects; undefined if it belongs under "Other changes".
+ * @param keys a path in the compose file, such as `['services', 'web', 'image']`
+ */
 function effectAt(
   keys: string[],
   kind: PropertyChange['kind'],
@@ -50,10 +58,12 @@ function effectAt(
   const [section = '', name, ...inside] = keys;
   if (name === undefined) return undefined;
   const effect = effectOf({ keys, kind });
+  // A changed network, volume, config or secret affects the services that use it.
   if (section !== 'services') {
     const users = Object.entries(services).filter(([, service]) => uses(service, section, name));
     return effect === 'restartsTasks' && users.length > 0 ? [effect, users.map(([user]) => user)] : undefined;
   }
+  // A whole service is added or deleted.
   if (inside.length === 0) return kind === 'update' ? undefined : [kind, [name]];
   if (effect !== 'replacesService' && hasSchedule(services[name])) return ['nextRun', [name]];
   if (inside.join('.') === 'deploy.replicas') return ['scaled', [name]];

@@ -1,4 +1,7 @@
-/** Compares two revisions of an environment. Some settings change no resource, and only affect later commands. */
+/**
+ * Compares two revisions of an environment file, for `review`. A preview alone would miss the settings that change no
+ * resource, and only affect later commands.
+ */
 import { valueAt } from '../../config/file/edit';
 import { encryptedPaths } from '../../config/file/encrypted';
 import { environmentIn, parseEnvironmentFile } from '../../config/file/environment-file';
@@ -9,21 +12,21 @@ import { diffTrees } from '../../core/compose/diff';
 import { hasCode } from '../../core/errors';
 import { isRecord } from '../../core/records';
 
-/** Lists the places of settings that are added, changed or removed, without their values. */
+/** Lists the paths of the settings that are added, changed or removed, such as `backup.repository`. */
 export function changedSettings(before: object, after: object): string[] {
   const changes = diffTrees(before, after, () => true);
   return changes.map(({ keys }) => pathText(keys).replace(/\.secure$/, ''));
 }
 
-/** Lists the references of an environment whose variables aren't set in this process. */
+/** Lists the settings that refer to an environment variable (`fromEnvironment`) that isn't set in this process. */
 export function unsetIn(folder: string, environment: string): Reference[] {
   return unsetReferences(settingsOf(environment, filesIn(folder)), process.env);
 }
 
-/** Lists places whose encrypted value is new or has changed. */
+/** Lists the paths of the settings whose encrypted value is new or has changed. */
 export function changedSecrets(before: object, after: object): string[] {
   const old = secretsIn(before);
-  return [...secretsIn(after)].filter(([place, encrypted]) => old.get(place) !== encrypted).map(([place]) => place);
+  return [...secretsIn(after)].filter(([path, encrypted]) => old.get(path) !== encrypted).map(([path]) => path);
 }
 
 function secretsIn(settings: object): Map<string, string> {

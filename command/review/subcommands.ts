@@ -32,7 +32,7 @@ export function addReview(program: Command): void {
   addPreviews(program);
 }
 
-/** Status 1 stands for a finding, so a failure has status 2. */
+/** Prints an error, and sets exit status 2. Status 1 is taken: it means that drift or a failing preview was found. */
 function reportUnknown(error: unknown): void {
   console.error(`error: ${messageOf(error)}`);
   process.exitCode = 2;
