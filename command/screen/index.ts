@@ -31,6 +31,7 @@ export async function createScreen(
   activity?: string,
   isVerbose = false,
 ): Promise<Screen> {
+  // Notes that are too many for the screen go to a file in `.state/`, whose path the screen shows.
   let notes = '';
   const saveNotes = (lines: readonly string[]): string => {
     const file = project.statePath('notes', environment);

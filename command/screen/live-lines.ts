@@ -1,4 +1,7 @@
-/** Shows what is going on, below the lines that stay. */
+/**
+ * Shows the "live lines": the steps that are running right now. On a terminal, they are redrawn in place below the
+ * permanent output. A log, as in CI, can't be redrawn, so it gets them whenever it has been quiet for a while.
+ */
 import { formatFor, isTerminal, print } from '../terminal/print';
 
 /** The times on the lines are whole seconds. */

@@ -1,4 +1,6 @@
-/** Formats the notes, warnings and errors of a run, and tells each only once. */
+/**
+ * Formats the notes, warnings and errors of a run of Pulumi. The same message from several machines becomes one line.
+ */
 import { originOf } from '../../core/docker/build/promoted-name';
 import { splitAtFixes } from '../../core/errors';
 import { grouped } from '../../core/records';
@@ -8,13 +10,13 @@ import { compareNames } from '../../core/swarm/nodes';
 import { type Message } from '../project/pulumi/messages';
 import { listNames } from './wording';
 
-/** Notes under one line. More would hide the other lines. */
+/** Maximum number of notes under one line. More would hide the other lines. */
 export const MAX_NOTES = 6;
 
-/** The tags of a built image are hashes of its sources, which say nothing to a reader. */
+/** Matches the change of a built image from one tag to another. The tags are hashes, which say nothing to a reader. */
 export const NEW_BUILD = new RegExp(`${NO_REGISTRY}/(\\S+):[\\w.-]+ => ${NO_REGISTRY}/\\1:\\w[\\w.-]*`);
 
-/** Puts `new build`, or `new image from staging`, in place of the change of such a tag. */
+/** Replaces the change of a built image's tag by `new build`, or by `new image from staging`. */
 export function withoutHashes(text: string): string {
   return text.replace(NEW_BUILD, (change) => {
     const origin = originOf(change);
@@ -22,19 +24,21 @@ export function withoutHashes(text: string): string {
   });
 }
 
-/** Puts the subject before a message that doesn't name it. */
+/** Puts the name of its resource before a message, as in `node2: …`, unless the message begins with that name. */
 export function withSubject({ urn, text }: Message): string {
   const { kind, name } = subjectOf(urn);
   const isNamed = kind !== 'foreign' && kind !== 'part' && firstWords(text).includes(name);
-  // The error of an image begins with the machine that builds it, or with the name of a promoted image.
+  // Messages of these kinds never get a name. The error of an image, for example, begins with the machine that builds
+  // it, or with the name of a promoted image.
   const needsNone = ['record', 'check', 'swarm', 'image', 'promoted image'].includes(kind);
   if (isNamed || needsNone) return text;
   if (kind === 'stack' || kind === 'node') return `${name}: ${text}`;
   return `${describeResource(urn)}: ${text}`;
 }
 
+/** Returns the first five words of a message. A service such as `shop_web` also counts as its stack, `shop`. */
 function firstWords(text: string): string[] {
-  // In a list of a stack's services, one may have the stack's name.
+  // A list of services is ignored, as one of them may have the same name as its stack.
   return text
     .replace(/^(creates|takes over) services? [^]*/, '')
     .split(/:? |, /, 5)
@@ -53,8 +57,8 @@ export function joinMessages(messages: readonly Message[]): string[] {
   });
   const sorted = split.sort((one, other) => compareNames(one.name, other.name));
   const lines = [...grouped(sorted, ({ rest }) => rest)].flatMap(([rest, all]) => {
-    const own = [...new Set(all.map(({ message }) => withSubject(message)))];
-    return own.length === 1 ? own : `${listNames(all.map(({ name }) => name))}: ${rest}`;
+    const texts = [...new Set(all.map(({ message }) => withSubject(message)))];
+    return texts.length === 1 ? texts : `${listNames(all.map(({ name }) => name))}: ${rest}`;
   });
   return [...new Set(lines)];
 }
@@ -77,6 +81,7 @@ export function noteLines(notes: readonly Message[]): string[] {
  * @param now a line for each stack. With one error, they stand before its fix.
  */
 export function failureText(errors: readonly Message[], now: readonly string[]): string {
+  // An error with the code `repeated` only points to another error.
   const causes = errors.filter(({ facts }) => facts?.code !== 'repeated');
   const texts = joinMessages(causes.length > 0 ? causes : errors).map((text) => `error: ${text}`);
   const state = now.length > 0 ? `\n  now: ${now.join('\n       ')}` : '';

@@ -1,4 +1,4 @@
-/** The lines of a preview. */
+/** Formats the changes of a preview for the command's screen, as lines such as `+  add node node2, node3`. */
 import { grouped } from '../../core/records';
 import { removalsIn } from '../deploy/removals';
 import { type Message } from '../project/pulumi/messages';
@@ -8,15 +8,20 @@ import { byRank, joinTitles, titleOf } from './wording';
 
 const SIGNS = { create: '+', update: '~', replace: '-+', delete: '-' };
 
-/** Returns a line for each change, with its details below. Machines with the same change share a line. */
+/**
+ * Returns a line for each change, with its details below. Machines with the same change share a line.
+ * @param notes the provider's descriptions of the changes. Those of resources without a line are listed first.
+ */
 export function planLines(resources: readonly Planned[], notes: readonly Message[]): string[] {
   const notesByUrn = grouped(notes, ({ urn }) => urn);
   const removals = removalsIn(resources);
   const changes = resources.flatMap((resource) => {
     const { action, urn, after } = resource;
+    // A deletion that is no removal is that of a renamed node's old name, which only leaves the state.
     const isOldName = action === 'delete' && !removals.has(urn);
     const title = titleOf(isOldName ? { ...resource, inState: 'forget' } : resource, after !== undefined);
     if (!action || !title) return [];
+    // A replacement that removes nothing, as of an image or a script, looks like an update.
     const sign = SIGNS[action === 'replace' && !title.isRemoval ? 'update' : action];
     const details = notesByUrn.get(urn) ?? changedProperties(resource);
     notesByUrn.delete(urn);

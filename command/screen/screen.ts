@@ -1,4 +1,11 @@
-/** The screen of `up`, `preview`, `down`, `on`, `restore`, `rollback`, `restart` and `backup`. It follows all their runs of Pulumi. */
+/**
+ * The output of `up`, `preview`, `down`, `on`, `restore`, `rollback`, `restart` and `backup`. One Screen lasts for the
+ * whole command, and gets the events of all its runs of Pulumi through `follow`.
+ *
+ * It prints a heading, and a line for each finished step (board.ts). While `during` runs, "live lines" below these show
+ * the running steps. Errors and the warnings of machines are collected, until the command calls `endSteps` and
+ * `printFailure`. With `--verbose`, Pulumi prints its own output, and the events are ignored.
+ */
 import { TAKEN_OVER } from '../../core/progress';
 import { type Subject, subjectOf } from '../../core/state/subject';
 import type { StepContext } from '../../operations/context';
@@ -18,10 +25,10 @@ const ANNOUNCED: readonly Subject['kind'][] = ['stack', 'swarm', 'engine', 'fore
 /** The warnings of these kinds are printed at once. Those of machines are joined after the last step. */
 const WARNED_AT_ONCE: readonly Subject['kind'][] = [...ANNOUNCED, 'record', 'check'];
 
-/** Changes of these kinds touch no machine. */
+/** Steps of these kinds change nothing on a machine. */
 const HARMLESS: readonly Subject['kind'][] = ['record', 'check', 'host key'];
 
-/** A run without changes is one line in a log too, unless it takes longer than this. */
+/** Time in which a log gets no live lines until something is printed. So a run without changes stays one line. */
 const SILENT_START_MS = 90_000;
 
 export interface ScreenOptions {
@@ -45,7 +52,10 @@ export class Screen {
   /** URNs of the resources whose machine couldn't be reached. */
   private readonly skipped = new Set<string>();
   private readonly printed = new Set<string>();
-  private readonly held: Record<Message['severity'], Message[]> = { info: [], warning: [], error: [] };
+  /**
+   * Messages that are printed later. Notes (`info`) are only collected in a preview, which lists them with its changes.
+   */
+  private readonly collected: Record<Message['severity'], Message[]> = { info: [], warning: [], error: [] };
   /** The errors from before the current run of Pulumi. */
   private earlierErrors = new Set<Message>();
   /** What the command is doing while no step has a line. */
@@ -71,13 +81,13 @@ export class Screen {
   }
 
   get hasErrors(): boolean {
-    return this.held.error.length > 0;
+    return this.collected.error.length > 0;
   }
 
   /** Shows live lines while `work` runs. Nothing else may print meanwhile. @param status such as `finding the changes` */
   async during<T>(status: string, work: () => Promise<T> | T): Promise<T> {
     if (this.isVerbose) return work();
-    this.earlierErrors = new Set(this.held.error);
+    this.earlierErrors = new Set(this.collected.error);
     this.setStatus(status);
     this.options.live.start(() => this.liveLines());
     try {
@@ -181,7 +191,7 @@ export class Screen {
   printPlan(command: string, hasFailed: boolean): void {
     if (this.isVerbose) return;
     const resources = plannedIn(this.planned);
-    const lines = planLines(resources, this.held.info);
+    const lines = planLines(resources, this.collected.info);
     this.printSteps(lines);
     this.endSteps();
     const isListed = planLines(resources, []).length > 0;
@@ -200,7 +210,7 @@ export class Screen {
    */
   endSteps(downNodes: readonly string[] = []): void {
     const isInVerdict = ({ urn }: Message): boolean => this.skipped.has(urn) && downNodes.includes(subjectOf(urn).name);
-    const warnings = this.held.warning.splice(0).filter((warning) => !isInVerdict(warning));
+    const warnings = this.collected.warning.splice(0).filter((warning) => !isInVerdict(warning));
     for (const text of joinMessages(warnings)) this.printOnce(`warning: ${text}`);
     if (this.position !== 'steps') return;
     this.options.live.print('');
@@ -211,7 +221,7 @@ export class Screen {
   printFailure(now: readonly string[] = []): void {
     if (!this.hasErrors) return;
     this.endSteps();
-    printError(failureText(this.held.error.splice(0), now));
+    printError(failureText(this.collected.error.splice(0), now));
   }
 
   /** Changes the live line, within {@link during}. */
@@ -223,37 +233,49 @@ export class Screen {
     if (step.op === 'refresh') this.setStatus('reading the machines and the swarm');
     if (!actionOf(step)) return;
     this.changed.set(step.urn, subjectOf(step.urn));
-    // A later pass tries the resource again.
-    this.held.error = this.held.error.filter((error) => error.urn !== step.urn || !this.earlierErrors.has(error));
+    // If a later run of Pulumi tries a resource again, the errors of its earlier attempts are dropped.
+    this.collected.error = this.collected.error.filter(
+      (error) => error.urn !== step.urn || !this.earlierErrors.has(error),
+    );
     if (!this.board.begin(step, Date.now())) return;
     this.printHeading();
     this.printFinishedAfter(step.urn);
   }
 
-  /** Prints a message of Pulumi, or keeps it for its place on the screen. */
+  /** Prints a message of Pulumi at once, keeps it for the line of its step, or collects it for the end of the run. */
   readonly tell = (message: Message): void => {
     const { urn, severity, text } = message;
     const { kind } = subjectOf(urn);
     // The run gets one error for the interruption.
     if (this.isInterrupted && message.facts?.code === 'cancelled') return;
     if (text === TAKEN_OVER && this.board.markAsForgotten(urn)) return;
-    // Each engine announces the same change, and its line names all machines afterwards.
+    const isPreview = this.options.activity === undefined;
+    const isForTheEnd = severity === 'error' || (severity === 'warning' && !WARNED_AT_ONCE.includes(kind));
+    if (isForTheEnd || isPreview) {
+      this.collected[severity].push(message);
+      return;
+    }
+    if (severity === 'warning') {
+      this.printOnce(`warning: ${withSubject(message)}`);
+      return;
+    }
+    // A note about a newly built image is dropped, as the lines of the build and of the service show that.
+    if (kind === 'stack' && NEW_BUILD.test(text)) return;
+    if (!ANNOUNCED.includes(kind) && this.board.addNote(message)) return;
+    // All engines announce the same change, so only the first note is printed. The step's line names all machines.
     const key = kind === 'engine' ? text : withSubject(message);
-    const isHeld = severity === 'error' || (severity === 'warning' && !WARNED_AT_ONCE.includes(kind));
-    if (isHeld || this.options.activity === undefined) this.held[severity].push(message);
-    else if (severity === 'warning') this.printOnce(`warning: ${withSubject(message)}`);
-    // The lines of the build and of the service say that.
-    else if (kind === 'stack' && NEW_BUILD.test(text)) return;
-    else if (ANNOUNCED.includes(kind) || !this.board.addNote(message))
-      this.printOnce(stepLine('note', withSubject(message)), key);
+    this.printOnce(stepLine('note', withSubject(message)), key);
   };
 
-  /** Pulumi works on a few machines at a time. Their lines are held until a stack follows, so that they can be joined. */
+  /**
+   * Prints the finished steps, but only after an event of a stack or of the user's own resource. Pulumi works on a few
+   * machines at a time, and their steps wait until then so that they can share a line.
+   */
   private printFinishedAfter(urn: string): void {
     if (['stack', 'foreign'].includes(subjectOf(urn).kind)) this.printSteps(this.board.takeFinished());
   }
 
-  /** Each pass repeats the messages of the program. */
+  /** Skips a text that was printed before, as each run of Pulumi repeats the messages of the program. */
   private printOnce(text: string, key = text): void {
     if (!this.printed.has(key)) this.printSteps([text]);
     this.printed.add(key);
@@ -275,7 +297,9 @@ export class Screen {
     const running = this.board.runningLines(Date.now());
     const elapsed = Date.now() - this.begin;
     const current = running.length > 0 ? running : [stepLine('...', this.status.text, Date.now() - this.status.since)];
-    if (this.options.live.isRedrawn) return [...this.board.heldLines(), ...current];
-    return this.position === 'empty' && elapsed < SILENT_START_MS ? [] : [...this.board.takeFinished(), ...current];
+    if (this.options.live.isRedrawn) return [...this.board.finishedLines(), ...current];
+    // The rest is for a log, where every line stays.
+    if (this.position === 'empty' && elapsed < SILENT_START_MS) return [];
+    return [...this.board.takeFinished(), ...current];
   }
 }

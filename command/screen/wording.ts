@@ -1,12 +1,16 @@
-/** The words for changes, and the layout of a line. */
+/** Words Pulumi's steps for the command's screen, as in `add nodes node1, node2`, and lays out their lines. */
 import { type Subject, describeResource } from '../../core/state/subject';
 import { compareNames } from '../../core/swarm/nodes';
 import { type Planned } from '../project/pulumi/steps';
 
-/** Each label is followed by names. `%` stands for the subject's item. An empty label: nothing changes outside the state. */
+/**
+ * The text for each action on one kind of resource, which the resources' names follow. `%` stands for the `item` of
+ * the resource's Subject, such as an image. An empty label gives no line, as that action only changes the state. A kind
+ * without `replace` shows a replacement like a creation.
+ */
 type Labels = readonly [create: string, update: string, remove: string, replace?: string];
 
-/** In the order in which a first `up` gets to them. */
+/** By kind of resource (core/state/subject.ts), in the order in which a first `up` gets to them. */
 const LABELS: Record<Subject['kind'], Labels> = {
   record: ['', '', ''],
   network: ['create the network', 'change the network', 'delete the network', 'replace the network'],
@@ -39,7 +43,7 @@ export interface Title {
   name: string;
   /** Sorts the lines. Deletions come last, in reverse order. */
   rank: number;
-  /** True if the line names all its subjects, however many they are. */
+  /** True if a node, machine or the like is deleted or replaced. The line then lists all names, however many. */
   isRemoval: boolean;
 }
 
@@ -50,6 +54,7 @@ export interface Title {
 export function titleOf({ urn, kind, name, item, action, inState }: Planned, isOld: boolean): Title | undefined {
   if (!action) return undefined;
   const [create, update, remove, replace] = LABELS[kind];
+  // `delete machine` becomes `delete the old machine`.
   const removeOld = replace === undefined ? '' : remove.replace(/ (the )?/, ' the old ');
   const template = { create, update, delete: isOld ? removeOld : remove, replace: replace ?? create }[action];
   const label = template.replace('%', () => (kind === 'image' ? dockerName(item) : item));
@@ -76,13 +81,14 @@ export function byRank(one: Title, other: Title): number {
   return one.rank - other.rank || compareNames(one.label, other.label);
 }
 
-/** Returns the text of a line for changes with the same label, such as `add node node1, node2`. */
+/** Returns the text of a line for changes with the same label, such as `add nodes node1, node2`. */
 export function joinTitles(titles: readonly [Title, ...Title[]]): string {
   const [{ label, isRemoval }] = titles;
   const names = listNames(
     titles.map(({ name }) => name),
     isRemoval ? Infinity : undefined,
   );
+  // Several names make the noun plural: `add nodes node1, node2`.
   const phrase = /, |\.\./.test(names) ? label.replace(/ (node|machine|script|host key)( of)?$/, ' $1s$2') : label;
   return `${phrase} ${names}`.trim();
 }
@@ -92,6 +98,7 @@ const SHORTEST_RANGE = 4;
 
 /** Returns `node1, node2`, `node1..node100`, or `a, b, c, d, e and 7 more`. */
 export function listNames(names: readonly string[], most = 5): string {
+  // Each run has names with consecutive numbers.
   const runs: string[][] = [];
   for (const name of [...new Set(names)].sort(compareNames)) {
     const run = runs.at(-1);

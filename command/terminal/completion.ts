@@ -1,3 +1,7 @@
+/**
+ * The subcommand `completion`: prints a script with which bash, zsh or fish completes subcommands, options and names of
+ * environments.
+ */
 import { Argument, type Command } from 'commander';
 
 /** A subcommand, with what can follow it on the command line. */

@@ -1,4 +1,4 @@
-/** Runs programs in the user's terminal, and inspects other processes of this computer. */
+/** Runs programs in the user's terminal, inspects other processes of this computer, and handles Ctrl-C. */
 import { execFileSync, spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -23,7 +23,8 @@ export interface Exit {
 
 /**
  * Starts a child and waits for its end, also after SIGINT or SIGTERM.
- * @param onSignal by default passes SIGTERM on, which make sends to this process only. Ctrl-C reaches the child by itself.
+ * @param onSignal by default passes SIGTERM on to the child, as `make` sends it only to this process. The terminal
+ * sends Ctrl-C to the child by itself.
  */
 export async function supervise(
   start: () => ChildProcess,
@@ -35,7 +36,7 @@ export async function supervise(
     isInterrupted = true;
     onSignal(signal, child);
   };
-  // Before the start, or a signal could end this process and leave the child behind.
+  // Listens before the child starts, or a signal could end this process and leave the child behind.
   process.on('SIGINT', listener).on('SIGTERM', listener);
   try {
     child = start();
@@ -58,18 +59,21 @@ export function statusUnlessInterrupted({ status, isInterrupted }: Exit): number
 }
 
 /** Returns the name of a process, or the words of its command line; nothing if it doesn't exist. */
-export function describeProcess(pid: number, part: 'comm' | 'cmdline'): string[] {
+export function describeProcess(pid: number, field: 'comm' | 'cmdline'): string[] {
   try {
     // Some Linux systems have no ps, and macOS has no /proc.
-    if (process.platform === 'linux') return readFileSync(`/proc/${pid}/${part}`, 'utf8').split(/[\0\n]/);
-    const args = ['-o', part === 'comm' ? 'comm=' : 'args=', '-p', String(pid)];
+    if (process.platform === 'linux') return readFileSync(`/proc/${pid}/${field}`, 'utf8').split(/[\0\n]/);
+    const args = ['-o', field === 'comm' ? 'comm=' : 'args=', '-p', String(pid)];
     return execFileSync('ps', args, { encoding: 'utf8' }).split(/[\s/]/);
   } catch {
     return [];
   }
 }
 
-/** Status 2 may be a crash of a Go program, 129 and above is a signal; older versions of Pulumi report failures by 255. */
+/**
+ * True if Pulumi's exit status means that it was killed or has crashed. A Go program crashes with 2, and 129 and above
+ * stand for a signal. 255 doesn't count, as older versions of Pulumi report ordinary failures with it.
+ */
 export function wasKilled(status: number): boolean {
   return status === 2 || (status > 128 && status !== 255);
 }

@@ -1,4 +1,7 @@
-/** Finds the command for the nodes among the arguments of `run`, `exec`, `ssh` and `docker`, and joins it into a shell line. */
+/**
+ * `run`, `exec`, `ssh` and `docker` end with a remote command, which runs on a node or in a container. This file finds
+ * where it begins, before Commander parses the arguments, and later joins its words into a line for the node's shell.
+ */
 import { quote } from '../../core/ssh/shell';
 
 /** Options of `run` that may follow the command. A mistyped --nodes must be an error, or the command runs everywhere. */
@@ -16,23 +19,34 @@ const TAKES_VALUE = /^--(node|replica|user)$/;
 const STANDS_ALONE = /^(--(node|replica|user)=.*|--no-tty|--help)$/;
 
 /**
- * Moves the command for the nodes behind `--`, so that its options, such as `--force`, `-h` or `--version`, aren't parsed.
+ * Puts `--` before the remote command, so that Commander doesn't parse its options, such as `-h` or `--version`:
+ * `exec production shop_web ls -h` becomes `exec production shop_web -- ls -h`.
  * @param words all arguments; those of other subcommands are returned unchanged
  */
 export function separateRemoteCommand(words: readonly string[]): string[] {
   if (words[0] === 'run') return separateCommandOfRun(words);
-  let operands = OPERANDS.get(words[0] ?? '');
-  if (operands === undefined) return [...words];
+  let missingOperands = OPERANDS.get(words[0] ?? '');
+  if (missingOperands === undefined) return [...words];
   for (let at = 1; at < words.length && words[at] !== '--'; at++) {
     const word = words[at] ?? '';
-    // No command begins with a dash, but the arguments of docker may.
-    const isOption = operands > 0 || words[0] !== 'docker' ? word.startsWith('-') : STANDS_ALONE.test(word);
-    if (TAKES_VALUE.test(word)) at++;
-    else if (!isOption && operands-- === 0) return [...words.slice(0, at), '--', ...words.slice(at)];
+    if (TAKES_VALUE.test(word)) {
+      at++;
+      continue;
+    }
+    // No remote command begins with a dash, but the arguments of docker may. There only known options count as ours.
+    const mayBeForDocker = words[0] === 'docker' && missingOperands === 0;
+    const isOption = mayBeForDocker ? STANDS_ALONE.test(word) : word.startsWith('-');
+    if (isOption) continue;
+    if (missingOperands === 0) return [...words.slice(0, at), '--', ...words.slice(at)];
+    missingOperands--;
   }
   return [...words];
 }
 
+/**
+ * The options of `run` may also follow the remote command, so they are moved to the front:
+ * `run production df -h --nodes node2` becomes `run --nodes node2 -- production df -h`.
+ */
 function separateCommandOfRun(words: readonly string[]): string[] {
   const options: string[] = [];
   /** The environment, then the command. */
@@ -46,6 +60,7 @@ function separateCommandOfRun(words: readonly string[]): string[] {
       operands.push(...rest.splice(0));
     } else if (!isOption) operands.push(word);
     else if (word !== '--nodes') options.push(word);
+    // `--nodes` lacks its value, which Commander then reports.
     else if (rest.length === 0) return ['run', word];
     else options.push(word, ...rest.splice(0, 1));
   }
@@ -71,6 +86,7 @@ function followsShell(before: readonly string[]): boolean {
   return !/['"]/.test(line) && /(^|[ /])(ba|da|a|k|z)?sh( -\S+| pipefail)* -[a-z]*c$/.test(line);
 }
 
+/** True if a word has a space that no quote or backslash protects from the node's shell. */
 function hasBareSpace(word: string): boolean {
   return /^[^'"]*\s/.test(withoutQuoted(word));
 }

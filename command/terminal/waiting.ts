@@ -7,12 +7,13 @@ const QUIET_MILLISECONDS = 3000;
 
 const MAX_NAMES = 5;
 
-/** Says it on a terminal only. In a log, the result has the same names. */
+/** Prints `waiting for node2`, but only on a terminal. A log gets the same names with the command's result. */
 export function printWait(awaited: string): void {
   if (isTerminal(process.stderr)) printError(`waiting for ${awaited}`);
 }
 
 /**
+ * Awaits `work`, and meanwhile reports every few seconds what it is waiting for.
  * @param awaited returns the things that the work waits for now
  * @param tell gets them as one text, whenever they have changed
  */
