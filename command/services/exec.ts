@@ -1,4 +1,4 @@
-/** Runs a command in a task of a service, or in a fresh container. */
+/** The subcommand `exec`: runs a command in a task of a service, or with `--fresh` in a new container (fresh.ts). */
 import { type Command, Option } from 'commander';
 import { type Failure, usageError } from '../../core/errors';
 import { quote } from '../../core/ssh/shell';
@@ -55,6 +55,7 @@ async function execInTask(
   await execIn(reached, service, words, options, signal);
 }
 
+/** True if the command is `sh` or `bash`, or if there is none, which opens a shell. */
 function needsShell([program = 'sh']: readonly string[]): boolean {
   return /^(\/bin\/)?(ba)?sh$/.test(program);
 }
@@ -85,7 +86,7 @@ function execFresh(
 }
 
 async function execIn(
-  { machine, container, place }: ReachedTask,
+  { machine, container, location }: ReachedTask,
   service: string,
   words: readonly string[],
   options: ExecOptions,
@@ -93,7 +94,7 @@ async function execIn(
 ): Promise<void> {
   const { user, tty } = options;
   const hasTerminal = usesTerminal(options);
-  if (hasTerminal) console.error(`${service}, ${place}`);
+  if (hasTerminal) console.error(`${service}, ${location}`);
   const flags = ['--interactive', ...(hasTerminal ? ['--tty'] : []), ...(user ? [`--user=${user}`] : [])];
   const args = [...flags, container, ...(words.length > 0 ? words : SHELL)];
   const command = `exec docker exec ${args.map(quote).join(' ')}`;

@@ -1,4 +1,7 @@
-/** Chooses the node for a fresh container of a service, and logs in to it. */
+/**
+ * `exec --fresh` runs its command in a "fresh container": a temporary one with the settings of a service, which works
+ * even if the service has no running task. This file chooses its node, logs in there, and has the container created.
+ */
 import { constants } from 'node:os';
 import type { ApiNode } from '../../core/docker/types';
 import { Failure, isConnectionFailure, usageError } from '../../core/errors';
@@ -36,18 +39,19 @@ export async function inFreshContainer(
   const named = choice.node === undefined ? undefined : nodeNamed(running, choice.node, snapshot.nodes);
   const { nodes, unlocated } = freshPlaces(service, snapshot, named);
   const { node, machine } = await firstReachable(running, nodes);
+  // The swarm doesn't know which nodes have the `unlocated` volumes, so the chosen node is asked.
   await requireVolumes(machine, unlocated);
   const logins = stacksAmong(running.resources).find((stack) => stack.name === stackOf(original))?.registries ?? {};
   const warn = (message: string): void => {
     console.error(`warning: ${message}`);
   };
-  // The removal needs a manager after Ctrl-C, too.
+  // This signal is never aborted, as the container has to be removed through a manager even after Ctrl-C.
   const onManager: RunOnManager = running.onManagerUntil(new AbortController().signal);
   const request = { original, node, machine, logins, user: choice.user };
   await withFreshContainer(onManager, request, { signal, status: console.error, warn }, async ({ id, hasShell }) => {
     const { Config } = await machine.api.image((await machine.api.container(id)).Image);
     const entrypoint = entrypointOf(original, Config?.Entrypoint ?? []);
-    await work({ machine, container: id, place: `fresh container on ${machine.name}`, entrypoint, hasShell });
+    await work({ machine, container: id, location: `fresh container on ${machine.name}`, entrypoint, hasShell });
   }).catch((error: unknown) => {
     throw signal.aborted ? new ProgramFailure(128 + constants.signals.SIGINT) : error;
   });
@@ -79,7 +83,7 @@ async function firstReachable(
   throw failures[0] ?? new Error('no node can run the fresh container');
 }
 
-/** Throws if the node lacks one of the volumes, as Docker would create an empty volume in its place. */
+/** Throws if the node lacks one of the volumes, as Docker would create an empty volume in its location. */
 async function requireVolumes({ name, api }: ConnectedMachine, volumes: readonly string[]): Promise<void> {
   if (volumes.length === 0) return;
   const present = await api.volumes();

@@ -1,4 +1,9 @@
-/** Prints log lines in the order of time. The engine sends the lines of tasks mixed, as they arrive from the nodes. */
+/**
+ * Prints the lines of `logs` in the order of time. Docker sends the lines of tasks mixed, as they arrive from the
+ * nodes, so they are collected and sorted first. Without --follow, they are printed at the end. With --follow, the
+ * backlog (the lines from before the command's start) is printed once it seems complete, and later lines in short
+ * batches.
+ */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LogSorter, type TimedLine } from './log-sorter';
 

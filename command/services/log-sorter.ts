@@ -15,7 +15,7 @@ const RUN_SIZE = 8_000_000;
 /** The merge keeps one block of each run in memory: about 30 kB. */
 const BLOCKS_PER_RUN = 256;
 
-/** The place of some lines in the temporary file, as a JSON array. */
+/** A range of the temporary file, which has some lines as a JSON array. */
 interface Block {
   start: number;
   bytes: number;

@@ -1,4 +1,7 @@
-/** Prints the logs of all tasks of a service, or of all services of a stack. */
+/**
+ * The subcommand `logs`: prints the logs of all tasks of a service, or of all services of a stack. It reads them
+ * through a manager. If no manager answers or no line arrives, it asks each machine's Docker instead (machine-logs.ts).
+ */
 import type { Command } from 'commander';
 import { byText } from '../../core/compose/yaml/cursor';
 import { IncompleteLog, type LogLine } from '../../core/docker/service-log';
@@ -21,7 +24,10 @@ import { type LogOptions, type LogSource, printSources } from './log-sources';
 import { printMachineLogs } from './machine-logs';
 import { noSuchService, reachableBy, serviceCommand } from './services';
 
-/** One node whose runtime hangs keeps the swarm from sending any line. With --follow, silence is normal. */
+/**
+ * Time to wait for the first line, before the machines are asked instead: one node whose runtime hangs keeps the swarm
+ * from sending any line. It doesn't apply to --follow, where a log may stay empty.
+ */
 const SILENT_SECONDS = 8;
 
 export function addLogs(program: Command): void {
@@ -44,27 +50,33 @@ async function showLog(running: RunningEnvironment, name: string, options: LogOp
   const { nodes, onManager, signal } = running;
   const patience = await patienceFor(running.managers, running);
   const search = askInTime(() => onManager(({ api }) => api.swarmInspect({ signal })), signal, patience);
-  const found = await tellingOfWait(search, () => ['a manager with quorum']);
-  if ('error' in found) {
+  const answer = await tellingOfWait(search, () => ['a manager with quorum']);
+  if ('error' in answer) {
     requireDeclaredByGuest(running, name);
     return printMachineLogs(nodes, name, options, running, 'no manager answers for the swarm');
   }
   let hasLines = false;
-  const read = async (own: AbortSignal): Promise<boolean> => {
+  const read = async (untilOtherEnds: AbortSignal): Promise<boolean> => {
     await onManager((manager) =>
-      printLog({ ...manager, guest: running.guest }, name, options, own, () => (hasLines = true)),
+      printLog({ ...manager, guest: running.guest }, name, options, untilOtherEnds, () => (hasLines = true)),
     );
     return true;
   };
-  const giveUp = async (own: AbortSignal): Promise<boolean> => {
-    await pause(SILENT_SECONDS, own);
-    return hasLines || options.follow ? new Promise(() => undefined) : false;
+  const giveUp = async (untilOtherEnds: AbortSignal): Promise<boolean> => {
+    await pause(SILENT_SECONDS, untilOtherEnds);
+    // A promise that never resolves lets `read` go on to its end.
+    if (hasLines || options.follow) return new Promise(() => undefined);
+    return false;
   };
-  if (await firstToEnd(signal, [read, giveUp])) return;
+  const isPrinted = await firstToEnd(signal, [read, giveUp]);
+  if (isPrinted) return;
   await printMachineLogs(nodes, name, options, running, `the swarm has sent no line within ${SILENT_SECONDS} s`);
 }
 
-/** Without a manager, only the state tells which services are a guest's own. @throws Failure (`usage`) */
+/**
+ * Keeps a guest from reading the logs of other people's services. Without a manager, only its state lists its own.
+ * @throws Failure (`usage`)
+ */
 function requireDeclaredByGuest({ guest, resources }: RunningEnvironment, name: string): void {
   if (guest === undefined) return;
   const known = stackOrders(resources).flatMap((stack) => [stack.name, ...stack.startGroups.flat()]);
@@ -92,7 +104,8 @@ export async function printLog(
   ]);
   const labelOf = taskLabels({ services, nodes, tasks }, historiesAmong(configs));
   const nameWidth = Math.max(...services.map(({ Spec }) => Spec.Name.length));
-  // Each node keeps the logs of its own tasks. This comes first, as the engine may wait for such a node.
+  // Each node keeps the logs of its own tasks, so those of a node that is down are missing. The error is printed before
+  // the log, as Docker may wait for such a node.
   const down = nodes.filter((node) => !isReady(node) && tasks.some(({ NodeID }) => NodeID === node.ID));
   if (down.length > 0) {
     console.error(`error: the log lacks the lines of nodes that are down: ${down.map(hostnameOf).join(', ')}`);
@@ -137,8 +150,8 @@ function taskLabels(
   const names = new Map(nodes.map((node) => [node.ID, hostnameOf(node)]));
   const started = services.flatMap(({ ID, Spec }) => {
     const releases = histories.get(stackOf(Spec) ?? '')?.releases ?? [];
-    const own = tasks.filter((task) => task.ServiceID === ID && task.NodeID);
-    return own.map((task) => ({
+    const assigned = tasks.filter((task) => task.ServiceID === ID && task.NodeID);
+    return assigned.map((task) => ({
       task,
       replica: `${ID} ${task.Slot ?? task.NodeID}`,
       version: versionOf(task, Spec, releases),

@@ -1,4 +1,7 @@
-/** Prints the logs of a service or a stack from the machines themselves, for a swarm that doesn't send them. */
+/**
+ * The fallback of `logs` for a swarm that has no quorum, or sends no lines: asks Docker on each machine for the logs of
+ * its containers of the service or stack.
+ */
 import { commandLine } from '../../core/command-line';
 import { STACK_LABEL } from '../../core/compose/objects';
 import { EngineApi } from '../../core/docker/engine-api';
@@ -30,23 +33,27 @@ export async function printMachineLogs(
   reason: string,
 ): Promise<void> {
   const { signal } = access;
-  const found = await Promise.all(machines.map((machine) => sourcesOn(machine, name, access).catch(() => undefined)));
+  const byMachine = await Promise.all(
+    machines.map((machine) => sourcesOn(machine, name, access).catch(() => undefined)),
+  );
   signal.throwIfAborted();
-  const silent = machines.filter((_, index) => !found[index]).map((machine) => machine.name);
-  const sources = found.flatMap((own) => own ?? []);
-  const lacking = silent.length > 0 ? `; Docker doesn’t answer on ${silent.join(', ')}` : '';
+  const unreachable = machines.filter((_, index) => !byMachine[index]).map((machine) => machine.name);
+  const sources = byMachine.flatMap((ofMachine) => ofMachine ?? []);
+  const lacking = unreachable.length > 0 ? `; Docker doesn’t answer on ${unreachable.join(', ')}` : '';
   if (sources.length === 0) {
     const cause = `${reason}, and no machine shows a container of ${name}${lacking}`;
     throw new Failure({ cause, fix: `see what is wrong, and what runs: ${commandLine('status', access.environment)}` });
   }
-  const severity = silent.length > 0 ? 'error' : 'warning';
+  const severity = unreachable.length > 0 ? 'error' : 'warning';
   printError(`${severity}: ${reason}, so these lines come from the machines${lacking}`);
-  if (silent.length > 0) process.exitCode = 1;
+  if (unreachable.length > 0) process.exitCode = 1;
 
-  const isMixed = hasMixedVersions(sources.map((source) => ({ replica: placeOf(source, name), version: source.task })));
-  // Only the managers know the releases.
+  const isMixed = hasMixedVersions(
+    sources.map((source) => ({ replica: replicaOf(source, name), version: source.task })),
+  );
+  // If a replica has had several tasks, the label also has the task's id. Only the managers know its release number.
   const labelOf = (source: Source): string =>
-    isMixed ? `${placeOf(source, name)} ${versionById(source.task)}` : placeOf(source, name);
+    isMixed ? `${replicaOf(source, name)} ${versionById(source.task)}` : replicaOf(source, name);
   const width = Math.max(...sources.map((source) => labelOf(source).length));
   const logs = sources.map((source): LogSource => ({
     read: () => source.api.containerLog(source.id, options, signal),
@@ -59,8 +66,11 @@ export async function printMachineLogs(
   await printSources(logs, options, signal);
 }
 
-/** @param name of the service or stack that the user has asked for */
-function placeOf({ api, service, replica }: Source, name: string): string {
+/**
+ * Names a container by its node and replica, as in `node2 1`. In the log of a stack, its service comes first.
+ * @param name of the service or stack that the user has asked for
+ */
+function replicaOf({ api, service, replica }: Source, name: string): string {
   return [service === name ? '' : `${service} `, api.machine, replica ?? ''].filter(Boolean).join(' ');
 }
 

@@ -1,4 +1,4 @@
-/** Finds a running task of a service, and logs in to its node. */
+/** For `exec` and `tunnel`: finds a running task of a service, and logs in to its node. */
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
 import { Failure, isConnectionFailure, usageError } from '../../core/errors';
@@ -31,7 +31,7 @@ export interface TaskSearch extends TaskChoice {
   service: string;
   /** The nodes of the environment. */
   nodes: readonly StoredNode[];
-  /** True if a fresh container would do instead. */
+  /** True to suggest `--fresh` if the service has no running task. */
   offersFresh?: boolean;
 }
 
@@ -39,7 +39,7 @@ export interface ReachedTask {
   machine: ConnectedMachine;
   container: string;
   /** For messages: `replica 2 on node3`. */
-  place: string;
+  location: string;
 }
 
 /** Returns the first matching task whose node lets us in. @throws Error that says which tasks run, if none matches */
@@ -60,7 +60,7 @@ export async function reachTask(
   }
   const machineOf = (task: RunningTask): StoredNode | undefined => nodes.find((one) => isAt(task.node, one));
   const nodeOf = (task: RunningTask): string => machineOf(task)?.name ?? nameOf(task.node);
-  const placeOf = (task: RunningTask): string =>
+  const locationOf = (task: RunningTask): string =>
     `${task.replica ? `replica ${task.replica}` : 'task'} on ${nodeOf(task)}`;
   const isChosen = (task: RunningTask): boolean =>
     (node === undefined || nodeOf(task) === node) && (replica === undefined || task.replica === replica);
@@ -68,7 +68,7 @@ export async function reachTask(
   for (const task of running.filter(isChosen)) {
     const machine = machineOf(task);
     try {
-      if (machine) return { machine: await connect(machine), container: task.container, place: placeOf(task) };
+      if (machine) return { machine: await connect(machine), container: task.container, location: locationOf(task) };
       failures.push(
         new Error(`${service} runs on ${nodeOf(task)}, which is not in ${environment}, so there is no login for it`),
       );
@@ -78,5 +78,7 @@ export async function reachTask(
       failures.push(error);
     }
   }
-  throw failures[0] ?? usageError(`${service} has no such task`, `choose one of: ${running.map(placeOf).join(', ')}`);
+  throw (
+    failures[0] ?? usageError(`${service} has no such task`, `choose one of: ${running.map(locationOf).join(', ')}`)
+  );
 }

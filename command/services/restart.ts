@@ -57,6 +57,7 @@ export function addRestart(program: Command): void {
   });
 }
 
+/** Refuses a job, and a service without tasks, unless an update has only stopped that service for a while. */
 export function assertRestartable(environment: string, { Spec, ServiceStatus }: ApiService): void {
   const { Name, Mode } = Spec;
   if (isScheduled(Spec))

@@ -6,7 +6,7 @@ import { guestOf } from '../../core/swarm/guests';
 import type { ConnectedMachine } from '../../operations/access/access';
 import { ENVIRONMENT_HELP } from '../target';
 
-/** Adds a subcommand for a service of an environment. */
+/** Adds a subcommand for a service of an environment. @param alternative ends the help, as `, or of a stack` does */
 export function serviceCommand(program: Command, name: string, description: string, alternative = ''): Command {
   return program
     .command(name)
@@ -15,7 +15,10 @@ export function serviceCommand(program: Command, name: string, description: stri
     .argument('<service>', `name of the service, including its stack, as in home_httpd${alternative}`);
 }
 
-/** Returns the services that a command may name: a guest its own, the owner all. @param guest undefined for the owner */
+/**
+ * Returns the services that a command may act on: all for the swarm's owner, and for a guest only its own.
+ * @param guest the guest's name; undefined for the owner
+ */
 export function reachableBy(services: readonly ApiService[], guest: string | undefined): ApiService[] {
   return services.filter(({ Spec }) => guest === undefined || guestOf(Spec) === guest);
 }

@@ -1,4 +1,7 @@
-/** Shows the verdict on an environment: nodes, quorum, services, ports, schedules and backups, with reasons for problems. */
+/**
+ * The subcommand `status`: shows the health of nodes, quorum, services, ports, schedules and backups, once or with
+ * `--watch` repeatedly. This file reads the state and prints; operations/health/ asks the machines and judges.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { commandLine } from '../../core/command-line';
@@ -24,7 +27,7 @@ import { printWait, tellingOfWait } from '../terminal/waiting';
 import { exportForVerdict } from '../verdict-state';
 
 const WATCH_MILLISECONDS = 2000;
-/** A deployment may change what is declared, but reading the state takes a second. */
+/** How often `--watch` reads the state again. A deployment may change it, but reading it takes a second. */
 const STATE_MILLISECONDS = 20_000;
 /** The table of DNS records looks up the names of machines, and the verdict mustn't wait for a dead resolver. */
 const DNS_SECONDS = 5;
@@ -37,7 +40,8 @@ interface Status {
 }
 
 /**
- * @param onWait gets the things that the reading has waited for long
+ * Asks the swarm once.
+ * @param onWait gets the names of whatever is slow to answer
  * @param since when the user has asked, as `performance.now()` counts. Default: now
  */
 type ReadStatus = (onWait: (awaited: string) => void, since?: number) => Promise<Status>;
@@ -100,6 +104,7 @@ async function watchStatus(target: CommandTarget, signal: AbortSignal, json?: tr
   const onWait = (awaited: string): void => {
     if (!json) print(`${clockTime()}: waiting for ${awaited}`);
   };
+  // Reads the state once, and shows frames until it is due to be read again.
   const watchOneState = (): Promise<void> =>
     withHealth(target, signal, (read) => repeat(signal, () => read(onWait).then(show, showFailure)));
   await watchOneState();
@@ -138,7 +143,8 @@ function withHealth<T>(
         const cause = `${target.environment} is off on purpose: it was shut down with \`off\``;
         throw new Failure({ cause, fix }, { cause: error });
       });
-      // The deployment may have ended since the state was read, or not have had the lock yet.
+      // If the state shows an unfinished deployment but the swarm has none running, everything is read once more. That
+      // deployment may have ended since the state was read, or may not have had the lock yet.
       const mayBeOutdated = declared.hasPendingRun && 'nodes' in health && !health.running && !isSecondRead;
       return mayBeOutdated
         ? withHealth(target, signal, (read) => read(onWait), true)
@@ -152,7 +158,7 @@ function failureJson(error: unknown): string {
   return JSON.stringify({ isHealthy: false, error: messageOf(error) }, undefined, 2);
 }
 
-/** Ends when the state has to be read again. */
+/** Calls `show` repeatedly, with pauses, until the state has to be read again. */
 async function repeat(signal: AbortSignal, show: () => Promise<unknown>): Promise<void> {
   for (const end = Date.now() + STATE_MILLISECONDS; !signal.aborted && Date.now() < end;) {
     await show();

@@ -32,6 +32,7 @@ export function addTasks(program: Command): void {
       console.log(taskTable(marked.tasks, snapshot.nodes, Date.now()));
       const { services } = judgeSnapshot(marked, { nodes: running.nodes, services: [] });
       const diagnosed = (await withDiagnoses(services, marked, running)).filter(({ diagnosis }) => diagnosis);
+      // A fix that only says to run this very command is left out.
       const thisCommand = commandLine('tasks', environment, service);
       for (const { fix, ...finding } of serviceFindings({ name: environment, isOff: false }, diagnosed, Date.now()))
         console.log(`\n${findingText({ ...finding, fix: fix?.endsWith(thisCommand) ? undefined : fix })}`);
@@ -42,15 +43,17 @@ export function addTasks(program: Command): void {
 /** @param now milliseconds since 1970 */
 export function taskTable(tasks: readonly ApiTask[], nodes: readonly ApiNode[], now: number): string {
   const byId = new Map(nodes.map((node) => [node.ID, node]));
-  const place = (task: ApiTask): string => String(task.Slot ?? nodeNameOf(task, byId) ?? '');
+  // The tasks of a global service have no replica number, and go by their node.
+  const slotOf = (task: ApiTask): string => String(task.Slot ?? nodeNameOf(task, byId) ?? '');
   const sorted = tasks
     .filter((task) => !isPlaceholder(task))
-    .sort((one, other) => compareNames(place(one), place(other)) || (one.CreatedAt < other.CreatedAt ? 1 : -1));
-  // The swarm keeps the last state that a node has reported.
+    .sort((one, other) => compareNames(slotOf(one), slotOf(other)) || (one.CreatedAt < other.CreatedAt ? 1 : -1));
+  // A task on a node that is down has an unknown state: the swarm only keeps the last one that the node has reported.
   const ready = new Set(nodes.filter(isReady).map(({ ID }) => ID));
   const isUnknown = (task: ApiTask): boolean => !isEnded(task) && !!task.NodeID && !ready.has(task.NodeID);
   const rows = sorted.map((task) => [
-    isWanted(task) ? place(task) : `  ${place(task)}`,
+    // Earlier tasks are indented below the current one.
+    isWanted(task) ? slotOf(task) : `  ${slotOf(task)}`,
     nodeNameOf(task, byId) ?? 'not assigned',
     isUnknown(task) ? 'unknown' : task.Status.State,
     ago(task.Status.Timestamp, now),

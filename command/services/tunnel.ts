@@ -1,4 +1,4 @@
-/** Makes a port of a service available on this computer. */
+/** The subcommand `tunnel`: makes a port of a service available on this computer, through SSH to a task's node. */
 import type { Command } from 'commander';
 import { Failure, isConnectionFailure, messageOf, usageError } from '../../core/errors';
 import { whenAborted } from '../../core/time-limit';
@@ -58,6 +58,7 @@ export async function serveTunnel(
   signal: AbortSignal,
 ): Promise<void> {
   let task = await reach();
+  // Runs for each connection. If the task has ended or its node is unreachable, switches to another task.
   const currentNetwork = async (): Promise<ContainerNetwork> => {
     const known = await networkOf(task.machine, task.container, signal).catch((error: unknown) => {
       if (!isConnectionFailure(error)) throw error;
@@ -66,7 +67,7 @@ export async function serveTunnel(
     const next = await reach();
     const network = await networkOf(next.machine, next.container, signal);
     if (!network) throw new Error(`the task of ${service} has just ended`);
-    if (next.container !== task.container) console.log(`The tunnel now leads to ${next.place}`);
+    if (next.container !== task.container) console.log(`The tunnel now leads to ${next.location}`);
     task = next;
     return network;
   };
@@ -78,12 +79,12 @@ export async function serveTunnel(
     },
   );
   const opened = await (localPort === undefined ? listener.listen(port, 0) : listener.listen(localPort));
-  console.log(`${LOOPBACK}:${opened} leads to ${service}:${port}, ${task.place}. Ctrl-C closes the tunnel.`);
+  console.log(`${LOOPBACK}:${opened} leads to ${service}:${port}, ${task.location}. Ctrl-C closes the tunnel.`);
   await new Promise((resolve) => whenAborted(signal, resolve));
   listener.close();
 }
 
-/** A task without any port may still be starting. */
+/** Throws if the task only listens on other ports. A task without any port gets a warning, as it may be starting. */
 function assertListening({ service, port }: TunnelEnd, ports: readonly number[]): void {
   if (ports.length === 0) console.error(`warning: ${service} listens on no TCP port yet`);
   else if (!ports.includes(port)) {

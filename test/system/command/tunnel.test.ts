@@ -40,7 +40,7 @@ describe('a tunnel', () => {
     };
     const reach = () => {
       const [container = ''] = containers;
-      return Promise.resolve({ machine, container, place: `${container} on node1` });
+      return Promise.resolve({ machine, container, location: `${container} on node1` });
     };
     return serveTunnel({ service: 'shop_db', port }, localPort, reach, closing.signal);
   }

@@ -36,7 +36,7 @@ async function reach(
       : Promise.resolve({ name } as ConnectedMachine);
   const search = { environment: 'home', service: service.Spec.Name, nodes, ...choice };
   return reachTask(search, (work) => work({ api } as unknown as ConnectedMachine), connect).then(
-    ({ place }) => place,
+    ({ location }) => location,
     String,
   );
 }
