@@ -1,4 +1,7 @@
-/** Collects from an environment's state what its deployments have declared, for the verdict on its health. */
+/**
+ * Collects what an environment should be running, from Pulumi's state and this checkout's run records. The health check
+ * of `status`, `up` and other commands (operations/health/) compares the swarm with it.
+ */
 import type { DeclaredEnvironment } from '../operations/health/declared';
 import { backupNodesAmong, pausesOf } from './data/backup-nodes';
 import { readRestoreRecord } from './data/restore-record';
@@ -16,12 +19,15 @@ import {
   stacksAmong,
 } from './stored';
 
-/** @param isPendingInState true if the state shows a run that hasn't ended @throws Error if the environment has no nodes */
+/**
+ * @param isPendingInState true if the state shows a run that hasn't ended
+ * @throws Error if the environment has no nodes
+ */
 export function declaredIn(running: RunningEnvironment, isPendingInState = false): DeclaredEnvironment {
   const { environment, resources, nodes, copies } = running;
   const stacks = stacksAmong(resources);
   const backupNodes = backupNodesAmong(resources);
-  const lastRun = unfinishedKind(running);
+  const unfinishedRun = unfinishedKind(running);
   let hasOldFilters: boolean | undefined;
   return {
     name: environment,
@@ -39,10 +45,11 @@ export function declaredIn(running: RunningEnvironment, isPendingInState = false
     filteringNodes: filteringNodesAmong(resources),
     https: httpsAmong(resources),
     pending: pendingAmong(resources),
-    isOff: lastRun === 'off',
-    hasUnrecordedFailure: lastRun === 'unrecorded failure',
+    isOff: unfinishedRun === 'off',
+    hasUnrecordedFailure: unfinishedRun === 'unrecorded failure',
     hasPendingRun: isPendingInState || hasPendingRun(running),
     runningHere: runningDeployment(running),
+    // During a replacement, Pulumi keeps the old resource in the state, marked with `delete`.
     isReplacingFilters: () =>
       (hasOldFilters ??= encryptedResourcesOf(running).some(
         ({ type, delete: isOld }) => type === 'swarm:index:PortFilter' && isOld,

@@ -35,15 +35,15 @@ import { printError } from './terminal/print';
 /** Time for an election of a leader. There is no wait for machines that are off. */
 const QUORUM_SECONDS = 15;
 
-/** More logins at once would delay the one to the manager. */
+/** Maximum number of nodes for `logInEarly`. More logins at once would delay the login to the manager. */
 const EARLY_LOGINS = 8;
 
 export interface OpenOptions {
   /** Default: none, so that Ctrl-C ends the process. */
   signal?: AbortSignal;
-  /** The resources of its swarm, for a command that has read the whole state. */
+  /** The resources of the environment's swarm, if the command has read the state already. Default: it is read now. */
   resources?: readonly StoredResource[];
-  /** Connections to go on with. Default: none. */
+  /** Connections that the command has opened already. Default: new ones. */
   access?: Access;
 }
 
@@ -63,15 +63,16 @@ export async function withEnvironment<T>(
   }
 }
 
+/** An opened environment: the resources of its state, and the ways to reach its managers and machines. */
 export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Investigation {
   readonly project: Project;
   readonly environment: string;
   readonly agreements: Agreements;
 
-  /** None if the environment has never got so far, or its program only deploys stacks. */
+  /** The nodes in the state. Empty if no run has added a node yet, or if the program only deploys stacks. */
   readonly storedNodes: readonly StoredNode[];
   readonly copies: StackCopies;
-  /** For calls that have nothing to say while they wait. */
+  /** A context for calls that should print no status while they wait. */
   readonly quietly: AccessContext;
   private readonly stop = new AbortController();
   /** Aborted by the caller's signal, and when the swarm's lock is lost. */
@@ -94,7 +95,7 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
     this.stopWith(signal);
   }
 
-  /** @throws Error if there are none */
+  /** The nodes in the state. @throws Failure (`no-nodes`) if there are none */
   get nodes(): readonly StoredNode[] {
     if (this.storedNodes.length > 0) return this.storedNodes;
     const isDeployed = this.resources.some(({ type }) => type.startsWith('swarm:index:'));
@@ -128,7 +129,10 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
     return (work) => this.access.onManager(swarm, { ...this.quietly, signal, waitsForElectionsOnly: true }, work);
   }
 
-  /** First writes lost records of data again: without its record, a change would take an empty volume for the data. */
+  /**
+   * Runs `work` with the swarm's lock. Before that, it copies the records of data that the swarm has lost back from the
+   * state: without its record, a change would take an empty volume for the data.
+   */
   readonly withLock: WithLock = async (what, work) => {
     const manager = this.storedNodes.length > 0 ? await this.requireOwnSwarm() : undefined;
     return this.access.lock.during(what, { signal: this.signal, status: printError }, async (failure) => {
@@ -139,22 +143,28 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
     });
   };
 
-  /** Doesn't ask whose swarm the machine is in. */
+  /** Opens an SSH connection, without checking that the machine's swarm belongs to this environment. */
   readonly logIn = (machine: MachineEndpoint): Promise<SshConnection> =>
     this.access.ssh(withOneTry(machine), this.quietly);
 
-  /** Begins the logins for a verdict, which asks the nodes after the manager, and reports those that don't answer. */
+  /**
+   * Begins logins in the background, to speed up the health check, which asks the nodes only after a manager. Failures
+   * are ignored here, as the health check reports the nodes that don't answer.
+   */
   logInEarly(): void {
     for (const node of this.storedNodes.slice(0, EARLY_LOGINS)) this.logIn(node).catch(() => undefined);
   }
 
-  /** @throws ForeignSwarm */
+  /** Connects to a node's Docker. @throws ForeignSwarm if the swarm belongs to another environment */
   readonly connect = async (node: MachineEndpoint): Promise<ConnectedMachine> => {
     await this.requireOwnSwarm();
     return this.access.connect(withOneTry(node), this.quietly);
   };
 
-  /** For a node that a manager has listed, so that its swarm is known. @returns undefined if it has no login */
+  /**
+   * Connects to a node that a manager has listed. The swarm's owner needs no check, as reaching the manager has one.
+   * @returns undefined if the state has no login for the node
+   */
   readonly machineOf = async (node: ApiNode): Promise<ConnectedMachine | undefined> => {
     const machine = this.storedNodes.find((one) => isAt(node, one));
     return machine && { ...(await this.access.connect(withOneTry(machine), this.quietly)), limits: machine.limits };
@@ -168,7 +178,8 @@ export class RunningEnvironment implements NamedEnvironment, SwarmAccess, Invest
   }
 
   /**
-   * For work on machines that needs no manager itself.
+   * Checks, once, that the swarm belongs to this environment. `onManager` checks that by itself, so this is for work
+   * that goes to the machines directly.
    * @returns the manager that has answered, if any
    * @throws ForeignSwarm
    */
@@ -187,12 +198,12 @@ function callerOf(target: NamedEnvironment, resources: readonly StoredResource[]
   return { owner: ownerNamed(target), agreements: agreementsOf(target), guestOf: guestAmong(resources)?.owner };
 }
 
-/** Returns an environment as the mark of its swarm names it. */
+/** Returns the project and environment by which a swarm's label names this environment as its owner. */
 export function ownerNamed({ project, environment }: NamedEnvironment): Owner {
   return { project: readProjectFile(project.folder).name ?? '', environment };
 }
 
-/** One try shows which machines are off; more would only take time. */
+/** Limits a login to one attempt. That shows which machines are off, and more would only take time. */
 function withOneTry({ name, connection }: MachineEndpoint): MachineEndpoint {
   return { name, connection: { dialErrorLimit: 1, ...connection } };
 }

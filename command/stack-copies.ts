@@ -9,7 +9,10 @@ import { allResourcesOf } from './project/pulumi/state';
 import { stacksAmong } from './stored';
 import type { NamedEnvironment } from './target';
 
-/** Decrypting the state takes longer than a whole verdict, so it waits until an encrypted copy is asked for. */
+/**
+ * The resources that it is given may still have encrypted secrets. Decrypting the state takes longer than a whole
+ * health check, so that only happens once a caller asks for a copy that is encrypted.
+ */
 export class StackCopies {
   private resources: readonly StoredResource[];
 
@@ -17,9 +20,10 @@ export class StackCopies {
     this.resources = running.resources;
   }
 
+  /** Returns the state's copy of a stack's record of data; undefined if it has none. */
   readonly recordOf: RecordCopies = (stack) => {
-    const { inputs, outputs } = this.withReadable('data', stack) ?? {};
-    // A state up to 0.3.0 has no copy.
+    const { inputs, outputs } = this.resourceWithDecrypted('data', stack) ?? {};
+    // A state that pulumi-swarm 0.3.0 or earlier has written has no copy.
     const { data } = { ...outputs } as { data?: string };
     if (data === undefined) return undefined;
     const settings = inputs as StackInputs;
@@ -28,18 +32,18 @@ export class StackCopies {
 
   /** Returns the fingerprints of a stack's last deployment, by the names in its compose file. */
   deployedOf(stack: string): Record<string, Fingerprint> {
-    const { outputs } = this.withReadable('deployed', stack) ?? {};
+    const { outputs } = this.resourceWithDecrypted('deployed', stack) ?? {};
     const { deployed = {} } = stackEncoding.decode({ ...outputs });
     return deployed as Record<string, Fingerprint>;
   }
 
-  /** Returns the resource of a stack, in which this output is decrypted. */
-  private withReadable(output: string, stack: string): StoredResource | undefined {
+  /** Returns the resource of a stack. If the named output has a hidden secret, reads the decrypted state first. */
+  private resourceWithDecrypted(output: string, stack: string): StoredResource | undefined {
     const { urn } = stacksAmong(this.resources).find(({ name }) => name === stack) ?? {};
     const find = (): StoredResource | undefined => this.resources.find((resource) => resource.urn === urn);
     const outputs: Record<string, unknown> = { ...find()?.outputs };
-    if (JSON.stringify([outputs[output]]).includes(JSON.stringify(HIDDEN)))
-      this.resources = allResourcesOf(this.running);
+    const hasHiddenSecret = JSON.stringify([outputs[output]]).includes(JSON.stringify(HIDDEN));
+    if (hasHiddenSecret) this.resources = allResourcesOf(this.running);
     return find();
   }
 }

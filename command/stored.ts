@@ -46,7 +46,10 @@ export function swarmNodesAmong(resources: readonly StoredResource[]): StoredNod
   return guest ? targetNodesAmong(resources).map((node) => ({ ...node, limits: guest.limits })) : nodesAmong(resources);
 }
 
-/** Returns the nodes. After a refresh has found their swarm gone, returns their machines, each as a possible manager. */
+/**
+ * Returns the nodes. If the state has none, as after a refresh has found their swarm gone, returns the machines of its
+ * `Host` resources. These have no role, so each counts as a possible manager.
+ */
 export function machinesAmong(resources: readonly StoredResource[]): StoredNode[] {
   const nodes = nodesAmong(resources);
   if (nodes.length > 0) return nodes;
@@ -81,18 +84,22 @@ export interface StoredStack extends StackLimits {
 export function stacksAmong(resources: readonly StoredResource[]): StoredStack[] {
   const stacks = resources.filter(({ type }) => type === STACK);
   const names = new Map(stacks.map(({ urn, inputs }) => [urn, nameIn(inputs)]));
-  return stacks.map(({ urn: own, inputs, outputs, dependencies = [] }) => {
+  return stacks.map(({ urn, inputs, outputs, dependencies = [] }) => {
     const { deployed, failedServices } = (outputs ?? {}) as { deployed?: object; failedServices?: string[] };
+    // A failed deployment stores `deployed`, the fingerprints of the services, as an empty object.
     const hasFailed = deployed !== undefined && Object.keys(deployed).length === 0;
     const settings = stackEncoding.decode(inputs as PropertyMap) as Partial<StoredStack>;
     const { model, portRules, registries } = settings;
-    const needs = dependencies.flatMap((urn) => names.get(urn) ?? []);
+    const needs = dependencies.flatMap((dependency) => names.get(dependency) ?? []);
     const name = nameIn(inputs);
-    return { urn: own, name, hasFailed, failedServices, model, portRules, registries, needs, ...limitsOf(settings) };
+    return { urn, name, hasFailed, failedServices, model, portRules, registries, needs, ...limitsOf(settings) };
   });
 }
 
-/** Returns the port on 127.0.0.1 for each published port of containers as machines. */
+/**
+ * Where the machines are containers on this computer, their published ports are forwarded to 127.0.0.1. Returns the
+ * local port by published port: `FORWARDED_PORTS` with `8080:80` gives 80 => 8080.
+ */
 export function localPortsAmong(resources: readonly StoredResource[]): Map<number, number> {
   const ports = new Map<number, number>();
   for (const { inputs = {} } of resources) {
@@ -109,7 +116,7 @@ export function exposuresOf(stacks: readonly StoredStack[]): Exposure[] {
   return stacks.map(({ name, model, portRules }) => ({ ports: servicePorts(name, model), rules: portRules }));
 }
 
-/** @param resources of an environment's state */
+/** Returns for each stack the stacks that it needs, and its services in the waves in which they start. */
 export function stackOrders(resources: readonly StoredResource[]): StackOrder[] {
   return stacksAmong(resources).map(({ name, model, needs }) => {
     const startGroups = wavesOf(model?.services ?? {}).map((services) => services.map((each) => `${name}_${each}`));
@@ -121,7 +128,10 @@ function nameIn(inputs: object | undefined): string {
   return (inputs as { name: string }).name;
 }
 
-/** Returns undefined if the environment has no sites. Doesn't use its outputs, which a failed run removes. */
+/**
+ * Returns the sites and the nodes with a proxy; undefined if there are no sites. Reads the stacks, and not the
+ * environment's outputs, which a failed run removes.
+ */
 export function httpsAmong(resources: readonly StoredResource[]): DeployedHttps | undefined {
   const stacks = stacksAmong(resources).filter(({ name }) => isHttpsStack(name));
   const sites = stacks.flatMap(({ model }) => servedNames(declaredLabels(model)));
@@ -143,14 +153,17 @@ export function filteringNodesAmong(resources: readonly StoredResource[]): Store
 export function builtImagesAmong(resources: readonly StoredResource[]): Map<string, string[]> {
   const all = resources.filter(({ type }) => type === 'swarm:index:NodeImage');
   const byMachine = [...grouped(all, ({ inputs }) => nameIn(inputs))];
-  return new Map(byMachine.map(([name, own]) => [name, own.map(({ inputs }) => (inputs as { image: string }).image)]));
+  return new Map(
+    byMachine.map(([name, images]) => [name, images.map(({ inputs }) => (inputs as { image: string }).image)]),
+  );
 }
 
 /** Lists the changes that a run has left for nodes that were down. */
 export function pendingAmong(resources: readonly StoredResource[]): PendingChange[] {
   return resources.flatMap(({ type, inputs, outputs }) => {
     if (!outputs || !('isPending' in outputs)) return [];
-    // A refresh marks a filter that has the current rules beside earlier ones. The verdict asks the node about those.
+    // A refresh also sets `isPending` on a filter whose node has earlier rules beside the current ones. Such a filter
+    // has no output `applied`, and isn't listed: the health check asks the node about those rules.
     if (type === 'swarm:index:PortFilter' && !('applied' in outputs)) return [];
     const { image = '', stack = '' } = inputs as { image?: string; stack?: string };
     const lacks = {

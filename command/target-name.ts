@@ -17,8 +17,9 @@ interface KnownEnvironments {
  * Inserts the name of the only environment where further arguments follow it: `logs shop_web` becomes
  * `logs production shop_web`. Commander itself can only leave out the last arguments.
  *
- * The name counts as left out if one argument is missing, and the first argument is no environment. A command for
- * the nodes has any number of words, so it must then follow `--`. Otherwise `run stagin reboot` would run on production.
+ * The name counts as left out if exactly one argument is missing, and the first argument is no environment. `run`,
+ * `exec`, `ssh` and `docker` end with a remote command of any length, so there only the arguments before `--` are
+ * counted: `run -- reboot` gets the name, but `run stagin reboot` is an error, or that typo would run on production.
  * @param words all arguments of the command
  * @throws Failure (`usage`) if the name is left out, and there isn't exactly one environment
  */
@@ -28,25 +29,29 @@ export function withEnvironmentName(
   findEnvironments: () => KnownEnvironments = environmentsOfProject,
 ): readonly string[] {
   const { command, path, rest } = findSubcommand(program, words);
-  const [first, ...others] = command.registeredArguments;
-  if (first?.name() !== 'environment' || !others.some(({ required }) => required)) return words;
+  const [firstArgument, ...laterArguments] = command.registeredArguments;
+  if (firstArgument?.name() !== 'environment' || !laterArguments.some(({ required }) => required)) return words;
   const { before, after, wantsHelp } = splitOperands(command, rest);
   const operands = [...before, ...after];
   const [word] = operands;
-  const fixed = others.filter(({ variadic }) => !variadic);
-  const takesCommand = fixed.length < others.length;
-  const lacksOne = (takesCommand ? before : operands).length === fixed.length;
+  const oneWordArguments = laterArguments.filter(({ variadic }) => !variadic);
+  const takesCommand = oneWordArguments.length < laterArguments.length;
+  const lacksOne = (takesCommand ? before : operands).length === oneWordArguments.length;
   if (word === undefined || wantsHelp) return words;
   if (!lacksOne && !takesCommand) return words;
 
   const { names, hasState } = findEnvironments();
-  // Only a complete command line can be meant for an environment without a file. Asking the backend may take a second.
-  const isComplete = operands.length > others.filter(({ required }) => required).length;
+  // An environment may have a state but no file. Asking the backend may take a second, so that is only done if the
+  // command line is complete with `word` as the name.
+  const isComplete = operands.length > laterArguments.filter(({ required }) => required).length;
   if (names.includes(word) || (isComplete && hasState(word))) return words;
-  if (lacksOne && (fixed.length > 0 || !mayBeginWithEnvironment(command, operands, names)))
-    return [...path, onlyEnvironment(names), ...rest];
+  if (lacksOne) {
+    const mayHaveNameAfterDashes = oneWordArguments.length === 0 && mayBeginWithEnvironment(command, operands, names);
+    if (!mayHaveNameAfterDashes) return [...path, onlyEnvironment(names), ...rest];
+  }
+  // `word` is no environment, and may be a typo. With a single environment, the error shows the correct command line.
   if (names.length !== 1) return words;
-  const usage = [...fixed.map((argument) => `<${argument.name()}>`), '-- <command>'].join(' ');
+  const usage = [...oneWordArguments.map((argument) => `<${argument.name()}>`), '-- <command>'].join(' ');
   const typed = path.join(' ');
   const message = withFix(
     `there is no environment '${word}' (no file Pulumi.${word}.yaml)`,

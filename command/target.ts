@@ -36,8 +36,10 @@ export function collect(value: string, earlier: string[] = []): string[] {
 }
 
 /**
- * Parses the arguments of such a subcommand. @throws Failure (`usage`) if the name is missing and there isn't exactly one
- * environment, or if an option would wipe the environment file
+ * Parses the arguments of a subcommand for an environment.
+ * @param first the environment's name; or, if the name is left out, the first option for Pulumi
+ * @throws Failure (`usage`) if the name is missing and there isn't exactly one environment, or if an option would wipe
+ * the environment file
  */
 export function targetOf(first: string | undefined, rest: readonly string[] = []): CommandTarget {
   const project = Project.find();
@@ -48,7 +50,7 @@ export function targetOf(first: string | undefined, rest: readonly string[] = []
   return { project, environment, options: [...options] };
 }
 
-/** Returns what the user allows this command. */
+/** Returns the risks that the user has agreed to by environment variables, such as `SWARM_ALLOW_VOLUME_LOSS`. */
 export function agreementsOf({ environment }: Pick<NamedEnvironment, 'environment'>): Agreements {
   return new Agreements(environment, process.env);
 }

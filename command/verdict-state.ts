@@ -1,4 +1,8 @@
-/** Reads the state for a verdict. To decrypt it, Pulumi derives a key, which takes longer than all the rest. */
+/**
+ * Reads Pulumi's state for the health check (the verdict) of `status` and `up`. To decrypt a state, Pulumi derives a
+ * key, which takes longer than the whole check. So the state's file is read directly, unless a property that the check
+ * or the summary of `up` reads is a secret.
+ */
 import { isRecord } from '../core/records';
 import { type StoredResource, type ExportedState } from '../core/state/exported';
 import { SIGNATURE_KEY } from '../core/state/values';
@@ -8,19 +12,22 @@ import { requireState } from './project/state/presence';
 import type { NamedEnvironment } from './target';
 
 interface VerdictStateOptions {
-  /** Also counts the logins for registries, which explain why a pull fails. Default: false. */
+  /** True if the caller also needs the logins for registries, which explain why a pull fails. Default: false. */
   withLogins?: boolean;
   /** Resources with their secrets, from an earlier export, that haven't changed since. Default: none. */
   decrypted?: readonly StoredResource[];
 }
 
-/** Returns the state as `pulumi stack export` does; its secrets stay encrypted if the verdict and the summary read none. */
+/** Returns the state as `pulumi stack export` does, but its secrets stay encrypted if none of them is needed. */
 export function exportForVerdict(target: NamedEnvironment, options: VerdictStateOptions = {}): ExportedState {
   requireState(target);
   return stateWithoutExport(target, options) ?? decryptedState(target);
 }
 
-/** Returns undefined if the state is in no folder, or if a verdict needs a secret that isn't known. */
+/**
+ * Reads the state's file without starting Pulumi. A resource with a needed secret is taken from `decrypted`.
+ * @returns undefined if the state is in no local folder, or if `decrypted` lacks such a resource
+ */
 export function stateWithoutExport(
   target: NamedEnvironment,
   { withLogins = false, decrypted = [] }: VerdictStateOptions = {},
@@ -38,27 +45,28 @@ export function stateWithoutExport(
   return { deployment: { ...encrypted.deployment, resources } };
 }
 
+/** True if a property that the health check or the summary reads is encrypted. `SIGNATURE_KEY` marks such a value. */
 function hasNeededSecret({ type, inputs, outputs }: StoredResource, withLogins: boolean): boolean {
   const { name, model, portRules, registries, volumes }: Record<string, unknown> = { ...inputs };
-  // `deployed` is one secret after a failure or a rollback, and only its value tells these apart.
+  // After a failure or a rollback, `deployed` is encrypted as a whole, and only its value tells the two cases apart.
   const { deployed }: Record<string, unknown> = { ...outputs };
   if (type === 'swarm:index:Stack' && isRecord(deployed) && SIGNATURE_KEY in deployed) return true;
-  const read: Record<string, unknown> = {
+  const neededByType: Record<string, unknown> = {
     'pulumi:providers:swarm': inputs,
     'swarm:index:Node': inputs,
     'swarm:index:Guest': inputs,
     'swarm:index:Stack': { name, model, portRules, ...limitsOf({ ...inputs }), ...(withLogins && { registries }) },
-    // Only the names of the volumes are read.
+    // Only the names of the volumes are needed, and those are only hidden if `volumes` is encrypted as a whole.
     'swarm:index:Backup': isRecord(volumes) && SIGNATURE_KEY in volumes ? volumes : undefined,
     'pulumi:pulumi:Stack': accessOf(outputs),
   };
-  // The variables of services are of no interest.
-  return JSON.stringify([read[type]], (key, value: unknown) =>
-    key === 'environment' && !isService(value) ? undefined : value,
-  ).includes(SIGNATURE_KEY);
+  // Secrets in the `environment` of a service don't count, as no check reads its variables.
+  const skipVariables = (key: string, value: unknown): unknown =>
+    key === 'environment' && !isService(value) ? undefined : value;
+  return JSON.stringify([neededByType[type]], skipVariables).includes(SIGNATURE_KEY);
 }
 
-/** A service may have the name `environment` too. */
+/** Tells a service that is named `environment` from the variables of a service. */
 function isService(value: unknown): boolean {
   return typeof value === 'object' && value !== null && 'deploy' in value;
 }

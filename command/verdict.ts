@@ -1,4 +1,7 @@
-/** Ends a command that has changed an environment, with the verdict that `status` would give. */
+/**
+ * The last step of commands that change an environment, such as `up`, `rollback` and `restart`: waits for its health,
+ * and prints the verdict that `status` would give. A command only fails for problems in its scope, such as its stack.
+ */
 import { messageOf } from '../core/errors';
 import { withDefaultLimits } from '../operations/access/limits';
 import { ForeignSwarm } from '../operations/access/ownership';
@@ -11,7 +14,10 @@ import { type RunningEnvironment } from './open';
 import { print, printError } from './terminal/print';
 
 interface SettleOptions extends Partial<Pick<WaitOptions, 'isBeingIssued' | 'ask' | 'status'>> {
-  /** The options for Pulumi of a run that has just succeeded, and so has done what earlier runs left unfinished. */
+  /**
+   * Set after a successful run of Pulumi, to that run's options. The steps that the run has covered are then removed
+   * from the swarm's record of unfinished steps, before the health is judged.
+   */
   finished?: readonly string[];
 }
 
@@ -38,14 +44,15 @@ export interface Ending {
   advice?: readonly Finding[];
   /** Lines between the warnings and the verdict. */
   results?: readonly string[];
-  /** Takes the place of `healthy` or `unhealthy`. */
+  /** Replaces the word `healthy` or `unhealthy`. */
   verdict?: string;
   /** Ends the line of the verdict. */
   remark?: string;
 }
 
 /**
- * Prints the findings. A problem outside the command's scope is a warning, as it mustn't fail a release during an outage.
+ * Prints the findings and the verdict. A problem outside the command's scope is only a warning, so that an outage
+ * elsewhere doesn't fail a release.
  * @throws Error with the problems within the scope
  */
 export function reportVerdict(
@@ -53,10 +60,10 @@ export function reportVerdict(
   { health, failures }: Settled,
   { advice = [], results = [], verdict, remark = '' }: Ending = {},
 ): void {
-  const others = health.findings.filter((finding) => finding.severity !== 'advice' && !failures.includes(finding));
-  for (const finding of [...others, ...advice])
+  const warnings = health.findings.filter((finding) => finding.severity !== 'advice' && !failures.includes(finding));
+  for (const finding of [...warnings, ...advice])
     printError(findingText(isProblem(finding) ? { ...finding, severity: 'warning' } : finding));
-  if (results.length > 0 && others.length + advice.length > 0) printError('');
+  if (results.length > 0 && warnings.length + advice.length > 0) printError('');
   for (const line of results) print(line);
   if (failures.length > 0) {
     const lines = failures.map((finding) => findingText(finding).replace(/^/gm, '  '));
