@@ -30,6 +30,8 @@ export class Application extends pulumi.ComponentResource {
    */
   constructor(name: string, { target, ...settings }: ApplicationArgs, options?: ComponentOptions) {
     const valid = openArguments('application', name, settings).validate(applicationSchema);
+    // With the `target` of an Environment in the same program, the application is declared directly on its swarm.
+    // With any other target, `local` is undefined, and the application is a guest.
     const local = LocalTarget.of(target);
     const application = local?.admit(valid);
     const { namePrefix = `${name}-`, transformations = [], ...others } = options ?? {};

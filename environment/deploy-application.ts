@@ -5,17 +5,17 @@ import type { StackDeployer } from '../components/stacks';
 import { warn } from '../components/under-mocks';
 import type { ApplicationSettings } from '../config';
 import { declareApplication } from './intent';
-import { ImagesAndStacks, type SwarmParts } from './stacks';
+import { ImagesAndStacks, type SwarmForStacks } from './stacks';
 
-/** A swarm that the application doesn't declare itself. */
-export interface DeclaredSwarm extends Omit<SwarmParts, 'ready'> {
+/** The swarm that an application runs on, which an Environment of this or another program has declared. */
+export interface DeclaredSwarm extends Omit<SwarmForStacks, 'ready'> {
   provider: pulumi.ProviderResource;
   /** The Swarm, or the Guest that stands in for it. */
   resource: pulumi.Resource;
   portFilters: readonly pulumi.Resource[];
   /** The stack `https`, if the same program has it. */
   proxies: readonly pulumi.Resource[];
-  /** Those of the nodes, such as `amd64`. */
+  /** The processor architectures of the nodes, such as `amd64`. */
   architectures: pulumi.Input<string[]>;
 }
 
@@ -31,8 +31,10 @@ export function deployApplication(
   for (const warning of settings.warnings) warn(warning);
   const steps = new ImagesAndStacks(settings, architectures, target.limits, { ...options, provider });
   const images = steps.bringImages(hosts, target.managers, () => options.parent);
-  const afterIntent = declareApplication(settings, provider).then(() => resource);
-  const ready = [afterIntent, ...portFilters, ...[...images.values()].flat()];
+  // The stacks wait for the swarm, the port filters and the images, and until the provider knows all of the
+  // application.
+  const swarmOnceDeclared = declareApplication(settings, provider).then(() => resource);
+  const ready = [swarmOnceDeclared, ...portFilters, ...[...images.values()].flat()];
   const routes = settings.https && { stack: settings.https.stack, after: proxies };
   return steps.deploy({ ...swarm, ready }, { routes });
 }

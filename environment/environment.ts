@@ -32,7 +32,7 @@ export class Environment extends pulumi.ComponentResource {
   /** The outputs above in one object, for a program that exports them all. */
   readonly outputs: EnvironmentOutputs;
   /** Undefined for a guest. */
-  private readonly own?: OwnSwarm;
+  private readonly ownSwarm?: OwnSwarm;
 
   /** Creates the environment described in the file of the Pulumi stack, `Pulumi.<stack>.yaml`. */
   constructor(options?: ComponentOptions);
@@ -47,10 +47,12 @@ export class Environment extends pulumi.ComponentResource {
   constructor(first?: string | ComponentOptions, args?: EnvironmentArgs, last?: ComponentOptions) {
     const isNamed = typeof first === 'string';
     const source = isNamed ? openArguments('environment', first, args) : openEnvironmentFile();
+    // Undefined for the file of a guest, which `deployGuestFile` reads below.
     const environment = source.isGuest && !isNamed ? undefined : loadEnvironment(source);
     const { name } = source;
     const { namePrefix = isNamed ? `${name}-` : '', ...options } = (isNamed ? last : first) ?? {};
-    // With one type for both, the former names of prefixed resources would be the current ones of an unprefixed environment.
+    // An environment with a prefix has a type of its own. Its resources have aliases without the prefix
+    // (former-names.ts), which would otherwise be the URNs of the resources of an environment without a prefix.
     const type = namePrefix === '' ? 'swarm:index:Environment' : 'swarm:index:NamedEnvironment';
     const transformations = [
       ...(options.transformations ?? []),
@@ -61,30 +63,30 @@ export class Environment extends pulumi.ComponentResource {
     super(type, name, {}, { ...options, transformations });
     if (environment) {
       const aliases = !isNamed && environment.login ? [...FORMER_PROVIDERS] : [];
-      this.own = declareEnvironment(environment, this, { namePrefix, aliases });
+      this.ownSwarm = declareEnvironment(environment, this, { namePrefix, aliases });
     }
-    const outputs = this.own?.outputs ?? deployGuestFile(source, { parent: this, namePrefix });
+    const outputs = this.ownSwarm?.outputs ?? deployGuestFile(source, { parent: this, namePrefix });
     this.nodes = outputs.nodes;
     this.managers = pulumi.all([...outputs.managers]);
     this.endpoints = outputs.endpoints;
     this.dockerHosts = pulumi.all([...outputs.dockerHosts]);
     this.dockerHost = outputs.dockerHost ?? pulumi.output('');
     this.access = outputs.access;
-    this.outputs = this.own?.exported ?? outputs;
+    this.outputs = this.ownSwarm?.exported ?? outputs;
     this.registerOutputs({ ...this.outputs });
   }
 
   get swarm(): Swarm {
-    return this.requireOwn().swarm;
+    return this.requireOwnSwarm().swarm;
   }
 
   /** For the {@link Application}s and {@link ComposeStack}s that the program declares itself. */
   get target(): EnvironmentTarget {
-    return this.requireOwn().target;
+    return this.requireOwnSwarm().target;
   }
 
-  private requireOwn(): OwnSwarm {
-    if (this.own) return this.own;
+  private requireOwnSwarm(): OwnSwarm {
+    if (this.ownSwarm) return this.ownSwarm;
     throw new pulumi.RunError(
       `${pulumi.getStack()} is a guest, and has no swarm of its own; give an Application the owner's output \`target\``,
     );

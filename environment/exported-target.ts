@@ -1,4 +1,7 @@
-/** Builds the output `target` (config/target.ts). */
+/**
+ * Builds the output `target` (config/target.ts) of an environment with `guests: true`. Guests in other Pulumi stacks
+ * read it to deploy to this swarm. It has the nodes, their SSH addresses and the swarm's settings, but no credentials.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import type { Machine } from '../components/machines';
 import type { FoundMachine, Preflight } from '../components/resources';
@@ -9,7 +12,7 @@ import { type Target, TARGET_FORMAT, targetSettingsOf } from '../config/target';
 import type { EnvironmentAccess } from './access';
 import { withoutUnknowns } from '../components/known-outputs';
 
-interface Parts {
+interface DeclaredResources {
   swarm: Swarm;
   preflight: Preflight;
   machines: readonly (Pick<NodeSummary, 'role'> & { machine: Machine })[];
@@ -17,12 +20,16 @@ interface Parts {
 }
 
 /**
- * It depends on no stack, and leaves out a node that has failed to join. So guests go on after a failure of the owner.
+ * The output depends on no stack, and leaves out a node that has failed to join. So guests can still deploy after a run
+ * of the owner has failed.
  * @returns undefined if the environment takes no guests
  */
-export function exportTarget(environment: ParsedEnvironment, parts: Parts): pulumi.Output<Target> | undefined {
+export function exportTarget(
+  environment: ParsedEnvironment,
+  resources: DeclaredResources,
+): pulumi.Output<Target> | undefined {
   const { guests, limits, portRules } = environment;
-  const { swarm, preflight, machines, https } = parts;
+  const { swarm, preflight, machines, https } = resources;
   if (!guests) return undefined;
   const target = {
     format: TARGET_FORMAT,
@@ -56,7 +63,7 @@ export function exportTarget(environment: ParsedEnvironment, parts: Parts): pulu
   }));
 }
 
-/** Names each field that is exported, so that a new kind of credential can't slip in. */
+/** Returns a connection without its credentials. It lists the exported fields, so a new credential can't slip in. */
 function withoutLogin({ connection }: Machine): object {
   const { host, port, user, hostKey, client, sudo, instanceId, proxy } = connection;
   const jumpHost = proxy && { host: proxy.host, port: proxy.port, user: proxy.user, hostKey: proxy.hostKey };

@@ -1,4 +1,8 @@
-/** Deploys an application to the swarm of another Pulumi project or stack. */
+/**
+ * Declares a guest: an application that runs on the swarm of another environment, its owner. The owner's output
+ * `target` describes that swarm. From it, this file declares a provider, the resource `Guest`, and the images and
+ * stacks.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import { resourceName } from '../components/options';
 import { Guest, Provider } from '../components/resources';
@@ -30,7 +34,7 @@ export function deployGuestFile(source: OpenedSource, options: ChildOptions): En
   const name = target.split('/').length === 3 ? target : `${pulumi.getOrganization()}/${target}`;
   const owner = new pulumi.StackReference(resourceName('target', options), { name }, { parent: options.parent });
   const outputs = deployAsGuest(valid, owner.getOutput('target'), options, target);
-  // An output of an object has its properties as outputs too, so it can stand for the object.
+  // The type wants an object of outputs. An output of an object will do, as Pulumi offers its properties as outputs.
   const https = outputs.apply((guest) => guest.https) as unknown as EnvironmentAccess['https'];
   return {
     nodes: [],
@@ -42,8 +46,9 @@ export function deployGuestFile(source: OpenedSource, options: ChildOptions): En
 }
 
 /**
- * Only the target says which nodes get images and timers, so the resources are declared once it is known. That of a
- * StackReference is known in every preview.
+ * Declares the guest's resources inside an `apply`, as only the target's value says which nodes get images and timers.
+ * Previews still show them, as the output of a StackReference is known in every preview.
+ * @param given the owner's output `target`, not validated
  * @param owner as the settings name it, for messages
  */
 export function deployAsGuest(
@@ -66,7 +71,8 @@ export function deployAsGuest(
       return { endpoints: pulumi.output<Record<string, Record<string, string[]>>>({}) };
     }
   };
-  // `apply` would skip an unknown target. The program would declare nothing, and Pulumi would plan to delete all stacks.
+  // An unknown target becomes the text UNKNOWN, which `declare` refuses. Otherwise `apply` would skip `declare`, the
+  // program would declare nothing, and Pulumi would plan to delete all stacks.
   const known = isKnown(output).then((hasValue) => (hasValue ? output : UNKNOWN));
   return pulumi.output(known as Promise<string>).apply(declare);
 }
@@ -76,6 +82,10 @@ function declareGuest(settings: GuestSettings, target: Target, options: ChildOpt
   const { owner, clusterId, limits, portRules } = target;
   const { parent } = options;
   const provider = new Provider(resourceName('swarm', options), { login, guestOf: owner }, { parent });
+  // The features that the owner's environment has to offer.
+  const needs: ('https' | 'backup')[] = [];
+  if (https) needs.push('https');
+  if (settings.needsBackups) needs.push('backup');
   const guest = new Guest(
     name,
     {
@@ -88,7 +98,7 @@ function declareGuest(settings: GuestSettings, target: Target, options: ChildOpt
       stacks: stacks.map((stack) => stack.name),
       hostNames: resolvedSites?.apply(({ names }) => names.toSorted()) ?? https?.names.toSorted(),
       repositories: images.map(({ repository }) => repository).filter(isBuiltOnNodes),
-      needs: [...(https ? (['https'] as const) : []), ...(settings.needsBackups ? (['backup'] as const) : [])],
+      needs,
       temporary: settings.isTemporary,
       limits,
     },

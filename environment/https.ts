@@ -1,4 +1,7 @@
-/** The parts of HTTPS that depend on resources: the internal authority, and the addresses of the proxies. */
+/**
+ * Completes the generated stack `https` with the values that depend on resources: the key pair of the internal
+ * certificate authority, if there is one, and for the outputs the addresses of the proxies.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import type { Machine } from '../components/machines';
 import { keepingKey, resourceName, type ComponentOptions } from '../components/options';
@@ -17,7 +20,7 @@ export function serveHttps(
   if (!https) return { stacks };
   const { nodes, hasAuthority, usesLetsEncrypt, clientPort } = https;
   const endpoints = machines.filter((machine) => nodes.includes(machine.name)).map(({ endpoint }) => endpoint);
-  // A stopped instance has no address, and those behind a load balancer have the same.
+  // Drops empty and repeated addresses: a stopped instance has none, and all behind a load balancer have the same.
   const addresses = pulumi.all(https.addresses ?? endpoints).apply((all) => [...new Set(all.filter(Boolean))]);
   const access = {
     addresses,

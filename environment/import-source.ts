@@ -1,6 +1,7 @@
 /**
- * Provides connections for `pulumi import`. An import only has the id of a resource; how to reach its machine is
- * described in the environment file, which Pulumi passes to the provider as configuration. Loaded only for imports.
+ * Gives the provider the connections and compose files for `pulumi import`. An import runs no program, and only has the
+ * id of a resource. The rest is in the environment file, which Pulumi passes to the provider as configuration. The
+ * provider loads this file only for imports.
  */
 import { knownTexts } from '../components/deferred';
 import { withPassedValues } from '../config/file/passed-values';
@@ -53,10 +54,11 @@ function connectionsOf({ nodes, ssh }: EnvironmentFile, what: string): ImportSou
   });
   const [problem] = connections.problems;
   if (problem) throw refused(what, `${problem.path}: ${problem.message}`, 'correct the environment file');
-  // A file has no outputs of other resources.
+  // The cast is safe: settings from a file are plain values, never outputs of other resources.
   return reached as ImportSource['nodes'];
 }
 
+/** Returns the compose inputs of each stack's resource, by name of the stack. Empty inputs are left out. */
 function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
   const load = composeLoader();
   const { environment } = declareBuilds(file, [], load);
@@ -70,7 +72,7 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
       const { text, file, layers, overrides, overridesPlace, variablesFrom, profiles, envFileFormat, mounts } =
         read.compose;
       const mountedFiles = listingsOf(read.compose.mounted);
-      const over = layers.map((layer) => ({ compose: layer.text, file: layer.file }));
+      const layerInputs = layers.map((layer) => ({ compose: layer.text, file: layer.file }));
       const [files, envFiles] = [textsOf(read.compose.files), textsOf(read.compose.envFiles)];
       return [
         name,
@@ -78,7 +80,7 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
           file,
           compose: text,
           variables: knownTexts(entry.variables),
-          ...(over.length > 0 && { layers: over }),
+          ...(layerInputs.length > 0 && { layers: layerInputs }),
           ...(Object.keys(overrides).length > 0 && { overrides, overridesPlace }),
           ...(variablesFrom && { variablesFrom: [...variablesFrom] }),
           ...(profiles && { profiles: [...profiles] }),
@@ -94,9 +96,9 @@ function stacksOf(file: EnvironmentFile, what: string): ImportSource['stacks'] {
   );
 }
 
-function withSharedFiles(own: unknown, what: string): unknown {
+function withSharedFiles(settings: unknown, what: string): unknown {
   try {
-    return new MergedSettings('the environment file', own).value;
+    return new MergedSettings('the environment file', settings).value;
   } catch (error) {
     throw hasCode(error, 'shared-file') ? refused(what, error.message, 'correct that file') : error;
   }

@@ -1,4 +1,8 @@
-/** Tells the provider what the run is going to do, so that Preflight can compare it with a swarm that exists. */
+/**
+ * Sends the provider the run's "intent": the nodes, settings and stacks that the program is about to declare. A
+ * provider otherwise sees one resource at a time. With the intent, Preflight can compare all of it with a swarm that
+ * exists already, before anything changes. Previews send nothing.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import { isDeferred, knownTexts } from '../components/deferred';
 import { valueOr } from '../components/known-outputs';
@@ -22,12 +26,12 @@ export async function declareIntent(
 ): Promise<pulumi.Resource[]> {
   if (pulumi.runtime.isDryRun()) return [];
   const { nodes, engine, cluster, hosts, portRules, images, stacks, preflight, guests, https, backup } = environment;
-  // Waiting for the outputs here also keeps every host as it is if one of them is invalid.
+  // Preflight waits for these outputs too. So if one of them is invalid, the run fails before any host is changed.
   const models = await resolvedModels(environment);
   const rules = await resolvedRules({ firewall: hosts.firewall, portRules });
   const intent: Intent = {
     nodes: nodes.map(({ name, role, labels, otherLabels, availability }) => {
-      // The Node resource compares such a node, once its labels are known.
+      // If a label is an output, only name and role are sent. The Node resource compares the rest once it is known.
       if (Object.values(labels).some(isDeferred)) return { name, role };
       return { name, role, labels: knownTexts(labels), otherLabels, availability };
     }),
@@ -61,16 +65,23 @@ export async function declareApplication(
   await pulumi.runtime.invoke(DECLARE_APPLICATION, { stacks: pulumi.secret(JSON.stringify(models)) }, { provider });
 }
 
-/** Adds the stack of sites with outputs, unless the run has skipped the resources of these. */
+/**
+ * Returns the parsed compose files, by stack. If the settings of a site contain outputs, this waits for them, and adds
+ * the generated HTTPS stack. That stack is left out if the outputs stay unknown, as when the run skips their resources.
+ */
 async function resolvedModels({ models, resolvedSites }: ApplicationSettings): Promise<Record<string, StackModel>> {
   return resolvedSites ? { ...models, ...(await valueOr(resolvedSites.models, {})) } : models;
 }
 
-/** Waits for the sources that are outputs. If the run has skipped their resources, it also skips the rules. */
+/**
+ * Waits for the firewall rules, whose allowed addresses may be outputs. Returns no rules if those stay unknown, as the
+ * run has then skipped their resources, and skips the rules too.
+ */
 function resolvedRules(rules: Pick<Intent, 'firewall' | 'portRules'>): Promise<typeof rules> {
   return valueOr<typeof rules>(pulumi.output(rules), {});
 }
 
+/** Returns the digest of each config that comes from a readable file, by its key in the compose file. */
 function configDigests({ configs }: StackModel, compose: Pick<ComposeFiles, 'file'> = { file: '' }): ConfigDigests {
   const digests = Object.entries(configs).flatMap(([key, { file }]): [string, string][] => {
     const read = file === undefined ? undefined : readBytes(besideCompose(compose, file));

@@ -1,4 +1,8 @@
-/** Lets the applications of a program find the environment whose `target` they are given. */
+/**
+ * Links an Application to an Environment of the same program. The Environment attaches a LocalTarget to its `target`,
+ * under a symbol. An Application that finds it there uses that environment's settings and resources directly. An
+ * Application that finds none is a guest.
+ */
 import type { ApplicationSettings, ParsedEnvironment } from '../config';
 import { readApplication } from '../config/application';
 import type { ApplicationEntry } from '../config/schema/application';
@@ -27,7 +31,11 @@ export class LocalTarget {
     Object.defineProperty(target, LOCAL, { value: this, enumerable: true });
   }
 
-  /** Reads an application, which gets the environment's logins for registries and its policies of volumes. @throws EnvironmentError */
+  /**
+   * Checks an application against the environment, and reserves the host names of its sites there.
+   * @returns its settings, with the environment's logins for registries and policies of volumes as defaults
+   * @throws EnvironmentError
+   */
   admit(valid: ValidSettings<ApplicationEntry>): ApplicationSettings {
     const { environment } = this;
     const { name } = valid.source;
@@ -55,7 +63,10 @@ export class LocalTarget {
     };
   }
 
-  /** Only the environment's policies decide whether a node may leave with a volume. */
+  /**
+   * Returns a problem for each volume that is `pinned` in the application, but `disposable` in the environment. Only
+   * the environment's policy decides whether a node may be removed with a volume, so that data would be unprotected.
+   */
   private unprotectedVolumes({ volumes = {} }: ApplicationSettings): Problem[] {
     const { name, volumes: policies } = this.environment;
     return Object.keys(volumes)

@@ -1,4 +1,7 @@
-/** Declares the resources of an environment with machines, in their order. */
+/**
+ * The body of the component `Environment`, unless it is a guest. Declares its resources in their order: provider,
+ * machines, preflight, hosts, backups, images, swarm and stacks. Then collects its outputs.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import { backUp } from '../components/backups';
 import { runPreflight, prepareHosts } from '../components/hosts';
@@ -28,7 +31,10 @@ export interface OwnSwarm {
   swarm: Swarm;
   target: EnvironmentTarget;
   outputs: EnvironmentOutputs;
-  /** The outputs for the program to export, which guests have to be able to read. */
+  /**
+   * The outputs for the program to export. If the environment takes guests, they include `target`, and have no unknown
+   * values, as a single one would make all outputs unknown to a guest.
+   */
   exported: EnvironmentOutputs;
 }
 
@@ -42,6 +48,8 @@ export function declareEnvironment(
   const provider = new Provider(resourceName('swarm', { namePrefix }), { login }, { parent, aliases });
   const child = { ...withFormerNames(parent, namePrefix), provider };
 
+  // The machines wait until the provider has found no harmful edit. Preflight also waits until the provider has the
+  // intent.
   const checked = checkEdit(environment, parent, provider);
   const factory = new MachineFactory({ ...child, dependsOn: checked });
   const declared = environment.nodes.map((node) => ({ ...node, machine: factory.create(node.machine) }));
@@ -52,16 +60,16 @@ export function declareEnvironment(
   const managers = managerEndpoints(machines);
   const files = factory.access.sharedFiles;
   const application = new ImagesAndStacks(environment, architectures, limits, child);
-  // No machine is changed unless the other environment has all images.
-  const checks = [...application.promotions.values()].map(({ resource }) => resource);
-  const preparation = { preflight, settings, engine, limits, managers, files, after: checks };
+  // Images with `build.from` are taken from another environment. No host is changed unless that has all of them.
+  const promotions = [...application.promotions.values()].map(({ resource }) => resource);
+  const preparation = { preflight, settings, engine, limits, managers, files, after: promotions };
   const members = prepareHosts(name, machines, preparation, child);
   const hosts = members.map(({ host }) => host);
   const backups = environment.backup ? backUp(hosts, environment.backup, limits, managers) : [];
-  // Services must not start before their data is there.
+  // In a restore, the Backup resources bring the data back. The swarm waits for them, so no service starts without it.
   const after = restoreRequest(name) ? backups : [];
   const images = application.bringImages(hosts, managers, (host) => host);
-  // A node gets tasks as soon as it joins, and couldn't pull these images for them.
+  // A node only joins once it has the built images: it gets tasks at once, and no registry has these images.
   const joining = members.map((member) => ({ ...member, after: images.get(member.host) }));
   const cluster = { ...environment.cluster, pathMtu: preflight.pathMtu };
   const swarm = new Swarm(name, { members: joining, managers, cluster, after, limits }, child);
@@ -70,17 +78,17 @@ export function declareEnvironment(
   const { stacks, access: https } = serveHttps(
     environment,
     machines.map(({ machine }) => machine),
-    // A run that the preflight refuses must not have changed the authority.
+    // The internal certificate authority waits for the preflight, so that a refused run doesn't change it.
     { ...child, dependsOn: preflight },
   );
-  const parts = { target, hosts, activeNodeIds: swarm.activeNodeIds };
+  const swarmForStacks = { target, hosts, activeNodeIds: swarm.activeNodeIds };
   const portFilters = hosts.flatMap(({ portFilter }) => portFilter ?? []);
-  // Swarm doesn't rebalance running tasks: stacks deployed earlier would all run on the first nodes.
-  const deployment = application.deploy({ ...parts, ready: [swarm, ...portFilters] }, { stacks });
+  // Stacks wait for the whole swarm. It doesn't rebalance running tasks, so these would all stay on the first nodes.
+  const deployment = application.deploy({ ...swarmForStacks, ready: [swarm, ...portFilters] }, { stacks });
 
   const proxies = environment.https ? [deployment.stack(environment.https.stack)] : [];
   const local = new LocalTarget(environment, {
-    ...parts,
+    ...swarmForStacks,
     provider,
     resource: swarm,
     portFilters,
@@ -88,7 +96,9 @@ export function declareEnvironment(
     architectures,
   });
   const exported = exportTarget(environment, { swarm, preflight, machines, https });
-  for (const one of [target, exported ?? []].flat()) local.attachTo(one);
+  // An Application of this program may be given either form of the target.
+  local.attachTo(target);
+  if (exported) local.attachTo(exported);
   const dockerHosts = managers.map(dockerHost);
   const { nodes, unlockKey } = swarm;
   const outputs = {

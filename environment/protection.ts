@@ -1,13 +1,19 @@
 /**
- * Gives `protect` and `retainOnDelete` of an environment to its resources, and not to the components around them. If Pulumi
- * passed them down, no run could delete the empty components that a refused rename leaves. And with the language host that is
- * built from Go modules, no resource could opt out, as that host drops an explicit `false`.
+ * Resource transformations for an environment or application with the options `protect` or `retainOnDelete`.
+ *
+ * These options are moved from the package's components to the resources inside them. Pulumi's own inheritance would
+ * have two faults. It would protect the components too, so no run could delete the empty ones that a refused rename
+ * leaves. And with Pulumi's language host as built from Go modules, which drops an explicit `false`, no resource could
+ * opt out.
  */
 import * as pulumi from '@pulumi/pulumi';
 
 type Protection = Pick<pulumi.ResourceOptions, 'protect' | 'retainOnDelete'>;
 
-/** The components that are named after the environment, or have children that opt out. Their other children keep them. */
+/**
+ * The components that don't keep the options: those that are named after the environment, or have children that opt
+ * out. Their protected children still keep them from being deleted.
+ */
 const GROUPS =
   /^swarm:(index:(Named)?Environment|index:Application|swarm:Swarm|hosts:Host|stacks:ComposeStack|machines:Aws\w*)$/;
 
@@ -24,16 +30,17 @@ export function passProtectionDown(): pulumi.ResourceTransformation {
 }
 
 /**
- * Returns a transformation that lets protected stacks depend on the parts of a load balancer. These can't be protected, as they
- * go with their port, and even a refused destroy deletes all that no protected resource needs.
+ * Returns a transformation that makes protected stacks depend on the resources of the AWS load balancer. Even a refused
+ * destroy deletes every resource that no protected one depends on. And the load balancer's resources can't be protected
+ * themselves, as they have to be deleted when their port is removed.
  * @param hasGuests true if all stacks count as protected, as guests make a destroy fail
  */
 export function keepLoadBalancer(hasGuests: boolean): pulumi.ResourceTransformation {
-  const parts: pulumi.Resource[] = [];
+  const loadBalancerResources: pulumi.Resource[] = [];
   return ({ resource, type, props, opts }) => {
-    if (type.startsWith('aws:lb/')) parts.push(resource);
+    if (type.startsWith('aws:lb/')) loadBalancerResources.push(resource);
     if (type !== 'swarm:index:Stack' || (opts.protect !== true && !hasGuests)) return undefined;
-    const { dependsOn } = pulumi.mergeOptions({ dependsOn: opts.dependsOn }, { dependsOn: [...parts] });
+    const { dependsOn } = pulumi.mergeOptions({ dependsOn: opts.dependsOn }, { dependsOn: [...loadBalancerResources] });
     return { props, opts: { ...opts, dependsOn } };
   };
 }

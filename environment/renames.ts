@@ -1,4 +1,4 @@
-/** Keeps the resources of a renamed environment. */
+/** Lets an environment keep its resources when it is renamed, by an alias of its component or `pulumi stack rename`. */
 import * as pulumi from '@pulumi/pulumi';
 import type { ParsedEnvironment } from '../config';
 import { traitsOf } from '../config/machines/kinds';
@@ -6,8 +6,9 @@ import { Agreements } from '../core/agreements';
 import { isRecord } from '../core/records';
 
 /**
- * Returns a transformation that gives each resource an alias for each former name of its environment. Pulumi derives one only
- * if a resource's name begins with its parent's, and no longer once a refused run has stored the parent's new name.
+ * Returns a transformation that adds aliases to the resources that are named after the environment. After a rename from
+ * `staging` to `test`, the resource `test-swarm` gets the alias `staging-swarm`. Pulumi derives such an alias only if a
+ * resource's name begins with its parent's, and not at all once a refused run has stored the parent's new name.
  */
 export function followRenames(
   environment: Pick<ParsedEnvironment, 'name' | 'nodes'>,
@@ -27,7 +28,7 @@ export function followRenames(
   };
 }
 
-/** The run after `pulumi stack rename` has the former name in `SWARM_TAKE_FROM`. */
+/** Returns the name from before `pulumi stack rename`, which the user passes as `SWARM_TAKE_FROM=project/name`. */
 function formerStackName({ name, nodes }: Pick<ParsedEnvironment, 'name' | 'nodes'>): string | undefined {
   if (name !== pulumi.getStack()) return undefined;
   // Machines that the program creates are named after the environment too, and no alias would keep them.

@@ -8,8 +8,8 @@ import type { ApplicationSettings } from '../config';
 import { isBuiltOnNodes } from '../core/registries';
 import { hasStateFolder, makeStateFolder } from '../core/state-folder';
 
-/** The parts of a swarm that stacks need. */
-export interface SwarmParts {
+/** What stacks need to know about their swarm. */
+export interface SwarmForStacks {
   target: Swarm['target'] & Pick<ComposeStackArgs, 'portRules'>;
   hosts: readonly ImageHost[];
   /** Ids of the active nodes, by name. */
@@ -18,13 +18,20 @@ export interface SwarmParts {
   ready: readonly pulumi.Input<pulumi.Resource>[];
 }
 
-/** Each step is a method, as an environment prepares its hosts and forms its swarm between them. */
+/**
+ * Declares images and stacks in three steps: the constructor, `bringImages`, and then `deploy`. They are separate, as
+ * an environment prepares its hosts after the first, and forms its swarm after the second.
+ */
 export class ImagesAndStacks {
   /** The images that are taken from another environment, by name. */
   readonly promotions: ReadonlyMap<string, Promotion>;
+  /** The references of the images on the nodes. `bringImages` sets them for `deploy`. */
   private references?: BuiltOnNodes['references'];
 
-  /** Checks that the images with `build.from` can be had. @param architectures those of the nodes */
+  /**
+   * Declares the resources that check whether the other environment has each image with `build.from`.
+   * @param architectures the processor architectures of the nodes
+   */
   constructor(
     private readonly settings: ApplicationSettings,
     architectures: pulumi.Input<string[]>,
@@ -32,7 +39,8 @@ export class ImagesAndStacks {
     private readonly options: Omit<ComponentOptions, 'dependsOn'>,
   ) {
     const { images, stacks, registries } = settings;
-    // Under plain Pulumi, the user may have created the folder. The builders of pushed images get their keys there.
+    // Sets up the folder `.state` if images are pushed, as the SSH keys for their builders are stored there. Also does
+    // so if it exists: under plain Pulumi, the user may have created it.
     const isPushing = images.some(({ repository, from }) => !from && !isBuiltOnNodes(repository));
     if (isPushing || hasStateFolder(process.cwd())) makeStateFolder(process.cwd());
     const used = stacks.flatMap(imagesRunBy);
@@ -59,7 +67,7 @@ export class ImagesAndStacks {
 
   /** Pushes the other images, and deploys the stacks. */
   deploy(
-    { target, hosts, activeNodeIds, ready }: SwarmParts,
+    { target, hosts, activeNodeIds, ready }: SwarmForStacks,
     more: Partial<Pick<DeploymentArgs, 'stacks' | 'routes'>>,
   ): StackDeployer {
     const { name, images, stacks, registries, volumes, startFirst } = this.settings;

@@ -1,4 +1,7 @@
-/** Made-up outputs for the resources that the components declare. Public addresses are from the range for tests (RFC 2544). */
+/**
+ * The outputs that SwarmMocks (mocks.ts) makes up for each type of resource, in users' unit tests of their programs.
+ * Public addresses are from the range for tests (RFC 2544).
+ */
 import { withDigest } from '../../core/compose/image';
 import type { ServiceModel } from '../../core/compose/model';
 import { parseCompose } from '../../core/compose/parse';
@@ -77,6 +80,7 @@ const OUTPUTS: Readonly<Record<string, Outputs>> = {
   // The only script whose output a component reads pushes an image.
   'swarm:index:Script': () => ({ stdout: DIGEST }),
   'command:local:Command': ({ id, inputs }, earlier) => {
+    // The script that creates a container as a machine prints its address, its SSH port and its id.
     if (!isContainer({ inputs })) return {};
     const number = earlier.filter(isContainer).length + 10;
     return { stdout: `172.18.0.${number} ${22_000 + number} ${id}` };

@@ -1,4 +1,7 @@
-/** Reads from the inputs of a Stack resource what the provider would make of them. */
+/**
+ * For SwarmMocks (mocks.ts), with which users test their programs: works out the sites, open ports, pins and warnings
+ * that the provider would derive from the inputs of a Stack resource.
+ */
 import type { StackModel } from '../../core/compose/model';
 import { parseCompose } from '../../core/compose/parse';
 import { serviceSpecs } from '../../core/compose/swarm-spec';
@@ -47,7 +50,7 @@ export function sitesOf(stack: StackValues): MockedSite[] {
   return servedNames(labels).map(({ name, service, issuer }) => {
     const routes = routesIn(labels).filter((route) => route.name === name);
     const paths = Object.fromEntries(routes.map((route) => [route.path, targetOf(route)]));
-    // Only `service` tells of a redirect.
+    // The path `/` is taken from `service`, as only that has the text `redirects to <name>` for a redirect.
     return { name, paths: { ...paths, '/': service }, issuer, hasLogin: routes.some(({ hasLogin }) => hasLogin) };
   });
 }
@@ -63,7 +66,7 @@ export function openPortsOf(stack: StackValues): MockedPort[] {
 
 export function pinsOf(stack: StackValues): MockedPin[] {
   const { model } = parse(stack);
-  // Only a deployment has the ids of these, and no pin depends on them.
+  // The ids of configs and secrets are made up: only a deployment has the real ones, and no pin depends on them.
   const madeUp = (_: unknown, name: string): { id: string; name: string } => ({ id: name, name });
   const ids = { configs: mapValues(model.configs, madeUp), secrets: mapValues(model.secrets, madeUp) };
   const specs = Object.values(serviceSpecs(model, stack.name, ids));

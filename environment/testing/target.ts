@@ -1,4 +1,4 @@
-/** The output `target` that a guest finds under mocks. */
+/** Makes up the owner's output `target` for a unit test of a guest, if the test gives SwarmMocks (mocks.ts) none. */
 import { type Target, TARGET_FORMAT } from '../../config/target';
 import { environmentSchema } from '../../config/schema';
 import { swarmSettingsOf } from '../../config/swarm-settings';
