@@ -3,7 +3,11 @@ import * as path from 'node:path';
 import { Failure } from '../../core/errors';
 import { requireText } from '../../core/read-text';
 
-/** Edits a file atomically, and only if its text changes. @throws Error if `edit` can't be done */
+/**
+ * Edits a file of the user's project atomically, and only if its text changes. A symbolic link stays a link.
+ * @param edit returns the new text. It throws RangeError if YAML's anchors or aliases keep it from making the change.
+ * @throws Failure with a fix, in place of that RangeError
+ */
 export function editFile(file: string, edit: (text: string) => string): void {
   const before = requireText(file);
   let text: string;
@@ -15,8 +19,8 @@ export function editFile(file: string, edit: (text: string) => string): void {
     throw new Failure({ cause: `${path.basename(file)}: ${error.message}`, fix }, { cause: error });
   }
   if (text === before) return;
-  const place = realpathSync(file);
-  const partial = `${place}.${process.pid}`;
-  writeFileSync(partial, text, { mode: statSync(place).mode });
-  renameSync(partial, place);
+  const realFile = realpathSync(file);
+  const temporary = `${realFile}.${process.pid}`;
+  writeFileSync(temporary, text, { mode: statSync(realFile).mode });
+  renameSync(temporary, realFile);
 }

@@ -1,3 +1,4 @@
+/** The subcommand `env`: prints `export` lines with the variables under which the command runs Pulumi. */
 import type { Command } from 'commander';
 import { Project } from './project';
 import { isAgentGone } from './local-ssh';
@@ -13,7 +14,7 @@ export function addEnv(program: Command): void {
           console.log(`export ${name}='${value.replaceAll("'", `'\\''`)}'`);
         }
       } catch (error) {
-        // `eval` ignores the exit status, and the next `pulumi` would use another state.
+        // Makes `eval` fail too. It ignores this command's exit status, and the next `pulumi` would use another state.
         console.log('false');
         throw error;
       }

@@ -1,4 +1,7 @@
-/** The lab of an environment whose machines run on this computer (lab/README.md). */
+/**
+ * Boots and removes the lab: the User-Mode Linux machines on this computer that maintainers test with (lab/README.md).
+ * An environment with `machines.kind: uml` names its lab. Only a clone has the script lab/lab; the npm package doesn't.
+ */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { type } from 'node:os';
@@ -23,22 +26,22 @@ export function requireLabSupport({ project, environment }: CommandTarget): void
   if (type() === 'Linux' && existsSync('/dev/net/tun')) return;
   const cause =
     type() === 'Linux' ? 'has no /dev/net/tun (as root: modprobe tun)' : `must run Linux, but runs ${type()}`;
-  const others = project.environments.filter((name) => labOf(project, name) === '');
+  const withoutLab = project.environments.filter((name) => labOf(project, name) === '');
   const instead =
-    others.map((name) => commandLine('up', name)).join(', ') || 'write an environment file, see README.md';
+    withoutLab.map((name) => commandLine('up', name)).join(', ') || 'write an environment file, see README.md';
   throw new Error(
     `environment ${environment} creates its machines on this computer, which ${cause}; to use your own machines: ${instead}`,
   );
 }
 
-/** Returns another existing environment that uses the same lab, if there is one. */
+/** Returns the name of another environment that has a state and uses the same lab, if there is one. */
 export function labSharer({ project, environment }: CommandTarget, lab: string): string | undefined {
   return project.environments.find(
     (other) => other !== environment && labOf(project, other) === lab && stackExists({ project, environment: other }),
   );
 }
 
-/** Boots the machines again after a restart of this computer. @returns true if any was off */
+/** Boots the machines again after a restart of this computer. @returns true if any was off, or has failed to boot */
 export async function bootLab(lab: string): Promise<boolean> {
   let booted = '';
   const exit = await supervise(() => {
@@ -49,7 +52,7 @@ export async function bootLab(lab: string): Promise<boolean> {
     child.stdout.on('data', (chunk: Buffer) => (booted += chunk.toString()));
     return child;
   });
-  // The lab has printed which machine doesn't boot, if any. The others are still updated.
+  // A failure is no error here: the script has printed which machine doesn't boot, and `up` still updates the others.
   return statusUnlessInterrupted(exit) !== 0 || booted.trim() !== '';
 }
 

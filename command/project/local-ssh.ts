@@ -1,4 +1,4 @@
-/** What this computer has of OpenSSH. */
+/** Asks this computer's OpenSSH for its version, for the settings in ~/.ssh/config, and whether its agent answers. */
 import { spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -6,12 +6,14 @@ import { userInfo } from 'node:os';
 import { type Connection, usesOpenSsh } from '../../core/ssh/connection';
 import { parseSettings, readSettings } from '../../core/ssh/openssh/settings';
 
-/** OpenSSH 7.6 has brought `StrictHostKeyChecking=accept-new`, which first contacts need. */
+/**
+ * Version 7.6, as major * 100 + minor. It has brought `StrictHostKeyChecking=accept-new`, which first contacts need.
+ */
 const OLDEST = 706;
 
 const QUIET = { encoding: 'utf8', timeout: 5000 } as const;
 
-/** True if `ssh` is there, and can be the client `openssh`. */
+/** True if `ssh` is an OpenSSH that is new enough for the setting `ssh.client: openssh`. */
 export function hasOpenSsh(): boolean {
   const { error, stderr } = spawnSync('ssh', ['-V'], { ...QUIET, env: process.env });
   const [, major, minor] = (error ? undefined : /^OpenSSH_(\d+)\.(\d+)/.exec(stderr)) ?? [];
@@ -23,7 +25,7 @@ export function configuredUsers(hosts: readonly string[]): string[] | undefined 
   const users: string[] = [];
   for (const host of hosts) {
     const { status, stdout } = spawnSync('ssh', ['-G', '--', host], { ...QUIET, env: process.env });
-    // Where its configuration names no user, ssh takes the local one.
+    // Where its configuration names no user, ssh prints the local user, so that name counts as none.
     const user = status === 0 ? parseSettings(stdout).user : undefined;
     if (user === undefined || user === userInfo().username) return undefined;
     users.push(user);

@@ -1,3 +1,4 @@
+/** The subcommand `outputs`, which runs `pulumi stack output`. */
 import type { Command } from 'commander';
 import { allowsGuests } from '../guests/refusals';
 import { environmentCommand, targetOf, withPulumiOptions } from '../target';
@@ -23,7 +24,7 @@ export function addOutputs(program: Command): void {
     });
 }
 
-/** Only the programs of guests read the output `target`, which would fill the screen. */
+/** Replaces the value of the output `target` by a hint. It would fill the screen, and only guests' programs read it. */
 function withoutTarget(table: string): string {
   return table.replace(/^( +target +)\{.*$/m, '$1(for guests; --json shows it)');
 }

@@ -1,4 +1,7 @@
-/** The project folder of a command: its environments, its records in `.state`, and Pulumi with its settings. */
+/**
+ * The folder of a user's project, as all subcommands use it. It gives the environment files, and runs Pulumi with the
+ * project's variables. It also keeps the run records in `.state`, which tell a command how the last run has ended.
+ */
 import { execFile, spawn, spawnSync, type SpawnOptions, type SpawnSyncReturns } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
@@ -15,6 +18,7 @@ import { SettingsFile } from './settings-file';
 import { readUnfinishedRun, type UnfinishedRun, writeUnfinishedRun } from './state/unfinished-record';
 import { INSTALL_SCRIPT, locateToolchain, requireToolchain, type Toolchain } from './toolchain';
 
+/** The fix for Pulumi's error "incorrect passphrase". */
 const WRONG_PASSPHRASE =
   'use the passphrase of the checkout that created the environment, as .state/passphrase or PULUMI_CONFIG_PASSPHRASE';
 
@@ -55,19 +59,22 @@ export class Project {
     return path.join(this.folder, '.state', ...parts);
   }
 
-  /** Returns the path of the record that a deployment keeps while it runs. */
+  /** Returns the path of the record that exists while a deployment runs, and stays if the deployment is killed. */
   pendingRunFile(environment: string): string {
     return this.statePath('open', environment);
   }
 
-  /** Installs Pulumi and its plugin if necessary, and these further parts of setup/install. */
-  async setUp(...parts: string[]): Promise<void> {
+  /**
+   * Installs Pulumi and its plugin `command` if necessary.
+   * @param components what else setup/install should install, such as `lab`
+   */
+  async setUp(...components: string[]): Promise<void> {
     const env = this.scriptVariables;
-    const found = locateToolchain(env);
-    const wanted = found.isComplete ? parts : ['toolchain', ...parts];
+    const located = locateToolchain(env);
+    const wanted = located.isComplete ? components : ['toolchain', ...components];
     const status = wanted.length > 0 ? await runProgram(INSTALL_SCRIPT, wanted, { env }) : 0;
     if (status !== 0) throw new ProgramFailure(status);
-    this.toolchain = found.isComplete ? found : undefined;
+    this.toolchain = located.isComplete ? located : undefined;
   }
 
   /** The variables that the project sets for Pulumi. Installs Pulumi if it is missing, but updates nothing. */
@@ -80,7 +87,7 @@ export class Project {
     return { ...process.env, PULUMI_HOME: pulumiHome(this.folder) };
   }
 
-  /** All variables for Pulumi. */
+  /** All environment variables for Pulumi. SSH_AUTH_SOCK is removed if its agent is gone. */
   get variables(): NodeJS.ProcessEnv {
     this.hasAgent ??= !isAgentGone();
     return { ...process.env, ...this.settings, ...(!this.hasAgent && { SSH_AUTH_SOCK: undefined }) };
@@ -105,13 +112,20 @@ export class Project {
     return { ...result, stderr: withoutChecksumWarnings(result.stderr) };
   }
 
-  /** Runs `pulumi` beside other work, without a terminal. @returns its output @throws Error if it fails or is aborted */
+  /**
+   * Runs `pulumi` beside other work, without a terminal.
+   * @returns its output
+   * @throws Error if it fails or is aborted
+   */
   async pulumiInBackground(args: readonly string[], signal: AbortSignal): Promise<string> {
     const options = { cwd: this.folder, env: this.variables, maxBuffer: 2 ** 30, signal };
     return (await promisify(execFile)('pulumi', args, options)).stdout;
   }
 
-  /** Like {@link tryPulumi}, for a long run: the screen goes on meanwhile. @throws ProgramFailure if it was interrupted */
+  /**
+   * Like {@link tryPulumi}, but doesn't block this process, so that the screen is updated during a long run.
+   * @throws ProgramFailure if it was interrupted
+   */
   async awaitPulumi(args: readonly string[]): Promise<{ status: number; stdout: string; stderr: string }> {
     let [stdout, stderr] = ['', ''];
     const exit = await supervise(() => {
@@ -129,7 +143,11 @@ export class Project {
     return statusUnlessInterrupted(await supervise(() => relayErrors(spawn('pulumi', args, options))));
   }
 
-  /** An unrecorded failure stays noted while further runs begin, as they may leave its stack out. */
+  /**
+   * Records that a run has begun, or how it has left the environment unfinished, until {@link noteFinished}.
+   * A new run doesn't overwrite `unrecorded failure`, a failure that couldn't be stored in the swarm: the new run may
+   * leave the failed stack out.
+   */
   noteUnfinished(environment: string, kind: UnfinishedRun['kind'] = 'begun'): void {
     if (kind === 'begun' && this.unfinishedRun(environment)?.kind === 'unrecorded failure') return;
     writeUnfinishedRun(this.statePath('unfinished', environment), { kind, since: Date.now() });
@@ -140,7 +158,7 @@ export class Project {
     return readUnfinishedRun(this.statePath('unfinished', environment), this.folder, environment);
   }
 
-  /** Returns true if the state may lack what an unfinished run has done. */
+  /** True if the state may lack what an unfinished run has done. After a failed release alone, the state is correct. */
   needsRefresh(environment: string): boolean {
     const run = this.unfinishedRun(environment);
     return run !== undefined && run.kind !== 'failed release';
@@ -149,6 +167,7 @@ export class Project {
   /** Records that `up` has succeeded, or the environment is gone. An interrupted restore is over as well. */
   noteFinished(environment: string): void {
     removeRecord(this.pendingRunFile(environment));
+    // `restoring` has the record of an interrupted restore.
     for (const folder of ['unfinished', 'restoring']) removeRecord(this.statePath(folder, environment));
   }
 

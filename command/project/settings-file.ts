@@ -1,4 +1,7 @@
-/** An environment's file as the command knows it: read and parsed once, and again only after an edit. */
+/**
+ * The command's access to an environment file, `Pulumi.<name>.yaml`. The file is read and parsed once, and again only
+ * after an edit. Its settings aren't validated here; the Pulumi program does that.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import * as path from 'node:path';
 import {
@@ -32,7 +35,7 @@ export interface CommandSettings {
 /** Its getters throw an error with the fix if the file is missing, or too invalid for what they return. */
 export class SettingsFile {
   readonly path: string;
-  private known: { document?: Record<string, unknown>; merged?: MergedSettings } = {};
+  private cache: { document?: Record<string, unknown>; merged?: MergedSettings } = {};
 
   constructor(
     private readonly folder: string,
@@ -51,14 +54,14 @@ export class SettingsFile {
     });
   }
 
-  /** All its keys, also those of Pulumi, such as the salt. */
+  /** The whole parsed file, with Pulumi's own keys such as `encryptionsalt`. */
   get document(): Record<string, unknown> {
-    return (this.known.document ??= this.withName(() => parseEnvironmentFile(this.readText())));
+    return (this.cache.document ??= this.withName(() => parseEnvironmentFile(this.readText())));
   }
 
-  /** The value of `swarm:environment` with that of its shared files, not validated. */
+  /** The value of `swarm:environment`, merged with the shared files that it `extends`. */
   get merged(): MergedSettings {
-    return (this.known.merged ??= new MergedSettings(this.name, environmentIn(this.document), filesIn(this.folder)));
+    return (this.cache.merged ??= new MergedSettings(this.name, environmentIn(this.document), filesIn(this.folder)));
   }
 
   get settings(): CommandSettings {
@@ -72,7 +75,7 @@ export class SettingsFile {
   /** Changes the file's text, and forgets what was read. @throws Error if `change` can't be done */
   edit(change: (text: string) => string): void {
     editFile(this.path, change);
-    this.known = {};
+    this.cache = {};
   }
 
   private get name(): string {
@@ -86,6 +89,7 @@ export class SettingsFile {
     return read.text;
   }
 
+  /** Runs `read`, and adds the file's name and a fix to an error about the file's content. */
   private withName<T>(read: () => T): T {
     try {
       return read();

@@ -1,4 +1,6 @@
-/** Prepares this computer for an environment. */
+/**
+ * Installs what an environment needs on this computer, such as Pulumi. `up` does so first, and `setup` does only that.
+ */
 import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import type { Command } from 'commander';
@@ -27,6 +29,7 @@ export function addSetup(program: Command): void {
 
 export async function prepareComputer(target: CommandTarget, { machines }: CommandSettings): Promise<void> {
   if (machines.needsLab) requireLabSupport(target);
+  // The lab's set-up builds only the images that this environment file needs.
   process.env.LAB_IMAGES_FOR = target.project.fileOf(target.environment).path;
   await target.project.setUp(...(machines.needsLab ? ['lab'] : []));
 }
@@ -35,8 +38,8 @@ export async function prepareComputer(target: CommandTarget, { machines }: Comma
 export async function installAwsPlugin({ folder, variables }: Project): Promise<void> {
   const version = devDependencies['@pulumi/aws'];
   const installed = path.join(pulumiHome(folder), 'plugins', `resource-aws-v${version}`);
-  const places = [installed, ...(variables.PATH ?? '').split(path.delimiter)];
-  if (places.some((place) => existsSync(path.join(place, AWS_PLUGIN)))) return;
+  const folders = [installed, ...(variables.PATH ?? '').split(path.delimiter)];
+  if (folders.some((candidate) => existsSync(path.join(candidate, AWS_PLUGIN)))) return;
   console.error(`downloading Pulumi's AWS plugin, ${version}`);
   const args = ['plugin', 'install', 'resource', 'aws', version];
   if ((await runProgram('pulumi', args, { env: variables, stdio: [0, 2, 2], timeout: DOWNLOAD_MS })) === 0) return;

@@ -1,6 +1,8 @@
 /**
- * Lets `review`, `drift` and `up --only` do without the variables of `fromEnvironment` that they don't deploy. The program
- * gets the deployed values instead, so that an unset variable looks like no change.
+ * A setting such as `{ fromEnvironment: DB_PASSWORD }` is a reference to a variable of the shell. `review`, `drift` and
+ * `up --only` have to work while such a variable is unset, as long as they don't deploy its setting. This file looks up
+ * the deployed value in the state. The program gets it as a substitute, so that the unset variable looks like no
+ * change.
  */
 import { valueAt, type Keys } from '../../config/file/edit';
 import { withPassedValues } from '../../config/file/passed-values';
@@ -18,7 +20,10 @@ import { nameOf } from '../../core/state/urn';
 import type { NamedEnvironment } from '../target';
 import { allResourcesOf, encryptedResourcesOf } from './pulumi/state';
 
-/** The resources of a state, in its two forms. */
+/**
+ * The resources of a state, with their secrets encrypted and decrypted. `decrypted` may be empty if no secret is
+ * needed.
+ */
 export interface DeployedState {
   encrypted: readonly StoredResource[];
   decrypted: readonly StoredResource[];
@@ -26,7 +31,7 @@ export interface DeployedState {
 
 /**
  * Returns the environment variable that gives the program substitutes for these references.
- * @param target default: nothing is deployed
+ * @param target the environment whose state has the values; without it, nothing counts as deployed
  * @throws Error if the state's secrets are needed, and can't be decrypted
  */
 export function substitutesVariable(unset: readonly Reference[], target?: NamedEnvironment): Record<string, string> {
@@ -37,7 +42,10 @@ export function substitutesVariable(unset: readonly Reference[], target?: NamedE
   return { [SUBSTITUTES_VARIABLE]: JSON.stringify(substitutesFor(unset, { encrypted, decrypted })) };
 }
 
-/** A setting that is no secret gets no deployed value that is one: the program would show it. */
+/**
+ * Returns the deployed value of each reference, or null if there is none. Only a secret setting is looked up in the
+ * decrypted state: for any other setting, the program would show the value.
+ */
 export function substitutesFor(unset: readonly Reference[], { encrypted, decrypted }: DeployedState): Substitutes {
   const entries = unset.map((reference) => {
     const current = (reference.isSecret ? decrypted : encrypted).filter(({ delete: isOld }) => !isOld);
@@ -49,18 +57,22 @@ export function substitutesFor(unset: readonly Reference[], { encrypted, decrypt
 
 /** Returns what a resource was deployed with for a setting; undefined if the setting belongs to another resource. */
 function inputFor({ kind, keys }: Reference, { urn, type, parent = '', inputs }: StoredResource): unknown {
+  // Such as `stacks`, `shop`, and `variables.DB_PASSWORD`; or `images`, `web`, and `args.VERSION`.
   const [section, owner, ...inside] = keys;
   if (section === 'stacks') {
     if (type !== 'swarm:index:Stack' || valueAt(inputs, ['name']) !== owner) return undefined;
+    // The setting `services.web.image` is the resource's input `overrides.web.image`.
     return valueAt(inputs, kind === 'image' ? inside.with(0, 'overrides') : inside);
   }
+  // An image is either built on the nodes, as the resources `<node>/<image>`, or pushed by the provider `docker`.
   if (type === 'swarm:index:NodeImage' && nameOf(urn).endsWith(`/${owner}`)) return valueAt(inputs, inside);
   if (type === 'docker:index/image:Image' && nameOf(parent) === owner) return valueAt(inputs, ['build', ...inside]);
   return undefined;
 }
 
 /**
- * Lists the unset references that belong neither to these stacks nor to the images that they run.
+ * Lists the unset references that `up --only` doesn't deploy: they belong neither to the chosen stacks nor to the
+ * images that these run.
  * @param settings the value of `swarm:environment` with that of its shared files, not validated
  */
 export function unsetOutside(stacks: readonly string[], settings: unknown, variables: ProcessVariables): Reference[] {

@@ -1,4 +1,7 @@
-/** The files of temporary guests, and the copies that `--like` makes of them. */
+/**
+ * Recognises templates and their copies. A template is the environment file of a guest with `temporary: true`.
+ * `up pr-12 --like preview` copies Pulumi.preview.yaml to Pulumi.pr-12.yaml, and deploys that copy.
+ */
 import { valueAt } from '../../config/file/edit';
 import { namesTarget } from '../../config/file/environment-name';
 import { commandLine } from '../../core/command-line';
@@ -31,7 +34,10 @@ export function isCopy({ project, environment }: NamedEnvironment): boolean {
   return requireText(project.fileOf(environment).path).startsWith(copyMark(environment));
 }
 
-/** It has the environment's name, so that a file which somebody has copied by hand doesn't count. */
+/**
+ * Returns the words with which a copy begins. They include the environment's name, so that a file which somebody has
+ * copied by hand from a copy doesn't count as one.
+ */
 function copyMark(environment: string): string {
   return `# The environment ${environment} is a copy of`;
 }

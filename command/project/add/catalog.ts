@@ -1,8 +1,13 @@
-/** The stacks that `add` copies into a project. None needs a registry: a node builds their images. */
+/**
+ * The ready-made stacks that `add` copies into a project: the visualizer, a registry and WordPress. Each function
+ * describes one of them, and subcommand.ts writes its files and settings. None needs a registry: a node builds their
+ * images.
+ */
 import { secretSetLine } from '../../../config/file/secret-names';
 import { commandLine, page } from '../../../core/command-line';
 import type { StackPort } from './ports';
 
+/** Where the visualizer can send its alarms: the values of `--alarms`. */
 export const RECEIVERS = ['webhook', 'ntfy'] as const;
 
 export interface AddRequest {
@@ -13,20 +18,25 @@ export interface AddRequest {
 }
 
 export interface ShippedStack {
-  /** Files and folders of the package's `stacks`, by their path in the new stack's folder. */
+  /** What to copy. A key is a path in the new stack's folder, and its value the source in the package's `stacks`. */
   sources: Readonly<Record<string, string>>;
-  /** Changes the text of its compose file. */
+  /** Changes the text of the compose file while it is copied. */
   adapt?: (compose: string) => string;
   /** Entries for `images` of the environment. */
   images: Readonly<Record<string, { context: string }>>;
-  /** Its entry for `stacks`. */
+  /** The stack's entry under `stacks` in the environment file. */
   entry: Readonly<Record<string, unknown>>;
+  /** The port that the stack publishes, for which the environment may need a firewall rule. */
   published?: StackPort;
-  /** Files that protect it, with a word that shows whether a project's copy of them does so. */
+  /**
+   * The files that keep strangers out of the stack. `add` overwrites no file, so it fails if the project already has
+   * one of `files` without `word` in its text. `risk` says in that error what could happen.
+   */
   protection?: { files: readonly string[]; word: string; risk: string };
   /** Commands to run before `up`, and after it. */
   before: readonly string[];
   after: readonly string[];
+  /** Printed for the user when the stack has been added. */
   note: string;
 }
 
@@ -80,7 +90,7 @@ function wordpress({ environment }: AddRequest): ShippedStack {
     entry: {
       compose: 'stacks/wordpress/compose.yaml',
       images: { WORDPRESS_IMAGE: 'wordpress', DB_IMAGE: 'wordpress-db' },
-      // Its plugins and themes come with the image.
+      // `source` leaves this mount out: WordPress's plugins and themes come with the image.
       mounts: { 'wordpress:/var/www/html': 'source' },
     },
     published: { port: 8000, audience: 'everybody' },
@@ -97,7 +107,7 @@ function wordpress({ environment }: AddRequest): ShippedStack {
   };
 }
 
-/** Replaces the volumes on NFS, which few have, by volumes on the nodes. */
+/** Replaces the volumes on NFS by volumes on the nodes, as few users have an NFS server. */
 function withLocalVolumes(compose: string): string {
   const services = compose.slice(compose.indexOf('\nservices:'), compose.lastIndexOf('\nvolumes:'));
   return `# WordPress with MariaDB. Each keeps its data in a volume on its node: ${page('volumes.md')}${services}

@@ -1,4 +1,8 @@
-/** Adds a stack to an environment: a user's compose file, or one that ships, which is copied into the project. */
+/**
+ * The subcommand `add`, which adds a stack to an environment file. For a user's own compose file, it calls
+ * own/index.ts. A ready-made stack (catalog.ts) is handled here: its files are copied into `stacks/<name>` of the
+ * project.
+ */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -18,7 +22,7 @@ import { CATALOG, RECEIVERS, type AddRequest, type ShippedStack } from './catalo
 import type { OwnOptions } from './own';
 import { planPort } from './ports';
 
-/** Tests of the visualizer, which a clone has beside its source. */
+/** Files that aren't copied: the tests of the visualizer, which a clone has beside its source. */
 const FOR_TESTS = /_test\.go$|(^|\/)testdata\//;
 
 type AddOptions = Pick<AddRequest, 'alarms'> & OwnOptions;
@@ -39,7 +43,7 @@ export function addAdd(program: Command): void {
     .option('--content <path>', 'a mounted folder whose files are sent to the nodes; repeatable', collect)
     .option('--secret <path>', 'a mounted file or folder that is sent as a secret; repeatable', collect)
     .option('--source <path>', 'a mount for development, which is left out; repeatable', collect)
-    .action(async (name: string, environment: string | undefined, { alarms, ...own }: AddOptions) => {
+    .action(async (name: string, environment: string | undefined, { alarms, ...composeFlags }: AddOptions) => {
       if (alarms && name !== 'visualizer') throw usageError('only the visualizer sends alarms');
       if (/\.ya?ml$/.test(environment ?? ''))
         throw usageError(
@@ -49,13 +53,14 @@ export function addAdd(program: Command): void {
       const target = targetOf(environment);
       requireSettings(target);
       if (!isShipped(name)) {
-        if (!/[./]/.test(name) && !existsSync(name))
+        const looksLikePath = /[./]/.test(name);
+        if (!looksLikePath && !existsSync(name))
           throw usageError(`${name} is neither a file nor a ready-made stack (${hintAt(name, Object.keys(CATALOG))})`);
         const { addOwn } = await import('./own');
-        await addOwn(target, name, own);
+        await addOwn(target, name, composeFlags);
         return;
       }
-      const [flag] = Object.keys(own);
+      const [flag] = Object.keys(composeFlags);
       if (flag !== undefined) throw usageError(`--${flag} is only for a compose file, such as ./${name}/compose.yaml`);
       if (namesTarget(target.project.fileOf(target.environment).merged.value)) {
         const cause = `${target.environment} is a guest, and ready-made stacks need ports and nodes of the swarm's owner`;
@@ -64,11 +69,11 @@ export function addAdd(program: Command): void {
       if (!isPackaged() && target.project.folder === home) {
         throw usageError('a clone has these stacks already', 'name one in the environment file, see docs/stacks.md');
       }
-      add(target, name, alarms);
+      addShipped(target, name, alarms);
     });
 }
 
-/** @throws Failure (`usage`) if a program has the settings, which `add` can't edit */
+/** @throws Failure (`usage`) if the file lacks `swarm:environment`, as when the user's own program has the settings */
 function requireSettings({ project, environment }: CommandTarget): void {
   if (project.fileOf(environment).merged.own !== undefined) return;
   throw usageError(
@@ -77,17 +82,23 @@ function requireSettings({ project, environment }: CommandTarget): void {
   );
 }
 
-function add({ project, environment }: CommandTarget, name: keyof typeof CATALOG, alarms: AddRequest['alarms']): void {
+/** Copies a ready-made stack into the project, and adds its images, its entry and a rule for its port to the file. */
+function addShipped(
+  { project, environment }: CommandTarget,
+  name: keyof typeof CATALOG,
+  alarms: AddRequest['alarms'],
+): void {
   const merged = project.fileOf(environment).merged;
   const settings = merged.value;
   const stack = CATALOG[name]({ environment, manager: firstManager(settings, environment), alarms });
   const file = project.fileOf(environment);
   const entries = newEntries(merged, name, stack);
   const { addition, note } = stack.published ? planPort(merged, stack.published) : {};
-  // A list in the environment file replaces that of a shared file, so it has to begin with the inherited rules.
+  // If the list of port rules comes from a shared file (`extends`), it is copied into the environment file before the
+  // new rule is appended: a list there replaces the inherited list.
   const rulesFile = addition ? merged.fileOf(addition.keys) : merged.source;
   const isInherited = addition !== undefined && rulesFile !== merged.source;
-  const copies: [Keys, unknown][] = isInherited ? [[addition.keys, valueAt(settings, addition.keys)]] : [];
+  const inheritedRules: [Keys, unknown][] = isInherited ? [[addition.keys, valueAt(settings, addition.keys)]] : [];
   const files = filesOf(stack);
   const folder = `stacks/${name}`;
   checkProtection(project.folder, folder, stack);
@@ -95,26 +106,29 @@ function add({ project, environment }: CommandTarget, name: keyof typeof CATALOG
   if (kept.length < Object.keys(files).length) print(`wrote ${folder}`);
   if (kept.length > 0) print(`kept  ${folder}: ${kept.length} of its files exist already`);
   file.edit((text) => {
-    const changed = [...entries, ...copies].reduce(
+    const changed = [...entries, ...inheritedRules].reduce(
       (at, [keys, value]) => withValue(at, ['config', CONFIG_KEY, ...keys], value),
       text,
     );
     return addition ? withItem(changed, ['config', CONFIG_KEY, ...addition.keys], addition.rule) : changed;
   });
   for (const [keys] of entries) print(`added ${keys.join('.')} to ${path.basename(file.path)}`);
-  for (const [keys] of copies)
+  for (const [keys] of inheritedRules)
     print(`copied ${keys.join('.')} from ${rulesFile}; later changes of that list don't reach ${environment}`);
   if (addition) print(`added port ${addition.rule.port} to ${addition.keys.join('.')} in ${path.basename(file.path)}`);
   const next = [...stack.before, commandLine('up', environment), ...stack.after];
   print(['', ...(note ? [note] : []), stack.note, '', 'Next:', ...next.map((line) => `  ${line}`)].join('\n'));
 }
 
-/** @throws Error if the project has files of the stack that would be kept, and that lack its protection */
+/**
+ * Guards against an unsafe copy of the stack in the project, which `add` would keep, as it overwrites no file.
+ * @throws Error if one of the files in `protection` exists, and lacks the word that shows the protection
+ */
 function checkProtection(projectFolder: string, folder: string, { protection }: ShippedStack): void {
   if (!protection) return;
   const lacking = protection.files.filter((file) => {
-    const place = path.join(projectFolder, folder, file);
-    return existsSync(place) && !requireText(place).includes(protection.word);
+    const existing = path.join(projectFolder, folder, file);
+    return existsSync(existing) && !requireText(existing).includes(protection.word);
   });
   if (lacking.length === 0) return;
   throw new Failure({
@@ -134,7 +148,11 @@ function firstManager(settings: unknown, environment: string): string {
   });
 }
 
-/** Lists what the environment lacks of a stack. @throws Error if one of its names stands for something else */
+/**
+ * Lists the settings that the environment lacks for a stack, as pairs of keys and value: its images, and its entry. An
+ * existing entry only gets the compose files that it lacks, such as the one for `--alarms`.
+ * @throws Error if the name of the stack or of an image is already used for something else
+ */
 function newEntries(merged: MergedSettings, name: string, { images, entry }: ShippedStack): [string[], unknown][] {
   const settings = merged.value;
   const taken = (keys: string[]): Error =>
@@ -142,31 +160,33 @@ function newEntries(merged: MergedSettings, name: string, { images, entry }: Shi
       cause: `${merged.fileOf(keys)} has another ${keys.join('.')} already`,
       fix: 'rename or remove that entry, then run this again',
     });
-  const lacking = Object.entries(images).flatMap(([image, value]): [string[], unknown][] => {
+  const missingImages: [string[], unknown][] = [];
+  for (const [image, value] of Object.entries(images)) {
     const context = valueAt(settings, ['images', image, 'context']);
-    if (valueAt(settings, ['images', image]) === undefined) return [[['images', image], value]];
-    if (context !== value.context) throw taken(['images', image]);
-    return [];
-  });
+    if (valueAt(settings, ['images', image]) === undefined) missingImages.push([['images', image], value]);
+    else if (context !== value.context) throw taken(['images', image]);
+  }
   const keys = ['stacks', name];
-  if (valueAt(settings, keys) === undefined) return [...lacking, [keys, entry]];
-  const present: unknown[] = [valueAt(settings, [...keys, 'compose'])].flat();
-  const wanted = [entry.compose].flat();
-  if (present[0] !== wanted[0]) throw taken(keys);
-  const all = [...new Set([...present, ...wanted])];
-  return isDeepStrictEqual(all, present) ? lacking : [...lacking, [[...keys, 'compose'], all]];
+  if (valueAt(settings, keys) === undefined) return [...missingImages, [keys, entry]];
+  const presentFiles: unknown[] = [valueAt(settings, [...keys, 'compose'])].flat();
+  const wantedFiles = [entry.compose].flat();
+  if (presentFiles[0] !== wantedFiles[0]) throw taken(keys);
+  const allFiles = [...new Set([...presentFiles, ...wantedFiles])];
+  if (isDeepStrictEqual(allFiles, presentFiles)) return missingImages;
+  return [...missingImages, [[...keys, 'compose'], allFiles]];
 }
 
+/** Reads the files of a ready-made stack from the package, by their paths in the new stack's folder. */
 function filesOf({ sources, adapt = String }: ShippedStack): Record<string, NewFile> {
   const files = Object.entries(sources).flatMap(([to, from]) => {
     const source = path.join(home, 'stacks', from);
     const inside = statSync(source).isFile() ? [''] : readdirSync(source, { recursive: true, encoding: 'utf8' });
     return inside.flatMap((file): [string, NewFile][] => {
-      const [place, copy] = [path.join(source, file), path.join(to, file)];
-      const found = statSync(place);
-      if (!found.isFile() || FOR_TESTS.test(file)) return [];
-      const content = requireBytes(place);
-      return [[copy, { content: copy === 'compose.yaml' ? adapt(content.toString()) : content, mode: found.mode }]];
+      const [original, copy] = [path.join(source, file), path.join(to, file)];
+      const stats = statSync(original);
+      if (!stats.isFile() || FOR_TESTS.test(file)) return [];
+      const content = requireBytes(original);
+      return [[copy, { content: copy === 'compose.yaml' ? adapt(content.toString()) : content, mode: stats.mode }]];
     });
   });
   return Object.fromEntries(files);

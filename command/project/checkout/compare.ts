@@ -1,4 +1,7 @@
-/** Asks git whether a checkout contains the deployed commit. Nothing is fetched. */
+/**
+ * Asks git whether a checkout contains the commit from which an environment was deployed. If it doesn't, `up` would
+ * undo that commit, and index.ts warns of it. Nothing is fetched.
+ */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { hasCode, Failure } from '../../../core/errors';
 import type { DeployedCommit } from '../state/history';
@@ -22,7 +25,8 @@ export function compareCheckout(folder: string, deployment: DeployedCommit): Com
 function compare(checkout: Checkout, { commit, startTime, isDirty }: DeployedCommit): Comparison {
   const head = checkout.head();
   if (head === commit) {
-    // A checkout that has deployed uncommitted changes still has them, or has committed them since.
+    // The deployment had uncommitted changes, so a checkout of the same commit without any changes may lack them. The
+    // checkout that has deployed them still has them, or has committed them since and isn't at this commit.
     return isDirty && checkout.isClean() ? { unknown: 'that commit was deployed with uncommitted changes' } : 'has';
   }
   const isKnown = checkout.knows(commit);
@@ -30,13 +34,14 @@ function compare(checkout: Checkout, { commit, startTime, isDirty }: DeployedCom
   if (isKnown && checkout.isAncestor(head, commit)) return 'lacks';
   if (checkout.isShallow()) return { unknown: 'this clone is shallow' };
   if (isKnown && (checkout.hasRewritten(commit) || checkout.hasChangesOf(commit))) return 'has';
-  // A squash merge or a rebase elsewhere gives the same changes another hash, and a later date.
+  // The commit isn't in this history. If a commit from elsewhere is dated after the deployment, it may be the same
+  // change: a squash merge or a rebase gives it another hash, and a later date.
   return checkout.hasReceivedCommitSince(startTime)
     ? { unknown: 'that commit is not on this branch, but may have been squashed or rebased' }
     : 'lacks';
 }
 
-/** All methods throw Failure (`git`) if git can't answer. */
+/** The questions to git. All methods throw Failure (`git`) if git can't answer. */
 class Checkout {
   constructor(private readonly folder: string) {}
 
@@ -44,7 +49,9 @@ class Checkout {
     return this.git(['rev-parse', '--verify', 'HEAD']).output;
   }
 
-  /** Counts untracked files, as Pulumi does. */
+  /**
+   * True if no file is changed or untracked. Pulumi counts untracked files too, when it records a deployment as dirty.
+   */
   isClean(): boolean {
     return this.git(['status', '--porcelain']).output === '';
   }
@@ -62,11 +69,15 @@ class Checkout {
     return this.git(['merge-base', '--is-ancestor', older, newer]).isYes;
   }
 
-  /** True if the current branch had the commit before an amend or a rebase. `git push --force-if-includes` asks the same. */
+  /**
+   * True if the current branch had the commit before an amend or a rebase. `git push --force-if-includes` asks the
+   * same.
+   */
   hasRewritten(commit: string): boolean {
     const branch = this.git(['symbolic-ref', '--quiet', 'HEAD']);
     if (!branch.isYes) return false;
     const earlier = this.lines(['log', '--walk-reflogs', '--no-show-signature', '--format=^%H', branch.output, '--']);
+    // Lists the commit unless one of the branch's earlier heads (`^<hash>`) contains it.
     return this.git(['rev-list', '--max-count=1', '--stdin'], [commit, ...earlier, ''].join('\n')).output === '';
   }
 
@@ -78,14 +89,16 @@ class Checkout {
 
   /** True if the history has a commit of that time or later that wasn't made by `git commit` in this checkout. */
   hasReceivedCommitSince(seconds: number): boolean {
-    const own = new Set(this.lines(['rev-list', '--walk-reflogs', '--grep-reflog=^commit', 'HEAD', '--']));
-    return this.lines(['rev-list', `--max-age=${Math.floor(seconds)}`, 'HEAD', '--']).some((one) => !own.has(one));
+    const madeHere = new Set(this.lines(['rev-list', '--walk-reflogs', '--grep-reflog=^commit', 'HEAD', '--']));
+    const recent = this.lines(['rev-list', `--max-age=${Math.floor(seconds)}`, 'HEAD', '--']);
+    return recent.some((commit) => !madeHere.has(commit));
   }
 
   private lines(args: readonly string[]): string[] {
     return this.git(args).output.split('\n').filter(Boolean);
   }
 
+  /** Runs git. Exit status 0 means yes, 1 means no, and any other is a failure. */
   private git(args: readonly string[], input?: string): { isYes: boolean; output: string } {
     const { status, stdout, stderr, error } = this.run(args, input);
     if (error) throw new Failure({ code: 'git', cause: error.message });
@@ -94,7 +107,7 @@ class Checkout {
   }
 
   private run(args: readonly string[], input?: string): SpawnSyncReturns<string> {
-    // A partial clone would ask its remote for a commit that it lacks.
+    // Without GIT_NO_LAZY_FETCH, a partial clone would ask its remote for a commit that it lacks.
     const env = { ...process.env, GIT_NO_LAZY_FETCH: '1', GIT_TERMINAL_PROMPT: '0', GIT_OPTIONAL_LOCKS: '0' };
     return spawnSync('git', args, {
       cwd: this.folder,

@@ -10,8 +10,8 @@ export type CheckoutStatus = 'current' | 'behind' | 'unknown';
 const LONGEST_SUBJECT = 60;
 
 /** Prints a warning if the checkout lacks a commit that the environment runs, or if that can't be found out. */
-export function warnIfBehind(stack: NamedEnvironment): CheckoutStatus {
-  const { project, environment } = stack;
+export function warnIfBehind(target: NamedEnvironment): CheckoutStatus {
+  const { project, environment } = target;
   const warnOfUnknown = (cause: string): CheckoutStatus => {
     const problem = [`warning: it is unknown whether this checkout is behind ${environment}`, cause];
     printError(withFix(problem, 'if somebody else has deployed since your last pull: git pull'));
@@ -19,7 +19,7 @@ export function warnIfBehind(stack: NamedEnvironment): CheckoutStatus {
   };
   let deployments: DeployedCommit[];
   try {
-    deployments = deploymentsOf(stack);
+    deployments = deploymentsOf(target);
   } catch (error) {
     return warnOfUnknown(`Pulumi's history can't be read: ${messageOf(error)}`);
   }

@@ -1,4 +1,7 @@
-/** Sets up CI for a project, in the repository that contains it. */
+/**
+ * `init --ci`: writes the workflows for GitHub or GitLab into the repository that contains the project, and prints
+ * which secrets they need.
+ */
 import { spawnSync } from 'node:child_process';
 import * as path from 'node:path';
 import { valueAt } from '../../../config/file/edit';
@@ -17,15 +20,15 @@ import { neededFiles } from './needed-files';
 import { workflowFiles, type CI_SYSTEMS } from './workflows';
 import { canDeploy, stateSecrets, type WorkflowSettings } from './workflows/settings';
 
-/** @throws Error if a file exists with other contents, which then stays */
+/** @throws Error at the end if a workflow file exists with other contents; that file isn't changed */
 export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): void {
-  const top = repositoryOf(project.folder);
+  const repository = repositoryOf(project.folder);
   const backend = readProjectFile(project.folder).backend?.url;
-  const lasting = project.environments.filter((environment) => !isTemporary({ project, environment }));
+  const permanent = project.environments.filter((environment) => !isTemporary({ project, environment }));
   const environmentsWith = (test: (settings: CommandSettings) => boolean): string[] =>
-    lasting.filter((name) => test(project.fileOf(name).settings));
+    permanent.filter((name) => test(project.fileOf(name).settings));
   const settings: WorkflowSettings = {
-    folder: path.relative(top, project.folder) || '.',
+    folder: path.relative(repository, project.folder) || '.',
     backend,
     environments: environmentsWith(({ machines }) => !machines.isLocal),
     usesAws: environmentsWith(({ machines }) => machines.needsAws).length > 0,
@@ -34,23 +37,26 @@ export function setUpCi(project: Project, system: (typeof CI_SYSTEMS)[number]): 
     template: backend === undefined ? undefined : templateIn(project),
   };
   const files = Object.entries(workflowFiles(system, settings)).map(
-    ([file, text]) => [path.relative(project.folder, path.join(top, file)), text] as const,
+    ([file, text]) => [path.relative(project.folder, path.join(repository, file)), text] as const,
   );
   const kept = writeAndList(project.folder, Object.fromEntries(files));
   for (const environment of settings.environments.concat(settings.template ?? []))
     warnOfIgnoredFiles({ project, environment });
   print(adviceFor(system, settings));
-  const others = files.filter(
+  const differing = files.filter(
     ([file, text]) => kept.includes(file) && requireText(path.join(project.folder, file)) !== text,
   );
-  if (others.length === 0) return;
+  if (differing.length === 0) return;
   throw new Failure({
-    cause: `${others.map(([file]) => file).join(', ')}: differs from what this project needs, and was not changed`,
+    cause: `${differing.map(([file]) => file).join(', ')}: differs from what this project needs, and was not changed`,
     fix: 'move the file away, run this again, then copy your own changes into the new file',
   });
 }
 
-/** Returns the temporary environment from which previews are made. @throws Failure if that isn't clear */
+/**
+ * Returns the temporary environment that each pull request gets a copy of; of several, the one named `preview`.
+ * @throws Failure if there are several, and none has that name
+ */
 function templateIn(project: Project): string | undefined {
   const templates = project.environments.filter(
     (environment) => isTemporary({ project, environment }) && !isCopy({ project, environment }),
@@ -63,6 +69,7 @@ function templateIn(project: Project): string | undefined {
   });
 }
 
+/** Maps each environment with `build.from` to the environment that it takes its images from. */
 function originsIn(project: Project): Record<string, string> {
   const origins: Record<string, string> = {};
   for (const name of project.environments) {
@@ -72,9 +79,9 @@ function originsIn(project: Project): Record<string, string> {
   return origins;
 }
 
-function warnOfIgnoredFiles(stack: NamedEnvironment): void {
-  const { project, environment } = stack;
-  const ignored = neededFiles(stack).filter(isIgnored);
+function warnOfIgnoredFiles(target: NamedEnvironment): void {
+  const { project, environment } = target;
+  const ignored = neededFiles(target).filter(isIgnored);
   const outermost = ignored.filter((file) => !ignored.some((folder) => file.startsWith(`${folder}${path.sep}`)));
   if (outermost.length === 0) return;
   printError(
@@ -89,7 +96,7 @@ function warnOfIgnoredFiles(stack: NamedEnvironment): void {
   );
 }
 
-/** Returns the top folder of the git repository; the project's own if there is none yet. */
+/** Returns the top folder of the git repository; the project's folder if there is no repository yet. */
 function repositoryOf(folder: string): string {
   const { status, stdout } = spawnSync('git', ['rev-parse', '--show-cdup'], { cwd: folder, encoding: 'utf8' });
   return status === 0 ? path.resolve(folder, stdout.trim()) : folder;

@@ -10,17 +10,21 @@ import type { Project } from '../project';
 
 export const IGNORED = ['/node_modules/', '/.state/'];
 
-/** Lists the lines of {@link IGNORED} that a .gitignore lacks in any spelling, or takes back by a later `!`. */
+/**
+ * Lists the lines of {@link IGNORED} that a .gitignore still needs. Any spelling counts, such as `.state` or
+ * `/.state/*`, unless the last line for that folder begins with `!`.
+ */
 function missingLines(text: string): string[] {
-  // Git drops spaces at the end of a line, but not at its beginning.
+  // Reduces a line to the folder's name. Git drops spaces at the end of a line, but not at its beginning.
   const folderOf = (line: string): string => line.replace(/ *\r?$/, '').replace(/^!?(\*\*)?\/?|\/\**$/g, '');
   const lines = text.split('\n');
-  return IGNORED.filter(
-    (wanted) => lines.findLast((line) => folderOf(line) === folderOf(wanted))?.startsWith('!') ?? true,
-  );
+  return IGNORED.filter((wanted) => {
+    const lastLine = lines.findLast((line) => folderOf(line) === folderOf(wanted));
+    return lastLine === undefined || lastLine.startsWith('!');
+  });
 }
 
-/** Adds the missing lines to the .gitignore of a folder, with its own line ends. @returns those lines */
+/** Adds the missing lines to the .gitignore of a folder, with the file's kind of line ends. @returns the added lines */
 export function completeGitignore(folder: string): string[] {
   const file = path.join(folder, '.gitignore');
   const text = requireText(file);
@@ -31,37 +35,41 @@ export function completeGitignore(folder: string): string[] {
   return missing;
 }
 
-/** Returns false without git, outside of a repository, and for a file that git tracks. */
+/** True if git ignores the file. False without git, outside of a repository, and for a file that git tracks. */
 export function isIgnored(file: string): boolean {
   const options = { cwd: path.dirname(file), env: process.env, stdio: 'ignore' } as const;
   return spawnSync('git', ['check-ignore', '--quiet', '--', `./${path.basename(file)}`], options).status === 0;
 }
 
-/** Makes git ignore a file in this checkout, without a change that could be committed. Does nothing outside of a repository. */
+/**
+ * Makes git ignore a file in this checkout, without a change that could be committed. Does nothing outside of a
+ * repository.
+ */
 export function excludeLocally(file: string): void {
-  editExcludes(file, (others, pattern) => [...others, pattern]);
+  editExcludes(file, (otherLines, pattern) => [...otherLines, pattern]);
 }
 
 /** Takes back {@link excludeLocally}. */
 export function includeLocally(file: string): void {
-  editExcludes(file, (others) => others);
+  editExcludes(file, (otherLines) => otherLines);
 }
 
-function editExcludes(file: string, change: (others: string[], pattern: string) => string[]): void {
+/** Rewrites .git/info/exclude. `change` gets its lines without the file's own pattern, and that pattern. */
+function editExcludes(file: string, change: (otherLines: string[], pattern: string) => string[]): void {
   const cwd = path.dirname(file);
   const args = ['rev-parse', '--git-path', 'info/exclude', '--show-prefix'];
   const { status, stdout } = spawnSync('git', args, { cwd, env: process.env, encoding: 'utf8' });
   if (status !== 0) return;
-  const [place = '', prefix = ''] = stdout.split('\n');
-  const excludes = path.resolve(cwd, place);
+  const [gitPath = '', prefix = ''] = stdout.split('\n');
+  const excludes = path.resolve(cwd, gitPath);
   const pattern = `/${prefix}${path.basename(file)}`.replaceAll(/[\\*?[]/g, '\\$&');
   const lines = existsSync(excludes) ? requireText(excludes).split('\n') : [];
-  const others = lines.filter((line) => line !== '' && line !== pattern);
+  const otherLines = lines.filter((line) => line !== '' && line !== pattern);
   mkdirSync(path.dirname(excludes), { recursive: true });
-  writeFileSync(excludes, `${change(others, pattern).join('\n')}\n`);
+  writeFileSync(excludes, `${change(otherLines, pattern).join('\n')}\n`);
 }
 
-/** @throws Error if git tracks the passphrase */
+/** @throws Error if git tracks .state/passphrase, or the file that PULUMI_CONFIG_PASSPHRASE_FILE names */
 export function requireUntrackedPassphrase({ folder }: Project): void {
   const { PULUMI_CONFIG_PASSPHRASE_FILE: given = '' } = process.env;
   for (const file of new Set(['.state/passphrase', given].filter(Boolean).map((one) => path.resolve(folder, one)))) {

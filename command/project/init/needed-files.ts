@@ -1,4 +1,7 @@
-/** Lists the files that a deployment reads. The settings aren't validated, and encrypted values stay unknown. */
+/**
+ * Lists the files that a deployment of an environment reads, so that `init --ci` can warn of those that git ignores and
+ * that a CI job would lack. The settings aren't validated, and encrypted values stay unknown.
+ */
 import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import { placesOf, valueAt } from '../../../config/file/edit';
@@ -15,23 +18,35 @@ import type { NamedEnvironment } from '../../target';
 /** Keys of the environment file that name a file or folder, outside of `stacks`. */
 const PATH_KEYS = ['privateKeyFile', 'certificateFile', 'knownHostsFile', 'context'];
 
-/** Returns absolute paths. For a build, lists only the context and the Dockerfile, not the files that the Dockerfile copies. */
+/**
+ * Returns absolute paths. For a build, lists only the context and the Dockerfile, not the files that the Dockerfile
+ * copies.
+ */
 export function neededFiles({ project, environment }: NamedEnvironment): string[] {
-  const { own, value: settings } = project.fileOf(environment).merged;
-  const resolved = (places: unknown): string[] => textsIn(places).map((place) => path.resolve(project.folder, place));
-  const named = placesOf(settings, (value) => typeof value === 'string')
+  const { own: ownSettings, value: settings } = project.fileOf(environment).merged;
+  const resolved = (paths: unknown): string[] => textsIn(paths).map((file) => path.resolve(project.folder, file));
+  const namedPaths = placesOf(settings, (value) => typeof value === 'string')
     .filter((keys) => keys[0] !== 'stacks' && PATH_KEYS.includes(String(keys.at(-1))))
     .map((keys) => valueAt(settings, keys));
-  const ofStacks = Object.values(fieldsOf(valueAt(settings, ['stacks'])))
+  const stackFiles = Object.values(fieldsOf(valueAt(settings, ['stacks'])))
     .map(fieldsOf)
     .flatMap((entry) => filesOfStack(entry, resolved(entry.compose), resolved(entry.variablesFrom)));
-  const all = [project.fileOf(environment).path, ...resolved(valueAt(own, ['extends'])), ...resolved(named)];
-  return [...new Set([...all, ...ofStacks])];
+  const all = [
+    project.fileOf(environment).path,
+    ...resolved(valueAt(ownSettings, ['extends'])),
+    ...resolved(namedPaths),
+  ];
+  return [...new Set([...all, ...stackFiles])];
 }
 
-function filesOfStack(entry: Record<string, unknown>, places: string[], variablesFrom: string[]): string[] {
-  const loaded = loadComposeFiles(places, readSource);
-  if ('failure' in loaded) return [...places, ...variablesFrom];
+/**
+ * Lists a stack's compose files and `.env` files, and what they refer to: included files, `env_file`, configs, secrets,
+ * mounted files and builds.
+ * @param entry the stack's entry in the environment file
+ */
+function filesOfStack(entry: Record<string, unknown>, composePaths: string[], variablesFrom: string[]): string[] {
+  const loaded = loadComposeFiles(composePaths, readSource);
+  if ('failure' in loaded) return [...composePaths, ...variablesFrom];
   const { files } = loaded;
   const given = Object.entries(fieldsOf(entry.variables));
   const { root, referenced } = parseWithFiles(
@@ -39,6 +54,7 @@ function filesOfStack(entry: Record<string, unknown>, places: string[], variable
       ...files,
       envFileFormat: entry.envFileFormat as ComposeFile['envFileFormat'],
       variables: Object.fromEntries(given.filter((one): one is [string, string] => typeof one[1] === 'string')),
+      // Encrypted values, references to the shell's variables, and the names of built images.
       unknown: [
         ...given.flatMap(([name, value]) => (isRecord(value) ? name : [])),
         ...Object.keys(fieldsOf(entry.images)),
@@ -59,8 +75,8 @@ function filesOfStack(entry: Record<string, unknown>, places: string[], variable
     ...Object.keys(textsOf({ ...referenced.files, ...referenced.envFiles })),
     ...services.flatMap(([, service]) => envFileReferences(service).flatMap((one) => (one.required ? one.path : []))),
     ...contents.flatMap(([, content]) => content.at('file').file() ?? []),
-    ...Object.entries(listingsOf(referenced.mounted)).flatMap(([place, listing]) =>
-      ['.', ...Object.keys(listing)].map((file) => path.join(place, file)),
+    ...Object.entries(listingsOf(referenced.mounted)).flatMap(([mounted, listing]) =>
+      ['.', ...Object.keys(listing)].map((file) => path.join(mounted, file)),
     ),
   ];
   const built = buildsOf(root).flatMap(({ build: { context, dockerfile } }) => [
@@ -75,7 +91,7 @@ function fieldsOf(value: unknown): Record<string, unknown> {
   return isRecord(value) ? value : {};
 }
 
-/** Takes a text, or a list of them. */
+/** Returns the strings of a setting that is either a string or a list. */
 function textsIn(value: unknown): string[] {
   return [value].flat().filter((one) => typeof one === 'string');
 }

@@ -1,4 +1,7 @@
-/** Pulumi looks for its SDK from the project's folder, where pnpm only puts the project's own dependencies. */
+/**
+ * Tells users of pnpm, in the next steps of `init`, to add Pulumi's SDK to their project. Pulumi looks for the SDK in
+ * the project's node_modules, where pnpm only puts the project's direct dependencies.
+ */
 import { existsSync, realpathSync } from 'node:fs';
 import * as path from 'node:path';
 import { PACKAGE } from '../../../core/command-line';

@@ -1,4 +1,4 @@
-/** Creates the files that `init` writes. */
+/** The texts of the files that `init` writes: Pulumi.yaml, the program, the environment file and an example stack. */
 import { isIP } from 'node:net';
 import * as path from 'node:path';
 import { page } from '../../../core/command-line';
@@ -49,7 +49,10 @@ export function projectFiles(settings: ProjectSettings, folder: ProjectFolder): 
   return { ...projectFrame(settings, exampleSettings(settings), folder), [EXAMPLE.file]: EXAMPLE.text };
 }
 
-/** Returns the files of a project without its stacks. @param lines the settings of the environment */
+/**
+ * Returns the files of a project without its stacks.
+ * @param lines the indented YAML under `swarm:environment`
+ */
 export function projectFrame(
   settings: Pick<ProjectSettings, 'environment' | 'backend'>,
   lines: string,
@@ -68,7 +71,7 @@ plugins:
     - name: swarm
       path: .
 ${settings.backend === undefined ? '' : `backend:\n  url: ${JSON.stringify(settings.backend)}\n`}`,
-    // An existing Pulumi.yaml may name the provider in the package.
+    // Only a new project gets this script: an existing Pulumi.yaml may point to the provider in the package instead.
     ...(isNew && { 'pulumi-resource-swarm': { content: providerScript(packageFolder), mode: 0o755 } }),
     'index.js': isModule ? PROGRAMS.module : PROGRAMS.commonJs,
     [`Pulumi.${settings.environment}.yaml`]: environmentFile(settings.environment, lines, packageFolder),
@@ -105,9 +108,9 @@ const MACHINES: Readonly<Record<ProjectSettings['kind'], (settings: ProjectSetti
 };
 
 function environmentFile(environment: string, lines: string, packageFolder: string): string {
-  const place = lines.startsWith('    target:') ? 'target' : 'machines';
+  const mainKey = lines.startsWith('    target:') ? 'target' : 'machines';
   return `# yaml-language-server: $schema=${packageFolder}/docs/environment.schema.json
-# The environment \`${environment}\`: its ${place} and stacks. All settings: ${page('environments.md')}
+# The environment \`${environment}\`: its ${mainKey} and stacks. All settings: ${page('environments.md')}
 config:
   swarm:environment:
 ${lines}
@@ -139,7 +142,8 @@ function existingMachines({ managers, workers, user, key, sudo, hasOpenSsh }: Pr
   const names = nodeNamesFor([...managers, ...workers]);
   const nodes = [...managers, ...workers].map((at, index) => {
     const role = index < managers.length ? 'manager' : 'worker';
-    // Neither the loopback address of a tunnel nor a public address behind NAT is the machine's own. Preflight then chooses.
+    // A private IP address becomes the node's `address`, and anything else its `host`, for which the preflight chooses
+    // the address. Neither the loopback address of a tunnel nor a public address behind NAT is the machine's own.
     const setting = checkAddress(at, '').length === 0 && !mayBePublic(at) ? 'address' : 'host';
     return `      - name: ${names[index] ?? ''}\n        role: ${role}\n        ${setting}: ${at}`;
   });
@@ -163,7 +167,10 @@ ${nodes.join('\n')}
 ${FIREWALL}`;
 }
 
-/** Without `policy`, so that SSH and the other programs of a machine stay as reachable as they were. */
+/**
+ * The firewall for existing machines. It sets no `policy`, so that SSH and a machine's other programs stay as reachable
+ * as they were.
+ */
 const FIREWALL = `    hosts:
       firewall: # ${page('security.md')}
         publishedPorts: closed # ports of services need a rule below; SSH and the machines' own programs don't
@@ -171,7 +178,8 @@ const FIREWALL = `    hosts:
           - port: 80 # open to everybody; to limit it, add from: [203.0.113.0/24]`;
 
 /**
- * Derives node names from host names, because a machine's host name is set to its node's name. Else they are numbered.
+ * Names the nodes after their hosts, `web1` for web1.example.org, because a machine's host name is set to its node's
+ * name. If a machine is given by IP address, or two names would be equal, all nodes are numbered: node1, node2, …
  */
 function nodeNamesFor(addresses: readonly string[]): string[] {
   const labels = addresses.map((at) => (isIP(at) ? '' : (at.split('.')[0] ?? '')));

@@ -1,4 +1,7 @@
-/** Asks for the servers of a new project. Choices that need knowledge of Pulumi or of this package are only options. */
+/**
+ * The questions of `init`: which servers are managers and workers, and the SSH user. Choices that need knowledge of
+ * Pulumi or of this package are never asked; they are only options of the command line.
+ */
 import { createInterface } from 'node:readline/promises';
 import { traitsOf } from '../../../config/machines/kinds';
 import { configuredUsers, hasOpenSsh } from '../local-ssh';
@@ -40,11 +43,14 @@ export async function askForMachines(options: MachineOptions): Promise<Answers> 
   try {
     const managers = listed(await answer('managers', EXAMPLE_MANAGER));
     if (terminal && managers.join() === 'containers') return createdMachines('containers');
-    const named = await answer('workers', lacksManagers && !terminal ? EXAMPLE_WORKERS : '');
-    const workers = terminal && /^(n|no|none)$/i.test(named) ? [] : listed(named);
+    // Without options and without a terminal, the file gets example workers beside the example manager.
+    const workersAnswer = await answer('workers', lacksManagers && !terminal ? EXAMPLE_WORKERS : '');
+    const workers = terminal && /^(n|no|none)$/i.test(workersAnswer) ? [] : listed(workersAnswer);
     const settings = { kind, managers, workers, hasOpenSsh: hasOpenSsh() };
-    const users = settings.hasOpenSsh && options.user === undefined && configuredUsers([...managers, ...workers]);
-    if (users) return { ...settings, sudo: users.some((one) => one !== 'root') };
+    // If ~/.ssh/config names a user for every machine, the user is neither asked for nor written.
+    const mayUseSshConfig = settings.hasOpenSsh && options.user === undefined;
+    const users = mayUseSshConfig ? configuredUsers([...managers, ...workers]) : undefined;
+    if (users) return { ...settings, sudo: users.some((user) => user !== 'root') };
     const user = await answer('user', 'root');
     return { ...settings, user, sudo: user !== 'root' };
   } finally {
@@ -52,6 +58,7 @@ export async function askForMachines(options: MachineOptions): Promise<Answers> 
   }
 }
 
+/** Returns the answers for machines that `up` creates, which need no addresses and no login. */
 function createdMachines(kind: ProjectSettings['kind']): Answers {
   return { kind, managers: [], workers: [], sudo: false, hasOpenSsh: false };
 }

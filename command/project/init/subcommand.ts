@@ -1,3 +1,8 @@
+/**
+ * The subcommand `init`: creates a project in the current folder, or adds an environment to an existing one. It first
+ * makes a draft of the files, in one of three ways: for a guest (`--target`), from a running swarm (`--from`), or from
+ * options and questions. Then it writes the files that don't exist yet, and checks that the existing ones fit.
+ */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import * as path from 'node:path';
@@ -76,26 +81,28 @@ export function addInit(program: Command): void {
     .action(async (environment: string | undefined, { ci, ...options }: InitOptions) => {
       const folder = process.cwd();
       const projectFolder = inspectFolder(folder);
-      const onlyCi = ci && environment === undefined && Object.keys(options).length === 0 && !projectFolder.isNew;
+      // In an existing project, `init --ci github` alone adds no environment.
+      const hasOtherArguments = environment !== undefined || Object.keys(options).length > 0;
+      const onlyCi = ci && !hasOtherArguments && !projectFolder.isNew;
       const name = environment ?? (options.temporary ? 'preview' : 'production');
       const next = onlyCi ? undefined : await createProject(projectFolder, name, options);
       keepTarballIn(folder);
       allowPackageSource(folder);
       // Loaded on demand, as it includes the parser of compose files.
       if (ci) (await import('./ci')).setUpCi(new Project(folder), ci);
-      // After all files are written, as a compose file may be refused.
+      // This comes after all files are written, as the compose file may be refused.
       if (options.target !== undefined) await addOwnCompose(name);
       if (next !== undefined) print(next);
     });
 }
 
-/** Takes back the shell's expansion of `~`, so that the path holds for other users too. */
+/** Turns /home/ann/.ssh/key back into ~/.ssh/key, which the shell has expanded, so that it works for others too. */
 function fromHome(file: string): string {
   const home = path.join(homeFolder(), path.sep);
   return file.startsWith(home) ? `~/${file.slice(home.length)}` : file;
 }
 
-/** @returns the next steps */
+/** Writes the files of the project and of the environment. @returns the text with the next steps, to print last */
 async function createProject(projectFolder: ProjectFolder, environment: string, options: InitOptions): Promise<string> {
   const folder = process.cwd();
   if (!/^[\w.-]+$/.test(environment))
@@ -108,16 +115,18 @@ async function createProject(projectFolder: ProjectFolder, environment: string, 
   const kept = writeAndList(folder, files);
   const added = completeGitignore(folder);
   if (added.length > 0) print(`added ${added.join(' and ')} to .gitignore`);
-  checkKept(folder, kept, { [`Pulumi.${environment}.yaml`]: needed });
-  if (notice !== undefined && !kept.includes(`Pulumi.${environment}.yaml`)) print(notice);
-  if (!isNew && new Project(folder).environments.length > 1 && !kept.includes(`Pulumi.${environment}.yaml`))
+  checkExistingFiles(folder, kept, { [`Pulumi.${environment}.yaml`]: needed });
+  const isNewEnvironment = !kept.includes(`Pulumi.${environment}.yaml`);
+  if (notice !== undefined && isNewEnvironment) print(notice);
+  if (!isNew && new Project(folder).environments.length > 1 && isNewEnvironment)
     print(
       `\nEnvironments can take their common settings from one file, by extends:\n  ${page('teams.md#staging-shared-settings')}`,
     );
   if (!isNew || backend === undefined) return next;
-  const needsFile = !hasPassphrase(folder);
-  if (needsFile) createPassphrase(folder);
-  return `\n${backendNeeds(backend, needsFile)}\n${next}`;
+  // A new project with a shared state gets its passphrase now, and the user learns what colleagues will need.
+  const needsPassphraseFile = !hasPassphrase(folder);
+  if (needsPassphraseFile) createPassphrase(folder);
+  return `\n${backendNeeds(backend, needsPassphraseFile)}\n${next}`;
 }
 
 /** A project that is about to be written. */
@@ -129,6 +138,7 @@ interface Draft {
   needed: string[];
   /** What to say about a new environment file. */
   notice?: string;
+  /** The text with the next steps. */
   next: string;
 }
 
@@ -160,10 +170,15 @@ async function draftForGuest(
   };
 }
 
-/** @throws Failure (`usage`) if the project's state is in its own folder, and the target belongs to another project */
+/**
+ * Checks, for `--target` without `--state`, that the guest can read its target's outputs. It can in an existing project
+ * that has a shared state, or to which the target belongs.
+ * @throws Failure (`usage`) otherwise
+ */
 function requireBackendOf(target: string, { isNew }: ProjectFolder): void {
   const folder = process.cwd();
-  if (!isNew && (!hasOwnBackend(folder) || readProjectFile(folder).name === target.split('/').at(-2))) return;
+  const targetProject = target.split('/').at(-2);
+  if (!isNew && (!hasOwnBackend(folder) || readProjectFile(folder).name === targetProject)) return;
   throw usageError(
     `a guest reads the outputs of ${target}, so both projects must keep their state in the same backend`,
     [
@@ -173,7 +188,10 @@ function requireBackendOf(target: string, { isNew }: ProjectFolder): void {
   );
 }
 
-/** Adds the compose file of the project's folder to a guest, which has no example, or says how to add one. */
+/**
+ * Adds the compose file in the project's folder to a new guest, which gets no example stack. If there is no such file,
+ * says how to add one.
+ */
 async function addOwnCompose(environment: string): Promise<void> {
   // Loaded on demand, as they include the parser of compose files.
   const [{ addOwn }, { loadComposeFiles }] = await Promise.all([
@@ -240,8 +258,8 @@ function checkManagers({ kind, managers }: ProjectSettings): void {
 
 /** Collects what the files of the project depend on. @throws Failure (`usage`) if the package isn't installed */
 function inspectFolder(folder: string): ProjectFolder {
-  const own = path.join(folder, 'package.json');
-  const isModule = existsSync(own) && (JSON.parse(requireText(own)) as { type?: string }).type === 'module';
+  const manifest = path.join(folder, 'package.json');
+  const isModule = existsSync(manifest) && (JSON.parse(requireText(manifest)) as { type?: string }).type === 'module';
   return {
     // Project names of Pulumi may contain letters, digits, dots and hyphens.
     project: path.basename(folder).replace(/[^\w.-]+/g, '-') || 'swarm',
@@ -251,19 +269,20 @@ function inspectFolder(folder: string): ProjectFolder {
   };
 }
 
+/** Returns the path of the installed package from the project's folder. @throws Failure (`usage`) */
 function packageIn(folder: string): string {
-  const found = resolvePackage(folder);
-  if (found === undefined) {
+  const installedAt = resolvePackage(folder);
+  if (installedAt === undefined) {
     throw usageError(`the package ${PACKAGE} is not installed in this folder`, 'npm install <tarball of the package>');
   }
-  if (found === folder) {
+  if (installedAt === folder) {
     throw usageError(
       'this folder is a clone of the repository, which is already a project',
       `write Pulumi.<name>.yaml, then run: ${commandLine('up', '<name>')}`,
     );
   }
   const usual = path.join('node_modules', PACKAGE);
-  return existsSync(path.join(folder, usual)) ? `./${usual}` : path.relative(folder, found);
+  return existsSync(path.join(folder, usual)) ? `./${usual}` : path.relative(folder, installedAt);
 }
 
 /**
@@ -278,10 +297,13 @@ function resolvePackage(folder: string): string | undefined {
 }
 
 /**
- * @param words what further files have to contain, by name
- * @throws Error if files that existed keep the project from being the one that was asked for
+ * Checks that the files which `init` has kept fit the project that was asked for: each has to contain certain words. An
+ * environment file must name the given machines, for example.
+ * @param kept paths of the files that existed already
+ * @param words the words for further files, by path
+ * @throws Error if a file lacks a word
  */
-function checkKept(folder: string, kept: readonly string[], words: Record<string, string[]>): void {
+function checkExistingFiles(folder: string, kept: readonly string[], words: Record<string, string[]>): void {
   const needed: Record<string, string[]> = {
     'Pulumi.yaml': ['providers'],
     // In an existing project, the program may be the user's own, in any file.

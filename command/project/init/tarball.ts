@@ -1,4 +1,7 @@
-/** Keeps the package's tarball in the project, where other checkouts, CI jobs and backups have it. */
+/**
+ * If this package was installed from a tarball outside of the project, `init` copies the tarball to vendor/ and points
+ * package.json at the copy. Other checkouts, CI jobs and backups then have it too.
+ */
 import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import { withFix } from '../../../core/errors';
@@ -15,7 +18,8 @@ export function keepTarballIn(folder: string): void {
   if (!/^file:(\.\.)?\/.*\.tgz$/.test(source)) return;
   const tarball = path.resolve(folder, source.slice('file:'.length));
   const copy = `vendor/${path.basename(tarball)}`;
-  // The lock files of other package managers are not rewritten.
+  // Only warn if the copy can't be made safely. Without package-lock.json, the project may use another package manager,
+  // whose lock file this doesn't rewrite.
   if (!existsSync(lock) || !existsSync(tarball) || existsSync(path.join(folder, copy))) {
     printError(
       withFix(

@@ -17,7 +17,10 @@ export function refuseConfigOption(folder: string, options: readonly string[]): 
   );
 }
 
-/** Lists the top-level keys that the options set. With `--config-path`, a key may be followed by a path, or be in brackets. */
+/**
+ * Lists the top-level keys that the options set. With `--config-path`, a key may be followed by a path, or be in
+ * brackets: both `-c swarm:environment.nodes[0].name=a` and `-c '["swarm:environment"].x=1'` give `swarm:environment`.
+ */
 function configKeysIn(options: readonly string[]): string[] {
   const settings = options.flatMap((option, index) => {
     if (option === '--config' || option === '-c') return options[index + 1] ?? [];

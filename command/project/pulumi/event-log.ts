@@ -8,6 +8,7 @@ export type EventListener = (event: EngineEvent) => void;
 
 const READ_INTERVAL_MS = 100;
 
+/** Create it before Pulumi starts, pass `args` and `variables` to Pulumi, and call `close` when Pulumi has ended. */
 export class EventLog {
   /** Pulumi only has the option `--event-log` with this variable. */
   static readonly variables = { PULUMI_DEBUG_COMMANDS: 'true' };
@@ -19,11 +20,12 @@ export class EventLog {
   private readonly decoder = new StringDecoder('utf8');
   private readonly buffer = Buffer.alloc(2 ** 16);
   private position = 0;
-  private rest = '';
+  /** The beginning of a line that Pulumi hasn't finished yet. */
+  private unfinishedLine = '';
 
   /**
    * @param parent where to create the file's folder, which only this user can read
-   * @param chosen a file to use instead, which is kept
+   * @param chosen the file of the user's own `--event-log`, which is used instead and not removed
    */
   constructor(
     private readonly onEvent: EventListener,
@@ -49,17 +51,19 @@ export class EventLog {
 
   private read(): void {
     // Pulumi empties the file between a preview and its operation.
-    if (fstatSync(this.descriptor).size < this.position) [this.position, this.rest] = [0, ''];
+    if (fstatSync(this.descriptor).size < this.position) [this.position, this.unfinishedLine] = [0, ''];
     for (let length; (length = readSync(this.descriptor, this.buffer, { position: this.position })) > 0;) {
       this.position += length;
-      const lines = (this.rest + this.decoder.write(this.buffer.subarray(0, length))).split('\n');
-      this.rest = lines.pop() ?? '';
+      const lines = (this.unfinishedLine + this.decoder.write(this.buffer.subarray(0, length))).split('\n');
+      this.unfinishedLine = lines.pop() ?? '';
       for (const event of lines.flatMap(eventIn)) this.onEvent(event);
     }
   }
 }
 
-/** Skips the broken line that is read if the file was emptied and filled again between two reads. */
+/**
+ * Parses a line. A broken line gives no event: it is read if the file was emptied and filled again between two reads.
+ */
 function eventIn(line: string): EngineEvent[] {
   try {
     return [JSON.parse(line) as EngineEvent];

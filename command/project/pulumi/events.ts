@@ -1,4 +1,7 @@
-/** Translates the events of a running Pulumi. No other file of the command knows their format. */
+/**
+ * Translates the engine events of a running Pulumi into the few `RunEvent`s that the command's screens follow. No other
+ * file of the command knows Pulumi's format.
+ */
 import { stripVTControlCharacters } from 'node:util';
 import type { EngineEvent, StepEventMetadata } from '@pulumi/pulumi/automation';
 import { decodeFacts, type FailureFacts } from '../../../core/failure-facts';
@@ -11,7 +14,7 @@ export type RunEvent =
   | { type: 'planned' | 'begin'; step: PreviewStep }
   /** `skipped`: the change waits for a machine that can't be reached. */
   | { type: 'end'; step: PreviewStep; outcome: 'done' | 'skipped' | 'failed' }
-  /** Holds until the next status of the resource. `urn` is empty for the status of the whole run. */
+  /** What a resource is doing, valid until its next status. `urn` is empty for the status of the whole run. */
   | { type: 'status'; urn: string; text: string }
   | { type: 'progress'; urn: string; progress: Required<PartProgress> }
   | { type: 'message'; message: Message }
@@ -24,19 +27,22 @@ interface MoreEvents {
   policyRemediationEvent?: { resourceUrn?: string; policyName: string };
 }
 
-/** Returns a function that translates the events of one run, in their order. */
+/**
+ * Returns a function that translates the events of one run, and has to get them in their order. Pulumi passes an error
+ * on as text only, so our provider sends the error's fields first, in a debug message. The function remembers these
+ * facts, and attaches them to the error of the same resource.
+ */
 export function eventReader(): (event: EngineEvent) => RunEvent[] {
-  /** By URN, for the error that follows. */
-  const announced = new Map<string, FailureFacts>();
+  const factsByUrn = new Map<string, FailureFacts>();
   return (event) => {
     const { severity, urn = '', message = '' } = event.diagnosticEvent ?? {};
-    // The SDK's type lacks this severity.
+    // The SDK's type lacks the severity `debug`.
     const facts = (severity as string) === 'debug' ? decodeFacts(stripVTControlCharacters(message).trim()) : undefined;
-    if (facts) announced.set(urn, facts);
+    if (facts) factsByUrn.set(urn, facts);
     const events = eventsIn(event);
-    for (const one of events) {
-      if (one.type === 'message' && one.message.severity === 'error')
-        one.message.facts = announced.get(one.message.urn);
+    for (const translated of events) {
+      if (translated.type === 'message' && translated.message.severity === 'error')
+        translated.message.facts = factsByUrn.get(translated.message.urn);
     }
     return events;
   };
@@ -49,8 +55,10 @@ function eventsIn(event: EngineEvent & MoreEvents): RunEvent[] {
   if (failed) return [{ type: 'end', step: stepOf(failed.metadata), outcome: 'failed' }];
   if (ended && !ended.planning) {
     const step = stepOf(ended.metadata);
+    // With these outputs, our provider reports a step as successful that it has skipped on an unreachable machine.
     const { isPending, isUnchecked } = step.type.startsWith('swarm:') ? (step.newState?.outputs ?? {}) : {};
-    return [{ type: 'end', step, outcome: isPending === true || isUnchecked === true ? 'skipped' : 'done' }];
+    const isSkipped = isPending === true || isUnchecked === true;
+    return [{ type: 'end', step, outcome: isSkipped ? 'skipped' : 'done' }];
   }
   if (diagnostic?.ephemeral && !['warning', 'error'].includes(diagnostic.severity)) {
     const { urn = '', message } = diagnostic;

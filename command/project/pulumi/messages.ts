@@ -1,4 +1,7 @@
-/** Pulumi's messages, without the words that Pulumi puts around those of providers and programs. */
+/**
+ * Turns Pulumi's diagnostics into messages for the user. It removes the words that Pulumi puts around the texts of
+ * providers and programs, such as `error: 1 error occurred:`.
+ */
 import { stripVTControlCharacters } from 'node:util';
 import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
@@ -10,11 +13,11 @@ export interface Message {
   urn: string;
   severity: 'info' | 'warning' | 'error';
   text: string;
-  /** Of an error of our provider. */
+  /** The fields of the error, such as its code, if it comes from our provider. */
   facts?: FailureFacts;
 }
 
-/** Only says again that something has failed. */
+/** Matches an empty text, or a line such as `update failed`, which only repeats that something has failed. */
 const SUMMARY = /^((update|preview|destroy|refresh) (failed|cancell?ed))?$/;
 
 /** All that Pulumi says if a guest's target isn't in its backend. */
@@ -35,6 +38,10 @@ export interface Diagnostic {
   message: string;
 }
 
+/**
+ * Removes Pulumi's prefixes. `swarm:index:Stack resource 'shop' has a problem: ` becomes the resource's name for users,
+ * or nothing for resources that are only checks or records.
+ */
 function unwrapped(urn: string, message: string): string {
   const subject = ['check', 'record'].includes(subjectOf(urn).kind) ? '' : `${describeResource(urn)}: `;
   return message
@@ -52,7 +59,9 @@ function unknownTarget(name: string): string {
   );
 }
 
-/** The S3 library prints this line for each file from a server that sends no checksum, and has no setting against that. */
+/**
+ * The S3 library prints this line for each file from a server that sends no checksum, and has no setting against that.
+ */
 const CHECKSUM_WARNING = /^SDK [\d/]+ [\d:]+ WARN (Response has no supported checksum|Skipped validation of).*\n?/gm;
 
 /** @param text from Pulumi's standard error */

@@ -1,4 +1,8 @@
-/** Runs `pulumi up`, `preview` or `destroy`. The Automation API would load the whole SDK, and start Pulumi three more times. */
+/**
+ * Runs `pulumi up`, `preview` or `destroy` as a child process, and passes its events to the command's screen. Pulumi's
+ * own output is hidden unless the screen is verbose. The Automation API isn't used, as it would load the whole SDK, and
+ * start Pulumi three more times.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
@@ -15,7 +19,7 @@ import { messagesIn } from './messages';
 import { HiddenOutput, relayErrors } from './output';
 import { printSteps } from './shorten';
 
-/** Time for Pulumi to report a signal that it has got itself. */
+/** How long to wait for Pulumi to report that it has got a signal too; see {@link SignalRelay}. */
 const REPORT_MS = 3000;
 
 interface Extras {
@@ -25,14 +29,15 @@ interface Extras {
   env?: Record<string, string>;
 }
 
+/** The codes of the errors that count for `isRefused`. */
 const REFUSALS: readonly (FailureCode | undefined)[] = ['lock-taken', 'held'];
 
 export interface OperationExit extends Exit {
-  /** True if another run has the swarm's lock, or another environment holds what this run needs. */
+  /** True if another run has the swarm's lock, or something that this run needs belongs to another environment. */
   isRefused: boolean;
 }
 
-/** The screen keeps the errors of the run, until the caller prints them. */
+/** Runs the operation to its end. Its errors are collected in `screen`, for the caller to print. */
 export async function runOperation(
   target: CommandTarget,
   screen: Screen,
@@ -54,30 +59,42 @@ export async function runOperation(
     }
   };
   const events = new EventLog(listen, variables.TMPDIR ?? tmpdir(), chosenEventLog(folder, options));
-  const hidden = screen.isVerbose ? undefined : new HiddenOutput();
+  const hiddenOutput = screen.isVerbose ? undefined : new HiddenOutput();
+  // If Pulumi's own output is shown and goes to a log, its lines of progress are left out.
   const isShortened = !process.stdout.isTTY && !process.env.SWARM_VERBOSE;
   let forgetProcess: (() => void) | undefined;
   const start = (): ChildProcess => {
-    const args = [operation, '--stack', environment, ...options, ...events.args, ...(hidden ? ['--color=never'] : [])];
+    const args = [
+      operation,
+      '--stack',
+      environment,
+      ...options,
+      ...events.args,
+      ...(hiddenOutput ? ['--color=never'] : []),
+    ];
     const child = spawn('pulumi', args, {
       cwd: folder,
-      env: { ...variables, ...env, ...EventLog.variables, [SCREEN_VARIABLE]: hidden && '1' },
-      stdio: ['inherit', hidden || isShortened ? 'pipe' : 'inherit', 'pipe'],
+      env: { ...variables, ...env, ...EventLog.variables, [SCREEN_VARIABLE]: hiddenOutput && '1' },
+      stdio: ['inherit', hiddenOutput || isShortened ? 'pipe' : 'inherit', 'pipe'],
     });
+    // The record of the process stays unless Pulumi succeeds, so that the next run can remove a lock that it has left.
     if (operation !== 'preview') forgetProcess = recordProcess(target, child.pid);
-    hidden?.read(child, screen.tell);
-    if (!hidden && child.stdout) printSteps(child.stdout);
-    return hidden ? child : relayErrors(child);
+    hiddenOutput?.read(child, screen.tell);
+    if (!hiddenOutput && child.stdout) printSteps(child.stdout);
+    return hiddenOutput ? child : relayErrors(child);
   };
   const exit = await screen.during('finding the changes', () =>
     supervise(start, signals.pass.bind(signals)).finally(events.close.bind(events)),
   );
   if (exit.status === 0) forgetProcess?.();
-  if (hidden) tellOwnErrors(environment, screen, hidden, exit);
+  if (hiddenOutput) tellOwnErrors(environment, screen, hiddenOutput, exit);
   return { ...exit, isRefused };
 }
 
-/** Tells the errors that are no events, such as a held lock. A failed run always gets an error. */
+/**
+ * Adds the errors to the screen that Pulumi only prints and sends no event for, such as a locked state. A failed run
+ * always gets an error: if there is none, or Pulumi was killed, it is the interruption or the end of Pulumi's output.
+ */
 function tellOwnErrors(environment: string, screen: Screen, output: HiddenOutput, exit: Exit): void {
   const tell = (message: string): void => {
     messagesIn({ severity: 'error', message }).forEach(screen.tell);
@@ -95,17 +112,20 @@ function chosenEventLog(folder: string, options: readonly string[]): string | un
 }
 
 /**
- * After one signal, Pulumi completes its steps and writes the state; after a second one it doesn't. A terminal or `timeout`
- * signals Pulumi too, while make or `kill` signals only this process. So a signal is passed on unless Pulumi reports one.
+ * Makes sure that one interruption of the command reaches Pulumi exactly once. After one signal, Pulumi completes
+ * its steps and writes the state; after a second one it doesn't. A terminal or `timeout` signals Pulumi too, while make
+ * or `kill` signals only this process. So the relay waits, and only sends a signal if Pulumi hasn't reported one.
  */
 class SignalRelay {
+  /** Set from outside when Pulumi reports that it has got a signal. */
   isCancelling = false;
   private state: 'idle' | 'waiting' | 'passed' = 'idle';
 
   constructor(private readonly onFirstSignal: () => void) {}
 
   pass(signal: NodeJS.Signals, pulumi: ChildProcess): void {
-    // Older versions of Pulumi only cancel on SIGINT.
+    // A further SIGTERM after the wait is passed on at once. The relay always sends SIGINT, as older versions of Pulumi
+    // only cancel on that.
     if (this.state === 'passed' && signal === 'SIGTERM') pulumi.kill('SIGINT');
     if (this.state !== 'idle') return;
     this.state = 'waiting';

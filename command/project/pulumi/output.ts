@@ -12,10 +12,11 @@ export function relayErrors(pulumi: ChildProcess): ChildProcess {
   return pulumi;
 }
 
+/** Reads Pulumi's output while the command shows its own screen, and keeps the lines that may explain a failure. */
 export class HiddenOutput {
   /** The end of Pulumi's own screen. */
   readonly lastLines: string[] = [];
-  /** Standard error, from its first error on. */
+  /** All lines of standard error from the first error on. Earlier lines are passed on as notes and warnings. */
   readonly errorLines: string[] = [];
 
   /** @param tell gets warnings, notes, and the link to the run in Pulumi Cloud */

@@ -25,14 +25,18 @@ export function readPreview(output: string): Preview {
 }
 
 /**
- * Returns all resources, with what the run does to each; undefined if the preview fails, after telling at least one error.
+ * Returns all resources, with what the run would do to each. If the preview fails, passes at least one error to `tell`,
+ * and returns undefined.
  * @throws ProgramFailure if the user interrupts it
  */
 export async function previewRun(...parameters: Parameters<typeof previewWithNotes>): Promise<Planned[] | undefined> {
   return (await previewWithNotes(...parameters))?.resources;
 }
 
-/** As {@link previewRun}, with the diagnostics in which the resources describe their changes. */
+/**
+ * Previews `up` or `destroy`, and returns the resources with the diagnostics in which they describe their changes. If
+ * the preview fails, passes at least one error to `tell`, and returns undefined.
+ */
 export async function previewWithNotes(
   { project, environment, options }: CommandTarget,
   tell: (error: Message) => void,
@@ -56,7 +60,7 @@ export async function previewWithNotes(
   const errors = diagnostics.filter(({ severity }) => severity === 'error').flatMap(messagesIn);
   errors.forEach(tell);
   if (errors.length > 0) return undefined;
-  // The JSON has no violations of policies, for example.
+  // The preview has failed without an error in its JSON, as it does for the violation of a policy.
   const fix = `to see why: ${commandLine('preview', environment)}`;
   tell({ urn: '', severity: 'error', text: withFix(`Pulumi's preview has ended with status ${status}`, fix) });
   return undefined;

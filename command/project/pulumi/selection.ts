@@ -1,4 +1,4 @@
-/** Recognises the options with which Pulumi runs on a part of the resources. */
+/** Recognises Pulumi's options that limit a run to some of the resources: `--target` and `--exclude`. */
 
 export function isTargetOption(option: string): boolean {
   return /^(-t|--target)/.test(option);

@@ -1,4 +1,8 @@
-/** The environment variables with which Pulumi runs. The user's own backend, passphrase and Pulumi folder are kept. */
+/**
+ * Chooses the environment variables with which the command runs Pulumi. By default, the state and its passphrase are in
+ * the project's folder `.state`, which this file calls the project's own backend. A backend, passphrase or PULUMI_HOME
+ * that the user has set is kept.
+ */
 import { randomBytes } from 'node:crypto';
 import { existsSync, linkSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
@@ -42,7 +46,10 @@ export function hasOwnBackend(folder: string): boolean {
   return backendOf(folder) === ownBackend(folder);
 }
 
-/** Returns Pulumi's folder. With another backend, it is the user's own one, which contains the login. */
+/**
+ * Returns PULUMI_HOME. For a state in the project's folder, it is in this package's cache. With any other backend it is
+ * ~/.pulumi, which has the user's login.
+ */
 export function pulumiHome(folder: string): string {
   const { PULUMI_HOME: chosen = '' } = process.env;
   if (chosen !== '') return chosen;
@@ -57,12 +64,14 @@ export function pulumiSettings(folder: string, { searchPath, ownPlugin }: Toolch
   mkdirSync(temporary, { recursive: true });
   if (home === path.join(cache, 'pulumi')) keepNoLogs(home);
   return {
+    // Where the official plugin `command` isn't installed, this package's replacement is used.
     ...(ownPlugin && { SWARM_COMMAND_PLUGIN: ownPlugin, PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: 'true' }),
     PATH: searchPath,
     PULUMI_HOME: home,
     PULUMI_SKIP_UPDATE_CHECK: 'true',
     // By default, Pulumi downloads the plugins of all packages in node_modules, including the one for AWS, which has
-    // hundreds of megabytes. With this setting, it downloads a plugin when a resource needs it (Pulumi 3.238 and later).
+    // hundreds of megabytes. With this setting, it downloads a plugin when a resource needs it (Pulumi 3.238 and
+    // later).
     PULUMI_OPTION_SKIP_PLUGIN_PRE_INSTALL: 'true',
     // Program, provider and Pulumi communicate on this computer, so a proxy must not be used.
     no_grpc_proxy: '127.0.0.1,localhost',
@@ -74,14 +83,17 @@ export function pulumiSettings(folder: string, { searchPath, ownPlugin }: Toolch
   };
 }
 
+/**
+ * Returns the variables for the backend and the passphrase. Creates `.state`, and the first passphrase of a project.
+ */
 function stateSettings(folder: string): Record<string, string> {
   makeStateFolder(folder);
-  const isOwn = hasOwnBackend(folder);
-  // Where a file has a salt, the passphrase exists already, if only in another checkout.
-  if (isOwn && !existsSync(passphraseFile(folder)) && !usesPassphrase(folder)) createPassphrase(folder);
-  const usesFile = !isPassphraseGiven() && (isOwn || existsSync(passphraseFile(folder)));
+  const isStateInProject = hasOwnBackend(folder);
+  // No passphrase is created if an environment file has a salt: then one exists already, if only in another checkout.
+  if (isStateInProject && !existsSync(passphraseFile(folder)) && !usesPassphrase(folder)) createPassphrase(folder);
+  const usesFile = !isPassphraseGiven() && (isStateInProject || existsSync(passphraseFile(folder)));
   return {
-    ...(isOwn && { PULUMI_BACKEND_URL: ownBackend(folder) }),
+    ...(isStateInProject && { PULUMI_BACKEND_URL: ownBackend(folder) }),
     ...(usesFile && { PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile(folder) }),
   };
 }
@@ -100,7 +112,10 @@ function passphraseFile(folder: string): string {
   return path.join(folder, '.state/passphrase');
 }
 
-/** Creates the passphrase for secrets unless it exists. The link creates it only once, even if two commands run at once. */
+/**
+ * Creates the passphrase for secrets unless it exists. A hard link never replaces a file, so of two commands that run
+ * at once only one creates it.
+ */
 export function createPassphrase(folder: string): void {
   const file = passphraseFile(folder);
   const partial = `${file}.${process.pid}`;
@@ -116,8 +131,9 @@ export function createPassphrase(folder: string): void {
 }
 
 /**
- * Pulumi logs every value of every run in logs/, secrets included, which takes half of its processor time. It has no
- * setting for that (pulumi/pulumi#23731), but runs without a log if it can't create the folder.
+ * Turns off Pulumi's automatic logs, by putting a file where their folder would be. Pulumi logs every value of every
+ * run in logs/, secrets included, which takes half of its processor time. It has no setting for that
+ * (pulumi/pulumi#23731), but runs without a log if it can't create the folder.
  */
 function keepNoLogs(home: string): void {
   const logs = path.join(home, 'logs');

@@ -1,4 +1,6 @@
-/** Shortens the screen of `--verbose` for logs. Without a terminal, Pulumi prints a line for each status of each step. */
+/**
+ * Shortens the screen of `--verbose` for logs. Without a terminal, Pulumi prints a line for each status of each step.
+ */
 import { createInterface } from 'node:readline';
 import { stripVTControlCharacters } from 'node:util';
 
@@ -16,20 +18,23 @@ const QUIET_MS = 30_000;
 
 /** Prints Pulumi's output with one line for each step, when it ends. Warnings, errors and all other lines stay. */
 export function printSteps(output: NodeJS.ReadableStream): void {
-  let status: string | undefined;
+  let unprintedStatus: string | undefined;
   const print = (line: string): void => {
     console.log(line);
-    status = undefined;
+    unprintedStatus = undefined;
     timer.refresh();
   };
   const timer = setInterval(() => {
-    if (status !== undefined) print(status);
+    if (unprintedStatus !== undefined) print(unprintedStatus);
   }, QUIET_MS).unref();
   createInterface({ input: output })
     .on('line', (line) => {
       const plain = stripVTControlCharacters(line);
-      if (!IN_PROGRESS.some((pattern) => pattern.test(plain)) || PROBLEM.test(plain)) print(line);
-      else if (status === undefined || !plain.startsWith('@')) status = line;
+      const isOnlyProgress = IN_PROGRESS.some((pattern) => pattern.test(plain)) && !PROBLEM.test(plain);
+      // `@ updating....` names no step, so it doesn't replace the status of one.
+      const namesStep = !plain.startsWith('@');
+      if (!isOnlyProgress) print(line);
+      else if (unprintedStatus === undefined || namesStep) unprintedStatus = line;
     })
     .on('close', () => {
       clearInterval(timer);

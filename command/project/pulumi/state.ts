@@ -53,7 +53,11 @@ export function allResourcesOf(target: NamedEnvironment): StoredResource[] {
   return resourcesIn(decryptedState(target));
 }
 
-/** Reads the resources of an environment's swarm out of its state. @throws Error if it isn't clear which swarm is meant */
+/**
+ * Returns the resources of the environment's swarm. If a program has several swarms, that is the one named after the
+ * environment.
+ * @throws Error if there are several, and none has that name
+ */
 export function resourcesOf(target: NamedEnvironment, exported = decryptedState(target)): StoredResource[] {
   const resources = ofOneSwarm(resourcesIn(exported), target.environment);
   if (resources) return resources;
@@ -77,7 +81,10 @@ export function encryptedResourcesOf(target: NamedEnvironment): StoredResource[]
   return (stateInFile(target) ?? tryExportState(target))?.deployment?.resources ?? [];
 }
 
-/** Reads a state from its folder, which saves a start of Pulumi. Undefined for other backends and unknown formats. */
+/**
+ * Reads the state directly from its file, which saves a start of Pulumi. Its secrets stay encrypted. Returns undefined
+ * if the backend is no folder, or the file can't be read or has an unknown format.
+ */
 export function stateInFile(target: NamedEnvironment): ExportedState | undefined {
   const files = stateFiles(target);
   try {

@@ -1,4 +1,7 @@
-/** Pulumi's steps, and the one rule for what counts as a change. Events and previews both consist of such steps. */
+/**
+ * Turns Pulumi's steps into what a run does to each resource: create, update, replace, delete or nothing. Events and
+ * previews both consist of such steps, so they share this rule for what counts as a change.
+ */
 import { type StoredResource } from '../../../core/state/exported';
 import { subjectOf, type Subject } from '../../../core/state/subject';
 
@@ -23,7 +26,10 @@ export interface Planned extends Subject {
   urn: string;
   /** Undefined if the resource stays as it is. */
   action?: Action;
-  /** True if the old resource is deleted for a replacement: its own, an earlier one, or that of a resource which it needs. */
+  /**
+   * True if the run has the step `delete-replaced` for it: the old resource is deleted because it is replaced in this
+   * run, was replaced in an earlier run, or depends on a resource that is replaced.
+   */
   deletesOld: boolean;
   /** Set if the action only adds the resource to the state, or only removes it from there. */
   inState?: 'import' | 'forget';
@@ -47,35 +53,40 @@ export function actionOf({ op }: Pick<PreviewStep, 'op'>): Action | undefined {
 export function plannedBy(step: PreviewStep): Planned {
   const { op, urn, oldState: before, newState: after } = step;
   const action = actionOf(step);
-  const isRetained = action === 'delete' && before?.retainOnDelete === true;
-  const inState = op === 'import' ? 'import' : isRetained ? 'forget' : undefined;
+
   return {
     ...subjectOf(urn),
     urn,
     action,
     deletesOld: op === 'delete-replaced',
-    inState,
+    inState: stateOnlyChangeOf(step),
     before,
     after,
     diff: diffOf(step),
   };
 }
 
+function stateOnlyChangeOf(step: PreviewStep): Planned['inState'] {
+  if (step.op === 'import') return 'import';
+  const isRetained = actionOf(step) === 'delete' && step.oldState?.retainOnDelete === true;
+  return isRetained ? 'forget' : undefined;
+}
+
 /**
- * Joins the steps of each resource. The last step decides, because Pulumi prints what a refresh has found as an update or a
- * deletion, before the step that it really takes.
+ * Joins the steps of each resource. The last step decides, because Pulumi prints what a refresh has found as an update
+ * or a deletion, before the step that it really takes. The exception is `delete-replaced`, which keeps the action of an
+ * earlier step: a replacement stays a replacement.
  * @param steps including those that change nothing
  */
 export function plannedIn(steps: readonly PreviewStep[]): Planned[] {
   const resources = new Map<string, Planned>();
-  for (const own of steps.filter(({ op }) => op !== 'refresh').map(plannedBy)) {
-    const earlier = resources.get(own.urn);
-    resources.set(
-      own.urn,
-      own.deletesOld
-        ? { ...own, ...earlier, action: earlier?.action ?? 'delete', deletesOld: true }
-        : { ...own, deletesOld: earlier?.deletesOld ?? false },
-    );
+  for (const current of steps.filter(({ op }) => op !== 'refresh').map(plannedBy)) {
+    const earlier = resources.get(current.urn);
+    if (current.deletesOld) {
+      resources.set(current.urn, { ...current, ...earlier, action: earlier?.action ?? 'delete', deletesOld: true });
+    } else {
+      resources.set(current.urn, { ...current, deletesOld: earlier?.deletesOld ?? false });
+    }
   }
   return [...resources.values()];
 }

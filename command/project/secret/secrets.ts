@@ -1,4 +1,8 @@
-/** The secrets in an environment's file. Pulumi encrypts them, but doesn't write the file, whose layout it would change. */
+/**
+ * Lists, sets, shows and removes the secrets in an environment file, for the subcommand `secret` and for `add`. Users
+ * name a secret as `shop/db-password` or `backup.password`; its `keys` are the path to it under `swarm:environment`.
+ * Pulumi encrypts and decrypts each value in a temporary file, as it would change the layout of the real one.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import * as path from 'node:path';
@@ -22,13 +26,16 @@ import { requireState } from '../state/presence';
 import { ENCRYPTION_KEYS, withEncryptionOf } from '../state/salt';
 import { createStack } from '../state/stack';
 
-/** The only key in the file that Pulumi gets. An encrypted value doesn't depend on its key. */
+/** The only setting in that temporary file. An encrypted value doesn't depend on its key, so it can be moved. */
 const VALUE_KEY = 'swarm:value';
 
 /** How many keys lead to a site: `https`, `sites` and its domain. */
 const SITE_DEPTH = 3;
 
-/** By section, how many keys lead to one of its stacks, nodes or sites. */
+/**
+ * The owner of a secret is the stack, node or site that it belongs to. By section, this says how many of the secret's
+ * keys lead to the owner: two for `stacks.shop.secrets.db-password`.
+ */
 const OWNER_DEPTHS = new Map([
   ['stacks', 2],
   ['nodes', 2],
@@ -42,6 +49,7 @@ export interface ListedSecret {
 
 export class Secrets {
   private readonly file: SettingsFile;
+  /** The environment file merged with the shared files that it `extends`. It knows which file each setting is in. */
   private readonly files: MergedSettings;
   /** The settings when the command began, with those of shared files. */
   private readonly settings: unknown;
@@ -56,16 +64,15 @@ export class Secrets {
   list(): ListedSecret[] {
     const settings = this.settings;
     const named = (isEncrypted: boolean) => (keys: Keys) => ({ name: nameOfSecret(keys, settings), isEncrypted });
-    const plain = placesOf(settings, (one) => typeof one === 'string').filter(
-      (keys) =>
-        canBeSecret(keys) &&
-        keys.at(-1) !== 'secure' &&
-        (keys[2] === 'secrets' || keys[3] === 'users' || isPassword(keys)),
-    );
+    const plain = placesOf(settings, (value) => typeof value === 'string').filter(shouldBeEncrypted);
     return [...encryptedPaths(settings).map(named(true)), ...plain.map(named(false))];
   }
 
-  /** @param getValue called once the name is known to be right, and the state to be here */
+  /**
+   * Encrypts a value, and writes it into the environment file.
+   * @param getValue only called once the name is valid and the state is available, so that nobody types a value in vain
+   * @param replaces false to refuse a secret that has a value already
+   */
   async set(
     name: string,
     getValue: () => string | Promise<string>,
@@ -92,7 +99,7 @@ export class Secrets {
     });
   }
 
-  /** Returns what stands for each value in the environment's file. */
+  /** Returns each value in its encrypted form, `{ secure: … }`, for the caller to write into the file. */
   async encryptAll(values: Readonly<Record<string, string>>): Promise<Record<string, unknown>> {
     await createStack(this.target);
     return mapValues(values, (value) => this.encrypt(value));
@@ -116,18 +123,24 @@ export class Secrets {
     this.file.edit((text) => withoutKey(text, this.inFile(keys)));
   }
 
-  /** Writes out the site of a secret if it has the short form, which has no room for another key. */
+  /**
+   * If the secret belongs to a site in the short form, `shop.example.org: shop_web:80`, rewrites that site as
+   * `{ service: shop_web:80 }`. The short form has no room for another key.
+   */
   private withSiteAsMapping(text: string, keys: Keys): string {
     const site = keys.slice(0, SITE_DEPTH);
     const service = valueAt(this.files.written, this.files.writtenKeys(site));
     return isShortSite(site, service) ? withValue(text, this.inFile(site), { service }) : text;
   }
 
+  /**
+   * Returns the path of a setting from the top of the file, with `{environment}` where the file has that placeholder.
+   */
   private inFile(keys: Keys): Keys {
     return ['config', CONFIG_KEY, ...this.files.writtenKeys(keys)];
   }
 
-  /** A name may have `{environment}`, as the file of a guest does. */
+  /** Returns the keys for a secret's name, which may contain `{environment}` as the file of a guest does. */
   private keysOf(name: string): Keys | undefined {
     return keysOfSecret(withEnvironmentName(name, this.files.source), this.settings);
   }
@@ -151,7 +164,11 @@ export class Secrets {
     throw usageError(names.length > 0 ? withFix(problem, `use one of: ${names.join(', ')}`) : problem);
   }
 
-  /** @throws Failure (`usage`) unless the environment has a place for this secret. Quotes no name that may be a value. */
+  /**
+   * Returns the keys for a secret's name. An unknown name isn't quoted in the error, as it may be a value typed by
+   * mistake.
+   * @throws Failure (`usage`) unless the environment can have a secret there
+   */
   private settableKeys(name: string): Keys {
     const settings = this.settings;
     const keys = this.keysOf(name);
@@ -163,9 +180,10 @@ export class Secrets {
       );
     }
     this.requireOwner(keys);
-    const places = keys.map((_, index) => pathText(keys.slice(0, index + 1)));
+    // Validate the settings with a dummy value, and look only for problems at the secret's key or at a key above it.
+    const pathsToSecret = keys.map((_, index) => pathText(keys.slice(0, index + 1)));
     const problem = schemaProblems(environmentSchema, changedAt(settings, keys, 'x')).find(
-      ({ path: place, code }) => places.includes(place) && (code === 'unknown-key' || code === 'wrong-type'),
+      ({ path: at, code }) => pathsToSecret.includes(at) && (code === 'unknown-key' || code === 'wrong-type'),
     );
     if (problem) throw usageError(`${problem.path}: ${problem.message}`);
     return keys;
@@ -175,22 +193,26 @@ export class Secrets {
   private requireOwner(keys: Keys): void {
     const depth = OWNER_DEPTHS.get(String(keys[0]));
     if (depth === undefined) return;
-    const place = keys.slice(0, depth);
-    const owner = valueAt(this.settings, place);
+    const ownerKeys = keys.slice(0, depth);
+    const owner = valueAt(this.settings, ownerKeys);
     if (isRecord(owner)) return;
-    // A mapping in the environment's file would replace a shared short form, or be merged with a shared mapping.
-    if (isShortSite(place, owner) && !this.files.isShared(place)) return;
-    const file = this.files.fileOf(place);
-    const [name, section] = [place.at(-1), place.slice(0, -1).join('.')];
+    // `set` rewrites a short site as a mapping, but not if a shared file has that site: the mapping would replace the
+    // shared short form, or be merged with a shared mapping.
+    if (isShortSite(ownerKeys, owner) && !this.files.isShared(ownerKeys)) return;
+    const file = this.files.fileOf(ownerKeys);
+    const [name, section] = [ownerKeys.at(-1), ownerKeys.slice(0, -1).join('.')];
     if (owner === undefined)
       throw usageError(withFix(`there is no '${name}' under ${section}`, `add it to ${file} first`));
-    const example = isShortSite(place, owner) ? `: ${name}: { service: ${owner} }` : '';
+    const example = isShortSite(ownerKeys, owner) ? `: ${name}: { service: ${owner} }` : '';
     throw usageError(
       withFix(`'${name}' under ${section} has no keys of its own`, `write it as a mapping in ${file} first${example}`),
     );
   }
 
-  /** Runs `pulumi config` for one key, on a file that is encrypted like the environment's. */
+  /**
+   * Runs `pulumi config get` or `set` on a temporary file that has the same salt or key as the environment file.
+   * @returns the value that the temporary file has afterwards, and Pulumi's output
+   */
   private configure(config: object, words: readonly string[], input?: string): { stored: unknown; printed: string } {
     const { project, environment } = this.target;
     const encryption = Object.entries(this.file.document).filter(([key]) => ENCRYPTION_KEYS.includes(key));
@@ -203,7 +225,8 @@ export class Secrets {
         input,
       );
       const written = requireText(file);
-      // Pulumi adds what the file lacks, as after a checkout that has dropped the salt.
+      // If the environment file lacks its salt, as after a checkout that has dropped it, take the one that Pulumi has
+      // added.
       this.file.edit((text) => withEncryptionOf(text, written));
       return { stored: valueAt(parseEnvironmentFile(written), ['config', VALUE_KEY]), printed };
     } finally {
@@ -215,6 +238,14 @@ export class Secrets {
 /** True for a site that is written as its service alone. */
 function isShortSite([section, key]: Keys, value: unknown): value is string {
   return section === 'https' && key === 'sites' && typeof value === 'string';
+}
+
+/** True if the text at these keys is a stack's secret, the password of a site's user, or another password or key. */
+function shouldBeEncrypted(keys: Keys): boolean {
+  const isEncryptedText = keys.at(-1) === 'secure';
+  if (!canBeSecret(keys) || isEncryptedText) return false;
+  // As in `stacks.shop.secrets.<name>` and `https.sites.<domain>.users.<name>`.
+  return keys[2] === 'secrets' || keys[3] === 'users' || isPassword(keys);
 }
 
 function isPassword(keys: Keys): boolean {

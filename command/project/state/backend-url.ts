@@ -1,11 +1,14 @@
-/** The places for a shared state, as users name them. */
+/** Checks the backend that a user names for a shared state, as in `init --state` and `state move`. */
 import { usageError } from '../../../core/errors';
 
 const PULUMI_CLOUD = 'https://api.pulumi.com';
 
 export const BACKEND_HELP = 'a bucket (s3://…, gs://…, azblob://…), or cloud for Pulumi Cloud';
 
-/** Returns the URL for Pulumi.yaml. @throws Failure (`usage`), without quoting the text, which may contain a password */
+/**
+ * Returns the URL for Pulumi.yaml.
+ * @throws Failure (`usage`), without quoting the text, which may contain a password
+ */
 export function backendUrl(text: string): string {
   if (text === 'cloud') return PULUMI_CLOUD;
   if (!/^(s3|gs|azblob|postgres|file|https?):\/\/\S/.test(text)) {

@@ -1,13 +1,16 @@
 /**
- * Finds the commits that an environment was deployed from, in Pulumi's history of updates. Every backend keeps one, also for
- * plain `pulumi up`, and it is no part of the resources: a new commit makes no diff.
+ * Reads Pulumi's history of updates, which tells from which commits an environment was deployed, and when runs have
+ * ended. Every backend keeps a history, also for plain `pulumi up`. It isn't stored in the resources, so a new commit
+ * makes no diff.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import type { NamedEnvironment } from '../../target';
 import { stateFiles } from './presence';
 
-/** The fields that Pulumi's files and `pulumi stack history --json` share. Source: pulumi/pulumi, backend.UpdateInfo. */
+/**
+ * The fields that Pulumi's files and `pulumi stack history --json` share. Source: pulumi/pulumi, backend.UpdateInfo.
+ */
 export interface Update {
   kind: string;
   result: string;
@@ -31,50 +34,59 @@ export interface DeployedCommit {
   isDirty: boolean;
 }
 
-/** A bucket needs a request for each update. */
+/** How far back the history is read. A bucket needs a request for each update. */
 const MAX_UPDATES = 20;
 
 const LIMITING_FLAGS = ['pulumi.flag.target', 'pulumi.flag.exclude'];
 const CHANGES = ['create', 'update', 'replace', 'delete'];
 
-/** @throws Error if the history can't be read */
-export function deploymentsOf(stack: NamedEnvironment): DeployedCommit[] {
-  const newest = readUpdates(stack, 1);
-  return deploymentsAmong(newest.every(isComplete) ? newest : readUpdates(stack, MAX_UPDATES));
+/**
+ * Returns the commits that the environment runs; see {@link deploymentsAmong}.
+ * @throws Error if the history can't be read
+ */
+export function deploymentsOf(target: NamedEnvironment): DeployedCommit[] {
+  const newest = readUpdates(target, 1);
+  return deploymentsAmong(newest.every(isComplete) ? newest : readUpdates(target, MAX_UPDATES));
 }
 
 /**
- * Returns the last complete deployment, after the last partial one that has changed something since: a run that failed, or
- * had `--only`. Leaves out those that weren't made from a commit.
+ * Returns up to two commits, newest first: that of the last complete deployment, and that of the newest partial one
+ * since. A partial deployment has changed something, but has failed or had `--only`. Updates that weren't made from a
+ * commit are left out.
  * @param updates newest first
  */
 export function deploymentsAmong(updates: readonly Update[]): DeployedCommit[] {
   const complete = updates.find(isComplete);
-  const partial = updates.slice(0, complete && updates.indexOf(complete)).find(hasDeployedPart);
+  const sinceComplete = complete ? updates.slice(0, updates.indexOf(complete)) : updates;
+  const partial = sinceComplete.find(hasDeployedChanges);
   return [partial, complete].flatMap((update) => (update?.kind === 'update' ? deploymentIn(update) : []));
 }
 
 /**
- * True if the history shows a successful run of the whole environment that began at or after a time, to the second. False if it
- * can't be read.
+ * True if the history shows a successful run of the whole environment that began at or after a time, to the second.
+ * False if it can't be read.
  * @param time milliseconds since 1970
+ * @param withChanges true to count only a run that has changed a resource
  */
-export function hasSucceededSince(stack: NamedEnvironment, time: number, { withChanges = false } = {}): boolean {
+export function hasSucceededSince(target: NamedEnvironment, time: number, { withChanges = false } = {}): boolean {
   const counts = (update: Update): boolean =>
     isComplete(update) &&
     secondsOf(update.startTime) >= Math.floor(time / 1000) &&
-    (!withChanges || hasDeployedPart(update));
+    (!withChanges || hasDeployedChanges(update));
   try {
-    return readUpdates(stack, MAX_UPDATES).some(counts);
+    return readUpdates(target, MAX_UPDATES).some(counts);
   } catch {
     return false;
   }
 }
 
-/** True if the last run has ended at or after a time, to the second. A killed run never does. False if the history can't be read. */
-export function hasEndedSince(stack: NamedEnvironment, time: number): boolean {
+/**
+ * True if the last run has ended at or after a time, to the second. A killed run never does. False if the history can't
+ * be read.
+ */
+export function hasEndedSince(target: NamedEnvironment, time: number): boolean {
   try {
-    return readUpdates(stack, 1).some(({ endTime = 0 }) => secondsOf(endTime) >= Math.floor(time / 1000));
+    return readUpdates(target, 1).some(({ endTime = 0 }) => secondsOf(endTime) >= Math.floor(time / 1000));
   } catch {
     return false;
   }
@@ -84,13 +96,13 @@ function secondsOf(time: Update['startTime']): number {
   return typeof time === 'number' ? time : Date.parse(time) / 1000;
 }
 
-/** True if nothing of earlier updates is left after this one. */
+/** True for a successful `up` or `destroy` of all resources, which leaves nothing of earlier updates. */
 function isComplete({ kind, result, environment }: Update): boolean {
   const isLimited = LIMITING_FLAGS.some((flag) => environment?.[flag] !== undefined);
   return ['update', 'destroy'].includes(kind) && result === 'succeeded' && !isLimited;
 }
 
-function hasDeployedPart({ kind, resourceChanges }: Update): boolean {
+function hasDeployedChanges({ kind, resourceChanges }: Update): boolean {
   return kind === 'update' && CHANGES.some((change) => (resourceChanges?.[change] ?? 0) > 0);
 }
 
@@ -101,16 +113,19 @@ function deploymentIn({ startTime, message = '', environment }: Update): Deploye
 }
 
 /** Returns the last updates, newest first. */
-function readUpdates(stack: NamedEnvironment, count: number): Update[] {
-  const args = ['stack', 'history', '--json', '--page-size', String(count), '--stack', stack.environment];
-  return updatesInFolder(stack, count) ?? (JSON.parse(stack.project.pulumi(args)) as Update[]);
+function readUpdates(target: NamedEnvironment, count: number): Update[] {
+  const args = ['stack', 'history', '--json', '--page-size', String(count), '--stack', target.environment];
+  return updatesInFolder(target, count) ?? (JSON.parse(target.project.pulumi(args)) as Update[]);
 }
 
-/** Saves a start of Pulumi, which takes 0.3 s. Returns undefined for other backends, and for compressed files. */
-function updatesInFolder(stack: NamedEnvironment, count: number): Update[] | undefined {
-  const folder = stateFiles(stack)?.history;
+/**
+ * Reads the last updates directly from the files of a state in a folder. That saves a start of Pulumi, which takes 0.3
+ * s. Returns undefined for other backends, and for compressed files.
+ */
+function updatesInFolder(target: NamedEnvironment, count: number): Update[] | undefined {
+  const folder = stateFiles(target)?.history;
   if (folder === undefined) return undefined;
-  // The names differ in their time, in nanoseconds.
+  // The names differ only in their time, in nanoseconds, so sorting them gives the order of the updates.
   const names = (existsSync(folder) ? readdirSync(folder) : []).filter((name) =>
     /\.history\.json(\.gz|\.zst)?$/.test(name),
   );

@@ -1,6 +1,8 @@
 /**
- * Runs that write the state only at their end (`checkpoints: false`). If one is killed, the next `up` finds its work on the
- * machines. A journal keeps what can't be found there: the nodes and stacks to look for, and the host keys of first contacts.
+ * Makes `up` safe with `checkpoints: false`, where Pulumi writes the state only at the end of a run. If such a run is
+ * killed, the next `up` has to find its work on the machines. A journal in `.state/journal/<environment>` keeps what
+ * can't be found there: the host keys of first contacts, which the provider writes, and the file `parts`, which lists
+ * the nodes and stacks that the run may have created.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import * as path from 'node:path';
@@ -23,7 +25,9 @@ export function hasJournal(target: CommandTarget): boolean {
   return existsSync(path.join(journalOf(target), 'parts'));
 }
 
-/** @throws Error if a deletion would miss what a killed run has created */
+/**
+ * @throws Error if there is a journal: the state may lack what a killed run has created, and a deletion would miss it
+ */
 export function requireCompleteState(target: CommandTarget): void {
   if (!hasJournal(target)) return;
   const again = commandLine('up', target.environment);
@@ -33,7 +37,12 @@ export function requireCompleteState(target: CommandTarget): void {
   });
 }
 
-/** @param run runs `pulumi up` with these options @returns its exit status */
+/**
+ * Runs `up` with a journal. If a killed run has left one, runs twice: first without a refresh to complete that run, and
+ * then with the given options.
+ * @param run runs `pulumi up` with these options
+ * @returns the exit status
+ */
 export async function upWithJournal(
   target: CommandTarget,
   { checkpoints }: CommandSettings,
@@ -46,26 +55,32 @@ export async function upWithJournal(
   if (isContinued) process.env[CONTINUED] = environment;
   if (!checkpoints) process.env.PULUMI_SKIP_CHECKPOINTS = 'true';
   if (isContinued) {
-    // A refresh only asks the managers in the state. If the killed run has replaced them, it would take the swarm for gone.
+    // No refresh yet: it only asks the managers in the state. If the killed run has replaced them, the refresh would
+    // take the swarm for gone.
     const { status, isInterrupted } = await run([...options, '--refresh=false']);
     if (isInterrupted || wasKilled(status)) return status === 0 ? 130 : status;
     printError(`environment ${environment}: checking all machines for other changes of that run`);
   }
   const { status } = await run(options);
-  // Only a successful run of all resources has found everything that a killed one did.
+  // Pulumi writes the state unless it is killed. But the work of an earlier killed run is only in the state after a
+  // successful run of all resources.
   const hasFoundAll = status === 0 && !options.some(isSelectionOption);
-  if (isContinued ? hasFoundAll : !wasKilled(status)) rmSync(journalOf(target), { recursive: true });
+  const isStateComplete = isContinued ? hasFoundAll : !wasKilled(status);
+  if (isStateComplete) rmSync(journalOf(target), { recursive: true });
   return status;
 }
 
-/** @throws Error if a node or stack has left the file and may be missing from the state: no run would remove it */
+/**
+ * Writes the nodes and stacks of the environment file into the journal.
+ * @throws Error if one from a killed run's journal has left the file: the state may lack it, so no run would remove it
+ */
 function beginJournal(target: CommandTarget): void {
   const { project, environment } = target;
   const file = path.join(journalOf(target), 'parts');
-  const parts = removableParts(project.fileOf(environment).merged.value);
+  const declared = removableEntries(project.fileOf(environment).merged.value);
   if (hasJournal(target)) {
     const recorded = readFileSync(file, 'utf8').split('\n');
-    const gone = recorded.filter((part) => part !== '' && !parts.includes(part));
+    const gone = recorded.filter((entry) => entry !== '' && !declared.includes(entry));
     if (gone.length > 0) {
       throw new Failure({
         cause:
@@ -77,12 +92,12 @@ function beginJournal(target: CommandTarget): void {
     printError(`environment ${environment}: continuing a run that was killed before it wrote the state`);
   }
   mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(`${file}.new`, `${parts.join('\n')}\n`, { flush: true });
+  writeFileSync(`${file}.new`, `${declared.join('\n')}\n`, { flush: true });
   renameSync(`${file}.new`, file);
 }
 
-/** Lists the parts of an environment that a run removes from the machines when they leave the file, such as `node n1`. */
-function removableParts(environment: unknown): string[] {
+/** Lists what a run removes from the machines when it leaves the file: `node n1`, `stack shop`, `backup`. */
+function removableEntries(environment: unknown): string[] {
   const { nodes, stacks, backup } = isRecord(environment) ? environment : {};
   return [
     ...(Array.isArray(nodes) ? nodes : []).filter(isRecord).map(({ name }) => `node ${String(name)}`),

@@ -1,4 +1,6 @@
-/** The lock with which Pulumi keeps two runs from changing one state. */
+/**
+ * Reads and describes Pulumi's lock on a state, which keeps two runs from changing it. The swarm's lock is another one.
+ */
 import { commandLine } from '../../../core/command-line';
 import { withFix } from '../../../core/errors';
 import { describeTime } from '../../../core/swarm/lock';
@@ -27,7 +29,8 @@ function locksIn(error: string): StateLock[] {
 
 /** Lists the locks of a state in a folder or a bucket; undefined if the bucket doesn't answer. */
 export function readLocks({ project, environment }: NamedEnvironment): StateLock[] | undefined {
-  // Pulumi has no command that lists locks. This command names them in its error; without any, it refuses the name.
+  // Pulumi has no command that lists locks, so this renames the stack to its own name. That always fails: with an error
+  // that names the locks, or, if there are none, because the name exists already.
   const { stderr } = project.tryPulumi(['stack', 'rename', environment, '--stack', environment]);
   const locks = locksIn(stderr);
   return locks.length > 0 || /already exists|no stack named/.test(stderr) ? locks : undefined;
@@ -44,7 +47,10 @@ export function describeLock(
   return `${holder} since ${describeTime(timestamp)}, ${formatAge((now - time) / 1000)}`;
 }
 
-/** Rewrites Pulumi's error about a lock, which advises a command that users of the package don't have. Others stay as they are. */
+/**
+ * Rewrites Pulumi's error about a lock, which advises a command that users of the package don't have. Others stay as
+ * they are.
+ */
 export function explainLock(environment: string, error: string): string {
   const holders = error.includes('currently locked') ? locksIn(error).map((lock) => describeLock(lock)) : [];
   if (error.includes('Another update is currently in progress'))

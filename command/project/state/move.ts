@@ -1,4 +1,7 @@
-/** Moves the states of a project from its folder to a backend that a team can share. */
+/**
+ * `state move`: moves the states of all environments from the project's folder `.state` to a backend that a team can
+ * share. PULUMI_BACKEND_URL decides which backend each call of Pulumi uses, so this file switches it back and forth.
+ */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -17,20 +20,20 @@ import { ownStateFile, requirePassphrase, requireState, stackExists } from './pr
 import { recover } from './recover';
 import { initStack } from './stack';
 
-/** Copies all states, and only then switches the project, so that it can be run again after a failure. */
+/** Copies all states, and only then names the backend in Pulumi.yaml, so that it can be run again after a failure. */
 export async function moveStates(project: Project, backend: string): Promise<void> {
-  const stacks = project.environments.map((environment) => ({ project, environment }));
-  const here = stacks.filter((stack) => existsSync(ownStateFile(stack)));
+  const environments = project.environments.map((environment) => ({ project, environment }));
+  const inThisCheckout = environments.filter((target) => existsSync(ownStateFile(target)));
   process.env.PULUMI_BACKEND_URL = backend;
-  const unmoved = stacks.filter((stack) => here.includes(stack) || !stackExists(stack));
+  const unmoved = environments.filter((target) => inThisCheckout.includes(target) || !stackExists(target));
   process.env.PULUMI_BACKEND_URL = ownBackend(project.folder);
-  // After the switch, nothing would show that an environment has a state in another checkout.
-  for (const stack of unmoved) requireState(stack);
-  const states = here.map(readForMove);
+  // Refuse if an environment has its state in another checkout: after the switch, nothing would show that.
+  for (const target of unmoved) requireState(target);
+  const states = inThisCheckout.map(readForMove);
   process.env.PULUMI_BACKEND_URL = backend;
   for (const state of states) await writeToBackend(state);
   editFile(path.join(project.folder, 'Pulumi.yaml'), (text) => withValue(text, ['backend', 'url'], backend));
-  if (here.length === 0) return;
+  if (inThisCheckout.length === 0) return;
   const former = project.statePath('before-move');
   rmSync(former, { recursive: true, force: true });
   mkdirSync(former);
@@ -39,48 +42,50 @@ export async function moveStates(project: Project, backend: string): Promise<voi
 }
 
 interface MovedState {
-  stack: NamedEnvironment;
+  target: NamedEnvironment;
   /** Secrets stay encrypted, with the same passphrase. */
   state: ExportedState;
+  /** With decrypted secrets, to compare the copy with the original. */
   resources: StoredResource[];
 }
 
-function readForMove(stack: NamedEnvironment): MovedState {
-  const { environment } = stack;
-  const target = { ...stack, options: [] };
-  requireCompleteState(target);
-  recover(target);
-  const resources = storedResources(stack);
+function readForMove(target: NamedEnvironment): MovedState {
+  const { environment } = target;
+  const withoutOptions = { ...target, options: [] };
+  requireCompleteState(withoutOptions);
+  recover(withoutOptions);
+  const resources = storedResources(target);
   if (isBoundToBackend(resources)) {
     throw new Failure({
       cause: `the state of ${environment} is of an earlier version`,
       fix: `update it first: ${commandLine('up', environment)}`,
     });
   }
-  return { stack, state: exportState(stack), resources };
+  return { target, state: exportState(target), resources };
 }
 
-async function writeToBackend({ stack, state, resources }: MovedState): Promise<void> {
-  const { environment } = stack;
-  requirePassphrase(stack);
-  if (!stackExists(stack)) await initStack(stack);
-  const present = storedResources(stack);
-  // An outdated copy of .state has the same resources as the shared state, with other values.
+async function writeToBackend({ target, state, resources }: MovedState): Promise<void> {
+  const { environment } = target;
+  requirePassphrase(target);
+  if (!stackExists(target)) await initStack(target);
+  const present = storedResources(target);
+  // Never overwrite a different state. Values are compared too: an outdated copy of .state has the same resources as
+  // the shared state, with other values.
   if (present.length > 0 && !isDeepStrictEqual(present, resources)) {
     throw usageError(
       `that backend has another state of ${environment} already`,
       'choose another bucket or folder in it, or another project name',
     );
   }
-  importState(stack, state);
-  if (!isDeepStrictEqual(storedResources(stack), resources)) {
+  importState(target, state);
+  if (!isDeepStrictEqual(storedResources(target), resources)) {
     throw new Error(`the backend has not stored the whole state of ${environment}`);
   }
   console.log(`copied the state of ${environment}: ${resources.length} resources`);
 }
 
-/** Returns the resources with their secrets, whose encrypted texts differ in each copy. */
-function storedResources(stack: NamedEnvironment): StoredResource[] {
-  const exported = exportState(stack, { withSecrets: true });
+/** Returns the resources for a comparison. Secrets are decrypted, as their encrypted texts differ in each copy. */
+function storedResources(target: NamedEnvironment): StoredResource[] {
+  const exported = exportState(target, { withSecrets: true });
   return resourcesIn(exported).map(({ urn, type, id, inputs, outputs }) => ({ urn, type, id, inputs, outputs }));
 }

@@ -1,11 +1,13 @@
-/** What the command has to know of the run records and states of earlier releases. */
+/** Reads the run records and recognises the states that earlier versions of this package have written. */
 import type { StoredResource } from '../../../core/state/exported';
 import type { PowerRecord } from '../../../operations/power/record';
 
 /**
- * Up to 0.3.0, the file had one line or none in place of JSON, and `off` showed only in that its own record was newer.
+ * Converts the record of an unfinished run (unfinished-record.ts) from version 0.3.0 or earlier. That file had no JSON:
+ * it was empty, or had the line `failed release`. The subcommand `off` only showed in its own record, which was then at
+ * least as new as this file.
  * @param since when the file was written
- * @param power the record of `off`, if that isn't older
+ * @param power the record that `off` keeps; undefined if there is none, or it is older than the file
  */
 export function upgradeUnfinishedRun(
   text: string,
@@ -17,7 +19,10 @@ export function upgradeUnfinishedRun(
   return { kind: isOff ? 'off' : 'begun', since };
 }
 
-/** True for a state of format 2, whose nodes store no managers. The provider finds them only in a folder or a bucket. */
+/**
+ * True for a state of format 2, which must be updated before `state move`. Its nodes store no managers, so the provider
+ * looks them up in the state itself, which only works in a folder or a bucket.
+ */
 export function isBoundToBackend(resources: readonly StoredResource[]): boolean {
   return resources.some(({ type, inputs = {} }) => type === 'swarm:index:Node' && !('managers' in inputs));
 }

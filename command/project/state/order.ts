@@ -1,6 +1,7 @@
 /**
- * Pulumi 3.259 copies excluded resources into the new state in parallel. If two of them depend on a third one that has left
- * the program, one may be stored before that dependency. Pulumi then refuses to read the state, until it is sorted.
+ * Lets `up` repair the state after a bug of Pulumi 3.259, which copies the resources that a run excludes into the new
+ * state in parallel. If two of them depend on a third one that has left the program, one may be stored before that
+ * dependency. Pulumi then refuses to read the state, until it is sorted.
  */
 import type { NamedEnvironment } from '../../target';
 

@@ -1,4 +1,8 @@
-/** Finds out whether an environment's state is here, and says how to get it if it is somewhere else. */
+/**
+ * Finds out whether this checkout has access to an environment's state, and says how to get it if not. Without these
+ * checks, a fresh clone would begin a second, empty state for a swarm that is already deployed.
+ * "Stack" in the names here is Pulumi's: an environment's state. "Own" refers to the project's folder `.state`.
+ */
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { expandHome } from '../../../config/file/paths';
@@ -14,9 +18,9 @@ export function stateFiles(
   { project, environment }: NamedEnvironment,
   backend = backendOf(project.folder),
 ): { state: string; locks: string; history: string } | undefined {
-  const place = /^file:\/\/([^]*)/.exec(backend)?.[1];
-  if (place === undefined) return undefined;
-  const folder = path.resolve(project.folder, expandHome(place), '.pulumi');
+  const backendPath = /^file:\/\/([^]*)/.exec(backend)?.[1];
+  if (backendPath === undefined) return undefined;
+  const folder = path.resolve(project.folder, expandHome(backendPath), '.pulumi');
   const { name = '' } = readProjectFile(project.folder);
   return {
     state: path.join(folder, 'stacks', name, `${environment}.json`),
@@ -26,35 +30,45 @@ export function stateFiles(
 }
 
 /**
- * Pulumi replaces a state file in one step, but rewrites the file of attributes beside it in place. If a kill leaves that file
- * empty, every command fails with `failed to load checkpoint: EOF`. Pulumi doesn't need it.
+ * Removes `<environment>.json.attrs` beside a state file if it is empty; Pulumi doesn't need it. Pulumi replaces the
+ * state in one step, but rewrites this file in place. If a kill leaves it empty, every command fails with
+ * `failed to load checkpoint: EOF`.
  */
-export function removeEmptyAttributes(stack: NamedEnvironment): void {
-  const files = stateFiles(stack);
+export function removeEmptyAttributes(target: NamedEnvironment): void {
+  const files = stateFiles(target);
   const attributes = files && `${files.state}.attrs`;
   if (attributes && statSync(attributes, { throwIfNoEntry: false })?.size === 0) rmSync(attributes, { force: true });
 }
 
 /** Returns the file that has an environment's state if that is in the project's folder. */
-export function ownStateFile(stack: NamedEnvironment): string {
-  return stateFiles(stack, ownBackend(stack.project.folder))?.state ?? '';
+export function ownStateFile(target: NamedEnvironment): string {
+  return stateFiles(target, ownBackend(target.project.folder))?.state ?? '';
 }
 
-/** @throws Error if the backend doesn't answer, or only has the stack in an organization that Pulumi wouldn't use */
-export function stackExists(stack: NamedEnvironment): boolean {
-  const { project, environment } = stack;
-  const { exists, otherOrganizations: others } = findStack(stack);
-  if (exists || others.length === 0 || project.fileOf(environment).settings.machines.isLocal) return exists;
+/**
+ * True if the backend has a state for the environment.
+ * @throws Error if the backend doesn't answer, or only has it in an organization of Pulumi Cloud that isn't the default
+ */
+export function stackExists(target: NamedEnvironment): boolean {
+  const { project, environment } = target;
+  const { exists, otherOrganizations } = findStack(target);
+  if (exists || otherOrganizations.length === 0) return exists;
+  // With machines on this computer, everybody begins a state of their own.
+  if (project.fileOf(environment).settings.machines.isLocal) return false;
   throw new Failure({
-    cause: `the state of ${environment} is in the organization ${others.join(' or ')} of Pulumi Cloud, which is not your default`,
+    cause: `the state of ${environment} is in the organization ${otherOrganizations.join(' or ')} of Pulumi Cloud, which is not your default`,
     fix: [
-      `run: pulumi org set-default ${others[0] ?? ''}`,
+      `run: pulumi org set-default ${otherOrganizations[0] ?? ''}`,
       `if that is another project of the same name: ${commandLine('state new', environment)}`,
     ],
   });
 }
 
-/** Checks for the state file if possible, as running Pulumi takes 0.3 s. @throws Error if the backend doesn't answer */
+/**
+ * Looks for the environment's state in the backend. In a folder it only checks for the file, as running Pulumi takes
+ * 0.3 s.
+ * @throws Error if the backend doesn't answer
+ */
 export function findStack({ project, environment }: NamedEnvironment): {
   exists: boolean;
   otherOrganizations: string[];
@@ -64,10 +78,10 @@ export function findStack({ project, environment }: NamedEnvironment): {
   const { status, stdout, stderr } = project.tryPulumi(['stack', 'ls', '--json']);
   if (status === 0) {
     const names = (JSON.parse(stdout) as { name: string }[]).map(({ name }) => name.split('/'));
-    const found = names.filter((parts) => parts.at(-1) === environment);
+    const matching = names.filter((parts) => parts.at(-1) === environment);
     // Pulumi writes `organization/stack` unless the organization is the default one.
-    const otherOrganizations = found.flatMap((parts) => (parts.length === 2 ? parts.slice(0, 1) : []));
-    return { exists: found.length > otherOrganizations.length, otherOrganizations };
+    const otherOrganizations = matching.flatMap((parts) => (parts.length === 2 ? parts.slice(0, 1) : []));
+    return { exists: matching.length > otherOrganizations.length, otherOrganizations };
   }
   console.error(stderr.trimEnd());
   throw new Failure({
@@ -76,27 +90,33 @@ export function findStack({ project, environment }: NamedEnvironment): {
   });
 }
 
-/** @throws Error if the environment has a state or a passphrase that this checkout lacks, or doesn't use */
-export function requireState(stack: NamedEnvironment): void {
-  const { project, environment } = stack;
+/**
+ * Passes for an environment that has its state here, or has never had one.
+ * @throws Error if it has a state or a passphrase that this checkout lacks, or doesn't use
+ */
+export function requireState(target: NamedEnvironment): void {
+  const { project, environment } = target;
   const file = project.fileOf(environment).path;
   // A program that uses the library needs no file in Pulumi Cloud.
   if (!existsSync(file)) return;
-  removeEmptyAttributes(stack);
+  removeEmptyAttributes(target);
   // Pulumi writes `encryptionsalt` into the file when it creates a state. In Pulumi Cloud, a state needs none.
   const isSalted = hasSalt(file);
   const isInCloud = isPulumiCloud(backendOf(project.folder));
   const mayHaveState = isSalted || isInCloud;
-  // With machines on this computer, everybody begins a state of their own.
-  if (mayHaveState && !isKnownAsLocal(stack)) {
-    if (hasOwnBackend(project.folder)) requireOwnState(stack);
-    else refuseUnmovedState(stack);
-    if (isInCloud) requireCloudStack(stack, isSalted);
+  // Environments with machines on this computer aren't checked, as everybody begins a state of their own for them.
+  if (mayHaveState && !isKnownAsLocal(target)) {
+    if (hasOwnBackend(project.folder)) requireOwnState(target);
+    else refuseUnmovedState(target);
+    if (isInCloud) requireCloudStack(target, isSalted);
   }
-  requirePassphrase(stack);
+  requirePassphrase(target);
 }
 
-/** False for a file that is being edited and isn't valid: commands that only need the state have to work meanwhile. */
+/**
+ * True if the machines run on this computer. An invalid file gives false and no error: commands that only need the
+ * state have to work while the file is being edited.
+ */
 function isKnownAsLocal({ project, environment }: NamedEnvironment): boolean {
   try {
     return project.fileOf(environment).settings.machines.isLocal;
@@ -106,10 +126,10 @@ function isKnownAsLocal({ project, environment }: NamedEnvironment): boolean {
 }
 
 /** @throws Error if the environment has encrypted values, in its file or its state, and there is no passphrase */
-export function requirePassphrase(stack: NamedEnvironment): void {
-  const { project, environment } = stack;
+export function requirePassphrase(target: NamedEnvironment): void {
+  const { project, environment } = target;
   if (hasPassphrase(project.folder) || !hasSalt(project.fileOf(environment).path)) return;
-  const hasNoStateYet = hasOwnBackend(project.folder) && !existsSync(ownStateFile(stack));
+  const hasNoStateYet = hasOwnBackend(project.folder) && !existsSync(ownStateFile(target));
   if (hasNoStateYet && !hasEncryptedValues(project.fileOf(environment).document)) return;
   throw missingPassphrase(`the passphrase of ${environment} is not in this checkout`);
 }
@@ -121,11 +141,12 @@ export function missingPassphrase(cause: string): Error {
   });
 }
 
-function requireOwnState(stack: NamedEnvironment): void {
-  const file = ownStateFile(stack);
-  // `down` leaves the salt of a file with secrets. Pulumi then keeps the deleted state under this name.
+/** @throws Error unless the project's folder has the environment's state, or has had it until a `down` */
+function requireOwnState(target: NamedEnvironment): void {
+  const file = ownStateFile(target);
+  // After `down`, a file with secrets still has its salt, but no state. Pulumi keeps the deleted state as `.bak`.
   if (existsSync(file) || existsSync(`${file}.bak`)) return;
-  const { environment } = stack;
+  const { environment } = target;
   throw new Failure({
     cause: `the state of ${environment} is not in this checkout; it is in the folder .state of the checkout that created it`,
     fix: [
@@ -136,24 +157,33 @@ function requireOwnState(stack: NamedEnvironment): void {
 }
 
 /** Refuses to begin a second state in a backend that was set while the first one is still in the project's folder. */
-function refuseUnmovedState(stack: NamedEnvironment): void {
-  const file = ownStateFile(stack);
-  if (!existsSync(file) || !readFileSync(file).includes('"swarm:index:') || stackExists(stack)) return;
+function refuseUnmovedState(target: NamedEnvironment): void {
+  const file = ownStateFile(target);
+  const hasResourcesInFolder = existsSync(file) && readFileSync(file).includes('"swarm:index:');
+  if (!hasResourcesInFolder || stackExists(target)) return;
   throw new Failure({
-    cause: `the state of ${stack.environment} is in the folder .state, but the project is set to use another backend`,
+    cause: `the state of ${target.environment} is in the folder .state, but the project is set to use another backend`,
     fix: `move it there: ${commandLine('state move')}`,
   });
 }
 
-/** Refuses to begin a second state for a login that doesn't see the first one, of which the file shows traces. */
-function requireCloudStack(stack: NamedEnvironment, isSalted: boolean): void {
-  const { project, environment } = stack;
-  if (stackExists(stack) || !(isSalted || hasEncryptedValues(project.fileOf(environment).document))) return;
-  const lost = needsKeyOfState(project.fileOf(environment).document)
+/**
+ * Refuses to begin a second state in Pulumi Cloud if this login sees none, but the environment has had one: its file
+ * has a salt or encrypted values.
+ */
+function requireCloudStack(target: NamedEnvironment, isSalted: boolean): void {
+  const { project, environment } = target;
+  if (stackExists(target)) return;
+  const hasHadState = isSalted || hasEncryptedValues(project.fileOf(environment).document);
+  if (!hasHadState) return;
+  const fixIfDeleted = needsKeyOfState(project.fileOf(environment).document)
     ? `so is the key for the file's encrypted values: ${page('teams.md#state-and-outputs')}`
     : `begin an empty state: ${commandLine('state new', environment)}`;
   throw new Failure({
     cause: `${environment} has had a state, but your login to Pulumi Cloud sees none`,
-    fix: ['get access to its organization; pulumi whoami --verbose lists yours', `if the state is deleted, ${lost}`],
+    fix: [
+      'get access to its organization; pulumi whoami --verbose lists yours',
+      `if the state is deleted, ${fixIfDeleted}`,
+    ],
   });
 }

@@ -1,4 +1,7 @@
-/** Cleans up after a Pulumi process that was killed, so that the next run can continue. */
+/**
+ * Cleans up after a Pulumi process that was killed: its lock on the state, and the operations that the state lists as
+ * pending. Commands that change the state, such as `up` and `down`, call `recover` first.
+ */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import * as path from 'node:path';
@@ -19,6 +22,7 @@ import { removeEmptyAttributes, stateFiles } from './presence';
 /** Removes the locks of this computer's dead processes, and interrupted creates. @throws Error if Pulumi still runs */
 export function recover(target: CommandTarget): void {
   const files = stateFiles(target);
+  // Only a state in a folder has files.
   if (!files) {
     recoverInBucket(target);
     return;
@@ -33,11 +37,12 @@ export function recover(target: CommandTarget): void {
 }
 
 /**
- * Records a Pulumi process that locks a state in a bucket, whose locks take a run of Pulumi to read. Pulumi Cloud has no such
- * locks. @returns a function that removes the record
+ * Notes the id of a starting Pulumi process in `.state/running`, if the state is in a bucket. Reading a bucket's locks
+ * takes a run of Pulumi, so `recover` only does it when such a record is left. Pulumi Cloud has no such locks.
+ * @returns a function that removes the record
  */
 export function recordProcess(target: CommandTarget, pid: number | undefined): () => void {
-  if (pid === undefined || /^(file:|https?:|$)/.test(backendOf(target.project.folder))) return () => undefined;
+  if (pid === undefined || !isBucket(backendOf(target.project.folder))) return () => undefined;
   mkdirSync(recordsOf(target), { recursive: true });
   const file = path.join(recordsOf(target), String(pid));
   writeFileSync(file, '');
@@ -46,7 +51,15 @@ export function recordProcess(target: CommandTarget, pid: number | undefined): (
   };
 }
 
-/** Only removes the locks of recorded processes: computers that share a bucket may have the same host name. */
+/** True unless the backend is a folder, Pulumi Cloud, or left to Pulumi's login. */
+function isBucket(backend: string): boolean {
+  return !/^(file:|https?:|$)/.test(backend);
+}
+
+/**
+ * Removes the locks in a bucket only if all belong to processes that {@link recordProcess} has noted. The host name in
+ * a lock isn't enough, as computers that share a bucket may have the same one.
+ */
 function recoverInBucket(target: CommandTarget): void {
   const { environment } = target;
   const pids = namesIn(recordsOf(target)).map(Number);
@@ -63,11 +76,15 @@ function recoverInBucket(target: CommandTarget): void {
   for (const pid of pids) removeRecord(path.join(recordsOf(target), String(pid)));
 }
 
-/** @returns false if another computer has a lock; all stay then, as `pulumi cancel` can't remove single ones */
+/**
+ * Removes the locks of this computer's dead processes.
+ * @returns true if no lock is left. False if another computer has one: all stay then, as `pulumi cancel` can't remove
+ * single locks.
+ */
 function removeStaleLocks({ project, environment }: CommandTarget, locks: readonly StateLock[]): boolean {
-  const own = locks.filter((lock) => lock.hostname === hostname());
-  const pids = own.map(({ pid }) => pid);
-  requireEnded(environment, own);
+  const localLocks = locks.filter((lock) => lock.hostname === hostname());
+  const pids = localLocks.map(({ pid }) => pid);
+  requireEnded(environment, localLocks);
   if (pids.length < locks.length) return false;
   if (pids.length === 0) return true;
   printError(
@@ -82,7 +99,7 @@ function removeStaleLocks({ project, environment }: CommandTarget, locks: readon
 
 /** @param locks of this computer @throws Error if the Pulumi of a lock still runs */
 export function requireEnded(environment: string, locks: readonly StateLock[]): void {
-  // A killed process keeps its name until init has reaped it, but has no arguments any more.
+  // The arguments are checked too: a killed process keeps its name until init has reaped it, but has no arguments.
   const running = locks.find(
     ({ pid }) => describeProcess(pid, 'comm').includes('pulumi') && describeProcess(pid, 'cmdline').some(Boolean),
   );
@@ -96,8 +113,9 @@ export function requireEnded(environment: string, locks: readonly StateLock[]): 
 }
 
 /**
- * Pulumi asks the user to check every interrupted create operation. For the types below this isn't needed, because creating
- * them again adopts what exists. Other types are left to the user.
+ * Drops the pending operations from the state, by importing it again, if all belong to the providers `swarm` and
+ * `command`. Pulumi asks the user to check every interrupted create, but creating these resources again adopts what
+ * exists. With any other type, such as a machine on AWS, all are left to the user.
  */
 export function clearPendingCreates(target: CommandTarget): void {
   const { project, environment } = target;
@@ -106,6 +124,8 @@ export function clearPendingCreates(target: CommandTarget): void {
   const { resources = [], pending_operations: pending = [] } = state.deployment ?? {};
   if (pending.length === 0 || !pending.every(({ resource }) => /^(swarm|command):/.test(resource.type))) return;
   printError(`environment ${environment}: clearing interrupted create operations; they will be repeated`);
+  // The provider notes each new stack and node when it begins to create it. Those are added to the state, as the next
+  // run would otherwise take them for somebody else's.
   const begun = readBegunResources(project.pendingRunFile(environment));
   for (const { resource } of pending) {
     const isUnrecorded = begun.includes(resource.urn) && !resources.some(({ urn }) => urn === resource.urn);

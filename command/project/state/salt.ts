@@ -14,14 +14,14 @@ const KEY = 'encryptionsalt';
 export const ENCRYPTION_KEYS = [KEY, 'encryptedkey', 'secretsprovider'];
 
 /**
- * Adds the salt, or the key of another secrets provider, unless the file has it.
- * @param written a file that Pulumi has written
+ * Returns an environment file's text with the salt, or the key of another secrets provider, unless it has that already.
+ * @param written the text of a file that Pulumi has written, from which they are taken
  * @throws RangeError if that can't be done without changing anything else
  */
 export function withEncryptionOf(text: string, written: string): string {
-  const [own, other] = [parseEnvironmentFile(text), parseEnvironmentFile(written)];
-  const missing = ENCRYPTION_KEYS.filter((key) => key in other && !(key in own));
-  return missing.reduce((changed, key) => withValue(changed, [key], other[key]), text);
+  const [current, fromPulumi] = [parseEnvironmentFile(text), parseEnvironmentFile(written)];
+  const missing = ENCRYPTION_KEYS.filter((key) => key in fromPulumi && !(key in current));
+  return missing.reduce((changed, key) => withValue(changed, [key], fromPulumi[key]), text);
 }
 
 /** Removes the salt. Files with encrypted values keep the salt, which is needed to decrypt them. */
@@ -34,7 +34,9 @@ export function hasEncryptedValues(file: Record<string, unknown>): boolean {
   return JSON.stringify(file).includes('"secure":');
 }
 
-/** Returns true if the key for a file's encrypted values is only kept with its state, as Pulumi Cloud's own keys are. */
+/**
+ * Returns true if the key for a file's encrypted values is only kept with its state, as Pulumi Cloud's own keys are.
+ */
 export function needsKeyOfState(file: Record<string, unknown>): boolean {
   return hasEncryptedValues(file) && !(KEY in file || 'encryptedkey' in file);
 }

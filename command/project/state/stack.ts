@@ -1,4 +1,4 @@
-/** Creates and removes the Pulumi stack of an environment. */
+/** Creates and removes an environment's state. In this file, "stack" is Pulumi's word for that, and no Docker stack. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import * as path from 'node:path';
 import { requireText } from '../../../core/read-text';
@@ -12,7 +12,10 @@ import { isPulumiCloud } from './backend-url';
 import { missingPassphrase, requireState, stackExists } from './presence';
 import { hasEncryptedValues, needsKeyOfState, usesPassphrase, withEncryptionOf, withoutSalt } from './salt';
 
-/** Creates and selects the stack if it doesn't exist. @throws Error if it exists in another checkout */
+/**
+ * Creates and selects the Pulumi stack, unless it exists.
+ * @throws Error if its state, or the passphrase of the project's other environments, is only in another checkout
+ */
 export async function createStack(stack: NamedEnvironment): Promise<{ isNew: boolean }> {
   const { project, environment } = stack;
   requireState(stack);
@@ -31,15 +34,15 @@ export async function createStack(stack: NamedEnvironment): Promise<{ isNew: boo
 }
 
 /**
- * Creates and selects an empty stack. Pulumi adds an encryption salt to the environment file, but would also reformat the
- * whole file. So it works on a copy, from which only the salt is taken over.
+ * Creates and selects an empty stack. Pulumi adds an encryption salt to the environment file, but would also reformat
+ * the whole file. So it works on a copy, from which only the salt is taken over.
  */
 export async function initStack(stack: NamedEnvironment): Promise<void> {
   const { project, environment } = stack;
   const file = project.fileOf(environment);
   const copy = copyOf(stack);
   if (hasOwnBackend(project.folder)) {
-    // A salt without a state or secrets may belong to a passphrase that no longer exists.
+    // Drop an old salt: without a state or secrets, it may belong to a passphrase that no longer exists.
     file.edit(withoutSalt);
     createPassphrase(project.folder);
   }
@@ -47,14 +50,19 @@ export async function initStack(stack: NamedEnvironment): Promise<void> {
   const args = ['stack', 'init', '--cwd', copy, '--no-select', '--stack', environment, ...encryptionOptions(stack)];
   if (hasPassphrase(project.folder)) project.pulumi(args);
   else {
-    // Pulumi may ask for a passphrase. Standard output is kept free for the JSON of a preview.
+    // Pulumi runs in the terminal, as it may ask for a passphrase. Its output goes to standard error (2), which keeps
+    // standard output free for the JSON of a preview.
     const status = await project.showPulumi(args, 2);
     if (status !== 0) throw new ProgramFailure(status);
   }
   takeSalt(stack);
 }
 
-/** Chooses the secrets provider. The default one of Pulumi Cloud has a key that is lost with the stack, and in no backup. */
+/**
+ * Chooses the secrets provider: the one that the file names, or else the passphrase if there is one. With a shared
+ * backend, that has to be asked for. The default of Pulumi Cloud has a key that is lost with the stack, and is in no
+ * backup.
+ */
 function encryptionOptions(stack: NamedEnvironment): string[] {
   const { project } = stack;
   const named = secretsProviderOf(stack);
@@ -69,7 +77,10 @@ function secretsProviderOf({ project, environment }: NamedEnvironment): string |
   return typeof named === 'string' ? named : undefined;
 }
 
-/** Completes {@link initStack}, also that of an interrupted run. */
+/**
+ * The second half of {@link initStack}: moves the salt from the copy into the environment file, and selects the stack.
+ * If an interrupted run has left a copy, this completes that run; without a copy, it does nothing.
+ */
 function takeSalt(stack: NamedEnvironment): void {
   const { project, environment } = stack;
   const [file, copy] = [project.fileOf(environment), copyOf(stack)];
@@ -80,6 +91,7 @@ function takeSalt(stack: NamedEnvironment): void {
   project.pulumi(['stack', 'select', environment]);
 }
 
+/** Returns the folder for the temporary copy of the project, in which `pulumi stack init` runs. */
 function copyOf({ project, environment }: NamedEnvironment): string {
   return project.statePath(`new-${environment}`);
 }
@@ -97,17 +109,19 @@ function copyProject({ folder }: Project, environmentPath: string, copy: string)
 }
 
 /**
- * Removes an environment's state, so that the encrypted values of its file stay readable. Changes nothing on machines.
+ * Removes an environment's state, and changes nothing on machines. If the file has encrypted values, an empty Pulumi
+ * stack stays in two cases: when the stack has the key for these values, and in Pulumi Cloud.
  * @param force true to remove a state that still has resources
  */
 export function removeState(stack: NamedEnvironment, { force }: { force: boolean }): void {
   const { project, environment } = stack;
   const { document } = project.fileOf(environment);
-  const holdsKey = needsKeyOfState(document);
-  // In Pulumi Cloud, a removed stack is indistinguishable from a stack that the login can't see: see requireCloudStack.
-  if (holdsKey || (isPulumiCloud(backendOf(project.folder)) && hasEncryptedValues(document))) {
+  const stateHasKey = needsKeyOfState(document);
+  // In Pulumi Cloud, a removed stack looks like one that the login can't see, so requireCloudStack would refuse `up`.
+  const mustStay = stateHasKey || (isPulumiCloud(backendOf(project.folder)) && hasEncryptedValues(document));
+  if (mustStay) {
     if (force) emptyState(stack);
-    const reason = holdsKey
+    const reason = stateHasKey
       ? `has the key for the encrypted values in Pulumi.${environment}.yaml`
       : 'is for the next up';
     print(`The empty Pulumi stack ${environment} stays: it ${reason}.`);
@@ -127,8 +141,8 @@ function emptyState(stack: NamedEnvironment): void {
 }
 
 /**
- * Removes the traces of a deleted environment: its records; its salt, unless the file contains encrypted values; and the
- * project's state folder with the passphrase, once no environment uses it any more.
+ * Removes the traces of a deleted environment: its records; its salt, unless the file contains encrypted values; and
+ * the project's state folder with the passphrase, once no environment uses it any more.
  */
 export function forgetState({ project, environment }: NamedEnvironment): void {
   project.noteFinished(environment);

@@ -1,4 +1,4 @@
-/** The subcommands that decide where a state is (docs/teams.md). */
+/** The subcommands `state move`, `state unlock` and `state new` (docs/teams.md). */
 import type { Command } from 'commander';
 import { commandLine, page } from '../../../core/command-line';
 import { Failure, usageError } from '../../../core/errors';
@@ -48,6 +48,7 @@ export function addState(program: Command): void {
   );
 }
 
+/** Returns the backend for `state move`. If the project is already set to a shared backend, that is the only choice. */
 function destinationOf({ folder }: Project, url: string | undefined): string {
   if (hasOwnBackend(folder)) return backendUrl(url ?? '');
   if (url === undefined || backendUrl(url) === backendOf(folder)) return backendUrl(backendOf(folder));

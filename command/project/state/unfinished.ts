@@ -1,4 +1,9 @@
-/** Tells what this checkout knows of a run that has left an environment off, or its state incomplete. */
+/**
+ * Tells whether a run of this checkout has left an environment unfinished. Two records in `.state` show that:
+ * - The unfinished run (unfinished-record.ts) stays after any run that hasn't succeeded, and after `off`.
+ * - The pending run exists while a deployment runs, and only stays if the deployment is killed.
+ * Neither counts once Pulumi's history shows a later successful run, as from another checkout.
+ */
 import { readText } from '../../../core/read-text';
 import { parseRunRecord, writeRunRecord } from '../../../core/run-records';
 import { DEPLOYMENT_WORK, describeHolder, type Holder } from '../../../core/swarm/lock';
@@ -11,8 +16,8 @@ import { hasSucceededSince } from './history';
 import { changeTime, type UnfinishedRun, writeUnfinishedRun } from './unfinished-record';
 
 /**
- * Returns the start of a warning. Undefined if this checkout has no such run, or if a later `up`, such as one from another
- * checkout, has succeeded.
+ * Returns the start of a warning. Undefined if this checkout has no such run, or if a later `up`, such as one from
+ * another checkout, has succeeded.
  */
 export function describeUnfinished(target: NamedEnvironment): string | undefined {
   const { environment } = target;
@@ -23,15 +28,21 @@ export function describeUnfinished(target: NamedEnvironment): string | undefined
     : `a run of this checkout for ${environment} has failed or was interrupted`;
 }
 
-/** Returns how this checkout's last run has left the environment; undefined if that run or a later one has succeeded. */
+/**
+ * Returns how this checkout's last run has left the environment; undefined if that run or a later one has succeeded.
+ */
 export function unfinishedKind(target: NamedEnvironment): UnfinishedRun['kind'] | undefined {
   const run = target.project.unfinishedRun(target.environment);
-  // An `up` without changes only warns while the machines are off.
-  return run && !hasSucceededSince(target, run.since, { withChanges: run.kind === 'off' }) ? run.kind : undefined;
+  if (!run) return undefined;
+  // After `off`, only a run with changes counts: an `up` without any succeeds, with a warning, while the machines are
+  // off.
+  const isOver = hasSucceededSince(target, run.since, { withChanges: run.kind === 'off' });
+  return isOver ? undefined : run.kind;
 }
 
-/** The first line of a deployment's record. A record without it counts from the time of its file. */
+/** The first line of a pending run's record. If the line is missing, the time of the file counts as the start. */
 interface BegunRun {
+  /** The process that deploys. */
   holder: Holder;
   since: string;
 }
@@ -46,7 +57,7 @@ export async function withPendingRun<T extends { status: number }>(
   deploy: (record: string) => Promise<T>,
 ): Promise<T> {
   const record = project.pendingRunFile(environment);
-  // Only a complete deployment ends the record of an earlier run.
+  // The record of an earlier killed run is kept, even if this run ends normally. Only a complete deployment ends it.
   if (hasPendingRun({ project, environment })) return deploy(record);
   const begun: BegunRun = { holder: holderFor(process.pid), since: new Date().toISOString() };
   writeRunRecord(record, begun);
@@ -54,7 +65,7 @@ export async function withPendingRun<T extends { status: number }>(
   try {
     return (result = await deploy(record));
   } finally {
-    // Pulumi alone may have been killed, for example for lack of memory.
+    // The record stays if Pulumi was killed while this process lives on, for example for lack of memory.
     if (!result || !wasKilled(result.status)) removeRecord(record);
   }
 }
@@ -81,7 +92,10 @@ function readBegunRun(file: string): BegunRun | undefined {
   return line === undefined ? undefined : (parseRunRecord(file, line) as BegunRun);
 }
 
-/** Returns a function that puts the record of an unfinished run back as it is now. */
+/**
+ * Returns a function that puts the record of the unfinished run back as it is now. `up` calls that function if it is
+ * refused before it has changed anything.
+ */
 export function saveUnfinished({ project, environment }: NamedEnvironment): () => void {
   const file = project.statePath('unfinished', environment);
   const run = project.unfinishedRun(environment);

@@ -1,4 +1,4 @@
-/** Frees a state whose lock has outlasted its run on another computer. */
+/** `state unlock`: removes Pulumi's lock on a state, after the run that had it has died on another computer. */
 import { hostname } from 'node:os';
 import { commandLine } from '../../../core/command-line';
 import { Failure } from '../../../core/errors';
@@ -16,7 +16,7 @@ export async function unlock(target: CommandTarget, { yes }: { yes?: true }): Pr
   const { project, environment } = target;
   project.fileOf(environment).assertExists();
   requireState(target);
-  // Pulumi Cloud has no list of locks.
+  // `locks` is undefined for Pulumi Cloud, which has no list of locks.
   const locks = isPulumiCloud(backendOf(project.folder)) ? undefined : requireLocks(target);
   if (locks?.length === 0) {
     print(`${environment} is not locked`);

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import * as path from 'node:path';
 import { parse } from 'yaml';
-import { parsePlace } from '../../../command/project/init/from/logins';
+import { parseSshAddress } from '../../../command/project/init/from/logins';
 import { environmentSchema, type EnvironmentFile } from '../../../config/schema';
 import { serviceSpecs } from '../../../core/compose/swarm-spec';
 import { mapValues } from '../../../core/records';
@@ -189,7 +189,7 @@ it.each([
   ['2001:db8::1', { host: '2001:db8::1' }],
   ['ada@[2001:db8::1]:22', { user: 'ada', host: '2001:db8::1', port: 22 }],
 ])('reads the place %s', (text, place) => {
-  expect(parsePlace(text)).toEqual(place);
+  expect(parseSshAddress(text)).toEqual(place);
 });
 
 it('has git ignore a config with a private key, and no other', async () => {

@@ -1,10 +1,13 @@
-/** What `add` does differently in the file of a guest. */
+/**
+ * Removes the published ports of a compose file that `add` adds to a guest. Only the owner of a swarm may open ports.
+ * The user's file stays as it is: a second file, such as `compose.guest.yaml`, is merged over it and resets `ports`.
+ */
 import * as path from 'node:path';
 import { stringify } from 'yaml';
 import type { StackModel } from '../../../../core/compose/model';
 import { section } from './notes';
 
-/** A second compose file that removes the published ports, which only the swarm's owner may open. */
+/** The second compose file, and the lines that tell the user about it. */
 export interface PortReset {
   /** Path in the project. */
   file: string;
@@ -13,7 +16,7 @@ export interface PortReset {
 }
 
 /**
- * Returns undefined for a stack without ports.
+ * Returns the second compose file, for the caller to write; undefined for a stack without ports.
  * @param compose path of its compose file in the project
  * @param stack its name as the environment file has it
  */

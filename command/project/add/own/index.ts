@@ -1,4 +1,8 @@
-/** Adds a user's own compose file to an environment. The compose file stays as it is. */
+/**
+ * `add <compose file>`: writes an entry for a user's own compose file under `stacks` in the environment file, and
+ * prints what the user should know before the first `up`. The compose file stays as it is. `init --target` uses this
+ * too.
+ */
 import { existsSync, realpathSync } from 'node:fs';
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -35,12 +39,13 @@ import { type DotenvValues, findPasswords, passwordNotes, type Passwords } from 
 import { takenPortNotes } from './taken-ports';
 import { variablesFor } from './variables';
 
-/** The flags of `add`: a name for the stack, and the paths of each kind. */
+/** The flags of `add`: `--name` for the stack, and the mounted paths given with `--data`, `--content` and so on. */
 export type OwnOptions = { name?: string } & Partial<Record<MountKind, string[]>>;
 
 /** The settings of a stack that `add` writes, as the parser takes them. */
 type Settings = Pick<ComposeFile, 'stack' | 'variables' | 'variablesFrom' | 'mounts' | 'unknown'>;
 
+/** What each kind of mounted path becomes on the swarm, in words for the user. */
 const MEANINGS: Readonly<Record<MountKind, string>> = {
   data: 'a volume, which starts without the files on this computer',
   content: 'sent to the nodes, read-only',
@@ -49,12 +54,13 @@ const MEANINGS: Readonly<Record<MountKind, string>> = {
 };
 
 /**
- * @param place a compose file or its folder, from the current folder
- * @param lastSteps the commands that it suggests at its end
+ * Adds the stack, unless an earlier run has added it. May ask on the terminal about mounts and passwords.
+ * @param composePath a compose file or its folder, from the current folder
+ * @param lastSteps the last commands to suggest under "Next:"
  */
 export async function addOwn(
   target: NamedEnvironment,
-  place: string,
+  composePath: string,
   options: OwnOptions,
   lastSteps = deploySteps(target.environment, isTemporary(target)),
 ): Promise<void> {
@@ -62,45 +68,50 @@ export async function addOwn(
   const file = project.fileOf(environment);
   const merged = project.fileOf(environment).merged;
   const settings = merged.value;
-  const loaded = loadComposeFiles(place, readSource);
+
+  // Read the compose file, and find the stack's name and variables.
+  const loaded = loadComposeFiles(composePath, readSource);
   if ('failure' in loaded) throw usageError(loaded.failure);
   const { files } = loaded;
   const folder = realpathSync(path.dirname(files.file));
   const inProject = (name: string): string => path.relative(project.folder, path.join(folder, name));
   const compose = inProject(path.basename(files.file));
-  const hasVariables = isRegularFile(path.join(folder, '.env'));
-  const withFile: Settings = hasVariables ? { variablesFrom: ['.env'] } : {};
-  const asItIs = parse(files, withFile);
+  const hasDotenv = isRegularFile(path.join(folder, '.env'));
+  const dotenvSetting: Settings = hasDotenv ? { variablesFrom: ['.env'] } : {};
+  const withDotenvOnly = parse(files, dotenvSetting);
   const isGuest = namesTarget(settings);
-  const written = writtenName(target, options.name ?? nameFor(asItIs, folder, settings, compose));
-  const stack = isGuest ? withEnvironmentName(written, merged.source) : written;
-  const { known: variables, unknown, copied } = variablesFor(asItIs, stack);
-  const reading = { ...withFile, variables };
-  const first = parse(files, { ...reading, unknown });
-  // An example in a shared file stays, as other environments have it too.
-  const isExample =
+  // The key under `stacks` may have a placeholder: `shop-{environment}` names the stack `shop-pr-12`.
+  const stackKey = writtenName(target, options.name ?? nameFor(withDotenvOnly, folder, settings, compose));
+  const stack = isGuest ? withEnvironmentName(stackKey, merged.source) : stackKey;
+  const { known: variables, unknown, copied } = variablesFor(withDotenvOnly, stack);
+  const variableSettings = { ...dotenvSetting, variables };
+  const withVariables = parse(files, { ...variableSettings, unknown });
+
+  // The new stack replaces the example of `init`. An example in a shared file stays, as other environments have it too.
+  const replacesExample =
     hasUnchangedExample(project.folder, settings) &&
     compose !== EXAMPLE.file &&
     merged.fileOf(['stacks', EXAMPLE.stack, 'compose']) === merged.source;
+  const takesNameOfExample = replacesExample && stack === EXAMPLE.stack;
   const stackFile = merged.fileOf(['stacks', stack, 'compose']);
-  if (!(isExample && stack === EXAMPLE.stack) && isThere(settings, stack, compose, stackFile)) {
-    const kept = `${stackFile} has stacks.${stack} already`;
-    if (Object.keys(options).some((flag) => flag !== 'name'))
-      throw new Failure({ cause: kept, fix: `change stacks.${stack}.mounts there` });
-    print(`${kept}; change its settings there`);
+  if (!takesNameOfExample && isAlreadyAdded(settings, stack, compose, stackFile)) {
+    const alreadyAdded = `${stackFile} has stacks.${stack} already`;
+    const hasMountFlags = Object.keys(options).some((flag) => flag !== 'name');
+    if (hasMountFlags) throw new Failure({ cause: alreadyAdded, fix: `change stacks.${stack}.mounts there` });
+    print(`${alreadyAdded}; change its settings there`);
     return;
   }
 
-  const paths = withAnswers(mountedPaths(files.file, first.root), options);
-  const kindsOf = (all: MountedPath[]) =>
-    Object.fromEntries(all.flatMap(({ path: one, kind }) => (kind ? [[one, kind]] : [])));
-  // Check for errors first, so that the user doesn't answer questions in vain.
-  const undecided = paths.map((one): MountedPath => (one.isGuess ? { ...one, kind: 'source' } : one));
-  requireValid(parse(files, { ...reading, stack, unknown, mounts: kindsOf(undecided) }));
+  // Decide the kind of each mounted path: by a flag, by the files on this computer, or by asking.
+  const paths = withKindsFromFlags(mountedPaths(files.file, withVariables.root), options);
+  // Check for errors first, so that the user doesn't answer questions in vain. As `source`, a guess is left out.
+  const provisional = paths.map((mount): MountedPath => (mount.isGuess ? { ...mount, kind: 'source' } : mount));
+  requireValid(parse(files, { ...variableSettings, stack, unknown, mounts: kindsByPath(provisional) }));
   const decided = await askForGuesses(paths);
-  const mounts = kindsOf(decided);
-  const parsed = requireValid(parse(files, { ...reading, stack, unknown, mounts }));
+  const mounts = kindsByPath(decided);
+  const parsed = requireValid(parse(files, { ...variableSettings, stack, unknown, mounts }));
 
+  // Offer to encrypt the passwords in `.env`, unless the machines run on this computer.
   const envFiles = parsed.root
     .at('services')
     .records()
@@ -112,30 +123,35 @@ export async function addOwn(
       );
   const encrypted = passwords.dotenv && (await offerEncryption(target, inProject('.env'), passwords.dotenv));
   const allVariables = { ...variables, ...encrypted };
-  const reset = isGuest ? resetPorts(compose, written, parsed.model) : undefined;
+
+  // Write the entry into the environment file.
+  const reset = isGuest ? resetPorts(compose, stackKey, parsed.model) : undefined;
   if (reset) writeAndList(project.folder, { [reset.file]: reset.text });
   const entry = {
     compose: reset ? [compose, reset.file] : compose,
-    ...(hasVariables && { variablesFrom: encrypted ? [] : inProject('.env') }),
+    ...(hasDotenv && { variablesFrom: encrypted ? [] : inProject('.env') }),
     ...(Object.keys(allVariables).length > 0 && { variables: allVariables }),
     ...(Object.keys(mounts).length > 0 && { mounts }),
   };
-  const others = stackNames(settings).filter((name) => !isExample || name !== EXAMPLE.stack);
+  const others = stackNames(settings).filter((name) => !replacesExample || name !== EXAMPLE.stack);
   const keysOf = (name: string): string[] => ['config', CONFIG_KEY, 'stacks', name];
   file.edit((text) => {
-    const added = withValue(text, keysOf(written), entry);
-    return isExample && stack !== EXAMPLE.stack ? withoutKey(added, keysOf(EXAMPLE.stack)) : added;
+    const added = withValue(text, keysOf(stackKey), entry);
+    return replacesExample && stack !== EXAMPLE.stack ? withoutKey(added, keysOf(EXAMPLE.stack)) : added;
   });
 
+  // Tell the user what was added, what to watch out for, and what to run next.
   const secrets = neededContents(parsed.model).filter(({ kind }) => kind === 'secret');
   const secretMounts = decided.filter(({ kind }) => kind === 'secret').map((one) => one.path);
   const confidential = ['.env', ...envFiles, ...secretMounts, ...secrets.flatMap((one) => one.file ?? [])];
   const lines = [
-    `added stacks.${written} to ${path.basename(file.path)}`,
-    ...(isExample ? [`removed the example stacks.${EXAMPLE.stack} from it; ${EXAMPLE.file} is no longer used`] : []),
+    `added stacks.${stackKey} to ${path.basename(file.path)}`,
+    ...(replacesExample
+      ? [`removed the example stacks.${EXAMPLE.stack} from it; ${EXAMPLE.file} is no longer used`]
+      : []),
     ...section(
       `Mounts (${page('compose.md')}):`,
-      decided.flatMap(({ path: one, kind }) => (kind ? `${one} is ${kind}: ${MEANINGS[kind]}` : [])),
+      decided.flatMap(({ path: mounted, kind }) => (kind ? `${mounted} is ${kind}: ${MEANINGS[kind]}` : [])),
     ),
     ...section(`Build arguments, copied from .env to stacks.${stack}.variables; change them there:`, copied),
     ...unsetNotes(stack, parsed.root, parsed.model),
@@ -154,23 +170,31 @@ export async function addOwn(
       parsed.model,
       buildsOf(parsed.root).map(({ service }) => service),
     ),
-    ...passwordNotes({ ...passwords, environment, stack: written, isEncrypted: encrypted !== undefined, inProject }),
+    ...passwordNotes({ ...passwords, environment, stack: stackKey, isEncrypted: encrypted !== undefined, inProject }),
     ...section(
       `Git doesn't ignore these files. Add each file with a password or key to .gitignore (${page('stacks.md#files-with-secrets')}):`,
       unignored(project.folder, folder, confidential),
     ),
     ...section('Next:', [
-      ...unknown.map((name) => secretSetLine(environment, ['stacks', written, 'variables', name])),
+      ...unknown.map((name) => secretSetLine(environment, ['stacks', stackKey, 'variables', name])),
       ...secrets
         .filter((one) => one.file === undefined)
-        .map(({ key }) => secretSetLine(environment, ['stacks', written, 'secrets', key])),
+        .map(({ key }) => secretSetLine(environment, ['stacks', stackKey, 'secrets', key])),
       ...lastSteps,
     ]),
   ];
   print(lines.join('\n'));
 }
 
-/** Returns the variables that replace the `.env` file; undefined if the user keeps the file, or there is no terminal. */
+/** Returns the value of the stack's `mounts`, such as `{ './uploads': 'data' }`. Paths without a kind get no entry. */
+function kindsByPath(paths: readonly MountedPath[]): Record<string, MountKind> {
+  return Object.fromEntries(paths.flatMap(({ path: mounted, kind }) => (kind ? [[mounted, kind]] : [])));
+}
+
+/**
+ * Asks whether the values of `.env` should be copied into the environment file, encrypted.
+ * @returns the variables that replace `.env`; undefined if the user keeps the file, or there is no terminal
+ */
 async function offerEncryption(
   target: NamedEnvironment,
   file: string,
@@ -214,18 +238,19 @@ function requireValid(parsed: ParsedCompose): Extract<ParsedCompose, { problems:
 
 /** Returns the name of the stack that already has this compose file, or else docker compose's name for the project. */
 function nameFor({ root }: ParsedCompose, folder: string, settings: unknown, compose: string): string {
-  const present = stackNames(settings).find((name) => hasFile(settings, name, compose));
-  const wanted = root.scope.variables.COMPOSE_PROJECT_NAME ?? root.at('name').text() ?? path.basename(folder);
-  return (
-    present ??
-    wanted
-      .toLowerCase()
-      .replaceAll(/[^a-z0-9_-]/g, '')
-      .replace(/^[_-]+/, '')
-  );
+  const existingName = stackNames(settings).find((name) => hasFile(settings, name, compose));
+  const projectName = root.scope.variables.COMPOSE_PROJECT_NAME ?? root.at('name').text() ?? path.basename(folder);
+  if (existingName !== undefined) return existingName;
+  return projectName
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9_-]/g, '')
+    .replace(/^[_-]+/, '');
 }
 
-/** Returns a stack's name for the environment file. That of a temporary guest has to differ in each copy of the file. */
+/**
+ * Returns the stack's key in the environment file. For a temporary guest, `shop` becomes `shop-{environment}`: each
+ * pull request gets a copy of that file, and their stacks run on the same swarm.
+ */
 function writtenName(target: NamedEnvironment, name: string): string {
   if (!isTemporary(target) || name.includes('{environment}')) return name;
   const ending = `-${target.environment}`;
@@ -237,6 +262,7 @@ function stackNames(settings: unknown): string[] {
   return Object.keys(isRecord(stacks) ? stacks : {});
 }
 
+/** True if the first path under `compose` of this stack is the given compose file, or its folder. */
 function hasFile(settings: unknown, stack: string, compose: string): boolean {
   const [first] = [valueAt(settings, ['stacks', stack, 'compose'])].flat();
   return (
@@ -244,8 +270,11 @@ function hasFile(settings: unknown, stack: string, compose: string): boolean {
   );
 }
 
-/** Returns true if an earlier run has added the stack. @throws Error if the name is invalid or taken */
-function isThere(settings: unknown, stack: string, compose: string, file: string): boolean {
+/**
+ * True if an earlier run has added the stack.
+ * @throws Error if the name is invalid, or belongs to a stack with another compose file
+ */
+function isAlreadyAdded(settings: unknown, stack: string, compose: string, file: string): boolean {
   if (!stackName.safeParse(stack).success)
     throw usageError(`"${stack}" is not a valid stack name`, 'add --name, with lower-case letters, digits, - and _');
   if (valueAt(settings, ['stacks', stack]) === undefined) return false;
@@ -254,39 +283,56 @@ function isThere(settings: unknown, stack: string, compose: string, file: string
   return true;
 }
 
-/** True if the example of `init` is unchanged and unused. `add` then removes it to free port 80 for applications and HTTPS. */
+/**
+ * True if the example of `init` is unchanged and unused. `add` then removes it to free port 80 for applications and
+ * HTTPS.
+ */
 function hasUnchangedExample(project: string, settings: unknown): boolean {
   const read = readSource(path.join(project, EXAMPLE.file));
   const entry = valueAt(settings, ['stacks', EXAMPLE.stack]);
-  const others = JSON.stringify(settings).replace(JSON.stringify({ [EXAMPLE.stack]: entry }).slice(1, -1), '');
-  const isReferredTo = new RegExp(`"${EXAMPLE.stack}(_|"[,\\]])`).test(others);
-  const isSame = isRecord(entry) && isDeepStrictEqual(Object.entries(entry), [['compose', EXAMPLE.file]]);
-  return isSame && !isReferredTo && 'text' in read && read.text.replaceAll('\r', '') === EXAMPLE.text;
+  const otherSettings = JSON.stringify(settings).replace(JSON.stringify({ [EXAMPLE.stack]: entry }).slice(1, -1), '');
+  // Another setting may name the stack, as `dependsOn: [web]` does, or its service, as the site `web_web:80` does.
+  const isReferredTo = new RegExp(`"${EXAMPLE.stack}(_|"[,\\]])`).test(otherSettings);
+  const isEntryUnchanged = isRecord(entry) && isDeepStrictEqual(Object.entries(entry), [['compose', EXAMPLE.file]]);
+  const isFileUnchanged = 'text' in read && read.text.replaceAll('\r', '') === EXAMPLE.text;
+  return isEntryUnchanged && isFileUnchanged && !isReferredTo;
 }
 
-function withAnswers(paths: readonly MountedPath[], options: OwnOptions): MountedPath[] {
-  const known = paths.map((one) => one.path);
-  const answers = new Map<string, MountKind>();
+/**
+ * Gives each path that a flag names, as in `--data ./uploads`, the kind of that flag.
+ * @throws Error if the flags don't fit the mounts, or if a path with a `problem` has no flag
+ */
+function withKindsFromFlags(paths: readonly MountedPath[], options: OwnOptions): MountedPath[] {
+  const mountedNames = paths.map((mounted) => mounted.path);
+  const flagKinds = new Map<string, MountKind>();
   for (const kind of Object.keys(MEANINGS) as MountKind[]) {
-    for (const one of (options[kind] ?? []).map(writtenPath)) {
-      if (!known.includes(one)) throw usageError(`--${kind}: no service mounts ${one} (${hintAt(one, known)})`);
-      if ((answers.get(one) ?? kind) !== kind) throw usageError(`${one} can't be both ${answers.get(one)} and ${kind}`);
-      answers.set(one, kind);
+    for (const mounted of (options[kind] ?? []).map(writtenPath)) {
+      if (!mountedNames.includes(mounted))
+        throw usageError(`--${kind}: no service mounts ${mounted} (${hintAt(mounted, mountedNames)})`);
+      if ((flagKinds.get(mounted) ?? kind) !== kind)
+        throw usageError(`${mounted} can't be both ${flagKinds.get(mounted)} and ${kind}`);
+      flagKinds.set(mounted, kind);
     }
   }
-  const refused = paths.flatMap(({ path: one, problem, isFile }) => {
-    if (isFile && answers.get(one) === 'data') return `${one}: it is a file, and a volume is a folder`;
-    return problem === undefined || answers.has(one) ? [] : `${one}: ${problem}`;
-  });
+  const refused: string[] = [];
+  for (const { path: mounted, problem, isFile } of paths) {
+    if (isFile && flagKinds.get(mounted) === 'data') refused.push(`${mounted}: it is a file, and a volume is a folder`);
+    else if (problem !== undefined && !flagKinds.has(mounted)) refused.push(`${mounted}: ${problem}`);
+  }
   if (refused.length > 0)
     throw new Failure({
       cause: refused.join('\n'),
       fix: 'mount a folder that has the file; or, if the service only reads the file, add --content and its path',
     });
-  return paths.map((one) => (answers.has(one.path) ? { ...one, kind: answers.get(one.path), isGuess: false } : one));
+  return paths.map((mounted) =>
+    flagKinds.has(mounted.path) ? { ...mounted, kind: flagKinds.get(mounted.path), isGuess: false } : mounted,
+  );
 }
 
-/** @throws Error without a terminal, with the flags that would answer */
+/**
+ * Asks the user for the kind of each path that is only guessed.
+ * @throws Error without a terminal, with the flags that would confirm the guesses
+ */
 async function askForGuesses(paths: readonly MountedPath[]): Promise<MountedPath[]> {
   const guesses = paths.filter(({ isGuess }) => isGuess);
   if (guesses.length === 0) return [...paths];

@@ -1,4 +1,8 @@
-/** Classifies the paths that a compose file mounts: as data, as content for the nodes, or as source code. */
+/**
+ * Proposes to `add` what each path that a compose file mounts should become on the swarm, whose nodes don't have the
+ * files of this computer. The kinds are `data` (a volume), `content` (files that are sent to the nodes, read-only) and
+ * `source` (the mount is left out, as the image has the files).
+ */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import * as path from 'node:path';
 import { besideCompose } from '../../../../core/compose/files';
@@ -15,12 +19,13 @@ import { isIgnored } from '../../init/gitignore';
 
 /** A path that services mount. */
 export interface MountedPath {
-  /** As it is written in the environment file and in flags. */
+  /** As it is written in the environment file and in flags: `./uploads`, or `web:/data` for an unnamed volume. */
   path: string;
-  /** Such as `web:/app`. */
+  /** The services and mount points, such as `web:/app`. */
   targets: string[];
   /** Undefined if the path needs no entry under `mounts`: a file that is only read, or a path on the nodes. */
   kind?: MountKind;
+  /** Why the path has this kind, in words for the user. */
   reason: string;
   /** True if `kind` is only likely, and the user has to confirm it. */
   isGuess?: boolean;
@@ -29,19 +34,22 @@ export interface MountedPath {
   isFile?: boolean;
 }
 
-type Finding = Omit<MountedPath, 'path' | 'targets'>;
+type Classification = Omit<MountedPath, 'path' | 'targets'>;
 
 /** Returns the usual spelling of a path in compose files: `./data`. */
-export function writtenPath(place: string): string {
-  return normalPath(place).replace(/^(?![/~]|\.\.?(\/|$)|[\w-]+:\/)/, './');
+export function writtenPath(mounted: string): string {
+  return normalPath(mounted).replace(/^(?![/~]|\.\.?(\/|$)|[\w-]+:\/)/, './');
 }
 
-/** @param file path of the compose file */
+/**
+ * Lists each mounted path once, with its proposed kind.
+ * @param file path of the compose file
+ */
 export function mountedPaths(file: string, root: Cursor): MountedPath[] {
-  return [...grouped(pathMounts(root.at('services')), (mount) => mount.path)].map(([place, mounts]) => ({
-    path: writtenPath(place),
+  return [...grouped(pathMounts(root.at('services')), (mount) => mount.path)].map(([mounted, mounts]) => ({
+    path: writtenPath(mounted),
     targets: mounts.map(({ service, mount }) => `${service}:${mount.target}`),
-    ...judge(file, root, place, mounts),
+    ...classify(file, root, mounted, mounts),
   }));
 }
 
@@ -51,25 +59,29 @@ export function mountedPaths(file: string, root: Cursor): MountedPath[] {
  * - `./src:/app/src` is likely source if the Dockerfile has `COPY . /app`.
  * - `./site:/www:ro` is content, as the service only reads it.
  */
-function judge(file: string, root: Cursor, place: string, mounts: readonly PathMount[]): Finding {
+function classify(file: string, root: Cursor, mounted: string, mounts: readonly PathMount[]): Classification {
   const [first] = mounts;
-  if (first && isAnonymous(first.mount)) return judgeAnonymous(root.at('services').at(first.service), first);
-  if (place.startsWith('/')) return { reason: 'it is on the nodes' };
+  if (first && isAnonymous(first.mount)) return classifyUnnamedVolume(root.at('services').at(first.service), first);
+  if (mounted.startsWith('/')) return { reason: 'it is on the nodes' };
   const isWritable = mounts.some(({ mount }) => !mount.read_only);
-  // A read-only path in a home folder gets no kind, as a volume would lack its files. The parser refuses such a mount.
-  if (place.startsWith('~'))
+  // A writable path in a home folder is likely data. A read-only one gets no kind, as a volume would lack its files;
+  // the parser then refuses that mount.
+  if (mounted.startsWith('~'))
     return { kind: isWritable ? 'data' : undefined, reason: 'it is in a home folder', isGuess: isWritable };
-  const onDisk = besideCompose({ file }, place);
+  const onDisk = besideCompose({ file }, mounted);
   if (!existsSync(onDisk)) {
-    // Docker compose would create an empty folder, also where a file was forgotten.
-    const mayBeFile = !isWritable || /^\.|\.(?!d$)\w+$/.test(path.basename(place));
+    // A missing path is data, as docker compose would create an empty folder for it. But it gets no kind if it may be
+    // a forgotten file: if it is read-only, or named like `.env` or `app.conf` (but not like `conf.d`).
+    const isNamedLikeFile = /^\.|\.(?!d$)\w+$/.test(path.basename(mounted));
+    const mayBeFile = !isWritable || isNamedLikeFile;
     return mayBeFile ? { reason: 'it is missing' } : { kind: 'data', reason: 'it does not exist yet' };
   }
-  if (!statSync(onDisk).isDirectory()) return { ...judgeFile(onDisk, isWritable), isFile: true };
+  if (!statSync(onDisk).isDirectory()) return { ...classifyFile(onDisk, isWritable), isFile: true };
   if (isWritable && isEmpty(onDisk)) return { kind: 'data', reason: 'it is empty' };
-  // First the signs of data: any other answer would lose what the service writes.
+  // The signs of data come before those of source and content, which would both lose what the service writes.
   if (isWritable && isIgnored(onDisk)) return { kind: 'data', reason: 'git ignores it', isGuess: true };
-  if (isWritable && [place, ...mounts.map(({ mount }) => mount.target)].some((one) => FOR_DATA.test(one)))
+  const names = [mounted, ...mounts.map(({ mount }) => mount.target)];
+  if (isWritable && names.some((name) => TYPICAL_OF_DATA.test(name)))
     return { kind: 'data', reason: 'its name or mount point is typical of data', isGuess: true };
   if (mounts.every(({ service, mount }) => isInImage(file, root.at('services').at(service), onDisk, mount.target)))
     return { kind: 'source', reason: 'the Dockerfile copies it there', isGuess: true };
@@ -79,10 +91,14 @@ function judge(file: string, root: Cursor, place: string, mounts: readonly PathM
     : { kind: 'content', reason: 'it has a few files', isGuess: true };
 }
 
-const FOR_DATA = /^\/var\/(lib|log)\/|(data|(^|[/_-])(db|uploads?|media|storage|logs?|backups?|files|cache))$/i;
+const TYPICAL_OF_DATA = /^\/var\/(lib|log)\/|(data|(^|[/_-])(db|uploads?|media|storage|logs?|backups?|files|cache))$/i;
 
-/** A config can't be written to, and a volume can't be a single file. */
-function judgeFile(file: string, isWritable: boolean): Finding {
+/**
+ * Classifies a single mounted file. A read-only file needs no kind. A writable text file, such as nginx.conf, is
+ * content. Any other writable file, such as app.sqlite, is a problem: a config can't be written to, and a volume can't
+ * be a single file.
+ */
+function classifyFile(file: string, isWritable: boolean): Classification {
   if (!isWritable) return { reason: 'it is a file' };
   const read = readSource(file);
   const isText = 'text' in read && read.text.trim() !== '' && !read.text.includes('\0');
@@ -93,14 +109,19 @@ function judgeFile(file: string, isWritable: boolean): Finding {
   };
 }
 
-/** Docker compose reuses an anonymous volume for the next container. Swarm doesn't, so the data needs a named volume. */
-function judgeAnonymous(service: Cursor, { mount }: PathMount): Finding {
+/**
+ * Makes an unnamed volume `data`, and so a named volume: docker compose reuses an unnamed volume for the next
+ * container, but swarm doesn't. It gets no kind if it is read-only or has code, or if the service sets `deploy.mode` or
+ * a number of replicas other than 1.
+ */
+function classifyUnnamedVolume(service: Cursor, { mount }: PathMount): Classification {
   const deploy = service.at('deploy');
   const isSingle = [service.at('scale'), deploy.at('replicas')].every((count) => (count.plain() ?? '1') === '1');
-  // Such a volume only keeps mounted sources from hiding a folder of the image. Its files must change with the image.
-  const isMask = holdsCode(mount.target);
-  const isKept = isSingle && !deploy.at('mode').present && !isMask && !mount.read_only;
-  return { kind: isKept ? 'data' : undefined, reason: 'it is a volume' };
+  // A volume such as /app/node_modules only keeps mounted sources from hiding that folder of the image. Its files must
+  // change with the image.
+  const hasCode = holdsCode(mount.target);
+  const needsNamedVolume = isSingle && !deploy.at('mode').present && !hasCode && !mount.read_only;
+  return { kind: needsNamedVolume ? 'data' : undefined, reason: 'it is a volume' };
 }
 
 function isEmpty(folder: string): boolean {
@@ -112,7 +133,7 @@ function isEmpty(folder: string): boolean {
   }
 }
 
-/** Returns true if the service's Dockerfile copies the folder to the place where it is mounted. */
+/** True if the service's Dockerfile copies the folder to its mount point, and the build context includes the folder. */
 function isInImage(file: string, service: Cursor, folder: string, target: string): boolean {
   const build = readBuild(service.at('build'));
   if (!build) return false;

@@ -1,4 +1,7 @@
-/** Says what a user should know about a stack before its first deployment. */
+/**
+ * The notes that `add` prints about a new stack: what the user should know before its first deployment. Each `…Notes`
+ * function returns lines for the screen, or none if it has nothing to say.
+ */
 import { valueAt } from '../../../../config/file/edit';
 import { namesTarget } from '../../../../config/file/environment-name';
 import { traitsOf } from '../../../../config/machines/kinds';
@@ -23,13 +26,17 @@ import {
 import { declaredMounts, localNames } from '../../../../core/swarm/data/volumes/local';
 import { requiresRules } from '../ports';
 
-/** @param settings the value of `swarm:environment` */
+/**
+ * Lists the stack's ports, with who will be able to reach each port, and the rule that would open a closed one.
+ * @param settings the value of `swarm:environment`
+ */
 export function portNotes(settings: unknown, stack: string, model: StackModel): string[] {
   const { isCreated, portRules } = traitsOf(valueAt(settings, ['machines', 'kind']));
   const keys = portRules.split('.');
+  // The rules are those of the nodes' firewall, or else `machines.publish`, where a port without a rule is closed.
   const usesFirewall = portRules === 'hosts.firewall.allow';
   const isClosed = !usesFirewall || valueAt(settings, ['hosts', 'firewall', 'publishedPorts']) === 'closed';
-  const written: PortRules = { policy: isClosed ? 'closed' : 'open', allow: rulesIn(valueAt(settings, keys)) };
+  const writtenRules: PortRules = { policy: isClosed ? 'closed' : 'open', allow: rulesIn(valueAt(settings, keys)) };
   const ports = Object.entries(model.services).flatMap(([name, service]) =>
     service.ports.map((port) => ({
       ...port,
@@ -37,33 +44,39 @@ export function portNotes(settings: unknown, stack: string, model: StackModel): 
       isOpenRegistry: isOpenRegistry(port, service),
     })),
   );
+  // With a firewall, the port of a registry without a login is limited to the nodes unless a rule names that port.
   const firewall = valueAt(settings, ['hosts', 'firewall']);
   const hasFirewall = firewall === undefined ? !isCreated : firewall !== false;
-  const limited = hasFirewall ? unprotectedRegistries(ports, written) : [];
-  const rules = { ...written, allow: [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))] };
+  const registryPorts = hasFirewall ? unprotectedRegistries(ports, writtenRules) : [];
+  const rules = {
+    ...writtenRules,
+    allow: [...writtenRules.allow, ...registryPorts.map((port) => ({ port, from: ['members'] }))],
+  };
   const lacksRule = (port: ServicePort): boolean =>
     requiresRules(settings) && describeMissingRules([port], rules.allow).length > 0;
   const accessOf = (port: ServicePort): string =>
     lacksRule(port) ? 'needs a rule, as the machines may be public' : `open to ${describeSources(port, rules)}`;
-  const published = inRanges(ports, (port) => `${port.service} ${accessOf(port)}`).map(({ first: port, numbers }) => {
+  const portLines = inRanges(ports, (port) => `${port.service} ${accessOf(port)}`).map(({ first: port, numbers }) => {
     const isUnopened = lacksRule(port) || (sourcesOf(port, rules).length === 0 && !port.loopback);
     const rule = ruleFor({ ...port, published: numbers });
     const hint = isUnopened && port.published !== undefined ? `; to open it, add ${rule} to ${portRules}` : '';
     return `${describeRange(port, numbers)}: ${accessOf(port)}${hint}`;
   });
-  const isDropped = !usesFirewall || valueAt(settings, ['hosts', 'firewall', 'policy']) === 'drop';
-  const onHost = Object.entries(model.services)
+  // A service with `network_mode: host` publishes no ports, so the rules for the machine's own ports apply to it.
+  const isHostClosed = !usesFirewall || valueAt(settings, ['hosts', 'firewall', 'policy']) === 'drop';
+  const hostNetworkLines = Object.entries(model.services)
     .filter(([, { networks }]) =>
       Object.entries(model.networks).some(([key, one]) => key in networks && networkName(stack, key, one) === 'host'),
     )
     .map(
       ([name]) =>
-        `every port of ${stack}_${name}, which is on its node's network: open to ${isDropped ? `the sources in ${portRules}` : 'anybody'}`,
+        `every port of ${stack}_${name}, which is on its node's network: open to ${isHostClosed ? `the sources in ${portRules}` : 'anybody'}`,
     );
+  // Behind the routing mesh, a service doesn't see the addresses of its clients.
   const hidesClients = ports.some(
     (port) => port.mode !== 'host' && !port.loopback && sourcesOf(port, rules).length > 0,
   );
-  return [...section('Ports:', [...published, ...onHost]), ...(hidesClients ? HIDDEN_CLIENTS : [])];
+  return [...section('Ports:', [...portLines, ...hostNetworkLines]), ...(hidesClients ? HIDDEN_CLIENTS : [])];
 }
 
 const HIDDEN_CLIENTS = [
@@ -71,7 +84,11 @@ const HIDDEN_CLIENTS = [
   'or write its port like this: { target: 80, published: 8000, mode: host }',
 ];
 
-/** Names the services that look like a step of a set-up, which docker compose runs once. Only the user can tell. */
+/**
+ * Names the services that may be meant to run once, such as a migration: they have their own command or entrypoint, and
+ * depend on another service. Services with a port or `restart_policy.condition: any` are left out. Swarm expects a
+ * service to keep running, and only the user can tell whether it should be a job.
+ */
 export function oneShotNotes(stack: string, { services }: StackModel): string[] {
   const names: string[] = [];
   for (const [name, { command, entrypoint, depends_on = {}, ports, deploy }] of Object.entries(services)) {
@@ -104,22 +121,24 @@ function rulesIn(list: unknown): PortRule[] {
   });
 }
 
-/** Paths that every node has. Debian 13 has no /etc/timezone any more. */
-const OF_SYSTEM = [
+/** Paths that every node has, so mounting them needs no note. /etc/timezone isn't one: Debian 13 lacks it. */
+const SYSTEM_PATHS = [
   /^\/(dev|proc|sys|lib\/modules|var\/lib\/docker|usr\/share\/zoneinfo)(\/|$)/,
   /^\/(etc|home|lib|run|tmp|usr|var|var\/(run|log))?\/?$/,
   /^\/etc\/(localtime|hosts|hostname|passwd|group|machine-id|os-release|resolv\.conf|ssl(\/certs)?)\/?$/,
   /^(\/var)?\/run\/(docker\.sock|containerd|systemd|udev)(\/|$)/,
 ];
 
+/** Lists the volumes that will have no backup, and the mounted paths that have to exist on the nodes. */
 export function dataNotes(settings: unknown, stack: string, model: StackModel): string[] {
   const services = Object.values(model.services);
-  const written = services.flatMap((service) => declaredMounts(stack, model, service)).filter((one) => one.isWritable);
-  // The backups of a guest are up to the swarm's owner.
-  const unsaved = valueAt(settings, ['backup']) === undefined && !namesTarget(settings) ? localNames(written) : [];
+  const writable = services.flatMap((service) => declaredMounts(stack, model, service)).filter((one) => one.isWritable);
+  // A guest gets no such note, as its backups are up to the swarm's owner.
+  const lacksBackups = valueAt(settings, ['backup']) === undefined && !namesTarget(settings);
+  const unsaved = lacksBackups ? localNames(writable) : [];
   const binds = services.flatMap(({ volumes }) => volumes.filter(({ type }) => type === 'bind'));
   const onNodes = [...new Set(binds.map(({ source = '' }) => source))].filter(
-    (source) => !OF_SYSTEM.some((pattern) => pattern.test(source)),
+    (source) => !SYSTEM_PATHS.some((pattern) => pattern.test(source)),
   );
   return [
     ...section(`Volumes without a backup; a backup section saves them (${page('backups.md')}):`, unsaved),
@@ -133,8 +152,10 @@ export function dataNotes(settings: unknown, stack: string, model: StackModel): 
 }
 
 /**
- * Names the services that only a volume keeps from being released without a pause. It leaves out pulled images that
- * have no port or that other services depend on: those are mostly databases, which a release doesn't restart.
+ * Lists the mounts that cause downtime at each release, such as `shop_web: /app/uploads`: because of them, the old task
+ * has to stop before the new one starts. A service is left out if it would stop first without its mounts too. So are
+ * pulled images that have no port or that other services depend on: those are mostly databases, which a release doesn't
+ * restart.
  * @param built names of the services with `build`
  */
 export function downtimeNotes(stack: string, model: StackModel, built: readonly string[]): string[] {
@@ -143,7 +164,9 @@ export function downtimeNotes(stack: string, model: StackModel, built: readonly 
     const isApplication = built.includes(name) || (hasMeshPort(service) && !dependencies.includes(name));
     const stopsFirstWith = (...volumes: typeof service.volumes): boolean =>
       reasonToStopFirst({ ...service, volumes }, model) !== undefined;
-    if (!isApplication || !isAwayDuringUpdate(service) || stopsFirstWith()) return [];
+    if (!isApplication || !isAwayDuringUpdate(service)) return [];
+    const stopsFirstWithoutMounts = stopsFirstWith();
+    if (stopsFirstWithoutMounts) return [];
     return service.volumes.filter((mount) => stopsFirstWith(mount)).map(({ target }) => `${stack}_${name}: ${target}`);
   });
   if (pausing.length === 0) return [];

@@ -1,4 +1,8 @@
-/** Finds the passwords that a stack takes from files on this computer, and the settings that replace its `.env` file. */
+/**
+ * Finds the passwords that a new stack takes from files on this computer, such as `.env`. Each checkout would deploy
+ * its own copy of such a file, so `add` offers to move the values into the environment file, encrypted, and prints
+ * notes.
+ */
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { secretSetLine } from '../../../../config/file/secret-names';
@@ -31,6 +35,8 @@ export interface Passwords {
 }
 
 /**
+ * Finds the passwords of a stack. The values of `.env` can only be moved if the stack is the same with them as
+ * variables, and no service gets the file itself.
  * @param parsed the stack with its `.env` file
  * @param parseWith parses the stack with the given variables in place of `.env`
  */
@@ -39,26 +45,30 @@ export function findPasswords(
   parseWith: (variables: Record<string, string>) => ParsedCompose,
 ): Passwords {
   const values = dotenvValues(parsed);
-  const without = parseWith({ ...values.plain, ...values.secret });
-  const isReplaceable = isDeepStrictEqual(without.model, parsed.model) && !readsDotenv(without);
+  const withoutDotenv = parseWith({ ...values.plain, ...values.secret });
+  const isReplaceable = isDeepStrictEqual(withoutDotenv.model, parsed.model) && !readsDotenv(withoutDotenv);
   if (!isReplaceable) return { files: filesWithPasswords(parsed) };
-  return { ...(values.passwords.length > 0 && { dotenv: values }), files: filesWithPasswords(without) };
+  return { ...(values.passwords.length > 0 && { dotenv: values }), files: filesWithPasswords(withoutDotenv) };
 }
 
+/**
+ * Sorts the values of `.env` that the stack uses. A value stays plain if it is empty, names an image, a port, a number
+ * of replicas or the profiles, or is a harmless setting that contains no password. All others are secret.
+ */
 function dotenvValues({ root, readable }: ParsedCompose): DotenvValues {
   const { uses } = root.source;
   const { variables, origins } = root.scope;
-  const inPublicPlaces = uses.filter((use) => placesOf(use).some(isPublic)).flatMap(({ names }) => names);
-  const shown = new Set([...inPublicPlaces, PROFILES_VARIABLE]);
-  const used = new Set([...uses.flatMap(({ names }) => names), ...shown]);
+  const inPublicKeys = uses.filter((use) => placesOf(use).some(isPublic)).flatMap(({ names }) => names);
+  const publicNames = new Set([...inPublicKeys, PROFILES_VARIABLE]);
+  const used = new Set([...uses.flatMap(({ names }) => names), ...publicNames]);
   const values = [...origins.keys()]
     .filter((name) => used.has(name))
     .map((name) => [name, variables[name] ?? ''] as const);
-  const passwords = values.filter(([name, value]) => !shown.has(name) && isPassword(name, value));
+  const passwords = values.filter(([name, value]) => !publicNames.has(name) && isPassword(name, value));
   const isSetting = (value: string): boolean =>
     readable.settings.includes(value) && !passwords.some(([, password]) => value.includes(password));
   const isPlain = ([name, value]: readonly [string, string]): boolean =>
-    shown.has(name) || value === '' || isSetting(value);
+    publicNames.has(name) || value === '' || isSetting(value);
   return {
     passwords: passwords.map(([name]) => name),
     plain: Object.fromEntries(values.filter(isPlain)),
@@ -77,10 +87,10 @@ function readsDotenv({ referenced, model }: ParsedCompose): boolean {
 }
 
 function filesWithPasswords({ referenced }: ParsedCompose): string[] {
-  const found = Object.entries(textsOf(referenced.envFiles)).filter(([, text]) =>
+  const withPasswords = Object.entries(textsOf(referenced.envFiles)).filter(([, text]) =>
     parseDotenv(text).some((entry) => 'name' in entry && isPassword(entry.name, entry.template)),
   );
-  return [...new Set(found.map(([file]) => path.normalize(file)))];
+  return [...new Set(withPasswords.map(([file]) => path.normalize(file)))];
 }
 
 function isPassword(name: string, value: string): boolean {

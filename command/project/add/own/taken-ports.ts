@@ -1,4 +1,4 @@
-/** Finds the ports of a new stack that the environment uses already. */
+/** Lets `add` warn of a new stack's published ports that another stack or the HTTPS proxy has already. */
 import * as path from 'node:path';
 import { valueAt } from '../../../../config/file/edit';
 import { page } from '../../../../core/command-line';
@@ -14,18 +14,19 @@ import { section } from './notes';
 interface Surroundings {
   /** The value of `swarm:environment`. */
   settings: unknown;
-  /** The project's. */
+  /** The project's folder. */
   folder: string;
   /** Names of the other stacks. */
   others: readonly string[];
 }
 
+/** Returns the lines of the warning. Only ports of the routing mesh with a fixed number are compared. */
 export function takenPortNotes(stack: string, model: StackModel, { settings, folder, others }: Surroundings): string[] {
   const inMesh = ({ mode, published }: ServicePort): boolean => mode !== 'host' && published !== undefined;
   const https = valueAt(settings, ['https']);
-  const ofProxies = https === undefined ? [] : publishedPorts({ http: valueAt(https, ['http']) !== false });
+  const proxyPorts = https === undefined ? [] : publishedPorts({ http: valueAt(https, ['http']) !== false });
   const owners = new Map<string, string>([
-    ...ofProxies.map((port) => [`${port}/tcp`, 'the HTTPS proxy'] as const),
+    ...proxyPorts.map((port) => [`${port}/tcp`, 'the HTTPS proxy'] as const),
     ...others
       .flatMap((name) => portsOf(name, valueAt(settings, ['stacks', name]), folder).filter(inMesh))
       .map((port) => [portName(port), port.service] as const),
@@ -39,7 +40,11 @@ export function takenPortNotes(stack: string, model: StackModel, { settings, fol
   );
 }
 
-/** Reads as much as it can without the secrets. The preview reports what is wrong with that stack. */
+/**
+ * Lists the ports of another stack, as far as its compose files can be read without its secrets. Errors are ignored:
+ * the preview reports them.
+ * @param entry the stack's entry in the environment file
+ */
 function portsOf(stack: string, entry: unknown, folder: string): ServicePort[] {
   const listAt = (key: string): string[] => [valueAt(entry, [key])].flat().filter((one) => typeof one === 'string');
   const pathsAt = (key: string): string[] => listAt(key).map((file) => path.resolve(folder, file));
@@ -47,11 +52,11 @@ function portsOf(stack: string, entry: unknown, folder: string): ServicePort[] {
   if (!loaded || 'failure' in loaded) return [];
   const written = valueAt(entry, ['variables']);
   const variables = Object.entries(isRecord(written) ? written : {});
+  // A mapping, such as `{ secure: … }` or `{ fromEnvironment: … }`, stands for a value that is unknown here.
+  const plainVariables = variables.filter(([, value]) => !isRecord(value));
   const settings = {
-    variables: Object.fromEntries(
-      variables.flatMap(([name, value]) => (isRecord(value) ? [] : [[name, String(value)]])),
-    ),
-    unknown: variables.flatMap(([name, value]) => (isRecord(value) ? name : [])),
+    variables: Object.fromEntries(plainVariables.map(([name, value]) => [name, String(value)])),
+    unknown: variables.filter(([, value]) => isRecord(value)).map(([name]) => name),
     variablesFrom: fromCompose(loaded.files.file, pathsAt('variablesFrom')),
     profiles: valueAt(entry, ['profiles']) === undefined ? undefined : listAt('profiles'),
   };

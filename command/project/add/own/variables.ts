@@ -1,4 +1,10 @@
-/** Finds values for the variables of a compose file that its `.env` file doesn't give in a usable way. */
+/**
+ * Chooses the `variables` that `add` writes for a new stack, in addition to its `.env` file:
+ * - Unset variables that docker compose gets by itself: `$PWD` and `$HOME` in paths, and `$COMPOSE_PROJECT_NAME`.
+ * - Build arguments from `.env`. A build refuses the values of `.env` files, as they may be secret, so they are copied
+ *   unless their name looks secret.
+ * The user has to set all other unset variables.
+ */
 import type { ParsedCompose } from '../../../../core/compose/parse';
 import { unsetVariableIn } from '../../../../core/compose/yaml/interpolate';
 
@@ -11,9 +17,10 @@ export interface SortedVariables {
   copied: string[];
 }
 
-/** Variables that docker compose gets from the shell, and their replacements in a path. */
+/** Variables that docker compose gets from the shell, and their replacements: `${PWD}/data` becomes `./data`. */
 const IN_PATHS: Readonly<Record<string, string>> = { PWD: '.', HOME: '~' };
 
+/** Keys of a compose file whose values are paths. */
 const PATH_KEYS = ['volumes', 'env_file', 'build', 'file'];
 
 /** Matches the names of variables that may be secret. */
@@ -23,14 +30,14 @@ export const SECRET_NAME = /pass|secret|token|key|auth|credential/i;
 export function variablesFor({ problems, root }: ParsedCompose, stack: string): SortedVariables {
   const { uses } = root.source;
   const unset = new Set(problems.flatMap(({ message }) => unsetVariableIn(message) ?? []));
-  const isPath = (name: string): boolean =>
+  const isOnlyInPaths = (name: string): boolean =>
     uses.every(({ names, path }) => !names.includes(name) || path.some((key) => PATH_KEYS.includes(String(key))));
-  const given = Object.entries(IN_PATHS).filter(([name]) => unset.has(name) && isPath(name));
-  if (unset.has('COMPOSE_PROJECT_NAME')) given.push(['COMPOSE_PROJECT_NAME', stack]);
-  // A build refuses the values of .env files, as they may be secret.
+  const replacements = Object.entries(IN_PATHS).filter(([name]) => unset.has(name) && isOnlyInPaths(name));
+  if (unset.has('COMPOSE_PROJECT_NAME')) replacements.push(['COMPOSE_PROJECT_NAME', stack]);
+  // `origins` has the variables that come from `.env`. The path of a build argument begins `services.<name>.build`.
   const { variables, origins } = root.scope;
   const inBuilds = uses.filter(({ path }) => path[2] === 'build').flatMap(({ names }) => names);
   const copied = [...new Set(inBuilds)].filter((name) => origins.has(name) && !SECRET_NAME.test(name));
-  const known = Object.fromEntries([...given, ...copied.map((name) => [name, variables[name] ?? ''] as const)]);
+  const known = Object.fromEntries([...replacements, ...copied.map((name) => [name, variables[name] ?? ''] as const)]);
   return { known, unknown: [...unset].filter((name) => !Object.hasOwn(known, name)), copied };
 }

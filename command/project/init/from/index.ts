@@ -8,7 +8,7 @@ import { Access } from '../../../../operations/access/access';
 import { readWholeSwarm } from '../../../../operations/access/first-login';
 import { print, printError } from '../../../terminal/print';
 import type { NewFile } from '../../new-files';
-import { MachineLogins, parsePlace } from './logins';
+import { MachineLogins, parseSshAddress } from './logins';
 import { planOf } from './plan';
 import { reportOf, suspectConfigs } from './report';
 import { settingsText } from './settings-text';
@@ -31,18 +31,22 @@ export interface WrittenSwarm {
   report: string;
 }
 
-/** @param folder the project's folder, in which nothing is written yet @param owner the new environment */
+/**
+ * Logs in to the nodes and reads the swarm. Returns the texts for the caller to write and print.
+ * @param folder the project's folder, in which nothing is written yet
+ * @param owner the new environment
+ */
 export async function describeSwarm(source: SwarmSource, folder: string, owner: Owner): Promise<WrittenSwarm> {
-  const [first, others] = [parsePlace(source.from), source.others.map(parsePlace)];
+  const [managerAddress, otherAddresses] = [parseSshAddress(source.from), source.others.map(parseSshAddress)];
   const access = new Access();
   const context = { signal: new AbortController().signal, status: printError };
   try {
-    const logins = new MachineLogins(first, source, access, context);
-    print(`reading the swarm of ${first.host}`);
+    const logins = new MachineLogins(managerAddress, source, access, context);
+    print(`reading the swarm of ${managerAddress.host}`);
     const manager = await logins.toManager();
-    const found = await readWholeSwarm(manager.machine, context);
-    if (found.nodes.length > 1) print(`logging in to its ${found.nodes.length} nodes`);
-    const plan = planOf(found, await logins.toNodes(found.nodes, manager, others));
+    const swarm = await readWholeSwarm(manager.machine, context);
+    if (swarm.nodes.length > 1) print(`logging in to its ${swarm.nodes.length} nodes`);
+    const plan = planOf(swarm, await logins.toNodes(swarm.nodes, manager, otherAddresses));
     const folders = new Map(plan.stacks.map((stack) => [stack.name, folderFor(stack, folder, owner.environment)]));
     const files = plan.stacks.flatMap((stack) =>
       filesOf(stack).map(([file, content]) => [`${folders.get(stack.name) ?? ''}/${file}`, content] as const),
@@ -50,7 +54,7 @@ export async function describeSwarm(source: SwarmSource, folder: string, owner: 
     return {
       settings: settingsText(plan, logins.shared, folders),
       files: Object.fromEntries(files),
-      report: reportOf({ found, plan, folders, owner, needsSudoPassword: logins.needsSudoPassword }),
+      report: reportOf({ found: swarm, plan, folders, owner, needsSudoPassword: logins.needsSudoPassword }),
     };
   } finally {
     await access.close();
@@ -60,7 +64,9 @@ export async function describeSwarm(source: SwarmSource, folder: string, owner: 
 /** File mode for variables and configs, which may both contain passwords. */
 const PRIVATE = 0o600;
 
-/** Lists the files of a stack, by their paths from its folder. .gitignore comes before the secret files that it names. */
+/**
+ * Lists the files of a stack, by their paths from its folder. .gitignore comes before the secret files that it names.
+ */
 function filesOf({ compose, variables, configs }: FoundStack): [string, NewFile][] {
   const files: [string, NewFile][] = [['compose.yaml', { content: compose }]];
   const ignored = [...(variables === undefined ? [] : [VARIABLES_FILE]), ...suspectConfigs({ configs })];
@@ -70,14 +76,18 @@ function filesOf({ compose, variables, configs }: FoundStack): [string, NewFile]
   return files;
 }
 
-/** Returns a folder for the stack in which no existing file conflicts with a new file. @throws Error if there is none */
+/**
+ * Returns `stacks/shop` for the stack `shop`, or `stacks/shop.production` if a file there would conflict with a new
+ * one. An existing file with the same content is no conflict.
+ * @throws Error if both folders have a conflict
+ */
 function folderFor(stack: FoundStack, project: string, environment: string): string {
   const isFree = (folder: string): boolean =>
     filesOf(stack).every(([file, { content }]) => {
       const read = readBytes(path.join(project, folder, file));
       return 'bytes' in read ? read.bytes.equals(Buffer.from(content)) : read.kind === 'missing';
     });
-  // No stack has a dot in its name.
+  // The second folder can't be that of another stack, as no stack has a dot in its name.
   const candidates = [`stacks/${stack.name}`, `stacks/${stack.name}.${environment}`];
   const folder = candidates.find(isFree);
   if (folder !== undefined) return folder;

@@ -1,4 +1,9 @@
-/** Finds out how this computer can log in to each node of a swarm. */
+/**
+ * For `init --from`: finds out how this computer can log in to each node of a running swarm. The user names one
+ * manager, which `toManager` logs in to. Once the caller has read the list of nodes there, `toNodes` tries routes to
+ * each node: by its host name, by its address, and through the manager as a jump host. The routes that work go into the
+ * new environment file.
+ */
 import { lookup } from 'node:dns/promises';
 import type { EnvironmentFile, NodeEntry } from '../../../../config/schema';
 import { Connections, DEFAULT_KEY_FILE, type SshTarget } from '../../../../config/ssh';
@@ -16,7 +21,10 @@ import { firstLogin, type Visited } from '../../../../operations/access/first-lo
 import { configuredUsers, hasOpenSsh } from '../../local-ssh';
 import { askHidden } from '../../secret/value';
 
-/** The SSH address of a machine, with the key names of a node. Without `user`, the shared settings or ~/.ssh/config decide. */
+/**
+ * The SSH address of a machine. Its fields are named as in an entry of `nodes`. Without `user`, the section `ssh` or
+ * ~/.ssh/config decides.
+ */
 export interface SshAddress {
   host: string;
   port?: number;
@@ -25,7 +33,7 @@ export interface SshAddress {
 
 /** A route to a machine, and the host key that the machine has presented on that route. */
 export interface SshRoute extends SshAddress {
-  /** Only if it differs from the shared setting. */
+  /** Only set if it differs from `sudo` in the section `ssh`. */
   sudo?: boolean;
   hostKey?: string;
   jumpHost?: SshRoute;
@@ -41,7 +49,7 @@ export interface Reached {
 }
 
 /** Parses `[user@]host[:port]`, with brackets around an IPv6 address that has a port. @throws Failure (`usage`) */
-export function parsePlace(text: string): SshAddress {
+export function parseSshAddress(text: string): SshAddress {
   const form =
     /^(?:ssh:\/\/)?(?:([^\s@:-][^\s:]*)@)?(?:(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d+))?|([\da-f]*:[\da-f.]*:[\da-f:.]*))$/i;
   const [, user, bracketed, named, port, bare] = form.exec(text) ?? [];
@@ -53,16 +61,19 @@ export function parsePlace(text: string): SshAddress {
   return { host, ...(port !== undefined && { port: Number(port) }), ...(user !== undefined && { user }) };
 }
 
-/** A node that is off shouldn't take long, and there may be other ways to it. */
+/** Each route gets one short attempt: a node that is off shouldn't take long, and another route may work. */
 const ONE_TRY = { dialErrorLimit: 1, perDialTimeout: 15 };
 
 /** Logins at the same time. By default, sshd begins to drop connections when ten haven't logged in yet. */
 const AT_ONCE = 8;
 
 export class MachineLogins {
+  /** The section `ssh` for the new environment file, which applies to all nodes. */
   readonly shared: SharedLogin;
   private sudoPassword: string | undefined;
-  /** The user that ~/.ssh/config has for the first manager, if the shared settings name none. */
+  /**
+   * The user that ~/.ssh/config has for the named manager; undefined if it has none, or the command line names a user.
+   */
   private readonly managerUser: string | undefined;
 
   constructor(
@@ -77,7 +88,7 @@ export class MachineLogins {
     this.shared = {
       client: isOpenSsh ? 'openssh' : undefined,
       user: this.managerUser === undefined ? login : undefined,
-      sudo: login !== 'root' || undefined,
+      sudo: login === 'root' ? undefined : true,
       privateKeyFile: key ?? (isOpenSsh ? undefined : DEFAULT_KEY_FILE),
     };
   }
@@ -95,7 +106,7 @@ export class MachineLogins {
       return await this.logIn(host, route);
     } catch (error) {
       if (!(error instanceof StepError)) throw error;
-      if (!asksForPassword(error.message)) throw withOptions(error);
+      if (!asksForPassword(error.message)) throw withFixForInit(error);
       if (!process.stdin.isTTY) {
         const fix =
           'run this on a terminal, to type the password; or allow sudo without a password (NOPASSWD in /etc/sudoers.d)';
@@ -109,8 +120,8 @@ export class MachineLogins {
   /**
    * Logs in to the nodes. A machine only counts if its engine has the node's id.
    * @param given the SSH addresses that the user has named
-   * @returns by node id, the login or why there is none
-   * @throws Error if one of the given places is no node of the swarm
+   * @returns by node id, the login or why there is none. Nodes that are down aren't tried, and have no entry.
+   * @throws Error if the machine at one of the given addresses is no node of the swarm
    */
   async toNodes(
     nodes: readonly ApiNode[],
@@ -122,52 +133,64 @@ export class MachineLogins {
       const release = await slots.acquire(this.context.signal);
       return work().finally(release);
     };
-    const named = await Promise.all(given.map((place) => limited(() => this.logIn(place.host, this.withUser(place)))));
+    const named = await Promise.all(
+      given.map((address) => limited(() => this.logIn(address.host, this.withUser(address)))),
+    );
     const stranger = named.find(({ machine }) => !nodes.some(({ ID }) => ID === machine.info.Swarm.NodeID));
     if (stranger) {
       const problem = `${stranger.route.host} is not a node of the swarm of ${manager.route.host}`;
       throw usageError(problem, 'leave that machine out, and add it to the environment file after the first `up`');
     }
-    const found = new Map<string, Reached | { failure: string }>(
-      [...named, manager].map((one) => [one.machine.info.Swarm.NodeID, one]),
+    const logins = new Map<string, Reached | { failure: string }>(
+      [...named, manager].map((reached) => [reached.machine.info.Swarm.NodeID, reached]),
     );
-    const own = nodes.find(({ ID }) => ID === manager.machine.info.Swarm.NodeID);
-    const isNearby = own !== undefined && (await this.leadsTo(manager.route.host, addressOf(own)));
-    const isByName = own !== undefined && hostnameOf(own).toLowerCase() === manager.route.host.toLowerCase();
-    const others = nodes.filter(({ ID, Status }) => !found.has(ID) && Status.State !== 'down');
+    const managerNode = nodes.find(({ ID }) => ID === manager.machine.info.Swarm.NodeID);
+    const isOnSwarmNetwork =
+      managerNode !== undefined && (await this.leadsTo(manager.route.host, addressOf(managerNode)));
+    const areNamesUsable =
+      managerNode !== undefined && hostnameOf(managerNode).toLowerCase() === manager.route.host.toLowerCase();
+    const remainingNodes = nodes.filter(({ ID, Status }) => !logins.has(ID) && Status.State !== 'down');
     const search = async (node: ApiNode): Promise<void> => {
-      found.set(node.ID, await this.firstOf(node, await this.routesTo(node, manager.route, { isNearby, isByName })));
+      logins.set(
+        node.ID,
+        await this.tryRoutes(node, await this.routesTo(node, manager.route, { isOnSwarmNetwork, areNamesUsable })),
+      );
     };
-    await Promise.all(others.map((node) => limited(() => search(node))));
-    return found;
+    await Promise.all(remainingNodes.map((node) => limited(() => search(node))));
+    return logins;
   }
 
   /**
-   * Lists the ways that may lead to a node, the most direct one first. A private address is only tried directly if the
-   * manager's private address has worked: from another network, the address would belong to some other machine.
+   * Lists the routes that may lead to a node, in the order in which to try them: its host name, its address, and its
+   * address through the manager.
+   * @param isOnSwarmNetwork true if this computer has reached the manager directly, at its address in the swarm. Only
+   * then is a private address tried directly: from another network, it would belong to some other machine.
+   * @param areNamesUsable true if the user has named the manager by its host name in the swarm
    */
   private async routesTo(
     node: ApiNode,
     manager: SshRoute,
-    { isNearby, isByName }: { isNearby: boolean; isByName: boolean },
+    { isOnSwarmNetwork, areNamesUsable }: { isOnSwarmNetwork: boolean; areNamesUsable: boolean },
   ): Promise<SshRoute[]> {
     const [name, address] = [hostnameOf(node), addressOf(node)];
     const { port } = manager;
     const routes: SshRoute[] = [];
     if (checkNodeName(name, '').length === 0) {
       if (await this.isConfigured(name)) routes.push({ host: name });
-      else if (isByName) routes.push({ host: name, port });
+      else if (areNamesUsable) routes.push({ host: name, port });
     }
     if (checkAddress(address, '').length === 0) {
       if (await this.isConfigured(address)) routes.push({ host: address });
-      else if (isNearby || isPublicAddress(address)) routes.push({ host: address, port });
-      // The manager's port may be that of a router in front of it.
-      for (const one of new Set([undefined, port])) routes.push({ host: address, port: one, jumpHost: manager });
+      else if (isOnSwarmNetwork || isPublicAddress(address)) routes.push({ host: address, port });
+      // The default port comes first, as the manager's port may only be that of a router in front of it.
+      for (const nodePort of new Set([undefined, port]))
+        routes.push({ host: address, port: nodePort, jumpHost: manager });
     }
     return routes.map((route) => this.withUser(route));
   }
 
-  private async firstOf(node: ApiNode, routes: readonly SshRoute[]): Promise<Reached | { failure: string }> {
+  /** Returns the login by the first route that leads to this node, or else why each route has failed. */
+  private async tryRoutes(node: ApiNode, routes: readonly SshRoute[]): Promise<Reached | { failure: string }> {
     const failures: string[] = [];
     for (const route of routes) {
       const way = `at ${route.host}${route.jumpHost ? ` through ${route.jumpHost.host}` : ''}`;
@@ -184,7 +207,7 @@ export class MachineLogins {
     return { failure: [...new Set(failures)].join('; ') || 'the swarm knows no address of the node' };
   }
 
-  /** Connects as `up` is going to with these settings. */
+  /** Logs in by this route, with the same settings that `up` will use. */
   private async logIn(name: string, route: SshRoute): Promise<Reached> {
     const connections = new Connections({ ...this.shared, sudoPassword: this.sudoPassword }, false);
     const entry: NodeEntry = { name, role: 'worker', labels: {}, ...route, sudoPassword: this.sudoPassword };
@@ -196,13 +219,20 @@ export class MachineLogins {
     return { route: { ...route, hostKey: machine.hostKey }, machine };
   }
 
-  /** Gives a machine the manager's user, unless it has one of its own; and sudo for any user but root. */
+  /**
+   * Adds `user` and `sudo` to a route. If the manager's user comes from ~/.ssh/config, a machine without a user there
+   * or in the route gets that user too. Any user but root needs sudo, which is only set where it differs from the
+   * section `ssh`.
+   */
   private withUser(route: SshRoute): SshRoute {
     const { managerUser, shared } = this;
-    const [configured] = (managerUser === undefined ? undefined : configuredUsers([route.host])) ?? [];
-    const user = route.user ?? (configured === undefined ? managerUser : undefined);
-    const sudo = (user ?? configured ?? shared.user) !== 'root';
-    return { ...route, user, sudo: sudo === (shared.sudo ?? false) ? undefined : sudo };
+    const configuredUser = managerUser === undefined ? undefined : configuredUsers([route.host])?.[0];
+    const defaultUser = configuredUser === undefined ? managerUser : undefined;
+    const user = route.user ?? defaultUser;
+    const loginUser = user ?? configuredUser ?? shared.user;
+    const needsSudo = loginUser !== 'root';
+    const isAsShared = needsSudo === (shared.sudo ?? false);
+    return { ...route, user, sudo: isAsShared ? undefined : needsSudo };
   }
 
   /** True if ~/.ssh/config says how to get to a host. */
@@ -213,12 +243,12 @@ export class MachineLogins {
     return hasProxy || settings.hostName.toLowerCase() !== host.toLowerCase();
   }
 
-  /** True if this computer gets to a host at this address, with nothing in between. */
+  /** True if `host` resolves to `address` on this computer, and ~/.ssh/config names no proxy for it. */
   private async leadsTo(host: string, address: string): Promise<boolean> {
     const settings = await this.settingsOf(host);
     if (settings?.names.has('proxyjump') === true || settings?.names.has('proxycommand') === true) return false;
-    const found = await lookup(settings?.hostName ?? host, { all: true }).catch(() => []);
-    return found.some((one) => canonicalAddress(one.address) === address);
+    const resolved = await lookup(settings?.hostName ?? host, { all: true }).catch(() => []);
+    return resolved.some((one) => canonicalAddress(one.address) === address);
   }
 
   private async settingsOf(host: string): Promise<Awaited<ReturnType<typeof readSettings>> | undefined> {
@@ -228,12 +258,12 @@ export class MachineLogins {
 }
 
 function connectionOf({ connection, knownHostKeys: [known] }: SshTarget): Connection {
-  // Only the program of an environment has values that are known later.
+  // The cast is safe: the type allows Pulumi's outputs, but only a Pulumi program has those.
   return { hostKey: known, ...ONE_TRY, ...connection } as Connection;
 }
 
 /** Replaces the fix of a connection error, as the usual fixes name an environment file that doesn't exist yet. */
-function withOptions(error: StepError): StepError {
+function withFixForInit(error: StepError): StepError {
   if (error.code === 'host-key' && error.parts.fix?.includes('hostKey')) {
     const fix =
       'if the machine was reinstalled, remove its old key with `ssh-keygen -R`; otherwise this may be an attack';

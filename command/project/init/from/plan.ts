@@ -1,4 +1,7 @@
-/** Decides what the environment file says about a running swarm, and what is left for the user. */
+/**
+ * For `init --from`: decides what the new environment file says about a running swarm. Labels, settings and stacks that
+ * such a file can't express are listed apart. settings-text.ts writes the plan as YAML, and report.ts explains it.
+ */
 import { stackName } from '../../../../config/schema/stack';
 import type { ApiNode, ApiSwarm } from '../../../../core/docker/types';
 import { type ServicePort, runningPorts } from '../../../../core/hosts/published-ports';
@@ -20,6 +23,7 @@ import { findStacks, type FoundStack } from '../../../../core/swarm/takeover/fou
 import type { RunningSwarm } from '../../../../core/swarm/takeover/stacks';
 import type { SshRoute } from './logins';
 
+/** All that was read from a manager. */
 export type FoundSwarm = RunningSwarm & { swarm: ApiSwarm };
 
 export interface PlannedNode {
@@ -34,7 +38,7 @@ export interface PlannedNode {
   route?: SshRoute;
   /** Why no login has worked. */
   failure?: string;
-  /** True for a worker that is down: `up` would fail on it. */
+  /** True for a worker that is down. It is commented out in the file, as `up` would fail on it. */
   isLeftOut: boolean;
 }
 
@@ -44,7 +48,7 @@ export interface InitPlan {
   cluster: ClusterSettings & { encryptNetworks?: true };
   /** Names of settings whose values are invalid in an environment file. */
   otherSettings: string[];
-  /** The policies that an environment has given to volumes before. */
+  /** The volumes that are `disposable` by the labels of their services, which an earlier environment has set. */
   volumes: VolumePolicies;
   stacks: FoundStack[];
   /** Names of stacks that are invalid in an environment file. */
@@ -52,26 +56,27 @@ export interface InitPlan {
   ports: ServicePort[];
 }
 
-/** @param logins by node id */
+/** @param logins how each node was reached, by node id; a node without an entry is down */
 export function planOf(
-  found: FoundSwarm,
+  running: FoundSwarm,
   logins: ReadonlyMap<string, { route: SshRoute } | { failure: string }>,
 ): InitPlan {
-  const members = found.nodes.filter((node) => !isNameless(node));
+  const members = running.nodes.filter((node) => !isNameless(node));
   const nodes = members.map((node) => plannedNode(node, logins.get(node.ID)));
-  const settings = settingsOf(found);
+  const settings = settingsOf(running);
   const otherSettings = checkClusterSettings(settings, (key) => key).map(({ path }) => path.replace(/\[.*/, ''));
-  const declared = members.filter((_, index) => nodes[index]?.isLeftOut === false);
-  const stacks = findStacks({ ...found, nodes: declared }, settings);
+  // `nodes` isn't sorted yet, so it has the order of `members`.
+  const declaredMembers = members.filter((_, index) => nodes[index]?.isLeftOut === false);
+  const stacks = findStacks({ ...running, nodes: declaredMembers }, settings);
   const hasValidName = ({ name }: FoundStack): boolean => stackName.safeParse(name).success;
   return {
     nodes: nodes.sort((one, other) => compareNames(one.role, other.role) || compareNames(one.name, other.name)),
     cluster: Object.fromEntries(Object.entries(settings).filter(([key]) => !otherSettings.includes(key))),
     otherSettings,
-    volumes: policiesOf(found),
+    volumes: policiesOf(running),
     stacks: stacks.filter(hasValidName),
     otherStacks: stacks.filter((stack) => !hasValidName(stack)).map(({ name }) => name),
-    ports: runningPorts(found.services),
+    ports: runningPorts(running.services),
   };
 }
 
@@ -79,8 +84,9 @@ function plannedNode(node: ApiNode, login: { route: SshRoute } | { failure: stri
   const { Role: role, Availability: availability, Labels } = node.Spec;
   const all = Object.entries(userLabels(Labels));
   const valid = all.filter(([key, value]) => checkLabels({ [key]: value }, '').length === 0);
-  // Pulumi takes a mapping with only this key for an encrypted value.
-  const labels = valid.length === 1 && valid[0]?.[0] === 'secure' ? [] : valid;
+  // A single label named `secure` is left out, as Pulumi takes `{ secure: … }` for an encrypted value.
+  const looksEncrypted = valid.length === 1 && valid[0]?.[0] === 'secure';
+  const labels = looksEncrypted ? [] : valid;
   return {
     name: nameOf(node),
     role,
@@ -93,6 +99,7 @@ function plannedNode(node: ApiNode, login: { route: SshRoute } | { failure: stri
   };
 }
 
+/** Returns the section `cluster`: the swarm's settings that differ from the defaults. */
 function settingsOf({ swarm, networks }: FoundSwarm): InitPlan['cluster'] {
   const { defaultAddressPools, subnetSize, dataPathPort } = cluster.echoed;
   const defaults: Record<string, unknown> = {
@@ -101,7 +108,7 @@ function settingsOf({ swarm, networks }: FoundSwarm): InitPlan['cluster'] {
     subnetSize: subnetSize.default,
     dataPathPort: dataPathPort.default,
   };
-  const found = {
+  const actual = {
     ...clusterSpecFromApi(swarm.Spec),
     defaultAddressPools: swarm.DefaultAddrPool?.length ? swarm.DefaultAddrPool : undefined,
     subnetSize: swarm.SubnetSize,
@@ -109,9 +116,9 @@ function settingsOf({ swarm, networks }: FoundSwarm): InitPlan['cluster'] {
     mtu: swarmMtu(networks),
     encryptNetworks: encryptsNetworks(swarm.Spec) || undefined,
   };
-  const isSet = ([key, value]: [string, unknown]): boolean =>
+  const differsFromDefault = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && JSON.stringify(value) !== JSON.stringify(defaults[key]);
-  return Object.fromEntries(Object.entries(found).filter(isSet));
+  return Object.fromEntries(Object.entries(actual).filter(differsFromDefault));
 }
 
 function policiesOf({ services }: FoundSwarm): VolumePolicies {

@@ -13,8 +13,11 @@ import { printable } from '../../../../core/text/printable';
 import type { FoundSwarm, InitPlan, PlannedNode } from './plan';
 import { isTakenOver } from './settings-text';
 
+/** What the report is made from. */
 export interface Findings {
+  /** All that was read from the swarm. */
   found: FoundSwarm;
+  /** What the new environment file says about the swarm. */
   plan: InitPlan;
   /** The folder of each stack, by its name. */
   folders: ReadonlyMap<string, string>;
@@ -45,19 +48,21 @@ export function reportOf(findings: Findings): string {
   return `${texts.join('')}\nNothing on the swarm was changed. \`up\` closes the swarm’s own ports to all but its nodes.`;
 }
 
+/** Returns the node's line, with the fingerprint of its host key; no line if no login has worked. */
 function loginLine({ name, route }: PlannedNode): string[] {
   if (route?.hostKey === undefined) return [];
   const through = route.jumpHost ? ` through ${route.jumpHost.host}` : '';
   return [`${name} at ${route.host}${through}: ${fingerprint(blobOf(route.hostKey))}`];
 }
 
+/** Lists what the swarm has, but the new files don't describe. */
 function unwritten({ found, plan }: Findings): string[] {
   const { services, configs, secrets, networks } = found;
-  const written = services.filter(({ Spec }) => plan.stacks.some(({ name }) => name === stackOf(Spec)));
-  const tasks = written.map(({ Spec }) => Spec.TaskTemplate);
+  const describedServices = services.filter(({ Spec }) => plan.stacks.some(({ name }) => name === stackOf(Spec)));
+  const tasks = describedServices.map(({ Spec }) => Spec.TaskTemplate);
   const usedConfigs = tasks.flatMap(({ ContainerSpec }) => ContainerSpec?.Configs ?? []).map((one) => one.ConfigName);
   const isMadeByStack = (network: FoundSwarm['networks'][number]): boolean =>
-    written.some(
+    describedServices.some(
       ({ Spec }) =>
         stackOf(Spec) === stackOf(network) && Spec.TaskTemplate.Networks?.some(({ Target }) => Target === network.Id),
     );
@@ -109,12 +114,13 @@ function beforeCommit({ plan, folders }: Findings): string[] {
 
 function beforeUp({ found, plan, owner, needsSudoPassword }: Findings): string[] {
   const nodes = plan.nodes.filter(({ isLeftOut }) => !isLeftOut);
-  // A node with a user of its own doesn't get the shared password.
+  // `ssh.sudoPassword` doesn't apply to a node with a user of its own, which therefore needs its own password.
   const withOwnUser = nodes.filter(({ route }) => route?.user !== undefined && route.user !== 'root');
   const passwords = needsSudoPassword
     ? ['ssh', ...withOwnUser.map(({ name }) => `nodes.${name}`)].map((at) => `${at}.sudoPassword`)
     : [];
-  const mark = markOf(found.swarm.Spec);
+  // A label of the swarm names the environment that has managed it, if any has: `shop/production`.
+  const currentOwner = markOf(found.swarm.Spec);
   return [
     ...passwords.map((key) => `store sudo’s password: ${commandLine('secret set', owner.environment, key)}`),
     ...nodes.flatMap(({ name, failure }) =>
@@ -124,17 +130,20 @@ function beforeUp({ found, plan, owner, needsSudoPassword }: Findings): string[]
     ),
     ...checkNodes(nodes).map(({ path, message }) => `${path}: ${message}; change that in the swarm and in the file`),
     ...plan.stacks.filter(isTakenOver).flatMap(({ unready }) => unready.map((line) => `\`up\` waits for ${line}`)),
-    ...(mark === undefined
+    ...(currentOwner === undefined
       ? []
       : [
           'an environment has managed this swarm: copy its sections hosts, backup and https to the new file, or `up` removes them',
         ]),
-    ...(mark === undefined || mark === ownerName(owner)
+    ...(currentOwner === undefined || currentOwner === ownerName(owner)
       ? []
-      : [`the swarm belongs to ${mark}; to take the swarm over, run the first \`up\` with ${takeFromHint(mark)}`]),
+      : [
+          `the swarm belongs to ${currentOwner}; to take the swarm over, run the first \`up\` with ${takeFromHint(currentOwner)}`,
+        ]),
   ];
 }
 
+/** Returns the line `title: a, b`; no line if there are no names. */
 function listed(names: readonly string[], title?: string): string[] {
   if (names.length === 0) return [];
   return [`${title === undefined ? '' : `${title}: `}${names.toSorted().join(', ')}`];

@@ -1,4 +1,7 @@
-/** Writes the settings of an environment for a running swarm. */
+/**
+ * For `init --from`: writes the plan of a running swarm as the YAML of an environment file. The text is put together
+ * line by line, as it has comments: nodes and stacks that `up` can't take over are commented out, with the reason.
+ */
 import { page } from '../../../../core/command-line';
 import { inRanges, type ServicePort } from '../../../../core/hosts/published-ports';
 import { printable } from '../../../../core/text/printable';
@@ -29,14 +32,17 @@ export function settingsText(plan: InitPlan, login: SharedLogin, folders: Readon
   return indented(indented(lines)).join('\n');
 }
 
+/**
+ * True if `up` can take the stack over as it runs. An obstacle is a reason why `up` would change its tasks, or fail.
+ */
 export function isTakenOver({ obstacles }: FoundStack): boolean {
   return obstacles.length === 0;
 }
 
 function nodeLines({ name, role, address, availability, labels, route, failure, isLeftOut }: PlannedNode): string[] {
-  const { jumpHost, host, ...reach } = route ?? {};
+  const { jumpHost, host, ...login } = route ?? {};
   const lines = [
-    ...entries({ name, role, address, host: host === address ? undefined : host, ...reach }),
+    ...entries({ name, role, address, host: host === address ? undefined : host, ...login }),
     ...section('jumpHost', jumpHost ? entries(jumpHost satisfies SshRoute) : []),
     ...entries({ availability: availability === 'active' ? undefined : availability }),
     ...section('labels', entries(labels)),
@@ -72,15 +78,17 @@ function stackLines(stack: FoundStack, folder: string): string[] {
   return isTakenOver(stack) ? lines : commented([...obstacles.map((text) => `# ${printable(text)}`), ...lines]);
 }
 
-/** A key with nothing but comments below it would have no value. */
+/** Comments out the key `stacks` too, if all stacks are: a key with only comments below it would have no value. */
 function withoutStacks(comments: readonly string[]): string[] {
   return comments.length === 0 ? [] : ['# stacks:', ...comments.map((line) => line.replace('# ', '#   '))];
 }
 
+/** Returns `key:` with the lines indented below it; nothing if there are no lines. */
 function section(key: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [`${yamlText(key)}:`, ...indented(lines)];
 }
 
+/** Returns a line `key: value` for each value that isn't undefined. */
 function entries(values: object): string[] {
   return Object.entries(values).flatMap(([key, value]: [string, unknown]) =>
     value === undefined ? [] : `${yamlText(key)}: ${valueText(value)}`,
@@ -90,7 +98,7 @@ function entries(values: object): string[] {
 function valueText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(valueText).join(', ')}]`;
   if (typeof value !== 'string') return JSON.stringify(value);
-  // IPv4 addresses and networks, and host keys.
+  // IPv4 addresses, IPv4 networks and host keys need no quotes.
   return /^(?:\d+(?:\.\d+){3}(?:\/\d+)?|[a-z][\w@.-]+ [\w+/]+=*)$/.test(value) ? value : yamlText(value);
 }
 

@@ -1,4 +1,7 @@
-/** The workflows for GitHub Actions. */
+/**
+ * The texts of the workflows for GitHub Actions that `init --ci github` writes. Each begins with a comment that says
+ * what it does.
+ */
 import { PACKAGE, page } from '../../../../core/command-line';
 import { PREVIEW_PREFIX } from '../../templates';
 import { type WorkflowSettings, canDeploy, type Stage, promotionStages, stateSecrets } from './settings';
@@ -36,6 +39,7 @@ export function gitHubFiles(settings: WorkflowSettings): Record<string, string> 
 
 const fromSecrets = (names: readonly string[]): string[] => names.map((name) => `${name}: \${{ secrets.${name} }}`);
 
+/** Returns a job's working directory and first steps: checkout, Node.js and `npm ci`. */
 function gitHubSetUp({ folder }: WorkflowSettings): string {
   return `    defaults:
       run:
@@ -87,7 +91,11 @@ ${lines(10, reviewScript('BASE'))}
 `;
 }
 
-/** Returns the rest of a job that connects to the machines. */
+/**
+ * Returns the end of a job that connects to the machines: its runner, the set-up, the SSH key, and the step that runs
+ * `script`.
+ * @param variables lines for `env` of that step
+ */
 function gitHubConnected(settings: WorkflowSettings, variables: readonly string[], script: readonly string[]): string {
   return `    # For machines in a private network, set this variable of the repository to the label of a runner there.
     runs-on: \${{ vars.SWARM_RUNNER || 'ubuntu-latest' }}
@@ -103,7 +111,10 @@ ${lines(10, [...variables, ...fromSecrets(stateSecrets(settings))])}
 `;
 }
 
-/** @param environment its name, or an expression */
+/**
+ * Returns the body of a job that runs `up`.
+ * @param environment the environment's name, or an expression of GitHub Actions that gives it
+ */
 function gitHubDeployJob(settings: WorkflowSettings, environment: string): string {
   const variables = [`ENVIRONMENT: ${environment}`, 'AGREE: ${{ inputs.agree }}'];
   return `    # Reviewers of the GitHub environment with this name have to approve the run.
@@ -138,7 +149,7 @@ ${gitHubDeployJob(settings, '${{ inputs.environment }}')}`;
 }
 
 function gitHubPromotion(settings: WorkflowSettings, stages: readonly Stage[]): string {
-  // The id of a job begins with a letter, and has no dots.
+  // GitHub requires the id of a job to begin with a letter, and to have no dots.
   const idOf = (environment: string): string => `deploy-${environment.replaceAll('.', '_')}`;
   const jobs = stages.map(({ environment, after }) => {
     const needs = after === undefined ? '' : `    needs: ${idOf(after)}\n`;

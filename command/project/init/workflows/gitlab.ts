@@ -1,4 +1,4 @@
-/** The jobs for GitLab CI. */
+/** The text of the .gitlab-ci.yml that `init --ci gitlab` writes. The comments in that text say what the jobs do. */
 import { PACKAGE, page } from '../../../../core/command-line';
 import { PREVIEW_PREFIX } from '../../templates';
 import { type WorkflowSettings, canDeploy, type Stage, promotionStages } from './settings';
@@ -24,7 +24,10 @@ export function gitLabFiles(settings: WorkflowSettings): Record<string, string> 
   return { '.gitlab-ci.yml': gitLabJobs(settings) + promotion + trial + previews };
 }
 
-/** GitLab starts the job that `on_stop` names when the merge request is merged or closed. */
+/**
+ * Returns the jobs that create and remove an environment for each merge request. GitLab starts the job that `on_stop`
+ * names when the merge request is merged or closed.
+ */
 function gitLabPreviews(template: string): string {
   const environment = `${PREVIEW_PREFIX}$CI_MERGE_REQUEST_IID`;
   const inOwnMergeRequest =
@@ -103,7 +106,11 @@ ${lines(6, TRIAL)}
 
 const ON_DEFAULT_BRANCH = '$CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH';
 
-/** The first job is manual, and must not be allowed to fail: the next one would start after its failure too. */
+/**
+ * Returns the job that deploys one environment on the way to production. The first job is started by hand, and each
+ * further one follows the job before it. The first sets `allow_failure: false`: otherwise the next job would start
+ * after its failure too.
+ */
 function gitLabPromotion({ environment, after }: Stage): string {
   const start =
     after === undefined
@@ -127,13 +134,18 @@ ${lines(6, [INSTALL_KEY, DEPLOY])}
 `;
 }
 
-/** An exit status that no command of the job has. */
+/**
+ * The exit status of a review that has passed, but couldn't post its comment. No command of the job has this status.
+ */
 const NO_COMMENT = 78;
 
-/** The comment is not in `after_script`, whose failures GitLab ignores. */
+/**
+ * Returns the script that reviews a merge request and posts the result as a comment. Posting isn't done in
+ * `after_script`, whose failures GitLab ignores.
+ */
 function gitLabReviewScript(): string[] {
   const [chooseState, review] = reviewScript('CI_MERGE_REQUEST_DIFF_BASE_SHA');
-  const missing = `[ "$status" != 0 ] || status=${NO_COMMENT}`;
+  const noteMissingComment = `[ "$status" != 0 ] || status=${NO_COMMENT}`;
   return [
     chooseState,
     `[ $# = 0 ] || echo 'This job has no secret for a shared state, so it compares the two revisions.'`,
@@ -141,15 +153,16 @@ function gitLabReviewScript(): string[] {
     `${review} || status=$?`,
     'cat review.md',
     'if [ -n "${GITLAB_TOKEN:-}" ]; then',
-    `  npx ${PACKAGE} comment review.md || ${missing}`,
+    `  npx ${PACKAGE} comment review.md || ${noteMissingComment}`,
     'elif [ "$CI_MERGE_REQUEST_SOURCE_PROJECT_ID" = "$CI_MERGE_REQUEST_PROJECT_ID" ]; then',
     `  echo 'No comment: add the CI/CD variable GITLAB_TOKEN, without "Protect variable".'`,
-    `  ${missing}`,
+    `  ${noteMissingComment}`,
     'fi',
     'exit "$status"',
   ];
 }
 
+/** Returns the review job and, if jobs can deploy, the jobs for deployment and drift. */
 function gitLabJobs(settings: WorkflowSettings): string {
   const script = (texts: readonly string[]): string => `    - |\n${lines(6, texts)}`;
   const review = `# Comments on each merge request what it changes in the swarm: ${page('teams.md#pull-requests-and-ci')}

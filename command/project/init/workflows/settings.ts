@@ -1,4 +1,4 @@
-/** What a project’s workflows depend on, and what follows from that for both CI systems. */
+/** What `init --ci` knows about a project when it writes the workflows, and the rules that GitHub and GitLab share. */
 
 export interface WorkflowSettings {
   /** Path of the project in its repository; `.` at the top. */
@@ -11,7 +11,7 @@ export interface WorkflowSettings {
   usesAws: boolean;
   /** Environments on containers, which a job brings up for each pull request. Default: none. */
   onContainers?: readonly string[];
-  /** The value of `build.from`, by the environments that have one. Default: none. */
+  /** For each environment with `build.from`, the environment that it takes its images from. Default: none. */
   origins?: Readonly<Record<string, string>>;
   /** The temporary environment of which each pull request gets a copy. It needs `backend`. Default: no previews. */
   template?: string;
@@ -36,11 +36,14 @@ export function canDeploy({ backend, environments }: WorkflowSettings): boolean 
 /** An environment on the way from a commit to production. */
 export interface Stage {
   environment: string;
-  /** Undefined for the environment that builds. */
+  /** The environment that is deployed first, and whose images this one takes. Undefined for one that builds. */
   after?: string;
 }
 
-/** Lists the environments that take images from another one or give it theirs, if jobs can reach both. */
+/**
+ * Lists the environments that `build.from` links, with those that build first: staging, then production after staging.
+ * A link only counts if jobs can reach both environments.
+ */
 export function promotionStages(settings: WorkflowSettings): Stage[] {
   if (!canDeploy(settings)) return [];
   const { environments, origins = {} } = settings;
