@@ -1,10 +1,11 @@
+/** Declares a `Backup` resource for each host of an environment, from its section `backup`. */
 import type { Host } from './hosts';
 import { replacedWith } from './machines';
 import { Backup, type BackupArgs, type FolderBackup, type Limits } from './resources';
 
 /** Backups of all machines of an environment. */
 export interface BackupSettings extends Omit<BackupArgs, 'name' | 'connection' | 'managers' | 'limits' | 'folders'> {
-  /** Folders by path, with the names of the machines that have them. Default: all have them. */
+  /** Folders to back up, by path. `nodes` names the machines that have a folder; by default, all have it. */
   folders?: Readonly<Record<string, FolderBackup & { nodes?: readonly string[] }>>;
 }
 
@@ -31,6 +32,6 @@ export function backUp(
 }
 
 function foldersOf(machine: string, { folders = {} }: BackupSettings): Record<string, FolderBackup> {
-  const own = Object.entries(folders).filter(([, { nodes = [machine] }]) => nodes.includes(machine));
-  return Object.fromEntries(own.map(([path, { nodes: _nodes, ...folder }]) => [path, folder]));
+  const onThisMachine = Object.entries(folders).filter(([, { nodes = [machine] }]) => nodes.includes(machine));
+  return Object.fromEntries(onThisMachine.map(([path, { nodes: _nodes, ...folder }]) => [path, folder]));
 }

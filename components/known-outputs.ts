@@ -1,6 +1,7 @@
 /**
- * Deals with outputs that stay unknown. A run that goes on after a failure has them for the resources that it skips, and
- * Pulumi stores them that way. One of them makes all outputs of that stack unknown to a StackReference.
+ * Deals with outputs that stay unknown even in `up`. When a run goes on after a failure, the outputs of the resources
+ * that it skips are unknown, and Pulumi stores them that way. A single such value makes all outputs of the environment
+ * unknown to a StackReference.
  */
 import * as pulumi from '@pulumi/pulumi';
 import { isRecord, mapValues } from '../core/records';
@@ -8,7 +9,7 @@ import { isRecord, mapValues } from '../core/records';
 /** Resolves to false if `apply` skips its function, as it does for an unknown value. */
 export async function isKnown(output: pulumi.Output<unknown>): Promise<boolean> {
   let hasValue = false;
-  // The answer to this question comes only after the function has run, or was skipped.
+  // `isSecret` is only used to wait: it resolves after the function has run, or was skipped.
   await pulumi.isSecret(output.apply(() => (hasValue = true)));
   return hasValue;
 }
@@ -20,7 +21,10 @@ export async function valueOr<Value>(output: pulumi.Output<Value>, fallback: Val
   return result;
 }
 
-/** Returns a value whose outputs are undefined where they would be unknown. A preview stores nothing, and keeps them. */
+/**
+ * Replaces each unknown output in a value by undefined, also inside lists and objects. In a preview, which stores
+ * nothing, the value stays as it is.
+ */
 export function withoutUnknowns<Value>(value: Value): Value {
   if (pulumi.runtime.isDryRun()) return value;
   if (pulumi.Output.isInstance(value))

@@ -20,7 +20,10 @@ export function resourceName(name: string, { namePrefix = '' }: ComponentOptions
  */
 export const ALWAYS_DELETABLE = { protect: false, retainOnDelete: false } as const;
 
-/** Options of a key whose comment names its environment: a new comment would replace the key. */
+/**
+ * Returns the options for a `KeyPair` whose comment names its environment. Changes of the comment are ignored, as they
+ * would replace the key when the environment is renamed.
+ */
 export function keepingKey(options: ComponentOptions = {}): pulumi.CustomResourceOptions {
   return { ...options, ignoreChanges: [...(options.ignoreChanges ?? []), 'comment'] };
 }

@@ -34,11 +34,11 @@ export class Host extends pulumi.ComponentResource {
   readonly resourceName: string;
   readonly machine: Machine;
   readonly engine: Engine;
-  /** The resource with settings that depend on other hosts, if there are any. */
+  /** The resource for the settings that depend on other hosts, such as /etc/hosts; undefined if there are none. */
   readonly memberSetup?: pulumi.Resource;
-  /** The resource that opens the swarm's ports in the machine's firewall, if any does. */
+  /** The same as `memberSetup` if that opens the swarm's ports in the machine's ufw or firewalld; else undefined. */
   readonly portsOpened?: pulumi.Resource;
-  /** The resource that closes the swarm's ports to strangers, if any does. */
+  /** The same as `memberSetup` if that closes the swarm's ports to all but the nodes; else undefined. */
   readonly firewall?: pulumi.Resource;
   /** The rules for published ports, if there are any. A stack that depends on it is removed before them. */
   readonly portFilter?: pulumi.Resource;
@@ -54,7 +54,8 @@ export class Host extends pulumi.ComponentResource {
     const { connection } = machine;
     const host = { name: machine.name, connection, ...(limits && { limits }) };
     const setup = new HostResource(name, { ...host, ...parts }, { ...child, dependsOn: [preflight, ...after] });
-    // A separate resource, which succeeds while this machine is down: other nodes can still be added and removed.
+    // Settings that depend on other hosts change whenever a node is added or removed. They get a separate resource,
+    // which succeeds while this machine is down, so that such a change isn't blocked.
     if (memberParts) {
       this.memberSetup = new HostResource(
         name + MEMBERS_SUFFIX,
@@ -64,7 +65,7 @@ export class Host extends pulumi.ComponentResource {
       if (memberParts.openSwarmPorts) this.portsOpened = this.memberSetup;
       if (memberParts.firewall) this.firewall = this.memberSetup;
     }
-    // Before the engine, and so before the node joins and any stack publishes a port.
+    // The port filter is set up before the engine, and so before the node joins and any stack publishes a port.
     this.portFilter =
       args.portFilter &&
       new PortFilter(name, { ...host, ...args.portFilter }, { ...child, ...ALWAYS_DELETABLE, dependsOn: setup });

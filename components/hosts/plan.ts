@@ -1,3 +1,8 @@
+/**
+ * Works out the operating system settings of each host, from those for all hosts and those of its node. They are split
+ * into two groups, which become separate resources (host.ts): `parts` only concern the host itself, and `memberParts`
+ * depend on the other hosts, the members of the swarm.
+ */
 import { FIREWALL_PACKAGE } from '../../core/hosts/firewalls';
 import { NFS_PORT } from '../../core/hosts/settings';
 import type { Machine } from '../machines';
@@ -75,13 +80,14 @@ export class HostPlan {
   }
 
   /**
-   * Returns the settings of a host. Settings that are independent of other hosts are in `parts`, also where a feature
-   * is turned off: this removes what earlier runs have set up.
+   * Returns the settings of a host. A feature that depends on other hosts is in `memberParts` while it is on. While it
+   * is off, it is in `parts` with an empty value, such as `sshKeys: []`, which removes what earlier runs have set up.
    */
   of({ name }: Machine, own: OwnSettings = {}): HostSetup {
     const { entries = false, kernelModules = [], sysctl = {}, registryAuthorities = {}, firewall } = this.settings;
     const { openSwarmPorts } = this.settings;
     const isServer = this.isServer(name);
+    // The NFS settings are among `memberParts` only on the server, whose exports depend on the other hosts.
     const folders = { nfs: this.sharedFolders(name) };
     const memberParts: HostParts = {
       ...(entries && { entries }),
@@ -108,16 +114,19 @@ export class HostPlan {
     };
   }
 
-  /** Returns true if the host exports the folders that the others mount. */
+  /** True if the host is the NFS server, which exports the folders that the others mount. */
   isServer(name: string): boolean {
     return this.settings.nfs?.server === name;
   }
 
-  private packagesOf(name: string, { packages: more = [], dockerDisk: disk, portFilter }: OwnSettings): string[] {
-    const { packages: all = [], nfs, firewall } = this.settings;
+  private packagesOf(
+    name: string,
+    { packages: hostPackages = [], dockerDisk: disk, portFilter }: OwnSettings,
+  ): string[] {
+    const { packages: commonPackages = [], nfs, firewall } = this.settings;
     const names = [
-      ...all,
-      ...more,
+      ...commonPackages,
+      ...hostPackages,
       ...(disk ? dockerDiskPackages(disk) : []),
       ...(nfs ? nfsPackages(nfs, name) : []),
       ...((firewall ?? portFilter) ? [FIREWALL_PACKAGE] : []),
@@ -154,6 +163,7 @@ function userKey(user: string, environment: string, options?: ComponentOptions):
   return { user, publicKey, privateKey };
 }
 
+/** Each entry has the package's names for apt and for dnf, separated by a space. */
 const NFS_PACKAGES = { client: 'nfs-common nfs-utils', server: 'nfs-kernel-server nfs-utils' };
 
 /** Returns the packages that a host needs to export or mount folders, if it does. */
@@ -163,7 +173,7 @@ export function nfsPackages(settings: NfsSettings, name: string): string[] {
   return [...(isServer ? [NFS_PACKAGES.server] : []), ...(isClient ? [NFS_PACKAGES.client] : [])];
 }
 
-/** Returns the packages that create the volume and its file system. */
+/** Returns the packages that create the LVM volume for Docker's disk, and its file system. */
 function dockerDiskPackages({ filesystem }: DockerDisk): string[] {
   return ['lvm2', filesystem === 'xfs' ? 'xfsprogs' : 'e2fsprogs'];
 }

@@ -27,32 +27,40 @@ export interface PrepareArgs extends Pick<HostArgs, 'preflight' | 'engine' | 'ma
 export function prepareHosts<M extends Unprepared>(
   environment: string,
   machines: readonly M[],
-  { settings = {}, files, after: ofAll = [], ...shared }: PrepareArgs,
+  { settings = {}, files, after: commonDependencies = [], ...shared }: PrepareArgs,
   options?: ComponentOptions,
 ): (M & { host: Host })[] {
   const all = machines.map(({ machine }) => machine);
   const plan = new HostPlan(environment, settings, files, options);
   const declared = declareMachines(shared.preflight, all);
-  const make = ({ name, machine, ...own }: Unprepared, after: HostArgs['after'] = []): Host =>
-    new Host(name, { machine, ...shared, after: [declared, ...ofAll, ...after], ...plan.of(machine, own) }, options);
+  const createHost = ({ name, machine, ...own }: Unprepared, after: HostArgs['after'] = []): Host =>
+    new Host(
+      name,
+      { machine, ...shared, after: [declared, ...commonDependencies, ...after], ...plan.of(machine, own) },
+      options,
+    );
   const server = machines.find(({ name }) => plan.isServer(name));
-  const serverHost = server && make(server);
-  const after = serverHost?.memberSetup && [serverHost.memberSetup];
-  return machines.map((one) => ({ ...one, host: serverHost && one === server ? serverHost : make(one, after) }));
+  const serverHost = server && createHost(server);
+  // The server's `memberSetup` exports the folders.
+  const afterServer = serverHost?.memberSetup && [serverHost.memberSetup];
+  return machines.map((entry) => {
+    const host = serverHost && entry === server ? serverHost : createHost(entry, afterServer);
+    return { ...entry, host };
+  });
 }
 
 /**
- * Tells the provider which machines there are, as hosts need to know each other: with `--target`, Pulumi asks it nothing
- * about the preflight, from which it knows them otherwise.
- * @returns the preflight, once that is done: for hosts to depend on
+ * Tells the provider which machines there are, as hosts need to know each other. The provider usually learns that from
+ * the preflight, but with `--target`, Pulumi doesn't call it for that resource.
+ * @returns the preflight, once the provider has been told. Hosts depend on this promise, and so wait for the call.
  */
 async function declareMachines(preflight: Preflight, machines: readonly Machine[]): Promise<Preflight> {
   if (pulumi.runtime.isDryRun()) return preflight;
-  const reached = machines.map(({ name, connection: { host, port, hostKey } }) => {
+  const connections = machines.map(({ name, connection: { host, port, hostKey } }) => {
     return { name, connection: { host, port, hostKey } };
   });
-  const args = { machines: reached, found: preflight.found };
-  // If one of the outputs fails, `invoke` would print that error once more, with a stack trace.
+  const args = { machines: connections, found: preflight.found };
+  // Wait for the outputs first: if one of them fails, `invoke` would print that error once more, with a stack trace.
   await isKnown(pulumi.output(args));
   await pulumi.runtime.invoke('swarm:index:tellMachines', args, { parent: preflight });
   return preflight;

@@ -21,9 +21,10 @@ export function runPreflight<C extends Candidate>(
   options?: ComponentOptions,
 ): { preflight: Preflight; machines: (C & { machine: Machine })[] } {
   const preflight = new Preflight(environment, { machines: candidates.map(preflightMachine), ...demands }, options);
-  const machines = candidates.map((one) => {
-    const { machine } = one;
-    return { ...one, machine: 'settle' in machine ? machine.settle(preflight) : machine };
+  const machines = candidates.map((candidate) => {
+    const { machine } = candidate;
+    // Only a machine that gets its final address from or after the preflight has `settle`.
+    return { ...candidate, machine: 'settle' in machine ? machine.settle(preflight) : machine };
   });
   return { preflight, machines };
 }
@@ -32,6 +33,7 @@ export function runPreflight<C extends Candidate>(
 function preflightMachine({ role, machine }: Candidate): PreflightMachine {
   const { name, address, connection, firstContactTries } = machine;
   const comesTo = 'comesTo' in machine ? machine.comesTo : undefined;
-  const patient = firstContactTries === undefined ? connection : { ...connection, dialErrorLimit: firstContactTries };
-  return { name, address, role, connection: patient, comesTo };
+  const withEnoughTries =
+    firstContactTries === undefined ? connection : { ...connection, dialErrorLimit: firstContactTries };
+  return { name, address, role, connection: withEnoughTries, comesTo };
 }

@@ -50,7 +50,7 @@ export class ImageBuilder extends pulumi.ComponentResource {
       {
         host: dockerHost({ connection }),
         sshOpts: pulumi
-          .all([loginOf(connection), write(this.files, connection, folder)])
+          .all([loginOf(connection), writeSshFiles(this.files, connection, folder)])
           .apply(([login]) => sshOptions(login, folder)),
         // Previews must work without the machine.
         disableDockerDaemonCheck: true,
@@ -61,20 +61,21 @@ export class ImageBuilder extends pulumi.ComponentResource {
     this.registerOutputs({});
   }
 
-  /** Checks that the user may run docker, right after the engine is installed. Not needed for root. */
+  /** Checks that a user with sudo may run docker without it, right after the engine is installed. */
   private checkLogin(name: string): pulumi.Resource[] {
     const { engine, machine } = this.host;
     if (!machine.connection.sudo) return [];
-    const itself = { ...machine.connection, sudo: false, sudoPassword: undefined };
+    const withoutSudo = { ...machine.connection, sudo: false, sudoPassword: undefined };
     const script = joinScripts(machine.name, [{ script: mayUseDocker }]);
     return [
       scriptResource(
         `${name}-login`,
-        { name: machine.name, connection: itself, script },
+        { name: machine.name, connection: withoutSudo, script },
         {
           parent: this,
           dependsOn: engine,
-          // Every change would run it again, and fail while the machine is stopped.
+          // If the machine's address changes at each stop, the check would run again then, and fail while the machine
+          // is stopped. So its changes are ignored.
           ...(machine.mayMove ? { ignoreChanges: ['connection', 'create', 'stdin'] } : replacedWith(machine)),
         },
       ),
@@ -83,22 +84,22 @@ export class ImageBuilder extends pulumi.ComponentResource {
 }
 
 /** Returns the login without its keys, which would make the whole value secret. */
-function loginOf({ proxy, ...own }: ConnectionArgs): pulumi.Output<SshLogin> {
-  const proof = ({ privateKey, privateKeyFile, agentSocketPath }: ConnectionArgs) => ({
+function loginOf({ proxy, ...machine }: ConnectionArgs): pulumi.Output<SshLogin> {
+  const authenticationOf = ({ privateKey, privateKeyFile, agentSocketPath }: ConnectionArgs) => ({
     hasKey: privateKey !== undefined,
     privateKeyFile,
     agentSocketPath,
   });
   const { host, port, user } = proxy ?? {};
   return pulumi.output({
-    client: own.client,
-    ...proof(own),
-    ...(proxy && { proxy: { ...proof(proxy), host: host ?? '', port, user } }),
+    client: machine.client,
+    ...authenticationOf(machine),
+    ...(proxy && { proxy: { ...authenticationOf(proxy), host: host ?? '', port, user } }),
   });
 }
 
 /** Writes the files for `ssh`. Does nothing in a preview, which doesn't connect to machines. */
-function write(files: FilesForRun, connection: ConnectionArgs, folder: string): pulumi.Output<void> {
+function writeSshFiles(files: FilesForRun, connection: ConnectionArgs, folder: string): pulumi.Output<void> {
   if (pulumi.runtime.isDryRun()) return pulumi.output(undefined);
   const written = pulumi.output(connection).apply((known) => {
     files.write(sshFiles(known, folder));

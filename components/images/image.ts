@@ -1,3 +1,7 @@
+/**
+ * The component for an image that is pushed to a registry. The official plugin `docker` builds and pushes it, on the
+ * engine of a node (builder.ts). Images without a registry are in on-nodes.ts.
+ */
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
@@ -39,7 +43,7 @@ export interface ImageArgs {
   extraHosts?: string[];
   /** Any text; with another one, the image is built again. Default: none. */
   rebuild?: string;
-  /** Images to build first, by the name that the Dockerfile has for them. Default: none. */
+  /** Base images to build first, by the name that the Dockerfile has for them. Default: none. */
   builtOn?: Readonly<Record<string, Image>>;
   /** Default: the login that this computer's docker command has stored for the registry, if any. */
   login?: RegistryLoginArgs;
@@ -51,13 +55,14 @@ export class Image extends pulumi.ComponentResource {
   readonly reference: pulumi.Output<string>;
   /** Repository, and the tag that is made from the content. */
   private readonly imageName: string;
-  /** What is pushed for each platform. */
-  private readonly parts = new Map<string, { imageName: string; resource: DockerImage }>();
+  /** The pushed image of each platform, for the images that are built on this one. */
+  private readonly byPlatform = new Map<string, { imageName: string; resource: DockerImage }>();
 
   /** @throws RunError if the context can't be read */
   constructor(image: string, args: ImageArgs, options?: ComponentOptions) {
     const name = resourceName(image, options);
-    // As in ComposeStack: dependencies must outlive the resources inside the component.
+    // The resources inside get the dependencies. If the component had them, Pulumi could delete a dependency before
+    // those resources.
     const { dependsOn, ...rest } = options ?? {};
     super('swarm:images:Image', name, {}, rest);
     const tag = tagOf(image, { ...args, bases: args.builtOn && mapValues(args.builtOn, (base) => base.imageName) });
@@ -68,14 +73,16 @@ export class Image extends pulumi.ComponentResource {
     if (only && others.length === 0 && args.tag === undefined) {
       this.reference = this.build(name, target, only, { dependsOn });
     } else {
-      const parts = platforms.map((part) => {
-        const suffix = part[0].replace('linux/', '').replaceAll('/', '-');
-        const partOf = { ...target, imageName: `${target.imageName}-${suffix}` };
-        return this.build(`${name}-${suffix}`, partOf, part, { dependsOn });
+      // Each platform is pushed under a tag of its own, such as `<tag>-arm64`. An index then gets the final tag.
+      const references = platforms.map(([platform, builder]) => {
+        const suffix = platform.replace('linux/', '').replaceAll('/', '-');
+        const forPlatform = { ...target, imageName: `${target.imageName}-${suffix}` };
+        return this.build(`${name}-${suffix}`, forPlatform, [platform, builder], { dependsOn });
       });
-      this.reference = this.combine(name, { ...args, imageName: `${args.repository}:${args.tag ?? tag}` }, parts);
+      this.reference = this.combine(name, { ...args, imageName: `${args.repository}:${args.tag ?? tag}` }, references);
     }
-    // An environment that promotes the image reads these from the state: the reference may have a tag of the user's.
+    // An environment with `build.from` reads `imageName` and `options` from the state, to find the image with the same
+    // content. `reference` wouldn't do, as it may have a tag of the user's.
     const built = buildOptionsOf(args, Object.keys(args.platforms));
     this.registerOutputs({ reference: this.reference, imageName: this.imageName, options: built });
   }
@@ -86,9 +93,9 @@ export class Image extends pulumi.ComponentResource {
     [platform, { provider, ready }]: [string, ImageBuilder],
     options: pulumi.CustomResourceOptions,
   ): pulumi.Output<string> {
-    const bases = mapValues(builtOn, ({ parts, imageName: base }) => {
-      const part = parts.get(platform);
-      if (part) return part;
+    const bases = mapValues(builtOn, ({ byPlatform, imageName: base }) => {
+      const pushedBase = byPlatform.get(platform);
+      if (pushedBase) return pushedBase;
       throw new pulumi.RunError(
         `image ${name}: its base ${base} isn’t built for ${platform}; give both the same platform`,
       );
@@ -114,23 +121,24 @@ export class Image extends pulumi.ComponentResource {
       },
       pulumi.mergeOptions({ parent: this, provider, dependsOn }, options),
     );
-    this.parts.set(platform, { imageName, resource });
+    this.byPlatform.set(platform, { imageName, resource });
     return resource.repoDigest.apply((pushed) => withDigest(imageName, pushed));
   }
 
   /**
-   * Combines the images of all platforms, as the plugin builds one platform at a time and detects changes by the tag.
+   * Pushes an index of the images of all platforms, by a script on a builder. The plugin can't do that: it builds one
+   * platform at a time, and detects changes by the tag.
    */
   private combine(
     name: string,
     { imageName, platforms, login }: Target,
-    parts: pulumi.Output<string>[],
+    references: pulumi.Output<string>[],
   ): pulumi.Output<string> {
     const [builder] = Object.values(platforms);
     if (!builder) throw new pulumi.RunError(`image ${name}: no platform is set; add one to platforms`);
     const { connection, name: machine } = builder.host.machine;
     const script = pulumi
-      .all([pulumi.all(parts), login?.username, login?.password])
+      .all([pulumi.all(references), login?.username, login?.password])
       .apply(([images, username, password]) => {
         const variables = { REFERENCE: imageName, IMAGES: images.join('\n') };
         const loginVariables = { USERNAME: username ?? '', PASSWORD: password ?? '' };
@@ -153,7 +161,11 @@ export function tagOf(name: string, image: ImageSource & { platforms?: object })
   }
 }
 
-/** @param pushed text that ends with `@sha256:…`; undefined for a new image that the run excludes, with its stacks */
+/**
+ * Returns `repository:tag@sha256:…`.
+ * @param pushed text that ends with `@sha256:…`. It is undefined for a new image that the run excludes together with
+ * its stacks; the name then gets no digest.
+ */
 function withDigest(imageName: string, pushed: string | undefined): string {
   if (pushed === undefined) return imageName;
   const digest = /@sha256:[0-9a-f]{64}$/.exec(pushed)?.[0];
@@ -163,9 +175,12 @@ function withDigest(imageName: string, pushed: string | undefined): string {
 }
 
 /**
- * Returns the path of the Dockerfile for the plugin `docker`, which hashes and packs a context by itself. If it would take
- * withheld files along, this is a link with an ignore file of its own: the plugin prefers `<path>.dockerignore`, and then
- * follows the link. With built bases, it is a copy that names them.
+ * Returns the path of the Dockerfile to give to the plugin `docker`. Usually that is the original, with two exceptions
+ * in `.state/dockerfiles`:
+ * - The plugin hashes and packs the context by itself. If it would include files that no build may get, such as the
+ *   state, the path is a link to the Dockerfile, with a stricter ignore file beside it. The plugin prefers
+ *   `<path>.dockerignore`, and then follows the link.
+ * - If the image is built on other built images, the path is a copy of the Dockerfile that has their full names.
  * Sources: pulumi/pulumi-docker, provider/image.go; docker/cli, getDockerfileRelPath.
  */
 export function dockerfileForPlugin(
@@ -174,24 +189,25 @@ export function dockerfileForPlugin(
   { args = {}, bases = {} }: Pick<ImageSource, 'args' | 'bases'> = {},
 ): string {
   const original = dockerfilePath(context, dockerfile);
-  const text = Object.keys(bases).length === 0 ? undefined : withImages(requireText(original), args, bases);
-  const rules = stricterRules(context, dockerfile) ?? (text && readRules(context, dockerfile));
+  const rewritten = Object.keys(bases).length === 0 ? undefined : withImages(requireText(original), args, bases);
+  // A copy needs an ignore file beside it in any case, so it gets the context's rules if no stricter ones are needed.
+  const rules = stricterRules(context, dockerfile) ?? (rewritten && readRules(context, dockerfile));
   if (rules === undefined) return original;
   // The path is an input of the image, so it has to be the same in every checkout.
   const name = createHash('sha256')
-    .update(`${context}\0${dockerfile}${text ?? ''}`)
+    .update(`${context}\0${dockerfile}${rewritten ?? ''}`)
     .digest('hex')
     .slice(0, 12);
-  const link = path.posix.join(STATE_FOLDER, 'dockerfiles', name);
-  const place = path.resolve(process.cwd(), link);
+  const relativePath = path.posix.join(STATE_FOLDER, 'dockerfiles', name);
+  const absolutePath = path.resolve(process.cwd(), relativePath);
   makeStateFolder(process.cwd());
-  fs.mkdirSync(path.dirname(place), { recursive: true, mode: 0o700 });
-  // Another run may be reading both, and must never find the link without its rules.
-  const partial = `${place}.${process.pid}`;
-  fs.writeFileSync(partial, rules);
-  fs.renameSync(partial, `${place}.dockerignore`);
-  if (text === undefined) fs.symlinkSync(path.resolve(process.cwd(), original), partial);
-  else fs.writeFileSync(partial, text);
-  fs.renameSync(partial, place);
-  return link;
+  fs.mkdirSync(path.dirname(absolutePath), { recursive: true, mode: 0o700 });
+  // Another run may be reading both files. So each is written atomically, and the ignore file comes first.
+  const temporary = `${absolutePath}.${process.pid}`;
+  fs.writeFileSync(temporary, rules);
+  fs.renameSync(temporary, `${absolutePath}.dockerignore`);
+  if (rewritten === undefined) fs.symlinkSync(path.resolve(process.cwd(), original), temporary);
+  else fs.writeFileSync(temporary, rewritten);
+  fs.renameSync(temporary, absolutePath);
+  return relativePath;
 }

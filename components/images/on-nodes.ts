@@ -1,4 +1,7 @@
-/** Images without a registry: one node of each architecture builds them, and the others get a copy. */
+/**
+ * Declares the images that need no registry, as one `NodeImage` resource for each image and host. The provider builds
+ * an image on one node of each architecture, and copies it to the others.
+ */
 import type * as pulumi from '@pulumi/pulumi';
 import { mapValues } from '../../core/records';
 import { replacedWith } from '../machines';
@@ -23,17 +26,18 @@ export interface OnNodesSettings {
 export interface ImageOrigin {
   /** Name of the environment. */
   environment: string;
-  /** Of the image in that environment. */
+  /** The image's repository in that environment. */
   repository: string;
 }
 
+/** An image as the environment declares it. */
 export interface NodeImageSource extends OnNodesSettings, Omit<ImageArgs, 'platforms' | 'tag' | 'login' | 'builtOn'> {
   name: string;
-  /** Names of other sources, by the name that the Dockerfile has for their images. Default: none. */
+  /** Its bases among the declared images: the name in the Dockerfile, and the declared name. Default: none. */
   builtOn?: Readonly<Record<string, string>>;
   /** Names of the nodes that build, by platform. Default: a manager, if the platform has one. */
   platforms?: Readonly<Record<string, string>>;
-  /** Default: the image is built here. */
+  /** The environment to take the image from (`build.from`). Default: this environment builds it. */
   from?: ImageOrigin;
 }
 
@@ -42,6 +46,7 @@ export interface ImageOnNodes {
   name: string;
   /** Names of the images that a host needs first. */
   builtOn: readonly string[];
+  /** What has to exist before any host gets the image, such as the engines of its builders. */
   after: readonly pulumi.Resource[];
   inputs: Omit<NodeImageArgs, 'name' | 'connection'>;
 }
@@ -49,6 +54,7 @@ export interface ImageOnNodes {
 export interface BuiltOnNodes {
   /** Repository and tag, by name of the image. Without a digest, which only a registry gives. */
   references: ReadonlyMap<string, string>;
+  /** The resources that bring the images to each host. */
   builds: ReadonlyMap<ImageHost, readonly NodeImage[]>;
 }
 
@@ -111,20 +117,21 @@ export function buildOnNodes<Host extends ImageHost>(
     const { name, connection, madeBy } = host.machine;
     const { namePrefix, ...given } = optionsOn(host);
     const options = { ...given, deletedWith: madeBy, ...replacedWith(host.machine), ...ALWAYS_DELETABLE };
-    const made = new Map<string, NodeImage>();
+    const resources = new Map<string, NodeImage>();
     for (const image of [...images, ...promoted]) {
-      const dependsOn = [host.engine, ...image.after, ...image.builtOn.flatMap((base) => made.get(base) ?? [])];
+      const dependsOn = [host.engine, ...image.after, ...image.builtOn.flatMap((base) => resources.get(base) ?? [])];
       const inputs = { ...image.inputs, name, connection };
-      made.set(
+      resources.set(
         image.name,
         new NodeImage(resourceName(`${name}/${image.name}`, { namePrefix }), inputs, { ...options, dependsOn }),
       );
     }
-    return [...made.values()];
+    return [...resources.values()];
   };
   return { references, builds: new Map(hosts.map((host) => [host, bringTo(host)])) };
 }
 
+/** Sorts the images so that each comes after the images that it is built on. */
 export function basesFirst(sources: readonly NodeImageSource[]): NodeImageSource[] {
   const ordered = new Set<NodeImageSource>();
   const add = (source: NodeImageSource): void => {

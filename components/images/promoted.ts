@@ -1,4 +1,8 @@
-/** Images that are taken from another environment, and never built. */
+/**
+ * Promotion: with `build.from`, an environment builds no image, but takes the one that another environment, its origin,
+ * has released from the same sources. So production runs exactly what staging has tested. This file computes the tag
+ * that the origin has given the image, and declares the resource that looks for it there.
+ */
 import type * as pulumi from '@pulumi/pulumi';
 import { buildOptionsOf } from '../../core/docker/build/image-source';
 import { promotedName } from '../../core/docker/build/promoted-name';
@@ -18,9 +22,9 @@ export interface Promotion {
 }
 
 interface Surroundings {
-  /** Those of the nodes, such as `amd64`. */
+  /** The architectures of the nodes, such as `amd64`. */
   architectures: pulumi.Input<string[]>;
-  /** Names of the sources that stacks run. No release has tested any other, and no service needs it. */
+  /** Names of the images that stacks run. No other is promoted: no release has tested it, and no service needs it. */
   used: readonly string[];
   registries: Record<string, RegistryLoginArgs>;
   limits?: Limits;
@@ -37,6 +41,7 @@ export function promoteImages(
   options: ComponentOptions,
 ): Map<string, Promotion> {
   const promotions = new Map<string, Promotion>();
+  // The name of each image in its origin, also of an unused one: an image's tag depends on the names of its bases.
   const originalNames = new Map<string, string>();
   for (const source of basesFirst(sources)) {
     const { name, repository, context, from } = source;
@@ -59,7 +64,7 @@ export function promoteImages(
       { parent: options.parent, provider: options.provider, ...ALWAYS_DELETABLE },
     );
     if (!isBuiltOnNodes(image)) {
-      // A run that excludes a new image, with its stacks, gets no output.
+      // The output is undefined in a run that excludes a new image together with its stacks.
       promotions.set(name, { resource, reference: resource.reference.apply((known?: string) => known ?? image) });
       continue;
     }
@@ -70,7 +75,10 @@ export function promoteImages(
   return promotions;
 }
 
-/** Returns what the origin makes the tag from. Only the tag of a pushed image depends on the platforms of its builders. */
+/**
+ * Returns the settings from which the origin has computed the tag. The builders' platforms only count for an image that
+ * the origin pushes to a registry.
+ */
 function asInOrigin(
   source: NodeImageSource,
   from: ImageOrigin,

@@ -1,4 +1,6 @@
-/** Runs the scripts of a build for a registry on a node. */
+/**
+ * Runs the scripts that an image for a registry needs on its builder: the check of the login, and the push of an index.
+ */
 import { remote } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
 import { usesOpenSsh } from '../../core/ssh/connection';
@@ -9,7 +11,10 @@ import { Script, withSecrets, type ConnectionArgs, type ScriptArgs } from '../re
 /** Long enough to pull and push the manifests of an image over a slow line. */
 const LIMIT_SECONDS = 1800;
 
-/** Returns the resource that runs a bash script on a machine: a command, unless its plugin can't log in there. */
+/**
+ * Returns the resource that runs a bash script on a machine. That is a `remote.Command` of the official plugin
+ * `command`, or our own `Script` if the login needs OpenSSH or a key file, which the plugin doesn't support.
+ */
 export function scriptResource(
   name: string,
   args: Omit<ScriptArgs, 'limits'>,
@@ -44,8 +49,9 @@ function commandOf(machine: ConnectionArgs, script: pulumi.Input<string>): remot
 }
 
 /**
- * Returns a connection for the plugins `command` and `docker`. They would take the empty host of a stopped machine for
- * this computer, so it gets a name that never resolves (RFC 6761).
+ * Returns a connection for the plugins `command` and `docker`. A created machine, which has an `instanceId`, may have
+ * an empty host while it is stopped. The plugins would take that for this computer, so they get a name that never
+ * resolves (RFC 6761).
  */
 export function forOtherPlugins({ instanceId, ...connection }: ConnectionArgs): Omit<ConnectionArgs, 'instanceId'> {
   if (instanceId === undefined) return connection;

@@ -1,4 +1,7 @@
-/** Options that make the program `ssh` connect in the same way as the provider does. */
+/**
+ * The official plugin `docker` reaches a builder with this computer's program `ssh`. These options and files make that
+ * program connect in the same way as our provider does.
+ */
 import { DEFAULT_PORT, DEFAULT_USER, type Connection, usesOpenSsh } from '../../core/ssh/connection';
 import {
   asArguments,
@@ -11,13 +14,13 @@ import {
 import { quote } from '../../core/ssh/shell';
 
 /** How a login is authenticated: with a key, or with an agent. */
-interface Proof extends Pick<Connection, 'privateKeyFile' | 'agentSocketPath'> {
+interface Authentication extends Pick<Connection, 'privateKeyFile' | 'agentSocketPath'> {
   hasKey: boolean;
 }
 
-export interface SshLogin extends Proof, Pick<Connection, 'client'> {
+export interface SshLogin extends Authentication, Pick<Connection, 'client'> {
   /** Jump host. */
-  proxy?: Proof & Pick<Connection, 'host' | 'port' | 'user'>;
+  proxy?: Authentication & Pick<Connection, 'host' | 'port' | 'user'>;
 }
 
 /**
@@ -27,15 +30,15 @@ export interface SshLogin extends Proof, Pick<Connection, 'client'> {
  */
 export function sshOptions({ proxy, ...login }: SshLogin, folder: string): string[] {
   const optionsOf = usesOpenSsh(login) ? withConfiguration : withoutConfiguration;
-  const own = optionsOf(login, filesIn(folder).machine);
-  if (!proxy) return own;
+  const machineOptions = optionsOf(login, filesIn(folder).machine);
+  if (!proxy) return machineOptions;
   const { host, user = DEFAULT_USER, port = DEFAULT_PORT } = proxy;
-  const place = usesOpenSsh(login)
+  const jumpArguments = usesOpenSsh(login)
     ? ['-W', '[%h]:%p', ...destination(proxy)]
     : ['-l', user, '-p', String(port), '-W', '[%h]:%p', host];
   // ProxyJump would ignore these options for the connection to the jump host.
-  const command = ['ssh', ...optionsOf(proxy, filesIn(folder).jumpHost), ...place].map(quote).join(' ');
-  return [...own, '-o', `ProxyCommand=${command}`];
+  const command = ['ssh', ...optionsOf(proxy, filesIn(folder).jumpHost), ...jumpArguments].map(quote).join(' ');
+  return [...machineOptions, '-o', `ProxyCommand=${command}`];
 }
 
 /** Returns the contents, by path, of the files that the options refer to, including private keys. */
@@ -57,10 +60,11 @@ function filesIn(folder: string): { machine: Files; jumpHost: Files } {
   return { machine: named('machine'), jumpHost: named('jump-host') };
 }
 
-function withoutConfiguration(proof: Proof, files: Files): string[] {
-  const { agentSocketPath, privateKeyFile } = proof;
+/** Returns the options that match the provider's built-in SSH client, which ignores ~/.ssh/config. */
+function withoutConfiguration(authentication: Authentication, files: Files): string[] {
+  const { agentSocketPath, privateKeyFile } = authentication;
   const options = [
-    ...commonOptions(proof, files),
+    ...commonOptions(authentication, files),
     `IdentityAgent=${agentSocketPath ?? 'none'}`,
     // Ignores the keys in the user's ~/.ssh, and the other keys of an agent.
     ...(agentSocketPath === undefined || privateKeyFile !== undefined ? ['IdentitiesOnly=yes'] : []),
@@ -68,20 +72,21 @@ function withoutConfiguration(proof: Proof, files: Files): string[] {
   return ['-F', 'none', ...asArguments(options)];
 }
 
-function withConfiguration(proof: Proof, files: Files): string[] {
-  const { hasKey, agentSocketPath, privateKeyFile } = proof;
+/** Returns the options for `client: openssh`, where ~/.ssh/config applies. */
+function withConfiguration(authentication: Authentication, files: Files): string[] {
+  const { hasKey, agentSocketPath, privateKeyFile } = authentication;
   return asArguments([
-    ...commonOptions(proof, files),
+    ...commonOptions(authentication, files),
     ...(agentSocketPath === undefined ? [] : [`IdentityAgent=${pathValue(agentSocketPath)}`]),
     ...(hasKey || privateKeyFile !== undefined ? ['IdentitiesOnly=yes'] : []),
     ...NO_OTHER_TRUST,
     ...NO_EXTRAS,
-    // A login that the user has open was not checked against the pinned key.
+    // Don't reuse a connection that the user has open: it wasn't checked against the recorded host key.
     'ControlPath=none',
   ]);
 }
 
-function commonOptions({ hasKey, privateKeyFile }: Proof, { knownHosts, key }: Files): string[] {
+function commonOptions({ hasKey, privateKeyFile }: Authentication, { knownHosts, key }: Files): string[] {
   const keyFile = hasKey ? key : privateKeyFile && pathValue(privateKeyFile);
   return ['BatchMode=yes', ...trustOnly(knownHosts), ...(keyFile ? [`IdentityFile=${keyFile}`] : [])];
 }

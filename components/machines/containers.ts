@@ -1,3 +1,7 @@
+/**
+ * Machines of the kind `containers`, for a swarm in this computer's Docker. The script `containers` beside this file,
+ * in the folder of that name, creates and deletes them; the components run it through the plugin `command`.
+ */
 import { createHash } from 'node:crypto';
 import { local } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
@@ -8,7 +12,10 @@ import { commandsFor, scriptCommand } from './script';
 
 const SCRIPT = 'components/machines/containers/containers';
 
-/** macOS has no other loopback address, and doesn't reach the addresses of containers. */
+/**
+ * All machines are reached through ports on this address: macOS has no other loopback address, and doesn't reach the
+ * addresses of containers.
+ */
 const LOOPBACK = '127.0.0.1';
 
 export interface ContainerGroupArgs {
@@ -18,7 +25,7 @@ export interface ContainerGroupArgs {
   portOffset?: number;
 }
 
-/** What containers as machines share on this computer's Docker engine: their image, network, login and forwarded ports. */
+/** What the containers of an environment share in this computer's Docker: image, network, login and forwarded ports. */
 export class ContainerGroup extends pulumi.ComponentResource {
   /** Name of the network in Docker, and the beginning of the names of containers and volumes. */
   readonly dockerName: pulumi.Output<string>;
@@ -74,8 +81,8 @@ export interface ContainerMachineArgs {
 }
 
 /**
- * A privileged container with systemd, an SSH server and Docker, on this computer's engine. The program generates its host
- * key and installs it before the first start, so that even the first connection is verified.
+ * A privileged container with systemd, an SSH server and Docker, on this computer's engine. The program generates its
+ * host key and installs it before the first start, so that even the first connection is verified.
  */
 export class ContainerMachine extends pulumi.ComponentResource implements Machine {
   readonly address: pulumi.Output<string>;
@@ -102,7 +109,7 @@ export class ContainerMachine extends pulumi.ComponentResource implements Machin
       },
       { parent: this, deleteBeforeReplace: true },
     );
-    // A plugin may mark the output as secret, because the input is.
+    // A plugin may mark the output as secret, because the input is. But it only has addresses and an id.
     const printed = pulumi.unsecret(machine.stdout).apply(readPrinted);
     this.address = printed.address;
     this.openPorts = group.args.ports;

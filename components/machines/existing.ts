@@ -42,21 +42,26 @@ export class ExistingMachine extends pulumi.ComponentResource implements Unsettl
   ) {
     super('swarm:machines:Existing', resourceName(name, options), {}, options);
     this.resourceName = resourceName(name, options);
-    // Such an address comes from a machine that another resource may just have created.
+    // If the address is an output, another resource may just have created the machine, which is then still booting.
     if (isDeferred(connection.host)) this.firstContactTries = BOOTING_TRIES;
-    const pinned = this.pinned(connection, knownHostKeys);
-    const isGivenAddress = network !== undefined && address !== undefined;
+    const verified = this.withHostKey(connection, knownHostKeys);
+    const getsStaticAddress = network !== undefined && address !== undefined;
     this.address = address;
     this.network = network;
-    this.endpoint = isGivenAddress ? address : connection.host;
-    this.connection = { ...pinned, host: this.endpoint };
-    if (isGivenAddress) {
+    this.endpoint = getsStaticAddress ? address : connection.host;
+    this.connection = { ...verified, host: this.endpoint };
+    if (getsStaticAddress) {
+      // Until the machine has its static address, it is reached at `connection.host`.
       const foundAt = connection.host === address ? undefined : connection.host;
       this.comesTo = { prefixLength: network.prefixLength, foundAt };
     }
     this.registerOutputs({ address });
   }
 
+  /**
+   * Returns the machine with its final address: the given one, or the one that the preflight has detected. With
+   * `network`, the address is first configured on the machine, and the returned connection waits for that.
+   */
   settle(preflight: Preflight): Machine {
     const { name, endpoint, connection, network, address, comesTo } = this;
     if (!network || address === undefined) {
@@ -67,12 +72,13 @@ export class ExistingMachine extends pulumi.ComponentResource implements Unsettl
     return { name, endpoint, address, connection: { ...connection, host: settled.address } };
   }
 
-  private pinned(connection: ConnectionArgs, known: readonly string[] | undefined): ConnectionArgs {
+  /** Returns the connection with a host key. If it has none, a `HostKey` resource records one on first contact. */
+  private withHostKey(connection: ConnectionArgs, known: readonly string[] | undefined): ConnectionArgs {
     if (connection.hostKey !== undefined) return connection;
-    const patient = { dialErrorLimit: this.firstContactTries, ...connection };
+    const withEnoughTries = { dialErrorLimit: this.firstContactTries, ...connection };
     const { hostKey } = new HostKey(
       this.resourceName,
-      { name: this.name, connection: patient, known },
+      { name: this.name, connection: withEnoughTries, known },
       { parent: this },
     );
     return { ...connection, hostKey };

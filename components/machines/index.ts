@@ -28,7 +28,9 @@ type UmlDeclaration = { kind: 'uml'; name: string } & Omit<UmlMachineArgs, 'netw
 type VirtualBoxDeclaration = { kind: 'virtualbox'; name: string } & Omit<VirtualBoxMachineArgs, 'group'> &
   VirtualBoxGroupArgs;
 
-/** Creates machines, and once for several machines what they share: networks, jump hosts and AWS resources. */
+/**
+ * Creates machines of any kind. What several machines share, such as a network or a jump host, is created only once.
+ */
 export class MachineFactory {
   private readonly networks = new Map<string, UmlNetwork>();
   private readonly groups = new Map<string, VirtualBoxGroup>();
@@ -63,7 +65,7 @@ export class MachineFactory {
   }
 
   private existing({ name, jumpHost, connection, ...args }: ExistingDeclaration): ExistingMachine {
-    const proxy = jumpHost && this.jumpHosts.pinned(jumpHost, name);
+    const proxy = jumpHost && this.jumpHosts.withHostKey(jumpHost, name);
     return new ExistingMachine(
       name,
       { ...args, connection: proxy ? { ...connection, proxy } : connection },

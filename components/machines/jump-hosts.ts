@@ -18,9 +18,10 @@ export class JumpHosts {
 
   /**
    * Returns the connection to a jump host, including its host key.
-   * @param machine name of a machine behind it. A jump host whose address is only known later is recorded for each.
+   * @param machine name of a machine behind it. If the jump host's address is an output, it can't be part of a
+   * resource's name, so each machine gets a resource of its own, such as `jump-of-node2`.
    */
-  pinned({ connection, knownHostKeys: known }: JumpHostArgs, machine = ''): Omit<ConnectionArgs, 'proxy'> {
+  withHostKey({ connection, knownHostKeys: known }: JumpHostArgs, machine = ''): Omit<ConnectionArgs, 'proxy'> {
     if (connection.hostKey !== undefined) return connection;
     const { port = 22 } = connection;
     const host = knownText(connection.host) ?? `of-${machine}`;

@@ -1,7 +1,10 @@
+/** The interface that all kinds of machines implement, and through which hosts, nodes and images use them. */
 import type * as pulumi from '@pulumi/pulumi';
 import type { ConnectionArgs, Preflight, PreflightMachine } from '../resources';
 
-/** An SSH server answers a minute or two after a cloud reports its machine as running; 40 attempts take three minutes. */
+/**
+ * An SSH server answers a minute or two after a cloud reports its machine as running; 40 attempts take three minutes.
+ */
 export const BOOTING_TRIES = 40;
 
 /** A computer that is reachable over SSH. Resources that use its connection wait until the machine exists. */
@@ -18,7 +21,8 @@ export interface Machine {
   readonly portOffset?: number;
   readonly connection: ConnectionArgs;
   /**
-   * Number of connection attempts on first contact, when the machine may still be booting. Default: as for others.
+   * Number of connection attempts on first contact, when the machine may still be booting. Default: as for any other
+   * connection.
    */
   readonly firstContactTries?: number;
   /**
@@ -26,7 +30,7 @@ export interface Machine {
    * Undefined for existing machines.
    */
   readonly madeBy?: pulumi.Resource;
-  /** True if its SSH address goes away when it stops, and is another one after its start. Default: false. */
+  /** True if the machine loses its SSH address when it stops, and gets another one when it starts. Default: false. */
   readonly mayMove?: boolean;
   /** Creates resources that need the machine to be in the swarm, and are deleted before it leaves. Default: none. */
   readonly afterJoin?: (node: pulumi.Resource) => void;
@@ -49,7 +53,7 @@ export function replacedWith({ madeBy }: Pick<Machine, 'madeBy'>): Pick<pulumi.C
   return madeBy ? { replaceWith: [madeBy] } : {};
 }
 
-/** Returns a public key as a connection takes it for `hostKey`. */
+/** Returns a public key without its comment, `ssh-ed25519 AAAA…`, for `hostKey` of a connection. */
 export function withoutComment(publicKey: string): string {
   return publicKey.split(' ').slice(0, 2).join(' ');
 }

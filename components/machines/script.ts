@@ -1,10 +1,15 @@
-/** Where the scripts are that manage machines on this computer. */
+/**
+ * Builds the command lines for the scripts that create containers and VirtualBox machines on this computer. The scripts
+ * are in the clone or in the installed npm package, and the plugin `command` runs them.
+ */
 import { existsSync } from 'node:fs';
 import * as path from 'node:path';
 import { isPackaged, PACKAGE } from '../../core/command-line';
 import { quote } from '../../core/ssh/shell';
 
-/** Returns the commands of a resource that a script brings `up` and `down`. */
+/**
+ * Returns the inputs of a `local.Command`: `<script> machine up` creates and updates, `<script> machine down` deletes.
+ */
 export function commandsFor(
   script: string,
   subject: 'group' | 'machine',
@@ -19,13 +24,14 @@ export function commandsFor(
  * @param script its path in the clone, and in the npm package
  */
 export function scriptCommand(script: string): string {
-  // In a bundle, this file is in dist/.
+  // In the package, this code is bundled in dist/, so the parent of `__dirname` is the package's folder.
   return isPackaged() ? quote(installedScript(script, process.cwd(), path.dirname(__dirname))) : `./${script}`;
 }
 
 /**
- * Returns the path of the script in the npm package, through node_modules: where that has a link, the name of its target
- * may change with every version. For inline programs, which don't run in the folder of their project, it is absolute.
+ * Returns the relative path of the script through the nearest node_modules. It doesn't resolve links, as the name of
+ * their target may change with every version. The path is absolute if there is no such script or no Pulumi.yaml, as for
+ * inline programs, which don't run in the folder of their project.
  * @param folder the program's folder
  * @param packageFolder the package's real folder
  */

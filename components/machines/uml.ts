@@ -1,3 +1,7 @@
+/**
+ * Machines of the kind `uml`, for the lab that maintainers test with: User-Mode Linux machines on this computer. The
+ * script lab/lab creates and deletes them; the components run it through the plugin `command`.
+ */
 import { local } from '@pulumi/command';
 import * as pulumi from '@pulumi/pulumi';
 import { resourceName, type ComponentOptions } from '../options';

@@ -1,7 +1,10 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { ClaimArgs } from './arguments';
 
-/** Something that only one stack can have at a time, such as a published port. A stack lists it in `claims`. */
+/**
+ * Reserves something that only one stack can have at a time, such as `port 8080/tcp`. That stack lists the claim's name
+ * in its input `claims`.
+ */
 export class Claim extends pulumi.CustomResource {
   declare readonly name: pulumi.Output<string>;
   declare readonly stack: pulumi.Output<string>;

@@ -3,8 +3,8 @@ import type { ClusterArgs, ClusterSpec } from './arguments';
 import { managersWithSecrets } from './connection';
 
 /**
- * The swarm. A swarm that exists on one of the managers is taken over, unless it belongs to another environment; otherwise
- * one is created. Join tokens are never stored.
+ * The swarm. A swarm that exists on one of the managers is taken over, unless it belongs to another environment;
+ * otherwise one is created. Join tokens are never stored.
  */
 export class Cluster extends pulumi.CustomResource {
   declare readonly name: pulumi.Output<string>;
@@ -32,8 +32,8 @@ export class Cluster extends pulumi.CustomResource {
       locked: undefined,
       unlockKey: undefined,
     };
-    // A new cluster that is created first would only take the old swarm over.
-    const own = { additionalSecretOutputs: ['unlockKey'], deleteBeforeReplace: true };
-    super('swarm:index:Cluster', name, { ...outputs, ...inputs }, pulumi.mergeOptions(own, options));
+    // Delete before a replacement: a new cluster that is created first would only take the old swarm over.
+    const defaults = { additionalSecretOutputs: ['unlockKey'], deleteBeforeReplace: true };
+    super('swarm:index:Cluster', name, { ...outputs, ...inputs }, pulumi.mergeOptions(defaults, options));
   }
 }

@@ -1,3 +1,4 @@
+/** Marks the keys and passwords in SSH connections as secret, before resources pass them to Pulumi as inputs. */
 import * as pulumi from '@pulumi/pulumi';
 import { isSameLogin, withoutLogin } from '../../core/ssh/login';
 import { isAbsentKey } from '../../core/ssh/keys/private-key';
@@ -16,16 +17,17 @@ export function withSecrets<T extends ConnectionArgs>(
 
 /**
  * Returns the managers with keys and passwords marked as secret.
- * @param own connection of the machine that the resource belongs to. Managers with the same login get none of their own: the
- * provider then uses this one, and the key is not repeated in the state of every node. Default: all keep their login.
+ * @param ownConnection that of the machine which the resource belongs to. A manager with the same login is passed
+ * without it: the provider then uses this connection's login, and the key isn't repeated in the state of every node.
+ * Default: all managers keep their login.
  */
 export function managersWithSecrets(
   managers: readonly ManagerEndpoint[],
-  own: Partial<ConnectionArgs> = {},
+  ownConnection: Partial<ConnectionArgs> = {},
 ): ManagerEndpoint[] {
   return managers.map(({ connection, ...manager }) => ({
     ...manager,
-    connection: withSecrets(isSameLogin(connection, own) ? withoutLogin(connection) : connection),
+    connection: withSecrets(isSameLogin(connection, ownConnection) ? withoutLogin(connection) : connection),
   }));
 }
 

@@ -4,8 +4,8 @@ import type { HostKeyArgs } from './arguments';
 import { withSecrets } from './connection';
 
 /**
- * The SSH host key of a machine: a known one, or the key that the machine shows on first contact, which is trusted once. From
- * then on, a refresh reports another key.
+ * The SSH host key of a machine: a known one, or else the key that the machine shows on first contact (trust on first
+ * use). If the machine later shows another key, a refresh reports that.
  */
 export class HostKey extends pulumi.CustomResource {
   /** `ssh-ed25519 AAAA…` */
@@ -14,6 +14,7 @@ export class HostKey extends pulumi.CustomResource {
   declare readonly fingerprint: pulumi.Output<string>;
 
   constructor(name: string, args: HostKeyArgs, options?: pulumi.CustomResourceOptions) {
+    // Only the settings for reaching the machine are passed on, without its keys and passwords.
     const { host, port, proxy, dialErrorLimit, client, knownHostsFile } = args.connection;
     const user = usesOpenSsh(args.connection) ? args.connection.user : undefined;
     const connection = withSecrets({ host, port, proxy, dialErrorLimit, client, user, knownHostsFile });

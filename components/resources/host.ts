@@ -2,17 +2,22 @@ import * as pulumi from '@pulumi/pulumi';
 import type { HostArgs, HostFirewall } from './arguments';
 import { secretText, withSecrets } from './connection';
 
-/** The parts of a host. A part that is left out stays as it is; an empty part removes what was set up before. */
+/**
+ * The settings of a host, such as `packages`, `sysctl` and `firewall`. One that is left out stays as it is on the
+ * machine; an empty one removes what was set up before.
+ */
 export type HostParts = Omit<HostArgs, 'name' | 'connection' | 'members' | 'limits'>;
 
 /** A firewall with rules. */
 export type FirewallSettings = Required<Pick<HostFirewall, 'dataPathPort' | 'allow'>> &
   Pick<HostFirewall, 'sshFrom'> & { policy: 'accept' | 'drop' };
 
-/** The operating system of one machine, or some parts of it. Deleting this resource leaves the machine as it is. */
+/**
+ * The operating system settings of one machine, or some of them. Deleting this resource leaves the machine as it is.
+ */
 export class Host extends pulumi.CustomResource {
   declare readonly name: pulumi.Output<string>;
-  /** Actual state of the parts, by setting, such as `sysctl.vm.max_map_count`. */
+  /** The actual values on the machine, by setting, such as `sysctl.vm.max_map_count`. */
   declare readonly found: pulumi.Output<Record<string, string>>;
 
   constructor(name: string, args: HostArgs, options?: pulumi.CustomResourceOptions) {

@@ -1,7 +1,10 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { KeyPairArgs } from './arguments';
 
-/** A pair of keys, by default for SSH (Ed25519), created once and kept in the state. */
+/**
+ * A pair of keys, created once and kept in the state: by default for SSH (Ed25519), or else for a certificate
+ * authority.
+ */
 export class KeyPair extends pulumi.CustomResource {
   declare readonly comment: pulumi.Output<string>;
   /** `ssh-ed25519 AAAA… comment`, as in authorized_keys and known_hosts; of an authority, its certificate as PEM. */

@@ -23,8 +23,9 @@ export class Node extends pulumi.CustomResource {
       managers: managersWithSecrets(args.managers, args.connection),
     };
     const outputs = { nodeId: undefined, state: undefined, hostname: undefined, engineVersion: undefined };
-    // Both nodes are the same machine, so a new one that is created first would only take the old one over. The provider says
-    // so too, but Pulumi doesn't ask it about replacements that the user requests with `pulumi up --replace`.
+    // Delete before a replacement: the old and the new node are the same machine, so a new one that is created first
+    // would only take the old one over. The provider asks for that too, but Pulumi doesn't consult it for
+    // `pulumi up --replace`.
     super('swarm:index:Node', name, { ...outputs, ...inputs }, { deleteBeforeReplace: true, ...options });
   }
 }

@@ -4,8 +4,8 @@ import type { NodeRole, PreflightArgs } from './arguments';
 import { withSecrets } from './connection';
 
 /**
- * Checks that all machines can form one swarm: kernels, disks, clocks, free ports, and whether they reach each other. All
- * resources that change a machine depend on it, so that nothing is changed until every machine has passed.
+ * Checks that all machines can form one swarm: kernels, disks, clocks, free ports, and whether they reach each other.
+ * All resources that change a machine depend on it, so that nothing is changed until every machine has passed.
  */
 export class Preflight extends pulumi.CustomResource {
   /** What was found on each machine, by name. */

@@ -1,7 +1,10 @@
 import * as pulumi from '@pulumi/pulumi';
 import type { PromotedImageArgs } from './arguments';
 
-/** An image that another environment has released. Resources that depend on it are only changed if there is one. */
+/**
+ * An image that is taken from another environment (`build.from`). The resource fails unless that environment has
+ * released the image, so the resources that depend on it are only changed if it has.
+ */
 export class PromotedImage extends pulumi.CustomResource {
   declare readonly image: pulumi.Output<string>;
   /** What services run: `image`, with its digest if it is in a registry. */

@@ -15,18 +15,18 @@ export interface ProviderArgs {
 /** The provider of one swarm: its resources learn of each other through it, such as which nodes a firewall lets in. */
 export class Provider extends pulumi.ProviderResource {
   constructor(name: string, { login, guestOf }: ProviderArgs = {}, options?: pulumi.ResourceOptions) {
-    const secret = login && {
+    const secretLogin = login && {
       ...login,
       privateKey: login.privateKey && secretText(login.privateKey),
       privateKeyPassword: login.privateKeyPassword && secretText(login.privateKeyPassword),
     };
-    // Without the key on this computer, a preview would show a change of the login.
-    const own = { ignoreChanges: login && lacksKey(login) ? ['login'] : [] };
+    // If the private key is missing on this computer, ignore the login: a preview would otherwise show it as changed.
+    const defaults = { ignoreChanges: login && lacksKey(login) ? ['login'] : [] };
     super(
       'swarm',
       name,
-      { login: secret, organization: cloudOrganization(), guestOf },
-      pulumi.mergeOptions(own, options),
+      { login: secretLogin, organization: cloudOrganization(), guestOf },
+      pulumi.mergeOptions(defaults, options),
     );
   }
 }
@@ -35,6 +35,7 @@ export class Provider extends pulumi.ProviderResource {
 function cloudOrganization(): string | undefined {
   try {
     const organization = pulumi.getOrganization();
+    // Folders and buckets report the fixed name `organization`.
     return organization === 'organization' ? undefined : organization;
   } catch {
     // Mocks, and folders in Pulumi's legacy layout, have none.

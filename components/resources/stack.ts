@@ -38,8 +38,9 @@ export class Stack extends pulumi.CustomResource {
       registries: args.registries && pulumi.secret(args.registries),
       managers: managersWithSecrets(args.managers),
     };
-    // Both stacks have the same name, so a new one that is created first would only take the old one over. The provider says
-    // so too, but Pulumi doesn't ask it about replacements that the user requests with `pulumi up --replace`.
+    // Delete before a replacement: the old and the new stack have the same name, so a new one that is created first
+    // would only take the old one over. The provider asks for that too, but Pulumi doesn't consult it for
+    // `pulumi up --replace`.
     super('swarm:index:Stack', name, { services: undefined, ...inputs }, { deleteBeforeReplace: true, ...options });
   }
 }

@@ -3,8 +3,8 @@ import type { StaticAddressArgs } from './arguments';
 import { withSecrets } from './connection';
 
 /**
- * The fixed IPv4 address of a machine whose network is managed by systemd-networkd. A machine that cannot be reached at the new
- * address restores its old settings. Deleting this resource leaves the address as it is.
+ * The fixed IPv4 address of a machine whose network is managed by systemd-networkd. A machine that cannot be reached at
+ * the new address restores its old settings. Deleting this resource leaves the address as it is.
  */
 export class StaticAddress extends pulumi.CustomResource {
   declare readonly name: pulumi.Output<string>;

@@ -1,3 +1,8 @@
+/**
+ * Reads the files that a stack's compose files refer to, such as `env_file`, configs and mounted files, as inputs for
+ * the resource `Stack`. Which files these are may depend on a variable that is an output of another resource. So each
+ * function answers at once if it can, which lets previews show the result, and otherwise returns an output.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import {
   areEnvFilesUnknown,
@@ -21,8 +26,8 @@ export type ContentTexts = Record<string, string>;
 type Texts = Record<string, pulumi.Input<string>>;
 
 /** Reads the compose files of a stack. @throws RunError if one can't be read */
-export function readComposeFiles(places: string | readonly string[], stack: string): ComposeFiles {
-  const loaded = loadComposeFiles(places, readSource);
+export function readComposeFiles(paths: string | readonly string[], stack: string): ComposeFiles {
+  const loaded = loadComposeFiles(paths, readSource);
   if ('failure' in loaded) throw new pulumi.RunError(`stack ${stack}: ${loaded.failure}`);
   return loaded.files;
 }
@@ -30,9 +35,11 @@ export function readComposeFiles(places: string | readonly string[], stack: stri
 /** A compose file, and the result of parsing it. */
 type Parsed = ParsedCompose & { compose: ComposeFile };
 
-/** A stack as far as its values are known now, and a function that gives it with all values. */
+/** The two ways to look at a parsed stack. */
 export interface ComposeSources {
+  /** The stack with the values that are known now, and with stand-ins for outputs. */
   now: Parsed;
+  /** Calls `use` with the whole stack, once all outputs are known. */
   later: <Result>(use: (whole: Parsed) => Result) => pulumi.Output<Result>;
 }
 
@@ -46,8 +53,8 @@ export function parseSources(now: ComposeFile, whole: pulumi.Output<ComposeFile>
 }
 
 /**
- * Returns the texts of the files that the compose files refer to; undefined if there are none. Missing files are left out;
- * the stack resource reports them.
+ * Returns the texts of the files that the compose files refer to; undefined if there are none. Missing files are left
+ * out; the stack resource reports them.
  * @throws RunError if a file exists but can't be read
  */
 export function referencedTexts(
@@ -56,6 +63,7 @@ export function referencedTexts(
 ): pulumi.Input<ContentTexts | undefined> {
   const textsIn = ({ referenced, compose }: Parsed): ContentTexts | undefined => {
     for (const [file, read] of Object.entries(referenced[kind]))
+      // A failure with a `kind` (the file is missing, a folder, or too large) only leaves the file out.
       if ('failure' in read && read.kind === undefined) throw fileError(compose, file, read.failure);
     return ifAny(textsOf(referenced[kind]));
   };
@@ -87,11 +95,13 @@ export function ifAny<Given extends object>(given: Given): Given | undefined {
  * @throws RunError if a file can't be read
  */
 export function readContents({ now, later }: ComposeSources, kind: Kind): pulumi.Input<Texts> {
-  const unknownPlaces = now.dependents(now.compose.unknown ?? []).filter(([section = kind]) => section === kind);
+  // Paths in the model that depend on outputs, such as `configs.nginx.file`. An empty path stands for the whole model.
+  const unknownPaths = now.dependents(now.compose.unknown ?? []).filter(([section = kind]) => section === kind);
   const objectsOf = ({ model }: Parsed): Record<string, FileObjectModel> => model?.[kind] ?? {};
-  if (unknownPlaces.some((place) => place.length < 2) || areMountsUnknown(now))
-    return later((whole) => contentsIn(whole.compose, kind, objectsOf(whole)));
-  const unknownKeys = new Set(unknownPlaces.filter(([, , part = 'file']) => part === 'file').map(([, key]) => key));
+  const areNamesUnknown = unknownPaths.some((path) => path.length < 2) || areMountsUnknown(now);
+  if (areNamesUnknown) return later((whole) => contentsIn(whole.compose, kind, objectsOf(whole)));
+  // Only the configs or secrets whose `file` is unknown have to wait.
+  const unknownKeys = new Set(unknownPaths.filter(([, , field = 'file']) => field === 'file').map(([, key]) => key));
   const objects = Object.entries(objectsOf(now));
   const unknown = objects
     .filter(([key]) => unknownKeys.has(key))
@@ -129,8 +139,9 @@ function fileError({ file }: ComposeFile, ...parts: string[]): pulumi.RunError {
 
 /** Lists the images of a compose file, which may depend on variables. For an invalid file, the result is empty. */
 export function imagesOf({ now, later }: ComposeSources): pulumi.Input<string[]> {
-  const unknownPlaces = now.dependents(now.compose.unknown ?? []);
-  const isUnknown = unknownPlaces.some(([section = 'services', service, key]) => {
+  const unknownPaths = now.dependents(now.compose.unknown ?? []);
+  // The images are unknown if an output decides `services.<name>.image`, or anything above it.
+  const isUnknown = unknownPaths.some(([section = 'services', service, key]) => {
     if (section !== 'services') return false;
     return !service || !key || key === 'image';
   });

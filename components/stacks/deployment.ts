@@ -1,3 +1,8 @@
+/**
+ * Declares the Pulumi resources for the stacks of an environment or an application, and for the images that they push
+ * to registries. A stack may need an image, and an image a stack (its registry), so each is declared when it is first
+ * needed.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import { HTTPS_STACK, isHttpsStack } from '../../core/https/sites';
 import { mapValues } from '../../core/records';
@@ -44,11 +49,11 @@ export interface ImageDeclaration extends OnNodesSettings {
   extraHosts?: string[];
   /** Any text; with another one, the image is built again. Default: none. */
   rebuild?: string;
-  /** Names of other declared images, by the name that the Dockerfile has for them. Default: none. */
+  /** Its bases among the declared images: the name in the Dockerfile, and the declared name. Default: none. */
   builtOn?: Readonly<Record<string, string>>;
   /** Names of stacks that must run before the image is pushed. */
   dependsOn: readonly string[];
-  /** Default: the image is built here. */
+  /** The environment to take the image from (`build.from`). Default: this environment builds it. */
   from?: ImageOrigin;
 }
 
@@ -70,7 +75,7 @@ export interface DeploymentArgs extends Omit<Pick<ComposeStackArgs, SharedArgs>,
   hosts: readonly ImageHost[];
   /** Folder for the builders' temporary files; see {@link ImageBuilder}. */
   buildersFolder: string;
-  /** The stack with an application's routes, and the proxies that it waits for. Default: none. */
+  /** The generated stack with an application's HTTPS routes, and the proxies that it waits for. Default: none. */
   routes?: { stack: string; after: readonly pulumi.Resource[] };
 }
 
@@ -79,7 +84,7 @@ export class StackDeployer {
   private readonly stacks = new Map<string, ComposeStack>();
   private readonly images = new Map<string, Image>();
   private readonly builders = new Map<string, ImageBuilder>();
-  /** Resolved after the constructor, when all stacks exist. */
+  /** The list of all stacks for the provider. The promise resolves after the constructor has declared them. */
   private readonly list = new ListSender(
     Promise.resolve().then(() => ({
       outlines: Object.fromEntries([...this.stacks].map(([name, { outline }]) => [name, outline])),
@@ -96,7 +101,7 @@ export class StackDeployer {
   ) {
     for (const { name, from } of args.images) if (!from) this.reference(name);
     for (const { name } of args.stacks) this.stack(name);
-    // The process of an inline program outlives the run.
+    // Remove the builders' SSH keys as soon as all images are pushed: an inline program's process outlives the run.
     pulumi.all([...this.images.values()].map(({ reference }) => reference)).apply(() => {
       for (const { files } of this.builders.values()) files.remove();
     });
@@ -117,11 +122,12 @@ export class StackDeployer {
         this.args.stacks,
         name,
       );
-      const needed = imagesRunBy({ images, serviceImages })
+      // The stack depends on its pushed and promoted images. Images on the nodes have no resource in this class.
+      const imageResources = imagesRunBy({ images, serviceImages })
         .filter((image) => !this.args.onNodes?.has(image))
         .map((image) => this.args.promotions?.get(image)?.resource ?? this.image(image));
       const references = Object.entries(images).map(([variable, image]) => [variable, this.reference(image)]);
-      const built = Object.entries(serviceImages).map(([service, image]) => {
+      const imageOverrides = Object.entries(serviceImages).map(([service, image]) => {
         return [service, { ...overrides?.[service], image: this.reference(image) }] as const;
       });
       return new ComposeStack(
@@ -129,8 +135,8 @@ export class StackDeployer {
         {
           ...declared,
           variables: { ...variables, ...(Object.fromEntries(references) as Record<string, pulumi.Input<string>>) },
-          overrides: { ...overrides, ...Object.fromEntries(built) },
-          rebalance: this.reasonsTo(rebalance),
+          overrides: { ...overrides, ...Object.fromEntries(imageOverrides) },
+          rebalance: this.rebalanceTriggers(rebalance),
           clusterId,
           registries,
           managers,
@@ -141,7 +147,7 @@ export class StackDeployer {
           startFirst,
           list: this.list,
         },
-        // With the images among the dependencies, another stack releases its exclusive resources only when they are
+        // The images are dependencies, so that another stack only gives up a port or volume for this one once they are
         // pushed.
         {
           ...this.options,
@@ -149,7 +155,7 @@ export class StackDeployer {
             ...this.options.dependsOn,
             ...(name === this.args.routes?.stack ? this.args.routes.after : []),
             ...dependsOn.map((other) => this.stack(other)),
-            ...needed,
+            ...imageResources,
           ],
         },
       );
@@ -165,11 +171,15 @@ export class StackDeployer {
     return Object.fromEntries(this.args.stacks.map((stack) => [stack.name, [...new Set(dependencies(stack))]]));
   }
 
-  private reasonsTo(rebalance: string | undefined): ComposeStackArgs['rebalance'] {
+  /** Returns the values whose change rebalances a stack: the ids of the active nodes, or the user's text. */
+  private rebalanceTriggers(rebalance: string | undefined): ComposeStackArgs['rebalance'] {
     if (rebalance === undefined) return undefined;
     return rebalance === 'whenNodesJoin' ? { ...this.args.nodes } : { asked: rebalance };
   }
 
+  /**
+   * Returns the name under which services run an image. For a pushed image, this declares its resource if necessary.
+   */
   private reference(image: string): string | pulumi.Output<string> {
     const { onNodes, promotions } = this.args;
     return promotions?.get(image)?.reference ?? onNodes?.get(image) ?? this.image(image).reference;
@@ -205,6 +215,7 @@ export class StackDeployer {
   }
 }
 
+/** Returns the value with this name, and makes it at the first call. */
 function once<Value>(made: Map<string, Value>, name: string, make: () => Value): Value {
   const value = made.get(name) ?? make();
   made.set(name, value);

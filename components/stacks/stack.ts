@@ -1,3 +1,8 @@
+/**
+ * The component `ComposeStack`. It reads a compose file and the files that it refers to, and passes them to the
+ * resource `Stack`, which deploys them. It also declares the stack's claims and schedulers, and lists the URLs of its
+ * services.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import { type ComposeFiles, fromCompose } from '../../core/compose/files';
 import type { StackModel } from '../../core/compose/model';
@@ -58,9 +63,15 @@ export interface EndpointArgs {
 export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volumes' | 'portRules' | 'startFirst'> {
   /** Name of the stack on the swarm, with which its services and volumes begin. Default: the name of the resource. */
   name?: string;
-  /** The `clusterId` of a `Swarm`, as in its `target`. By this very output, the stacks of a swarm find each other. */
+  /**
+   * The `clusterId` of a `Swarm`, as in its `target`. Pass this output itself and none derived from it: through it, the
+   * stacks of a swarm find each other.
+   */
   clusterId: pulumi.Input<string>;
-  /** Project and Pulumi stack of the swarm, as in its `target`. With it, a preview refuses any other. Default: only `up` does. */
+  /**
+   * Project and Pulumi stack that own the swarm, as in its `target`. If it is set, already a preview refuses to deploy
+   * from another program. Default: only `up` refuses that.
+   */
   owner?: string;
   /** The provider of the swarm's environment, as in its `target`. Default: as the options say. */
   provider?: pulumi.ProviderResource;
@@ -78,13 +89,19 @@ export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volume
   variables?: Texts;
   /** Path of a `.env` file with further variables, or a list of them. `variables` take precedence, then later files. */
   variablesFrom?: string | readonly string[];
-  /** Profiles of the compose file that are on; `*` for all. Default: those in the variable `COMPOSE_PROFILES`, else none. */
+  /**
+   * Profiles of the compose file that are on; `*` for all. Default: those in the variable `COMPOSE_PROFILES`, else
+   * none.
+   */
   profiles?: string[];
-  /** `compose` reads the files of `env_file` as docker compose does, and `raw` as docker stack deploy does. Default: compose. */
+  /**
+   * `compose` reads the files of `env_file` as docker compose does, and `raw` as docker stack deploy does. Default:
+   * compose.
+   */
   envFileFormat?: EnvFileFormat;
   /**
-   * What mounted paths stand for, by their paths from the folder of the compose file; see docs/compose.md. Pin the volumes
-   * of `data` under `volumes`. Default: a relative path must be a file, and an absolute one is on the nodes.
+   * What mounted paths stand for, by their paths from the folder of the compose file; see docs/compose.md. Pin the
+   * volumes of `data` under `volumes`. Default: a relative path must be a file, and an absolute one is on the nodes.
    */
   mounts?: Record<string, MountKind>;
   /** Settings by service that replace those of the compose file. Default: none. */
@@ -127,7 +144,9 @@ export interface ComposeStackArgs extends Pick<StackArgs, UnchangedKey | 'volume
 export class ComposeStack extends pulumi.ComponentResource {
   /** URLs of published ports, and then of sites, by service. The port of a well-known database has `tcp://`. */
   readonly endpoints: pulumi.Output<Record<string, string[]>>;
-  /** @internal Images and volumes of the services, as far as they are known before any resource; null if they aren't. */
+  /**
+   * @internal Images and volumes of the services, as far as they are known before any resource; null if they aren't.
+   */
   readonly outline: StackOutline | null;
 
   constructor(resource: string, args: ComposeStackArgs, options?: ComponentOptions) {
@@ -155,19 +174,23 @@ export class ComposeStack extends pulumi.ComponentResource {
       { variables, overrides },
       { variablesFrom, profiles, envFileFormat, mounts },
     );
-    // Whoever has read the files already has checked this too.
+    // Refuse a `.env` file that docker compose would read, but this stack doesn't. A caller that passes `files` has
+    // checked that already.
     const unread = args.files ? undefined : unreadVariables(sources.now.compose, sources.now, readSource);
     if (unread !== undefined) throw new pulumi.RunError(`stack ${name}: ${unread}`);
     const { model, isUnknown, dependents, compose } = sources.now;
     this.outline = isUnknown ? null : outlineOf(name, model, dependents(compose.unknown ?? []));
-    const list = StackList.of(clusterId);
-    const round = list?.add(name, this.outline);
-    const lists = [args.list, round?.list].flatMap((one) => one?.idFor(this) ?? []);
-    // Deployment gives its stacks their dependencies and claims.
-    const isSeparate = list !== undefined && args.list === undefined;
+    // The provider gets lists of all declared stacks, to tell a renamed stack from a new one: the list of the swarm,
+    // and that of the stack's application.
+    const swarmStacks = StackList.of(clusterId);
+    const round = swarmStacks?.add(name, this.outline);
+    const lists = [args.list, round?.list].flatMap((sender) => sender?.idFor(this) ?? []);
+    // StackDeployer gives an application's stacks their dependencies and claims. A stack that a program declares by
+    // itself waits for the swarm's nodes, and claims its ports in the routing mesh.
+    const isStandalone = swarmStacks !== undefined && args.list === undefined;
     const { dependsOn } = pulumi.mergeOptions(
       { dependsOn: given },
-      isSeparate ? { dependsOn: [...list.prerequisites] } : {},
+      isStandalone ? { dependsOn: [...swarmStacks.prerequisites] } : {},
     );
     const claims = (args.claims ?? []).map((claimed) => {
       const claim = { name: claimed, stack: name, lists };
@@ -197,8 +220,9 @@ export class ComposeStack extends pulumi.ComponentResource {
         rebalance: args.rebalance,
         volumes: args.volumes,
         ...(args.backup && { backup: args.backup }),
-        ...((isSeparate || round?.number !== 0) && { round: round?.number }),
-        ...(isSeparate && { claims: ifAny(meshPortsOf(model)) }),
+        // `round` tells the provider that the lists lack stacks which the program declares later, after an `await`.
+        ...((isStandalone || round?.number !== 0) && { round: round?.number }),
+        ...(isStandalone && { claims: ifAny(meshPortsOf(model)) }),
         ...(claims.length > 0 && { claims }),
         ...(lists.length > 0 && { lists }),
         portRules: args.portRules,
@@ -219,13 +243,19 @@ export class ComposeStack extends pulumi.ComponentResource {
   }
 }
 
-/** Gives the stack the former names of its component. It inherits none once a refused run has stored the component's new name. */
+/**
+ * Returns the component's aliases that only change its name, for the resource `Stack` inside it. A child usually
+ * inherits them, but not once a refused run has stored the component under its new name.
+ */
 function formerNames({ aliases = [] }: ComponentOptions = {}): Pick<pulumi.ResourceOptions, 'aliases'> {
   const renames = aliases.filter((alias) => isRecord(alias) && Object.keys(alias).join() === 'name');
   return renames.length > 0 ? { aliases: renames } : {};
 }
 
-/** Lists the ports that no two stacks can share, by the names of claims. A release takes those without a Claim in the state. */
+/**
+ * Lists the ports in the routing mesh, which no two stacks can share, as names of claims: `port 8080/tcp`. These get no
+ * `Claim` resource; the release itself takes them over from a removed stack.
+ */
 function meshPortsOf(model: StackModel | undefined): string[] {
   return Object.values(model?.services ?? {})
     .flatMap(({ ports }) => ports)
@@ -235,15 +265,16 @@ function meshPortsOf(model: StackModel | undefined): string[] {
 }
 
 function withSites(urls: Record<string, string[]>, sites: ComposeStackArgs['sites'] = {}): Record<string, string[]> {
-  return { ...urls, ...mapValues(sites, (own, service) => [...(ownValue(urls, service) ?? []), ...own]) };
+  return { ...urls, ...mapValues(sites, (siteUrls, service) => [...(ownValue(urls, service) ?? []), ...siteUrls]) };
 }
 
 /** The compose files, or the specification that replaces them. */
 interface StackTexts extends Pick<ComposeFiles, 'file' | 'layers'> {
   /** Value for the stack resource. */
   compose: StackArgs['compose'];
-  /** The part that is known now. */
+  /** The text for parsing right away, with stand-ins for outputs. */
   now: Pick<ComposeFile, 'text' | 'given' | 'unknown'>;
+  /** The text with the values of all outputs. */
   text: pulumi.Input<string>;
 }
 
@@ -261,9 +292,9 @@ function sourcesOf(
   { variables, overrides }: Required<Pick<ComposeStackArgs, 'variables' | 'overrides'>>,
   settings: Pick<ComposeFile, 'variablesFrom' | 'profiles' | 'envFileFormat' | 'mounts'>,
 ): ComposeSources {
-  const later = Object.keys(variables).filter((name) => typeof variables[name] !== 'string');
+  const deferredVariables = Object.keys(variables).filter((name) => typeof variables[name] !== 'string');
   const images = knownOverrides(mapValues(overrides, ({ image }) => ({ image })));
-  const unknown = [...(now.unknown ?? []), ...later, ...images.unknown];
+  const unknown = [...(now.unknown ?? []), ...deferredVariables, ...images.unknown];
   const shared = { file, layers, stack, ...settings };
   return parseSources(
     { ...now, ...shared, unknown, variables: knownTexts(variables), overrides: images.overrides },
@@ -289,14 +320,14 @@ export function urlsOf(
   endpoints: readonly pulumi.Unwrap<EndpointArgs>[],
   rules?: PortRules,
 ): Record<string, string[]> {
-  const isForOthers = (port: PublishedPort): boolean => {
+  const isOpenBeyondNodes = (port: PublishedPort): boolean => {
     const sources = sourcesOfPort(port, rules);
     return sources === 'anybody' || sources.some((source) => source !== 'members');
   };
   const urls = Object.entries(services).map(([service, { ports }]): [string, string[]] => {
     const meshed = ports.filter(({ protocol, mode }) => protocol === 'tcp' && mode === 'ingress');
     const numbered = meshed
-      .filter(isForOthers)
+      .filter(isOpenBeyondNodes)
       // The compose file may leave the number to swarm.
       .filter(({ published }: Partial<PublishedPort>) => typeof published === 'number')
       .sort((one, other) => one.published - other.published);

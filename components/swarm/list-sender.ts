@@ -2,7 +2,11 @@ import { hash } from 'node:crypto';
 import * as pulumi from '@pulumi/pulumi';
 import { LIST_STACKS, type ListedStacks } from '../../core/swarm/data/volumes/listed-stacks';
 
-/** Sends a list of stacks to each provider that needs it, once. */
+/**
+ * Sends the list of a program's stacks to the provider, which needs it to recognise renamed stacks. Each provider gets
+ * the list once, by a function call. Resources only have its id as an input: with the whole list in every stack, the
+ * inputs would grow with the square of the number of stacks.
+ */
 export class ListSender {
   private readonly sent = new Map<pulumi.ProviderResource | undefined, Promise<string>>();
 

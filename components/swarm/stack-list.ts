@@ -4,7 +4,10 @@ import { ListSender } from './list-sender';
 
 const LIST = Symbol('the stacks of the swarm');
 
-/** The stacks that a program declares without an `await` or `apply` in between. */
+/**
+ * The stacks that a program declares without an `await` or `apply` in between. A list can't wait for stacks that may be
+ * declared later, so each round has its own.
+ */
 interface Round {
   /** 0 for the round in which the swarm is declared. */
   number: number;
@@ -13,10 +16,11 @@ interface Round {
 }
 
 /**
- * All stacks that a program declares for one swarm. Pulumi shows them to the provider one by one, so only this list tells a
- * renamed stack from one whose turn hasn't come.
+ * All stacks that a program declares for one swarm. Pulumi shows them to the provider one by one. So if a stored stack
+ * hasn't appeared, only this list tells the provider whether it was renamed or is still to come.
  *
- * The list travels with the output `clusterId`, which every stack is given, however a program assembles the arguments.
+ * The list is a hidden property of the output `clusterId`. Every stack is given that output, however a program
+ * assembles the arguments.
  */
 export class StackList {
   private readonly outlines = new Map<string, StackOutline | null>();
@@ -35,7 +39,11 @@ export class StackList {
     return (clusterId as { [LIST]?: StackList })[LIST];
   }
 
-  /** @throws RunError if the swarm has a stack of this name, as each would remove the other's services */
+  /**
+   * Adds a stack, and returns the round that it belongs to.
+   * @param outline null if the stack's services are still unknown
+   * @throws RunError if the swarm has a stack of this name, as each would remove the other's services
+   */
   add(name: string, outline: StackOutline | null): Round {
     if (this.outlines.has(name))
       throw new pulumi.RunError(
@@ -46,6 +54,7 @@ export class StackList {
   }
 
   private beginRound(): Round {
+    // This runs as soon as the program's synchronous code has ended, and closes the round.
     const list = Promise.resolve().then(() => {
       this.current = undefined;
       return { outlines: Object.fromEntries(this.outlines) };

@@ -74,13 +74,16 @@ export class Swarm extends pulumi.ComponentResource {
     this.clusterId = clusterId;
     // Without autolock there is no key, but a preview would show an unknown value.
     if (cluster?.spec?.autolock) this.unlockKey = unlockKey;
-    // firewalld rejects a connection to a closed port, and a join fails at once then.
-    const opened = members.flatMap(({ role, host }) => (role === 'manager' ? (host.portsOpened ?? []) : []));
+    // A node joins only after the swarm's ports are open on all managers and on itself: firewalld rejects a connection
+    // to a closed port, and the join then fails at once.
+    const managerPortsOpened = members.flatMap(({ role, host }) =>
+      role === 'manager' ? (host.portsOpened ?? []) : [],
+    );
     this.nodes = members.map((member) => {
-      const own = member.host.portsOpened ? [member.host.portsOpened] : [];
+      const ownPortsOpened = member.host.portsOpened ? [member.host.portsOpened] : [];
       return this.join(
         resourceName(member.host.machine.name, options),
-        { ...member, after: [...(member.after ?? []), ...opened, ...own] },
+        { ...member, after: [...(member.after ?? []), ...managerPortsOpened, ...ownPortsOpened] },
         managers,
         limits,
       );
@@ -91,7 +94,8 @@ export class Swarm extends pulumi.ComponentResource {
     this.activeNodeIds = Object.fromEntries(
       this.nodes.filter((node) => active.has(node.name)).map((node) => [node.name, node.nodeId]),
     );
-    // Swarm doesn't rebalance running tasks: a stack that is deployed earlier would run on the first nodes.
+    // Stacks wait for all port filters, and until all nodes have joined. Swarm doesn't rebalance running tasks, so a
+    // stack that is deployed earlier would run on the first nodes only.
     StackList.attachTo(clusterId, [...this.joins, ...members.flatMap(({ host }) => host.portFilter ?? [])]);
     const endpoints = members.map(({ host: { machine } }) => ({
       address: machine.endpoint,
@@ -140,7 +144,10 @@ export class Swarm extends pulumi.ComponentResource {
   }
 }
 
-/** An engine listens on the swarm's ports from the moment in which it joins, so its firewall comes first. */
+/**
+ * Returns what a host needs before it joins: Docker, and its firewall, as an engine listens on the swarm's ports from
+ * the moment in which it joins.
+ */
 function preparationOf({ engine, firewall }: Host): pulumi.Resource[] {
   return firewall ? [engine, firewall] : [engine];
 }
@@ -153,8 +160,9 @@ export function managerEndpoints(machines: readonly { machine: Machine; role: No
 }
 
 /**
- * Returns the machine as a value for DOCKER_HOST, `ssh://user@host[:port]`; empty while it is stopped. It leaves to the
- * configuration of `ssh` what the connection does.
+ * Returns the machine as a value for DOCKER_HOST, `ssh://user@host[:port]`; empty while it is stopped. With
+ * `client: openssh`, a user or port that isn't set is left to ~/.ssh/config. Otherwise the user defaults to root, and
+ * port 22 is left out.
  */
 export function dockerHost({ connection }: Pick<ManagerEndpoint, 'connection'>): pulumi.Output<string> {
   const isOpenSsh = usesOpenSsh(connection);

@@ -18,7 +18,7 @@ export interface AwsAccess {
   sharedFiles?: SharedFilesExport;
 }
 
-/** Creates AWS machines, and once the resources that they share. */
+/** Creates AWS machines. With the first one, it creates the network that all of them share. */
 export class AwsMachineFactory {
   private network?: AwsNetwork;
   private readonly machines: AwsMachine[] = [];

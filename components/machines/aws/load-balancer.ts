@@ -10,7 +10,10 @@ export interface AwsLoadBalancerArgs {
   /** Routes that make the subnets public, which AWS checks when it creates the load balancer. */
   routes: readonly pulumi.Resource[];
   securityGroupId: pulumi.Input<string>;
-  /** Each port is forwarded to the same port of its machines; by default of all, as the routing mesh answers on all nodes. */
+  /**
+   * Each port is forwarded to the same port of the machines that its rule names. By default that is all machines, as
+   * the routing mesh answers on all nodes.
+   */
   ports: readonly IngressRule[];
   /** True if it is reachable from the internet, false if only from inside the VPC. */
   isPublic: boolean;
@@ -18,7 +21,10 @@ export interface AwsLoadBalancerArgs {
   title: string;
 }
 
-/** AWS takes 32 letters, digits and hyphens as the name of a balancer or target group, of which Pulumi appends 8. */
+/**
+ * Matches the resource names from which Pulumi can derive a name for AWS. AWS allows 32 letters, digits and hyphens for
+ * a balancer or target group, and Pulumi appends 8 characters.
+ */
 const FITS_AWS = /^(?!internal-)[a-z0-9][a-z0-9-]{0,23}$/i;
 
 /** Lets AWS choose the name if Pulumi can't derive one from the name of the resource. */
@@ -26,7 +32,10 @@ function awsName(name: string): { namePrefix?: string } {
   return FITS_AWS.test(name) ? {} : { namePrefix: 'swarm-' };
 }
 
-/** Keeps the name that such a resource got before its environment's name became a part of its own. */
+/**
+ * Goes with {@link awsName}. An existing resource may have been created under a shorter name, without `namePrefix`.
+ * Ignoring that input lets it keep its name in AWS.
+ */
 function keepingName(name: string): pulumi.CustomResourceOptions {
   return FITS_AWS.test(name) ? {} : { ignoreChanges: ['namePrefix'] };
 }
@@ -88,8 +97,9 @@ export class AwsLoadBalancer extends pulumi.ComponentResource {
   }
 
   /**
-   * Adds a machine to the targets of every port that it has.
-   * @param machine its name in the environment, if `name` has a prefix
+   * Adds a machine to the target group of every port that is forwarded to it.
+   * @param name the name of the machine's Pulumi resource
+   * @param machine the machine's name in the environment; it differs if `name` has a prefix
    */
   attach(name: string, instanceId: pulumi.Input<string>, child: pulumi.CustomResourceOptions, machine = name): void {
     for (const [{ port, machines }, group] of this.targetGroups) {

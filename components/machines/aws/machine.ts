@@ -76,20 +76,23 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
     const { network } = args;
     const hostKey = new KeyPair(this.resourceName, { comment: name }, { parent: this });
     const instance = this.launch(args, hostKey);
-    // Outside the swarm, the machine has no routing mesh, and would refuse the load balancer's connections.
+    // The machine is added to the load balancer only once it has joined the swarm. Before, it has no routing mesh, and
+    // would refuse the connections.
     this.afterJoin = (node) => {
       const child = { parent: this, provider: network.provider, dependsOn: node };
       network.loadBalancer?.attach(this.resourceName, instance.id, child, name);
     };
 
-    const joined = args.role === 'manager' ? this.joinManagers(network, instance) : instance.id;
-    const further = Object.entries(args.securityGroups ?? {}).map(([group, id]) =>
+    const inManagerGroup = args.role === 'manager' ? this.joinManagers(network, instance) : instance.id;
+    const inFurtherGroups = Object.entries(args.securityGroups ?? {}).map(([group, id]) =>
       this.attach(`${this.resourceName}/${group}`, id, network, instance),
     );
     const address = network.args.publicAddresses ? instance.publicIp : instance.privateIp;
-    // Makes connections to a manager wait until other nodes can join at it. A further group may be the one that lets SSH in.
+    // `host` also waits for the security groups, and so does every connection to the machine: other nodes can only join
+    // at a manager in the managers' group, and a further group may be the one that lets SSH in. It is empty while the
+    // machine has no address.
     const host = pulumi
-      .all([address, joined, pulumi.all(further)])
+      .all([address, inManagerGroup, pulumi.all(inFurtherGroups)])
       .apply(([known]) => (known as string | undefined) ?? '');
     this.address = instance.privateIp;
     this.endpoint = network.loadBalancer?.dnsName ?? host;
@@ -101,7 +104,7 @@ export class AwsMachine extends pulumi.ComponentResource implements Machine {
       sudo: true,
       privateKey: network.privateKey,
       hostKey: hostKey.publicKey,
-      // The key pair outlives an instance that was terminated.
+      // Tells the provider when this is a new machine. The host key can't, as it outlives a terminated instance.
       instanceId: instance.id,
     };
     this.knownHost = pulumi.all([host, hostKey.publicKey]).apply(([at, key]) => (at === '' ? '' : `${at} ${key}`));
@@ -191,7 +194,7 @@ const LOGIN_USER = 'swarm';
  * first connection is verified. All other set-up happens later over SSH.
  *
  * It contains the private host key, which every process on the machine can read from the metadata service. Containers
- * can't (see the hop limit in machine.ts).
+ * can't (see the hop limit in `launch`).
  */
 export function userData(hostKey: HostKeyPair): string {
   return cloudConfig({

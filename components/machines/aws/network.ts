@@ -42,7 +42,7 @@ export interface AwsNetworkArgs {
 export class AwsNetwork extends pulumi.ComponentResource {
   readonly provider: Provider;
   readonly securityGroups: SecurityGroups;
-  /** Resources that must exist while a machine is reachable. */
+  /** The routes and security group rules. Machines depend on them, so that they outlast the machines. */
   readonly reachableBy: readonly pulumi.Resource[];
   /** Name of the EC2 key pair. */
   readonly keyName: pulumi.Output<string>;
@@ -68,14 +68,14 @@ export class AwsNetwork extends pulumi.ComponentResource {
       { parent: this },
     );
     const child = { parent: this, provider: this.provider };
-    this.vpc = 'cidr' in args.vpc ? this.ownVpc(args.vpc.cidr, child) : { ...args.vpc, routes: [] };
-    this.securityGroups = this.firewall(child);
+    this.vpc = 'cidr' in args.vpc ? this.createVpc(args.vpc.cidr, child) : { ...args.vpc, routes: [] };
+    this.securityGroups = this.createSecurityGroups(child);
     this.reachableBy = [...this.vpc.routes, ...this.securityGroups.rules];
     const login = new KeyPair(name, { comment: this.title }, { parent: this });
     this.privateKey = login.privateKey;
     this.keyName = new ec2.KeyPair(name, { publicKey: login.publicKey }, child).keyName;
-    this.loadBalancer = this.balance(child);
-    this.sharedFiles = this.share(child);
+    this.loadBalancer = this.createLoadBalancer(child);
+    this.sharedFiles = this.createSharedFiles(child);
     this.registerOutputs({});
   }
 
@@ -99,7 +99,7 @@ export class AwsNetwork extends pulumi.ComponentResource {
     return image;
   }
 
-  private ownVpc(cidr: string, child: AwsChildOptions): Vpc {
+  private createVpc(cidr: string, child: AwsChildOptions): Vpc {
     const { region, zones, machines } = this.args;
     return makeVpc(this.name, { cidr, region, zones, machines, title: this.title }, child);
   }
@@ -109,7 +109,7 @@ export class AwsNetwork extends pulumi.ComponentResource {
     return loadBalancer ? publish.filter(({ protocol }) => protocol === 'tcp') : [];
   }
 
-  private firewall(child: AwsChildOptions): SecurityGroups {
+  private createSecurityGroups(child: AwsChildOptions): SecurityGroups {
     const { sshFrom, publish, amongNodes, dataPathPort, memberServices } = this.args;
     const loadBalancer = this.balancedPorts;
     const nodes = publish.filter((port) => !loadBalancer.includes(port));
@@ -128,7 +128,7 @@ export class AwsNetwork extends pulumi.ComponentResource {
     );
   }
 
-  private balance(child: AwsChildOptions): AwsLoadBalancer | undefined {
+  private createLoadBalancer(child: AwsChildOptions): AwsLoadBalancer | undefined {
     const { loadBalancer: group } = this.securityGroups;
     if (!group) return undefined;
     const settings = {
@@ -143,7 +143,7 @@ export class AwsNetwork extends pulumi.ComponentResource {
     return new AwsLoadBalancer(this.name, settings, child);
   }
 
-  private share(child: AwsChildOptions): AwsSharedFiles | undefined {
+  private createSharedFiles(child: AwsChildOptions): AwsSharedFiles | undefined {
     if (!this.args.sharedFiles) return undefined;
     const { id: vpcId, subnets } = this.vpc;
     const settings = { vpcId, subnets, memberGroupId: this.securityGroups.member.id, title: `${this.title}-files` };

@@ -48,7 +48,7 @@ interface Rule {
   protocol: string;
   port?: number;
   from: ec2.SecurityGroup | string | pulumi.Output<string>;
-  /** True for the rule of a published port. */
+  /** True for the rule of a published port. It is deleted with its port, even in a protected environment. */
   isPublished?: boolean;
 }
 

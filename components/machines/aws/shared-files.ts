@@ -33,7 +33,8 @@ export class AwsSharedFiles extends pulumi.ComponentResource {
     super('swarm:machines:AwsSharedFiles', name, {}, options);
     const child = { parent: this, provider: options.provider };
     const tags = { Name: args.title };
-    // An edit must not delete the files. `down` lifts this after its question.
+    // An edit of the environment must not delete the files, so Pulumi retains them. Only the subcommand `down` removes
+    // `retainOnDelete` from the state, once the user has agreed.
     const files = new efs.FileSystem(name, { encrypted: true, tags }, { ...child, retainOnDelete: true });
     const group = new ec2.SecurityGroup(
       name,

@@ -1,3 +1,6 @@
+/**
+ * Refuses the changes of a VPC that would break its machines: another address range, or the removal of a zone in use.
+ */
 import * as ec2 from '@pulumi/aws/ec2';
 import * as pulumi from '@pulumi/pulumi';
 import type { AwsChildOptions } from './options';
@@ -24,16 +27,16 @@ const STATES = ['pending', 'running', 'stopping', 'stopped'];
  * VPC too.
  * @throws RunError in the output if the address range changes, or if machines are in zones that are to be removed
  */
-export function settledId(vpc: ec2.Vpc, use: VpcUse, child: AwsChildOptions): pulumi.Output<string> {
-  return pulumi.all([vpc.id, vpc.cidrBlock, machinesElsewhere(vpc, use, child)]).apply(([id, cidr, left]) => {
+export function checkedVpcId(vpc: ec2.Vpc, use: VpcUse, child: AwsChildOptions): pulumi.Output<string> {
+  return pulumi.all([vpc.id, vpc.cidrBlock, machinesElsewhere(vpc, use, child)]).apply(([id, cidr, stranded]) => {
     if (cidr !== use.cidr) {
       throw refusal(
         `machines.vpc.cidr: must stay ${cidr}, as the range of an existing VPC can't change; for another range, create a new environment`,
       );
     }
-    if (left.length > 0) {
+    if (stranded.length > 0) {
       throw refusal(
-        `machines.zones: must keep the zones of existing machines (${left.join(', ')}); to remove a zone, first replace its ` +
+        `machines.zones: must keep the zones of existing machines (${stranded.join(', ')}); to remove a zone, first replace its ` +
           'nodes by ones with other names, and set `zone` for the nodes that stay',
       );
     }
@@ -51,18 +54,19 @@ function refusal(message: string): pulumi.RunError {
 }
 
 /**
- * Lists remaining machines in other zones, as `node1 in eu-central-1a`. Machines that this run deletes are left out.
+ * Lists the declared machines that run in a zone outside of `zones`, as `node1 in eu-central-1a`. A machine that is no
+ * longer declared doesn't count, as this run deletes it.
  */
 function machinesElsewhere(
   vpc: ec2.Vpc,
   { region, zones, machines }: VpcUse,
   child: AwsChildOptions,
 ): pulumi.Output<string[]> {
-  const others = ALL_ZONES.filter((zone) => !zones.includes(zone)).map((zone) => `${region}${zone}`);
-  if (others.length === 0) return pulumi.output([]);
+  const otherZones = ALL_ZONES.filter((zone) => !zones.includes(zone)).map((zone) => `${region}${zone}`);
+  if (otherZones.length === 0) return pulumi.output([]);
   const filters = [
     { name: 'vpc-id', values: [vpc.id] },
-    { name: 'availability-zone', values: others },
+    { name: 'availability-zone', values: otherZones },
   ];
   const found = ec2.getInstancesOutput({ filters, instanceStateNames: STATES }, child);
   return found.ids

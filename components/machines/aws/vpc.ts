@@ -2,7 +2,7 @@ import * as ec2 from '@pulumi/aws/ec2';
 import * as pulumi from '@pulumi/pulumi';
 import { formatNetwork, parseNetwork, subnetAt } from '../../../core/ip-addresses';
 import type { AwsChildOptions } from './options';
-import { settledId, type VpcUse } from './vpc-changes';
+import { checkedVpcId, type VpcUse } from './vpc-changes';
 
 /** A VPC for machines. */
 export interface Vpc {
@@ -39,13 +39,13 @@ export function makeVpc(name: string, { title, ...use }: VpcArgs, child: AwsChil
     name,
     // EFS file systems are mounted by DNS name.
     { cidrBlock: cidr, enableDnsHostnames: true, tags },
-    // Changing the range would replace the VPC, but not the machines in it.
+    // Changing the range would replace the VPC, but not the machines in it. So it is ignored here, and refused below.
     { ...child, ignoreChanges: ['cidrBlock'] },
   );
-  const vpcId = settledId(vpc, use, child);
+  const vpcId = checkedVpcId(vpc, use, child);
   const gateway = new ec2.InternetGateway(name, { vpcId, tags }, child);
   const table = new ec2.RouteTable(name, { vpcId, tags }, child);
-  const out = new ec2.Route(
+  const defaultRoute = new ec2.Route(
     name,
     { routeTableId: table.id, destinationCidrBlock: '0.0.0.0/0', gatewayId: gateway.id },
     child,
@@ -70,6 +70,6 @@ export function makeVpc(name: string, { title, ...use }: VpcArgs, child: AwsChil
   return {
     id: vpcId,
     subnets: Object.fromEntries(subnets.map(([zone, subnet]) => [zone, subnet.id])),
-    routes: [out, ...associations],
+    routes: [defaultRoute, ...associations],
   };
 }

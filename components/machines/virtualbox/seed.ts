@@ -1,3 +1,6 @@
+/**
+ * The files that cloud-init reads at the first boot of a VirtualBox machine: user data, meta data and network settings.
+ */
 import { cloudConfig, json, pinnedHostKey, type HostKeyPair } from '../cloud-init';
 
 /** Data for the first boot of a machine. */
@@ -58,8 +61,8 @@ export function networkConfig(address: string): string {
 
 /**
  * Returns the hardware addresses of a machine's two adapters, as twelve hexadecimal digits. The one in the host-only
- * network is in VirtualBox's range 08:00:27, the one for NAT starts with 02 (locally administered, IEEE 802). The end is
- * derived from the IP address.
+ * network is in VirtualBox's range 08:00:27, the one for NAT starts with 02 (locally administered, IEEE 802). The end
+ * is derived from the IP address.
  */
 export function hardwareAddresses(address: string): { nat: string; hostOnly: string } {
   const [, ...octets] = address.split('.').map((octet) => Number(octet).toString(16).padStart(2, '0').toUpperCase());
