@@ -1,17 +1,27 @@
-/** Restores unquoted dates: Pulumi's YAML parser turns `2026-11-21` into `2026-11-21 00:00:00 +0000 UTC`. */
+/**
+ * Restores unquoted dates in an environment file. Pulumi's YAML parser turns `2026-11-21` into
+ * `2026-11-21 00:00:00 +0000 UTC`, and the program needs the text that the user wrote. The exception are the keys in
+ * {@link TRIGGERS}, which always get Pulumi's form.
+ */
 import { isRecord, mapValues, ownValue } from '../../core/records';
 
-const BY_PULUMI = /^\d{4,}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)? [+-]\d{4} /;
-const AS_WRITTEN = /^\d{4}-\d\d?-\d\d?([Tt ]|$)/;
+const PULUMI_DATE = /^\d{4,}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)? [+-]\d{4} /;
+const WRITTEN_DATE = /^\d{4}-\d\d?-\d\d?([Tt ]|$)/;
 
-/** Values that trigger an action when they change. They keep Pulumi's form: another text would repeat the action. */
+/**
+ * Keys whose value triggers an action when it changes, as `pull: 2026-11-21` pulls new images. Their dates keep
+ * Pulumi's form, as another text for the same date would repeat the action.
+ */
 const TRIGGERS = ['pull', 'rebalance', 'rotateJoinTokens', 'rotateUnlockKey'];
 
 /** Source: `allowedTimestampFormats` of go-yaml v3. A time after T needs a zone, and one after a space has none. */
 const TIMESTAMP =
   /^(\d{4})-(\d\d?)-(\d\d?)(?:(?:[Tt](?=.*(?:Z|[+-]\d\d:\d\d)$)| (?=[\d:.]+$))(\d\d?):(\d\d?):(\d\d?)(\.\d+)?(?:Z|([+-]\d\d:\d\d))?)?$/;
 
-/** Returns Pulumi's form of a trigger that is an unquoted date, so that moving it to a shared file triggers nothing. */
+/**
+ * Converts the unquoted date of a trigger to Pulumi's form; undefined for any other key or text. Shared files don't
+ * pass through Pulumi's parser, so without this, moving a trigger to a shared file would repeat its action.
+ */
 export function asTrigger(key: string, written: string): string | undefined {
   const match = TRIGGERS.includes(key) ? TIMESTAMP.exec(written) : null;
   if (!match) return undefined;
@@ -23,12 +33,12 @@ export function asTrigger(key: string, written: string): string | undefined {
 }
 
 /**
- * Returns the value with dates as they are written in the file.
+ * Returns the value with dates as they are written in the file, except for those of triggers.
  * @param written the same value as it stands in the file
  */
 export function withDatesAsWritten(value: unknown, written: unknown): unknown {
   if (typeof value === 'string' && typeof written === 'string') {
-    return BY_PULUMI.test(value) && AS_WRITTEN.test(written) ? written : value;
+    return PULUMI_DATE.test(value) && WRITTEN_DATE.test(written) ? written : value;
   }
   if (Array.isArray(value) && Array.isArray(written)) {
     return value.map((item, index) => withDatesAsWritten(item, written[index]));

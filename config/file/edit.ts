@@ -1,4 +1,9 @@
-/** Sets and removes keys in the text of a YAML file. Comments, layout and all other lines stay as they are. */
+/**
+ * Sets and removes keys in the text of a YAML file. Comments, layout and all other lines stay as they are.
+ *
+ * Each edit builds candidates for the new text, and takes the first one that parses to exactly the wanted value. The
+ * file also has helpers for parsed values: `valueAt`, `changedAt` and `placesOf`.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isCollection, isMap, isNode, isPair, isScalar, isSeq, type Pair, visit, type YAMLMap } from 'yaml';
 import { isRecord, isRecordOrList, ownValue } from '../../core/records';
@@ -7,7 +12,7 @@ import { parseEnvironmentDocument, parseEnvironmentFile } from './environment-fi
 /** Keys of mappings and indices of lists. */
 export type Keys = readonly (string | number)[];
 
-/** Lists the places in a value whose content matches, and doesn't look further inside them. */
+/** Lists the paths of all nested values that match. Doesn't look further inside a value that matches. */
 export function placesOf(value: unknown, matches: (content: unknown) => boolean, keys: Keys = []): Keys[] {
   if (matches(value)) return [keys];
   if (!isRecordOrList(value)) return [];
@@ -28,8 +33,10 @@ export function valueAt(value: unknown, keys: Keys): unknown {
 export function withValue(text: string, keys: Keys, value: unknown): string {
   const { document, value: before } = parseEnvironmentDocument(text);
   const wanted = changedAt(before, keys, value);
-  const ways = document ? waysToSet(text, document.contents, keys, value) : [appended(text, text.length, 0, wanted)];
-  return firstThatHolds(ways, wanted, `set ${keys.join('.')}`);
+  const candidates = document
+    ? candidatesToSet(text, document.contents, keys, value)
+    : [appended(text, text.length, 0, wanted)];
+  return firstCorrect(candidates, wanted, `set ${keys.join('.')}`);
 }
 
 /**
@@ -44,10 +51,10 @@ export function withItem(text: string, keys: Keys, item: unknown): string {
   const list = rest.length === 1 ? pairIn(map, rest[0])?.value : undefined;
   if (!isSeq(list) || list.items.length === 0) return withValue(text, keys, items);
   const end = endOf(text, list.items.at(-1));
-  const way = list.flow
+  const candidate = list.flow
     ? spliced(text, end, end, `, ${inFlowStyle([item])}`)
     : appended(text, endOfLine(text, end), columnOf(text, startOf(list)), [item]);
-  return firstThatHolds([way], changedAt(before, keys, items), `add to ${keys.join('.')}`);
+  return firstCorrect([candidate], changedAt(before, keys, items), `add to ${keys.join('.')}`);
 }
 
 /**
@@ -62,20 +69,24 @@ export function withoutKey(text: string, keys: Keys): string {
   if (isOnlyKey && typeof above.at(-1) === 'string') return withoutKey(text, above);
   const { map, rest } = deepestMap(document?.contents, keys);
   const pair = rest.length === 1 ? pairIn(map, rest[0]) : undefined;
-  const ways = map && pair ? [removed(text, map, pair)] : [];
-  return firstThatHolds(ways, changedAt(before, keys, undefined), `remove ${keys.join('.')}`);
+  const candidates = map && pair ? [removed(text, map, pair)] : [];
+  return firstCorrect(candidates, changedAt(before, keys, undefined), `remove ${keys.join('.')}`);
 }
 
-function firstThatHolds(ways: readonly string[], wanted: unknown, task: string): string {
-  const found = ways.find((way) => {
+/**
+ * Returns the first candidate that parses to the wanted value.
+ * @param task for the error, such as `set stacks.shop`
+ */
+function firstCorrect(candidates: readonly string[], wanted: unknown, task: string): string {
+  const correct = candidates.find((candidate) => {
     try {
       // As JSON, because the parser's objects and those of `changedAt` have different prototypes.
-      return isDeepStrictEqual(...([parseEnvironmentFile(way), wanted].map(asJson) as [unknown, unknown]));
+      return isDeepStrictEqual(...([parseEnvironmentFile(candidate), wanted].map(asJson) as [unknown, unknown]));
     } catch {
       return false;
     }
   });
-  if (found !== undefined) return found;
+  if (correct !== undefined) return correct;
   throw new RangeError(`can't ${task} without changing other values, such as those that share an anchor with it`);
 }
 
@@ -91,22 +102,29 @@ export function changedAt(at: unknown, [key, ...rest]: Keys, value: unknown): un
   return { ...(isRecord(at) && at), [key]: inner };
 }
 
-/** Follows the keys as far as the text has mappings for them. @returns `rest`: the keys from that mapping on */
+/**
+ * Follows the keys, and returns the innermost mapping on the way that the text has. `rest` has the keys from that
+ * mapping on: `[shop, compose]` for `[stacks, shop, compose]` if `stacks` has no `shop`.
+ */
 function deepestMap(root: unknown, keys: Keys): { map?: YAMLMap; rest: Keys } {
-  let found: { map?: YAMLMap; rest: Keys } = { rest: keys };
+  let deepest: { map?: YAMLMap; rest: Keys } = { rest: keys };
   let node = root;
   for (const [index, key] of keys.entries()) {
-    if (isMap(node)) found = { map: node, rest: keys.slice(index) };
+    if (isMap(node)) deepest = { map: node, rest: keys.slice(index) };
     node = isSeq(node) ? node.items[Number(key)] : pairIn(node, key)?.value;
   }
-  return found;
+  return deepest;
 }
 
 function pairIn(map: unknown, wanted: string | number | undefined): Pair | undefined {
   return isMap(map) ? map.items.find(({ key }) => isScalar(key) && String(key.value) === wanted) : undefined;
 }
 
-function waysToSet(text: string, root: unknown, keys: Keys, value: unknown): string[] {
+/**
+ * Returns texts in which the key is set. An existing entry is replaced. A new entry goes to the end of its mapping, or
+ * as a second choice to its beginning.
+ */
+function candidatesToSet(text: string, root: unknown, keys: Keys, value: unknown): string[] {
   const { map, rest } = deepestMap(root, keys);
   if (!map) return [];
   const entry = changedAt(undefined, rest, value);
@@ -120,18 +138,22 @@ function waysToSet(text: string, root: unknown, keys: Keys, value: unknown): str
   if (map.flow) return [spliced(text, end, end, `, ${written}`)];
   return [
     appended(text, endOfLine(text, end), column, entry),
-    // A line break after a multi-line text at the end of the file would become part of that text.
+    // For a file that ends in a multi-line text without a line break: appending would add one to that text.
     spliced(text, startOf(first), startOf(first), `${written}${newlineOf(text)}${' '.repeat(column)}`),
   ];
 }
 
-/** @param at beginning of a line, or the end of the text */
+/**
+ * Inserts an entry as whole lines, indented to `column`.
+ * @param at beginning of a line, or the end of the text
+ */
 function appended(text: string, at: number, column: number, entry: unknown): string {
   const newline = newlineOf(text);
   const before = at === 0 || text[at - 1] === '\n' ? '' : newline;
   return spliced(text, at, at, `${before}${' '.repeat(column)}${inBlockStyle(text, column, entry)}${newline}`);
 }
 
+/** Removes a pair: with its whole lines if it begins a line of a block mapping, else with its separator. */
 function removed(text: string, map: YAMLMap, pair: Pair): string {
   const index = map.items.indexOf(pair);
   const [previous, next] = [map.items[index - 1], map.items[index + 1]];
@@ -145,7 +167,8 @@ function removed(text: string, map: YAMLMap, pair: Pair): string {
 
 function inBlockStyle(text: string, column: number, entry: unknown): string {
   const document = new Document(entry, { version: '1.1' });
-  // When Pulumi adds its salt, it rewrites a text of several lines in single quotes so that our parser refuses it.
+  // Texts of several lines get double quotes. In single quotes, Pulumi would rewrite them when it adds its salt to the
+  // file, in a form that our parser refuses.
   visit(document, {
     Scalar: (_, scalar) => {
       if (String(scalar.value).includes('\n')) scalar.type = 'QUOTE_DOUBLE';

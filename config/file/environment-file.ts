@@ -24,7 +24,7 @@ export function parseEnvironmentFile(text: string): Record<string, unknown> {
 export interface EnvironmentDocument {
   document?: Document;
   value: Record<string, unknown>;
-  /** Returns the line of a key or an item; of the nearest one above it if the text lacks it. */
+  /** Returns the line of a key or an item; if the text lacks it, the line of its nearest parent. */
   lineOf: (keys: readonly (string | number)[]) => number;
 }
 
@@ -67,7 +67,11 @@ export function isEncrypted(value: unknown): boolean {
   return isRecord(value) && Object.keys(value).length === 1 && typeof value.secure === 'string';
 }
 
-/** Returns the value of a node. @throws YamlError if an alias has no anchor */
+/**
+ * Returns the value of a YAML node.
+ * @param key the key under which the node stands, as it decides how a date is read
+ * @throws YamlError if an alias has no anchor
+ */
 function valueOf(node: unknown, yaml: ParsedYaml, key = ''): unknown {
   if (isAlias(node)) {
     const target = yaml.targets.get(node);
@@ -80,7 +84,10 @@ function valueOf(node: unknown, yaml: ParsedYaml, key = ''): unknown {
   return isScalar(node) ? scalarOf(node, key) : node;
 }
 
-/** Reads a scalar as the program gets it from Pulumi, whose parser (go-yaml v3) also knows the numbers of YAML 1.1. */
+/**
+ * Reads a scalar as the program gets it from Pulumi. Pulumi's parser (go-yaml v3) also knows the numbers of YAML 1.1,
+ * so `1_000` is 1000, and `0644` is octal.
+ */
 function scalarOf({ type, tag, source = '', value }: Scalar, key: string): unknown {
   if (type !== 'PLAIN' || tag !== undefined || !/^[-+\d]/.test(source)) return value;
   const digits = source
@@ -100,27 +107,35 @@ function mapping({ items }: YAMLMap, yaml: ParsedYaml): Record<string, unknown> 
     // The parser represents a merge key (`<<`) as a symbol.
     if (typeof name === 'symbol') {
       const merged = [valueOf(value, yaml)].flat().filter(isRecord);
-      for (const [other, taken] of merged.flatMap(Object.entries)) if (!values.has(other)) values.set(other, taken);
-    } else
-      values.set(isRecordOrList(name) ? '' : String(name), valueOf(value, yaml, typeof name === 'string' ? name : ''));
+      for (const [mergedKey, mergedValue] of merged.flatMap(Object.entries)) {
+        if (!values.has(mergedKey)) values.set(mergedKey, mergedValue);
+      }
+    } else {
+      const keyText = isRecordOrList(name) ? '' : String(name);
+      values.set(keyText, valueOf(value, yaml, typeof name === 'string' ? name : ''));
+    }
   }
   return Object.fromEntries(values);
 }
 
-/** Returns where a key or an item is written, also behind aliases and merge keys; undefined if the first key is missing. */
-function offsetOf(at: unknown, keys: readonly (string | number)[], yaml: ParsedYaml): number | undefined {
+/**
+ * Returns the offset in the text of the innermost of these keys that exists, following aliases and merge keys.
+ * Undefined if even the first key is missing.
+ */
+function offsetOf(parent: unknown, keys: readonly (string | number)[], yaml: ParsedYaml): number | undefined {
   const [key, ...rest] = keys;
   if (key === undefined) return undefined;
   const resolved = (node: unknown): unknown => (isAlias(node) ? yaml.targets.get(node) : node);
-  const within = (start: unknown, value: unknown): number | undefined =>
+  const offsetWithin = (start: unknown, value: unknown): number | undefined =>
     offsetOf(value, rest, yaml) ?? (isNode(start) ? start.range?.[0] : undefined);
-  const node = resolved(at);
-  if (isSeq(node)) return within(node.items[Number(key)], node.items[Number(key)]);
+  const node = resolved(parent);
+  if (isSeq(node)) return offsetWithin(node.items[Number(key)], node.items[Number(key)]);
   const pairs = isMap(node) ? node.items : [];
-  const pair = pairs.find((one) => String(valueOf(one.key, yaml)) === key);
-  if (pair) return within(pair.key, pair.value);
+  const pair = pairs.find((entry) => String(valueOf(entry.key, yaml)) === key);
+  if (pair) return offsetWithin(pair.key, pair.value);
+  // The mapping lacks the key itself, so search the mappings that it merges with `<<`.
   return pairs
-    .filter((one) => typeof valueOf(one.key, yaml) === 'symbol')
+    .filter((entry) => typeof valueOf(entry.key, yaml) === 'symbol')
     .map(({ value }) => resolved(value))
     .flatMap((merged) => (isSeq(merged) ? merged.items : [merged]))
     .map((merged) => offsetOf(merged, keys, yaml))
@@ -128,8 +143,8 @@ function offsetOf(at: unknown, keys: readonly (string | number)[], yaml: ParsedY
 }
 
 /**
- * Returns true if commands ask before they remove or stop something. `down` and `off` don't validate the file, so a
- * mistyped value counts as true.
+ * Returns true if commands ask before they remove or stop something, which they do unless the file has
+ * `confirm: false`. `down` and `off` don't validate the file, so a mistyped value counts as true.
  * @param environment the value of `swarm:environment`; undefined if a program has the settings
  */
 export function wantsConfirmation(environment: unknown): boolean {

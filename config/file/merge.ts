@@ -35,7 +35,7 @@ export function sourcesOf(values: readonly unknown[], keys: Keys): number[] {
   return sources.map(({ index }) => index);
 }
 
-/** Returns a copy without the key at this place. */
+/** Returns a copy without the key at this path. */
 export function omit(value: unknown, [key, ...rest]: Keys): unknown {
   if (!isMapping(value)) return value;
   const kept = Object.entries(value).filter(([name]) => name !== key || rest.length > 0);
@@ -55,22 +55,28 @@ export function follow(value: unknown, path: string): { keys: Keys; rest: string
         [key, `.${key}`],
         [key, `["${key}"]`],
       ]);
-  const [found] = candidates
+  const [longestMatch] = candidates
     .filter(([, written]) => text.startsWith(written) && /^[.[]?$/.test(text.charAt(written.length)))
     .sort(([, one], [, other]) => other.length - one.length);
-  if (!found || !isRecordOrList(value)) return { keys: [], rest: text.replace(/^\./, '') };
-  const [key, written] = found;
+  if (!longestMatch || !isRecordOrList(value)) return { keys: [], rest: text.replace(/^\./, '') };
+  const [key, written] = longestMatch;
   const { keys, rest } = follow(value[key], text.slice(written.length));
   return { keys: [key, ...keys], rest };
 }
 
-/** Leaves out the items that a later one replaces. */
+/**
+ * Returns the items that count in a merge: the run of mappings at the end of the list, or only the last item if it is
+ * no mapping. All earlier items are replaced.
+ */
 function inEffect<Item>(items: readonly Item[], valueOf: (item: Item) => unknown): Item[] {
-  const replacing = items.findLastIndex((item) => !isMapping(valueOf(item)));
-  return items.slice(Math.min(replacing + 1, items.length - 1));
+  const lastNonMapping = items.findLastIndex((item) => !isMapping(valueOf(item)));
+  return items.slice(Math.min(lastNonMapping + 1, items.length - 1));
 }
 
-/** True for a plain mapping. Encrypted values, references, outputs and promises are objects too, but aren't merged key by key. */
+/**
+ * True for a plain mapping. Encrypted values, references, outputs and promises are objects too, but aren't merged key
+ * by key.
+ */
 function isMapping(value: unknown): value is Record<string, unknown> {
   if (!isRecord(value) || isEncrypted(value) || isReference(value)) return false;
   const prototype: unknown = Object.getPrototypeOf(value);

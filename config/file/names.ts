@@ -1,4 +1,4 @@
-/** Lists the host names that machines must be able to resolve before any container runs. */
+/** Lists the host names that machines must be able to resolve before any container runs. Preflight checks them. */
 import { isIP } from 'node:net';
 import { DOCKER_URL, keepsInstalled, type EngineSource } from '../../core/engine/source';
 import { DOCKER_HUB, registryOf } from '../../core/registries';
@@ -19,8 +19,10 @@ export function neededNames({ engine, nodes }: EnvironmentFile, images: readonly
   // Mirrors replace Docker Hub.
   if (mirrors.length > 0) registries.delete(DOCKER_HUB);
   const names = [...[...sourceUrls(engine.source), ...mirrors].map(hostOfUrl), ...[...registries].map(hostOfRegistry)];
-  const own = new Set(['', 'localhost', ...nodes.map(({ name }) => name)]);
-  return [...new Set(names)].filter((name) => !own.has(name) && isIP(name.replace(/^\[|\]$/g, '')) === 0).sort();
+  const needNoLookup = new Set(['', 'localhost', ...nodes.map(({ name }) => name)]);
+  return [...new Set(names)]
+    .filter((name) => !needNoLookup.has(name) && isIP(name.replace(/^\[|\]$/g, '')) === 0)
+    .sort();
 }
 
 function sourceUrls(source: EngineSource | undefined): string[] {

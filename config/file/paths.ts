@@ -1,3 +1,4 @@
+/** Resolves paths on this computer: `~` in the settings, and the cache folder. */
 import * as path from 'node:path';
 import { namesFiles } from '../../components/deferred';
 import { expandHome, homeFolder } from '../../core/home-folder';
@@ -6,7 +7,10 @@ import type { EnvironmentFile } from '../schema';
 
 export { expandHome };
 
-/** Expands `~` in all paths except those of SSH keys, known_hosts and agents, which messages quote as written. */
+/**
+ * Expands `~` in the paths of compose files, `.env` files and build contexts. The paths of SSH keys, known_hosts and
+ * agents stay as they are, as messages quote them as written.
+ */
 export function withHomeFolder<File extends Pick<EnvironmentFile, 'stacks' | 'images'>>(environment: File): File {
   const { stacks, images } = environment;
   return {
@@ -24,7 +28,10 @@ function expandEach(files: string | readonly string[]): string | string[] {
   return typeof files === 'string' ? expandHome(files) : files.map(expandHome);
 }
 
-/** Returns the folder for all files outside the project's folder. Same rule in lab/lib/common.sh and setup/lib.sh. */
+/**
+ * Returns the folder for the files that pulumi-swarm keeps outside of a project. Same rule in lab/lib/common.sh and
+ * setup/lib.sh.
+ */
 export function cacheFolder(): string {
   // As in a shell's `${NAME:-default}`, an empty variable counts as unset.
   const { SWARM_CACHE = '', XDG_CACHE_HOME = '' } = process.env;

@@ -1,4 +1,6 @@
-/** Finds the settings that are written as `{ fromEnvironment: NAME }`, and so refer to a variable of the shell or of CI. */
+/**
+ * Finds the settings that are written as `{ fromEnvironment: NAME }`, and so refer to a variable of the shell or of CI.
+ */
 import { isRecord } from '../../core/records';
 import { valueAt, type Keys } from './edit';
 
@@ -7,7 +9,7 @@ export type ProcessVariables = Readonly<Record<string, string | undefined>>;
 
 export interface Reference {
   kind: 'variable' | 'secret' | 'image' | 'build argument' | 'build secret';
-  /** Place of the setting. */
+  /** Path of the setting. */
   keys: string[];
   /** Name of the environment variable. */
   variable: string;
@@ -16,7 +18,7 @@ export interface Reference {
 }
 
 /** The settings that can be references. `*` stands for any name. */
-const PLACES: readonly [Reference['kind'], string[]][] = [
+const PATTERNS: readonly [Reference['kind'], string[]][] = [
   ['variable', ['stacks', '*', 'variables', '*']],
   ['secret', ['stacks', '*', 'secrets', '*']],
   ['image', ['stacks', '*', 'services', '*', 'image']],
@@ -28,8 +30,8 @@ const PLACES: readonly [Reference['kind'], string[]][] = [
 export const SUBSTITUTES_VARIABLE = 'SWARM_SUBSTITUTES';
 
 /**
- * The settings that a run doesn't deploy, so that their variables may be unset. Each has its deployed value, or null if
- * there is none. The keys are from `pathText`.
+ * The references that a run doesn't deploy, so that their variables may be unset. A key is the path of a setting as
+ * `pathText` formats it. Its value is the deployed value, or null if there is none.
  */
 export type Substitutes = Readonly<Record<string, string | null>>;
 
@@ -38,11 +40,14 @@ export function isReference(value: unknown): value is Record<string, unknown> & 
   return isRecord(value) && typeof value.fromEnvironment === 'string';
 }
 
-/** @param settings the value of `swarm:environment` with that of its shared files, not validated */
+/**
+ * Lists all references in the settings.
+ * @param settings the value of `swarm:environment`, merged with its shared files, not validated
+ */
 export function referencesIn(settings: unknown): Reference[] {
   const references: Reference[] = [];
-  for (const [kind, pattern] of PLACES) {
-    for (const keys of placesLike(pattern, settings)) {
+  for (const [kind, pattern] of PATTERNS) {
+    for (const keys of pathsMatching(pattern, settings)) {
       const written = valueAt(settings, keys);
       if (!isReference(written)) continue;
       references.push({
@@ -57,7 +62,10 @@ export function referencesIn(settings: unknown): Reference[] {
   return references;
 }
 
-/** Returns the value of a reference's variable. An empty one counts as unset, as GitHub passes a missing secret that way. */
+/**
+ * Returns the value of a reference's variable. An empty one counts as unset, as GitHub passes a missing secret that
+ * way.
+ */
 export function passedValue({ variable }: Reference, variables: ProcessVariables): string | undefined {
   const value = valueAt(variables, [variable]);
   return typeof value === 'string' && value !== '' ? value : undefined;
@@ -68,9 +76,10 @@ export function unsetReferences(settings: unknown, variables: ProcessVariables):
   return referencesIn(settings).filter((reference) => passedValue(reference, variables) === undefined);
 }
 
-function placesLike([key, ...rest]: Keys, value: unknown): string[][] {
+/** Lists the paths that a pattern stands for, with each `*` replaced by the keys that the value has there. */
+function pathsMatching([key, ...rest]: Keys, value: unknown): string[][] {
   if (key === undefined) return [[]];
   if (!isRecord(value)) return [];
   const names = key === '*' ? Object.keys(value) : [String(key)];
-  return names.flatMap((name) => placesLike(rest, valueAt(value, [name])).map((inner) => [name, ...inner]));
+  return names.flatMap((name) => pathsMatching(rest, valueAt(value, [name])).map((inner) => [name, ...inner]));
 }

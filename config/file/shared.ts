@@ -1,4 +1,7 @@
-/** Reads the shared files that an environment names under `extends`. */
+/**
+ * Merges the settings of an environment over the shared files that it names under `extends`, minus the keys under
+ * `without`. It remembers which file has each setting, so that messages can name the file and the line.
+ */
 import * as path from 'node:path';
 import { commandLine } from '../../core/command-line';
 import { Failure, hasCode, withFix } from '../../core/errors';
@@ -27,9 +30,9 @@ interface SharedFile {
 
 /** The settings of an environment, with those that it inherits. */
 export class MergedSettings {
-  /** The result, which has neither `extends` nor `without`. That of a guest has its name in place of `{environment}`. */
+  /** The merged settings, without `extends` and `without`. For a guest, `{environment}` is replaced by its name. */
   readonly value: unknown;
-  /** The same, but with `{environment}` as it is written. */
+  /** The merged settings, with `{environment}` as it is written. */
   readonly written: unknown;
   private readonly shared: readonly SharedFile[];
 
@@ -63,13 +66,13 @@ export class MergedSettings {
 
   /** Returns the keys of a setting of {@link value} as the files have them: `shop-{environment}` for `shop-pr-12`. */
   writtenKeys(keys: Keys): Keys {
-    const found: (string | number)[] = [];
+    const asWritten: (string | number)[] = [];
     for (const key of keys) {
-      const parent = valueAt(this.written, found);
+      const parent = valueAt(this.written, asWritten);
       const candidates = isRecord(parent) && this.written !== this.value ? Object.keys(parent) : [];
-      found.push(candidates.find((one) => withEnvironmentName(one, this.source) === key) ?? key);
+      asWritten.push(candidates.find((candidate) => withEnvironmentName(candidate, this.source) === key) ?? key);
     }
-    return found;
+    return asWritten;
   }
 
   /** Returns the last file that contains a setting, or the environment file if no file contains it. */
@@ -83,7 +86,7 @@ export class MergedSettings {
   }
 
   /**
-   * Formats the place of a setting, beginning with the files that contain it. For a missing setting, names the files
+   * Formats the location of a setting, such as `shared.yaml:12: stacks.shop`. For a missing setting, names the files
    * that contain its parent mapping.
    * @param options `lines: false` omits line numbers, for a stored text that must not change with the layout of a file
    */
@@ -91,9 +94,10 @@ export class MergedSettings {
     const { keys } = follow(this.shared.length > 0 ? this.value : undefined, setting);
     const files = keys.length > 0 ? this.filesOf(keys) : [];
     if (files.every((file) => file === undefined)) return placeIn(this.source, setting);
-    const names = files.map((one) =>
-      one ? `${one.file}${lines ? `:${one.lineOf(this.writtenKeys(keys))}` : ''}` : this.source,
-    );
+    const names = files.map((shared) => {
+      if (!shared) return this.source;
+      return lines ? `${shared.file}:${shared.lineOf(this.writtenKeys(keys))}` : shared.file;
+    });
     return `${names.join(', ')}: ${setting}`;
   }
 
@@ -102,13 +106,14 @@ export class MergedSettings {
     return `${this.placeOf(setting)}: ${message}`;
   }
 
-  /** In the result, undefined stands for the environment's own file. */
+  /** Lists the files that contribute to a setting. In the result, undefined stands for the environment's own file. */
   private filesOf(keys: Keys): (SharedFile | undefined)[] {
     return sourcesOf([...this.shared.map(({ value }) => value), this.own], this.writtenKeys(keys)).map(
       (index) => this.shared[index],
     );
   }
 
+  /** Returns the value of `extends` or `without` as a list, and refuses anything but texts. */
   private texts(key: string, given: unknown, expected: string): string[] {
     const items: unknown[] = given === undefined ? [] : [given].flat();
     if (items.every((item): item is string => typeof item === 'string' && item !== '')) return items;
@@ -134,10 +139,11 @@ export class MergedSettings {
    */
   private inheritedKeys(setting: string, inherited: unknown): Keys {
     const { keys, rest } = follow(inherited, setting);
-    const list = keys.findIndex((key) => typeof key === 'number');
+    const firstIndexAt = keys.findIndex((key) => typeof key === 'number');
     const reached = valueAt(inherited, keys);
-    if (list !== -1 || (rest !== '' && Array.isArray(reached))) {
-      const whole = pathText(list === -1 ? keys : keys.slice(0, list));
+    const isInsideList = firstIndexAt !== -1 || (rest !== '' && Array.isArray(reached));
+    if (isInsideList) {
+      const whole = pathText(firstIndexAt === -1 ? keys : keys.slice(0, firstIndexAt));
       throw this.refused('without', `${setting} is part of a list; write all of ${whole} here, which replaces it`);
     }
     if (rest === '' && keys.length > 0) return keys;
