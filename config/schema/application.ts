@@ -1,4 +1,6 @@
-/** The schemas of an application: as the arguments of `Application`, and as the file of an environment without machines. */
+/**
+ * The schemas of an application: as the arguments of `Application`, and as the file of an environment without machines.
+ */
 import * as z from 'zod';
 import { applicationBackup } from './backup';
 import { applicationHttps } from './https';
@@ -6,9 +8,10 @@ import { environmentSchema } from './index';
 import { ssh } from './login';
 import { text } from './values';
 
+/** The schemas of the keys that an application has in common with an environment. */
 const shared = environmentSchema.shape;
 
-/** The target has the hosts, ports, host keys and jump hosts. */
+/** A guest can't set the port, host keys or jump host, as it gets these from its target. */
 const login = ssh.omit({ port: true, recordHostKeys: true, jumpHost: true });
 
 /** The arguments of an `Application`, besides its target. */

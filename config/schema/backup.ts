@@ -1,4 +1,4 @@
-/** Backups of volumes and folders. */
+/** The schema of `backup` in an environment file. `about` takes a key's description from the resource's setting. */
 import * as z from 'zod';
 import { schedule, volumeName } from '../../core/hosts/backup-rules';
 import { folder as folderRule } from '../../core/hosts/rules';
@@ -33,7 +33,7 @@ const volumes = z
   .default({})
   .meta({ description: `${inputs.volumes.description} \`false\` leaves a volume out.` });
 
-/** An application's volumes go into the backups of its target. */
+/** `backup` of an application has only options for volumes, as these go into the backups of its target. */
 export const applicationBackup = z.strictObject({ volumes });
 
 export const backup = z.strictObject({

@@ -1,3 +1,4 @@
+/** The schema of `build` in an environment file: the settings for building images. */
 import * as z from 'zod';
 import { ENVIRONMENT_NAME } from '../../core/docker/build/promoted-name';
 import { nodeImage } from '../../core/settings/node-image';

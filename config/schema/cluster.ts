@@ -1,3 +1,7 @@
+/**
+ * The schemas of `cluster` and `membership` in an environment file. `about` takes a key's description from the
+ * resource's setting in core/settings/.
+ */
 import * as z from 'zod';
 import { mapValues } from '../../core/records';
 import { cluster as definition, clusterSpec } from '../../core/settings/cluster';
@@ -12,6 +16,7 @@ const changeable = mapValues(clusterSpec.properties, (property) => {
   const value = property.kind === 'boolean' ? z.boolean() : z.int();
   return value.optional().meta(about(property));
 }) as Changeable;
+// Both are inputs of the resource `Cluster`. It repeats the echoed ones among its outputs.
 const { echoed, inputs } = definition;
 
 export const cluster = z.strictObject({

@@ -1,3 +1,7 @@
+/**
+ * The schema of `engine` in an environment file. `about` takes a key's description from the resource's setting in
+ * core/settings/.
+ */
 import * as z from 'zod';
 import { engine as definition, engineSource } from '../../core/settings/engine';
 import { about, text } from './values';
@@ -5,14 +9,16 @@ import { about, text } from './values';
 const { url, channel, suite, components, keyFingerprint, keyUrl, key, keepInstalled } = engineSource.properties;
 const { source, version, packages } = definition.echoed;
 
-const repository = { keepInstalled: z.boolean().optional().meta(about(keepInstalled)) };
+/** The keys of every source but `distribution`. */
+const repositoryKeys = { keepInstalled: z.boolean().optional().meta(about(keepInstalled)) };
 
-const signed = {
+/** The keys of the user's own apt or rpm repository, which needs a signing key. */
+const signedRepositoryKeys = {
   url: text.meta(about(url)),
   keyFingerprint: text.meta(about(keyFingerprint)),
   keyUrl: text.optional().meta(about(keyUrl)),
   key: text.optional().meta(about(key)),
-  ...repository,
+  ...repositoryKeys,
 };
 
 export const engine = z.strictObject({
@@ -23,15 +29,15 @@ export const engine = z.strictObject({
         kind: z.literal('docker'),
         url: text.optional().meta(about(url)),
         channel: z.enum(['stable', 'test']).optional().meta(about(channel)),
-        ...repository,
+        ...repositoryKeys,
       }),
       z.strictObject({
         kind: z.literal('apt'),
-        ...signed,
+        ...signedRepositoryKeys,
         suite: text.optional().meta(about(suite)),
         components: z.array(text).min(1).optional().meta(about(components)),
       }),
-      z.strictObject({ kind: z.literal('rpm'), ...signed }),
+      z.strictObject({ kind: z.literal('rpm'), ...signedRepositoryKeys }),
     ])
     .optional()
     .meta(about(source)),

@@ -1,4 +1,4 @@
-/** How the operating system of every host is set up, besides what a swarm needs. */
+/** The schema of `hosts` in an environment file: how the operating system of every host is set up. */
 import * as z from 'zod';
 import {
   userName,

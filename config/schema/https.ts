@@ -1,4 +1,7 @@
-/** Domains that are served by HTTPS. Only headers and the text for maintenance may have braces, which the proxy would read as placeholders. */
+/**
+ * The schema of `https` in an environment file. Its values go into the configuration of Caddy, which reads braces as
+ * placeholders. So the patterns here refuse braces, except in headers and in the text for maintenance.
+ */
 import { isIPv4 } from 'node:net';
 import * as z from 'zod';
 import { network } from './hosts/places';

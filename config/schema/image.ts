@@ -1,3 +1,4 @@
+/** The schema of an entry under `images` in an environment file: an image to build. */
 import * as z from 'zod';
 import { nodeImage } from '../../core/settings/node-image';
 import { SECRET_ID, SECRET_ID_RULE } from '../../core/docker/build/image-source';

@@ -1,3 +1,4 @@
+/** The schema of `limits` in an environment file: an optional number of seconds for each limit of the resources. */
 import * as z from 'zod';
 import { mapValues } from '../../core/records';
 import { limitsType } from '../../core/settings/limits';

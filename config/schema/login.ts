@@ -1,19 +1,22 @@
-/** Settings to reach machines over SSH. */
+/** The schemas of the SSH settings in an environment file: under `ssh`, for each node, and for jump hosts. */
 import * as z from 'zod';
 import { connection } from '../../core/settings/connection';
 import { file, host, input, port, text } from './values';
 
 const { client, user, port: sshPort, password, agentSocketPath, sudo } = connection.properties;
 
-/** Nodes and jump hosts take the settings under `ssh` before the defaults. */
+/**
+ * Comes before a default in the descriptions for nodes and jump hosts, which fall back on the settings under `ssh`
+ * first: "Default: as under `ssh`, otherwise root."
+ */
 const SHARED = 'as under `ssh`, otherwise ';
-type Before = typeof SHARED | '';
+type DefaultPrefix = typeof SHARED | '';
 
 /**
  * Settings to log in over SSH.
- * @param shared what comes before the defaults
+ * @param shared text that comes before each default in the descriptions
  */
-const login = (shared: Before = '') => ({
+const login = (shared: DefaultPrefix = '') => ({
   user: text.optional().meta({ description: `${user.description} Default: ${shared}${user.default}.` }),
   port: port.optional().meta({ description: `${sshPort.description} Default: ${shared}${sshPort.default}.` }),
   privateKeyFile: file.optional().meta({
@@ -37,7 +40,7 @@ const login = (shared: Before = '') => ({
 });
 
 /** Settings for a user other than root. */
-const privileges = (shared: Before = '') => ({
+const privileges = (shared: DefaultPrefix = '') => ({
   sudo: z
     .boolean()
     .optional()
@@ -95,7 +98,7 @@ export const reach = {
   jumpHost: jumpHost.optional().meta({ description: 'Jump host for this machine. Default: `ssh.jumpHost`.' }),
 };
 
-/** Not allowed for kinds of machines that know these settings themselves. */
+/** The keys of {@link reach}. Nodes whose machines the program creates must not have them. */
 export const REACH_KEYS = Object.keys(reach) as (keyof typeof reach)[];
 
 export type JumpHostEntry = z.output<typeof jumpHost>;

@@ -1,3 +1,4 @@
+/** The schema of `machines` with `kind: aws` in an environment file, and of the keys that only nodes on AWS have. */
 import * as z from 'zod';
 import { IMAGES, type ImageName } from '../../components/machines/aws/images';
 import { isNetwork } from '../networks';
@@ -52,7 +53,7 @@ const ownOrGivenVpc = z.strictObject({
     }),
 });
 
-/** They have no effect on other kinds of machines. */
+/** The keys of {@link awsNode}, which are refused for other kinds of machines. */
 export const AWS_NODE_KEYS = Object.keys(awsNode) as (keyof typeof awsNode)[];
 
 export const awsMachines = z

@@ -1,3 +1,7 @@
+/**
+ * The schemas of `machines` in an environment file, for the kinds `uml` (the maintainers' lab of User-Mode Linux
+ * machines), `existing` and `containers`.
+ */
 import * as z from 'zod';
 
 export const umlMachines = z

@@ -1,3 +1,4 @@
+/** The schema of an entry under `nodes` in an environment file. */
 import * as z from 'zod';
 import { MAC_ADDRESS } from '../../core/ip-addresses';
 import { node as definition } from '../../core/settings/node';

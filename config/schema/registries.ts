@@ -1,3 +1,4 @@
+/** The schema of `registries` in an environment file: logins and certificates of private image registries. */
 import * as z from 'zod';
 import { registryLogin } from '../../core/settings/stack';
 import { about, input, text } from './values';

@@ -1,3 +1,7 @@
+/**
+ * The schema of an entry under `stacks` in an environment file. `about` takes a key's description from the resource's
+ * setting. A key made with `passedInput` or `orReference` also takes an output, or `{ fromEnvironment: NAME }`.
+ */
 import * as z from 'zod';
 import { isDeferred } from '../../components/deferred';
 import type { ComposeSpecificationArgs } from '../../components/stacks/specification';
@@ -31,7 +35,7 @@ const variable = orReference(
 
 export const NO_PATH = 'must be the path of a compose file, or a list of them';
 
-/** The parser of compose files checks what is in it. */
+/** A compose file that a program passes as an object. The parser of compose files checks its content. */
 const composeObject = programType<ComposeSpecificationArgs>((value) => isRecord(value) && !isDeferred(value)).meta({
   programType: 'ComposeSpecificationArgs',
 });

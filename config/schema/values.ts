@@ -1,4 +1,7 @@
-/** Values that several parts of an environment file are made of. */
+/**
+ * Building blocks for the schemas of an environment file. Besides plain text, some settings take an output or a promise
+ * from a program (`input`), or a reference to an environment variable (`reference`).
+ */
 import * as z from 'zod';
 import { isDeferred, type Deferred } from '../../components/deferred';
 import type { TextRule } from '../../core/hosts/rules';
@@ -8,7 +11,7 @@ export const port = z.int().min(1).max(65535);
 export const text = z.string().min(1);
 
 const VARIABLE = /^\$(\w+|\{\w+\})/;
-/** A path on this computer, as no shell reads it. */
+/** A path on this computer. One that begins with a variable such as `$HOME` is refused, as no shell expands it. */
 export const file = text.refine((value) => !VARIABLE.test(value), {
   error: ({ input }) => {
     const [variable = ''] = VARIABLE.exec(String(input)) ?? [];
@@ -17,7 +20,7 @@ export const file = text.refine((value) => !VARIABLE.test(value), {
   },
 });
 
-/** Where SSH answers. */
+/** A host name or address, without a user or a port. */
 export const host = text
   .refine((value) => !value.includes('@'), { error: 'contains a user name; set it separately, as `user`' })
   .refine((value) => !/^(\[.*\]|[^:]+):\d+$/.test(value), {
@@ -25,8 +28,9 @@ export const host = text
   });
 
 /**
- * A type that only a program can give. With a function in `z.custom` itself, a union would take any value for one of this
- * type, and drop the complaints of its other choices.
+ * Returns the schema of a type that only a program can give, such as an output. The test is added with `check`: if it
+ * were passed to `z.custom` itself, a union would take any value for this type, and drop the issues of its other
+ * options.
  */
 export function programType<Type>(isOfType: (value: unknown) => boolean, message?: string): z.ZodCustom<Type, Type> {
   return z.custom<Type>().check(({ value, issues }) => {
@@ -34,7 +38,7 @@ export function programType<Type>(isOfType: (value: unknown) => boolean, message
   });
 }
 
-/** Accepts outputs and promises. Its message marks it among the choices of a setting. */
+/** The message for a value that is no output. config/problems.ts recognizes by it that a union takes outputs. */
 export const NOT_DEFERRED = 'is no output or promise';
 const deferred = programType<Deferred<string>>(isDeferred, NOT_DEFERRED).meta({ programType: 'Input<string>' });
 
@@ -43,13 +47,16 @@ export function input<Text extends z.ZodType<string>>(schema: Text): z.ZodUnion<
   return z.union([schema, deferred]);
 }
 
-/** Like {@link input}, but the settings have a stand-in in place of the output when they are read (config/stand-ins.ts). */
+/**
+ * Accepts an output like {@link input}, but its parsed type is a plain string: config/stand-ins.ts replaces the output
+ * by a stand-in text before other code reads the settings.
+ */
 export function inputWithStandIn(schema: z.ZodString): z.ZodType<string, string | Deferred<string>> {
   const union: z.ZodType = input(schema);
   return union as z.ZodType<string, string | Deferred<string>>;
 }
 
-/** Texts by name that a program may give as outputs or promises. YAML reads 1.10 as the number 1.1, so only text is taken. */
+/** A mapping of texts, each of which may be an output. Numbers are refused, as YAML reads 1.10 as the number 1.1. */
 export const inputs = z.record(z.string(), input(z.string()));
 
 /** `{ fromEnvironment: NAME }` in place of a text. config/file/references.ts lists the settings that take it. */
@@ -66,17 +73,20 @@ export function reference(
 }
 
 /**
- * A setting that can be written as a reference. It is parsed to one of its usual forms, as `withPassedValues` replaces
- * references after the settings are checked, and before they are parsed.
+ * The type of a setting that can be written as a reference. Only its input type includes the reference:
+ * `withPassedValues` replaces references by texts after the settings are checked, and before they are parsed.
  */
 type OrReference<Usual, Written extends z.ZodObject> = z.ZodType<Usual, Usual | z.input<Written>>;
 
-/** @param usual the other forms of the setting, of which the first is a text */
+/**
+ * Lets a setting also be written as a reference.
+ * @param usual the other forms of the setting, of which the first is a text
+ */
 export function orReference<Usual extends readonly z.ZodType[], Written extends z.ZodObject>(
   usual: Usual,
   written: Written,
 ): OrReference<z.output<Usual[number]>, Written> {
-  // What is no mapping is reported as a text.
+  // If no form fits, the message is that of the first form, the text.
   const union: z.ZodType = z.union([...usual, written], { error: ({ errors }) => errors[0]?.[0]?.message });
   return union as OrReference<z.output<Usual[number]>, Written>;
 }
@@ -91,7 +101,7 @@ export function about(setting: Property): { description: string; examples?: unkn
   return { description: describe(setting), ...(setting.example !== undefined && { examples: [setting.example] }) };
 }
 
-/** A text that keeps a rule of core/hosts. */
+/** Returns the schema of a text that has to pass a rule of core/hosts. */
 export function textLike({ isGood, pattern, error }: TextRule): z.ZodString {
   return pattern ? z.string().regex(pattern, { error }) : z.string().refine(isGood, { error });
 }

@@ -1,3 +1,4 @@
+/** The schema of `hosts.firewall` in an environment file. */
 import * as z from 'zod';
 import { portOrRange } from '../../../core/hosts/rules';
 import { allowedTraffic } from '../../../core/settings/host';

@@ -1,3 +1,4 @@
+/** The schema of `hosts.nfs` in an environment file. */
 import * as z from 'zod';
 import { serverName } from '../../../core/hosts/rules';
 import { nfsExport as exported, nfsMount as mounted } from '../../../core/settings/host';

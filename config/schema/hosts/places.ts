@@ -1,4 +1,7 @@
-/** Values of the storage and firewall of hosts. */
+/**
+ * Schemas for the folders, networks and options in the settings of NFS, the firewall and sites. Each accepts a text
+ * that passes the rule of core/hosts/rules.ts that it is made from.
+ */
 import * as rules from '../../../core/hosts/rules';
 import { textLike } from '../values';
 
