@@ -1,4 +1,7 @@
-/** Passes an application's `backup` on to its stacks, as the owner's backups have their settings from another file. */
+/**
+ * Attaches the options under an application's `backup` to its stacks. The backups are made by the environment that owns
+ * the swarm, whose own settings don't have these options.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import type { StackDeclaration } from '../../components/stacks';
 import type { StackModel } from '../../core/compose/model';
@@ -8,8 +11,10 @@ import { listedVolumes } from '../backup';
 import type { ApplicationEntry } from '../schema/application';
 
 /**
- * Returns undefined for a stack without options, and for an environment's own stacks.
+ * Returns the options for the volumes of one stack; a temporary guest excludes all its volumes. Undefined for a stack
+ * without options, and for an environment's own stacks.
  * @param model undefined if the compose file isn't known yet
+ * @param secretPaths paths of the secret settings. If one is under `backup`, the whole result is secret
  */
 export function stackBackup(
   stack: string,
@@ -18,18 +23,24 @@ export function stackBackup(
   secretPaths: readonly Path[],
 ): StackDeclaration['backup'] {
   if (temporary) return { excludesAll: true };
-  // Only an environment has a repository, and its options are in the settings of the nodes.
+  // | | A `backup` with a repository is an environment's, whose options go to the nodes and not to the stacks.
   if (!backup || 'repository' in backup) return undefined;
-  const own = Object.entries(backup.volumes).filter(([volume]) => mayHaveVolume(stack, model, volume));
-  if (own.length === 0) return undefined;
+  const stackVolumes = Object.entries(backup.volumes).filter(([volume]) => mayHaveVolume(stack, model, volume));
+  if (stackVolumes.length === 0) return undefined;
   const options = {
-    volumes: listedVolumes({ volumes: Object.fromEntries(own) }),
-    excludedVolumes: own.flatMap(([volume, value]) => (value === false ? volume : [])).sort(),
+    volumes: listedVolumes({ volumes: Object.fromEntries(stackVolumes) }),
+    excludedVolumes: stackVolumes
+      .filter(([, value]) => value === false)
+      .map(([volume]) => volume)
+      .sort(),
   };
   return secretPaths.some(([key]) => key === 'backup') ? pulumi.secret(options) : options;
 }
 
-/** The volume for an image's `VOLUME` is in no compose file, but has the stack's prefix. */
+/**
+ * True if the stack mounts the volume, or may do so. Any name with the stack's prefix counts, as the volume for an
+ * image's `VOLUME` is in no compose file.
+ */
 function mayHaveVolume(stack: string, model: StackModel | undefined, name: string): boolean {
   if (!model || name.startsWith(`${stack}_`)) return true;
   const mounts = Object.values(model.services).flatMap((service) => declaredMounts(stack, model, service));

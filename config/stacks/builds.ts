@@ -1,4 +1,7 @@
-/** Plans the images of services with `build` in their compose file. */
+/**
+ * Turns each service with `build` in its compose file into an entry of `images`, such as `shop.web`, and makes the
+ * service run that entry. Later steps then treat it like an image that the environment file declares.
+ */
 import type { ImageOrigin } from '../../components/images';
 import { withBases } from '../../core/compose/build-bases';
 import { besideCompose } from '../../core/compose/files';
@@ -31,7 +34,7 @@ type DeclaredImage = EnvironmentFile['images'][string] & {
   platform?: string;
   pull?: boolean;
   cacheGigabytes?: number;
-  /** Names of other images, by the name that the Dockerfile has for them. */
+  /** The entries of `images` that are its base images, by the name that the Dockerfile has for each. */
   builtOn?: Record<string, string>;
   from?: ImageOrigin;
 };
@@ -63,24 +66,26 @@ export function declareBuilds<File extends Declared>(
 ): Builds<File> {
   const file = withOriginSettings(written);
   const { build, stacks } = file;
-  const found = Object.entries(stacks).flatMap(([stack, entry]) => {
+  const allBuilds = Object.entries(stacks).flatMap(([stack, entry]) => {
     const variables = encrypted.filter(
-      ([room, name, kind]) => room === 'stacks' && name === stack && kind === 'variables',
+      ([section, name, kind]) => section === 'stacks' && name === stack && kind === 'variables',
     );
     const secrets = variables.map(([, , , variable]) => String(variable));
     return stackBuilds(stack, entry, { file, load, secrets });
   });
-  const wanted = found.filter(({ refusal }) => refusal === undefined);
-  const linked = withBases(
-    wanted.filter(({ declared }) => declared === undefined),
-    (one) => basesOfImage(settingsOf(one), one.build.target ?? ''),
+  const accepted = allBuilds.filter(({ refusal }) => refusal === undefined);
+  const withBaseImages = withBases(
+    accepted.filter(({ declared }) => declared === undefined),
+    (stackBuild) => basesOfImage(settingsOf(stackBuild), stackBuild.build.target ?? ''),
   );
-  const { images, runs, problems } = planBuilds(linked.builds, build?.registry);
-  for (const { stack, service, declared } of wanted)
+  // `runs` has the name of the image that each service runs, by stack and service. The two loops add the services that
+  // name an entry of `images` themselves, and those that share the image of a service with `build`.
+  const { images, runs, problems } = planBuilds(withBaseImages.builds, build?.registry);
+  for (const { stack, service, declared } of accepted)
     if (declared !== undefined) runs[stack] = { ...runs[stack], [service]: declared };
-  for (const { stack, service, alike } of wanted) {
+  for (const { stack, service, servicesSharingImage } of accepted) {
     const image = runs[stack]?.[service];
-    if (image !== undefined) for (const other of alike) runs[stack] = { [other]: image, ...runs[stack] };
+    if (image !== undefined) for (const other of servicesSharingImage) runs[stack] = { [other]: image, ...runs[stack] };
   }
   const entries = Object.entries(stacks).map(([stack, entry]) => {
     const services = Object.entries(runs[stack] ?? {}).map(([service, image]) => {
@@ -89,33 +94,34 @@ export function declareBuilds<File extends Declared>(
     return [stack, { ...entry, services: { ...entry.services, ...Object.fromEntries(services) } }] as const;
   });
   const planned = images.map((image) => {
-    const { secrets, bases } = linked.builds.find(({ stack, service }) => image.name === `${stack}.${service}`) ?? {};
+    const { secrets, bases } =
+      withBaseImages.builds.find(({ stack, service }) => image.name === `${stack}.${service}`) ?? {};
     const builtOn = bases && mapValues(bases, ({ stack, service }) => runs[stack]?.[service] ?? '');
     return [
       image.name,
       { ...declaredImage(image, build, stacks), ...(secrets && { secrets }), ...(builtOn && { builtOn }) },
     ] as const;
   });
-  const all = { ...file.images, ...Object.fromEntries(planned) };
-  const shown = found.flatMap(({ at, refusal }) => (refusal === undefined ? [] : [at.problem(refusal)]));
-  const missing = wanted.flatMap((one) => dockerfileProblems(one, images, runs));
+  const allImages = { ...file.images, ...Object.fromEntries(planned) };
+  const refusals = allBuilds.flatMap(({ at, refusal }) => (refusal === undefined ? [] : [at.problem(refusal)]));
+  const unreadableDockerfiles = accepted.flatMap((stackBuild) => dockerfileProblems(stackBuild, images, runs));
   return {
     environment: {
       ...file,
       stacks: Object.fromEntries(entries),
-      images: mapValues(all, (image, name) =>
-        withOrigin(withSharedSettings(image, build), repositoryOf(name, all), build),
+      images: mapValues(allImages, (image, name) =>
+        withOrigin(withSharedSettings(image, build), repositoryOf(name, allImages), build),
       ),
     },
-    problems: [...shown, ...linked.problems, ...problems, ...missing].map(formatProblem),
-    warnings: found.flatMap(({ warnings }) => warnings.map(formatProblem)),
+    problems: [...refusals, ...withBaseImages.problems, ...problems, ...unreadableDockerfiles].map(formatProblem),
+    warnings: allBuilds.flatMap(({ warnings }) => warnings.map(formatProblem)),
   };
 }
 
-const SHOWN =
+const SECRET_IN_IMAGE =
   'contains an encrypted variable or an output, which could be read from the image; pass it to the container as a secret instead';
 
-const FROM_FILE =
+const ENV_FILE_IN_IMAGE =
   'args contains a variable of a .env file, which could be read from the image; if it is no secret, set it under variables of the stack';
 
 interface FoundBuild extends StackBuild {
@@ -127,10 +133,13 @@ interface FoundBuild extends StackBuild {
   /** Contents of its build secrets, by id. */
   secrets?: DeclaredImage['secrets'];
   /** Other services of the stack that name its image, and have no `build`. */
-  alike: string[];
+  servicesSharingImage: string[];
 }
 
-/** @param secrets names of encrypted variables */
+/**
+ * Lists the services of a stack that have `build`. A build is refused if a secret could be read from its image.
+ * @param secrets names of encrypted variables
+ */
 function stackBuilds(
   stack: string,
   entry: EnvironmentFile['stacks'][string],
@@ -144,16 +153,21 @@ function stackBuilds(
   const builds = model ? buildsOf(root) : [];
   if (!model || builds.length === 0) return [];
   const { variables: known, unknown } = read.compose;
-  const others = Object.fromEntries([...secrets, ...unknown].map((name) => [name, `${known[name] ?? ''}x`]));
-  const changed = { ...read.compose, variables: { ...known, ...others }, unknown: [] };
-  const withOthers = new Set(
-    (Object.keys(others).length > 0 ? buildsOf(parseCompose(changed).root) : builds).map(textOf),
+  // To find the builds that depend on a secret or unknown variable, parse the file again with other values for these
+  // variables. A build whose settings come out different depends on one of them.
+  const altered = Object.fromEntries([...secrets, ...unknown].map((name) => [name, `${known[name] ?? ''}x`]));
+  const alteredCompose = { ...read.compose, variables: { ...known, ...altered }, unknown: [] };
+  const buildsWithAltered = new Set(
+    (Object.keys(altered).length > 0 ? buildsOf(parseCompose(alteredCompose).root) : builds).map(buildText),
   );
-  const fromFiles = new Set(root.source.uses.filter(isArgumentFromFile).map(({ path: [, service] }) => service));
+  const servicesWithEnvFileArgs = new Set(
+    root.source.uses.filter(isArgumentFromFile).map(({ path: [, service] }) => service),
+  );
   const refusalOf = (build: ServiceBuild): string | undefined => {
-    if (fromFiles.has(build.service)) return FROM_FILE;
-    if (usesOutput(build, read.compose)) return SHOWN;
-    return withOthers.has(textOf(build)) ? registryRefusal(build, file.build) : SHOWN;
+    if (servicesWithEnvFileArgs.has(build.service)) return ENV_FILE_IN_IMAGE;
+    if (usesOutput(build, read.compose)) return SECRET_IN_IMAGE;
+    const dependsOnSecret = !buildsWithAltered.has(buildText(build));
+    return dependsOnSecret ? SECRET_IN_IMAGE : registryRefusal(build, file.build);
   };
   const isPushed = file.build?.registry !== undefined;
   const servicesWith = (image: string): string[] =>
@@ -167,7 +181,7 @@ function stackBuilds(
       .map(([name]) => name);
   return builds.map((build): FoundBuild => {
     const declared = declaredFor(build);
-    const shared = { ...build, stack, file: read.compose.file, declared, warnings: [], alike: [] };
+    const shared = { ...build, stack, file: read.compose.file, declared, warnings: [], servicesSharingImage: [] };
     if (declared !== undefined) return shared;
     const { contents, refusal } = secretsOf(build, entry, read);
     return {
@@ -178,7 +192,7 @@ function stackBuilds(
         ...(isPushed && build.build.pull ? [build.at.at('pull').problem(NO_PULL)] : []),
       ],
       secrets: contents,
-      alike: isPushed || build.image === '' ? [] : servicesWith(build.image),
+      servicesSharingImage: isPushed || build.image === '' ? [] : servicesWith(build.image),
     };
   });
 }
@@ -237,13 +251,16 @@ function withSharedSettings(image: DeclaredImage, settings: BuildSettings = {}):
   if (image.repository !== undefined && !isBuiltOnNodes(image.repository)) return rebuilt;
   return {
     ...rebuilt,
-    // The builders for a registry may be of other platforms than they build for.
+    // With a registry, `build.platforms` isn't inherited: its nodes may build for other platforms than their own.
     platforms: { ...(registry === undefined && platforms), ...image.platforms },
     ...(cacheGigabytes !== undefined && { cacheGigabytes }),
   };
 }
 
-/** Marks an image as promoted, if the environment has `build.from`. @param repository of the image in that environment */
+/**
+ * Marks an image as taken from another environment, if this one has `build.from`.
+ * @param repository of the image in that other environment
+ */
 function withOrigin(image: DeclaredImage, repository: string, { from }: BuildSettings = {}): DeclaredImage {
   if (from === undefined) return image;
   // Behind a loopback address, each swarm has a registry of its own. So the image is copied, as without a registry.
@@ -256,11 +273,11 @@ function withOrigin(image: DeclaredImage, repository: string, { from }: BuildSet
   };
 }
 
-function isArgumentFromFile({ path: [section, , key, part], names }: VariableUse): boolean {
-  return section === 'services' && key === 'build' && part === 'args' && names.some(isEnvFileName);
+function isArgumentFromFile({ path: [section, , key, field], names }: VariableUse): boolean {
+  return section === 'services' && key === 'build' && field === 'args' && names.some(isEnvFileName);
 }
 
-function textOf({ service, build, image }: ServiceBuild): string {
+function buildText({ service, build, image }: ServiceBuild): string {
   return JSON.stringify([service, build, image]);
 }
 

@@ -40,16 +40,16 @@ export function engineProblems({ model, root }: ParsedStack, version: string | u
  * Reports ports that several services publish: in the routing mesh, a port belongs to one service of the whole swarm.
  */
 export function portProblems(stacks: readonly ParsedStack[]): Problem[] {
-  const owners = new Map<string, string>();
+  const servicesByPort = new Map<string, string>();
   return stacks.flatMap(({ name: stack, model: { services } }) =>
     Object.entries(services).flatMap(([service, { ports }]) =>
       ports.flatMap(({ published, protocol, mode }) => {
         if (published === undefined || mode === 'host') return [];
         const port = `${published}/${protocol}`;
-        const owner = owners.get(port);
-        owners.set(port, owner ?? `${stack}_${service}`);
-        if (owner === undefined) return [];
-        const message = `${stack}_${service} publishes port ${port}, which ${owner} publishes already; choose another port`;
+        const firstService = servicesByPort.get(port);
+        servicesByPort.set(port, firstService ?? `${stack}_${service}`);
+        if (firstService === undefined) return [];
+        const message = `${stack}_${service} publishes port ${port}, which ${firstService} publishes already; choose another port`;
         return [{ path: `stacks.${stack}`, message }];
       }),
     ),
@@ -66,13 +66,16 @@ export interface DeclaredNode extends KnownNode {
 /** A service with replicas that no active node can run. */
 interface UnplaceableService {
   constraints: string[];
-  /** Place of the constraints in the compose file. */
+  /** Location of the constraints in the compose file. */
   list: Cursor;
   /** Nodes that meet the constraints but are paused or drained. */
   idle: DeclaredNode[];
 }
 
-/** Reports services that no node of the environment can run: their tasks would stay pending forever. */
+/**
+ * Reports services that no node of the environment can run: their tasks would stay pending forever. If a matching node
+ * is only paused or drained by its own `availability`, {@link placementWarnings} warns instead.
+ */
 export function placementProblems(stack: ParsedStack, nodes: readonly DeclaredNode[]): ComposeProblem[] {
   return findUnplaceableServices(stack, nodes).flatMap(({ constraints: texts, list, idle }) => {
     if (idle.some(isInMaintenance)) return [];
@@ -81,7 +84,7 @@ export function placementProblems(stack: ParsedStack, nodes: readonly DeclaredNo
     const unmet = constraints.filter((constraint) => !nodes.some((node) => mayMatch(node, constraint)));
     if (unmet.length === 0)
       return [list.problem('no node meets all constraints together; change them, or the labels of a node')];
-    return unmet.map((constraint) => placeOf(constraint, list).problem(unmetMessage(constraint, nodes)));
+    return unmet.map((constraint) => cursorOf(constraint, list).problem(unmetMessage(constraint, nodes)));
   });
 }
 
@@ -117,7 +120,7 @@ function isInMaintenance({ availability, hasOwnAvailability }: DeclaredNode): bo
 }
 
 function parseAll(constraints: readonly string[]): Constraint[] {
-  return constraints.map(parseConstraint).filter((one) => 'key' in one);
+  return constraints.map(parseConstraint).filter((constraint) => 'key' in constraint);
 }
 
 function idleMessage(constraints: readonly string[], nodes: readonly DeclaredNode[]): string {
@@ -129,12 +132,13 @@ function idleMessage(constraints: readonly string[], nodes: readonly DeclaredNod
 
 function unmetMessage({ key, equal, value }: Constraint, nodes: readonly KnownNode[]): string {
   const values = [...new Set(nodes.flatMap((node) => valuesOf(node, key)))].sort();
-  const there = values.length > 0 ? `nodes have ${values.join(', ')}` : 'no node has this label';
+  const actual = values.length > 0 ? `nodes have ${values.join(', ')}` : 'no node has this label';
   const other = key.startsWith('node.labels.') ? 'the labels of a node' : 'a node';
-  return `no node meets ${key} ${equal ? '==' : '!='} ${value} (${there}); change the constraint, or ${other}`;
+  return `no node meets ${key} ${equal ? '==' : '!='} ${value} (${actual}); change the constraint, or ${other}`;
 }
 
-function placeOf({ key, equal, value }: Constraint, list: Cursor): Cursor {
+/** Returns the location of a constraint in the compose file, or that of its list. */
+function cursorOf({ key, equal, value }: Constraint, list: Cursor): Cursor {
   const isSame = (text: string): boolean => {
     const constraint = parseConstraint(text);
     return 'key' in constraint && constraint.key === key && constraint.equal === equal && constraint.value === value;

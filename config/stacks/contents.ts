@@ -1,4 +1,4 @@
-/** Checks the contents of configs and secrets. */
+/** Checks the contents of a stack's configs and secrets before anything is deployed. */
 import { besideCompose } from '../../core/compose/files';
 import { neededContents } from '../../core/compose/objects';
 import { contentsWithProblems, readContent, sizeProblem } from '../../core/compose/objects/sizes';
@@ -9,10 +9,11 @@ import type { ParsedStack } from './checks';
 import { type StackInFile, withSecretFileFix } from './missing-files';
 
 /**
- * Reports files that can't be read, and contents that are empty or too long for swarm, from files, compose files and
- * the environment file.
+ * Reports files of configs and secrets that can't be read, and contents that are empty or too long for swarm. A content
+ * comes from a file, from `content` in the compose file, or from `secrets` in the environment file.
  * @param secrets contents from the environment file, by name
- * @param inFile undefined for a program's own environment
+ * @param inFile names the stack for the fix of a missing secret file; undefined if a program passes the settings
+ * @returns in `composeProblems` the problems of `content`, which have a line in the compose file
  */
 export function contentProblems(
   { name: stack, model, root }: ParsedStack,
@@ -20,7 +21,7 @@ export function contentProblems(
   secrets: Readonly<Record<string, string>>,
   inFile?: StackInFile,
 ): { problems: Problem[]; composeProblems: ComposeProblem[] } {
-  const inFiles = (['config', 'secret'] as const).flatMap((kind) =>
+  const ofFiles = (['config', 'secret'] as const).flatMap((kind) =>
     Object.entries(model[`${kind}s`]).flatMap(([key, { file }]) => {
       if (file === undefined || root.source.dependsOnUnknown([`${kind}s`, key, 'file'])) return [];
       const read = readContent(kind, besideCompose(compose, file));
@@ -32,21 +33,21 @@ export function contentProblems(
       return [{ path: `stacks.${stack}.compose`, message }];
     }),
   );
-  const given = contentsWithProblems(model, { configs: {}, secrets });
+  const ofTexts = contentsWithProblems(model, { configs: {}, secrets });
   return {
     problems: [
-      ...inFiles,
-      ...given.flatMap(({ kind, key, isInline, problem }) =>
+      ...ofFiles,
+      ...ofTexts.flatMap(({ kind, key, isInline, problem }) =>
         isInline ? [] : [{ path: `stacks.${stack}.${kind}s.${key}`, message: problem }],
       ),
     ],
-    composeProblems: given.flatMap(({ kind, key, isInline, problem }) =>
+    composeProblems: ofTexts.flatMap(({ kind, key, isInline, problem }) =>
       isInline ? [root.at(`${kind}s`).at(key).at('content').problem(problem)] : [],
     ),
   };
 }
 
-/** Lists the places of the secrets whose content neither the compose file nor the environment has. */
+/** Lists the paths in the environment file of the secrets that a stack needs, but has no file or content for. */
 export function missingSecrets({ name, model }: ParsedStack, given: object): string[][] {
   return neededContents(model)
     .filter(({ kind, key, file }) => kind === 'secret' && file === undefined && !Object.hasOwn(given, key))

@@ -1,4 +1,9 @@
-/** Refuses builds that would put a file with secrets into an image, or send a private key to a builder. */
+/**
+ * Refuses a build that would put a file with secrets into an image, or send a private key to a builder.
+ *
+ * A secret file of a stack, such as `.env`, counts only if the Dockerfile copies it. A private key counts as soon as it
+ * is in the build context. A line such as `!.env` in the ignore file allows the file.
+ */
 import * as path from 'node:path';
 import { besideCompose } from '../../core/compose/files';
 import {
@@ -42,16 +47,16 @@ export function contextProblems(environment: BuiltEnvironment & KeySettings, loa
   const images = Object.entries(environment.images);
   if (images.length === 0) return [];
   const secrets = { ofStacks: realPaths(filesOfStacks(environment, load)), keys: realPaths(keyFiles(environment)) };
-  const byIgnoreFile = new Map<string, { names: string[]; places: string[] }>();
+  const byIgnoreFile = new Map<string, { names: string[]; leaked: string[] }>();
   for (const [name, { context, dockerfile = 'Dockerfile' }] of images) {
-    const places = leakedFiles(secrets, context, dockerfile);
-    if (places.length === 0) continue;
+    const leaked = leakedFiles(secrets, context, dockerfile);
+    if (leaked.length === 0) continue;
     const file = path.relative(process.cwd(), ignoreFileOf(context, dockerfile));
-    const known = byIgnoreFile.get(file) ?? { names: [], places: [] };
-    byIgnoreFile.set(file, { names: [...known.names, name], places: [...new Set([...known.places, ...places])] });
+    const earlier = byIgnoreFile.get(file) ?? { names: [], leaked: [] };
+    byIgnoreFile.set(file, { names: [...earlier.names, name], leaked: [...new Set([...earlier.leaked, ...leaked])] });
   }
-  return [...byIgnoreFile].map(([file, { names, places }]) => {
-    const lines = places.sort().map(patternFor);
+  return [...byIgnoreFile].map(([file, { names, leaked }]) => {
+    const lines = leaked.sort().map(patternFor);
     return withFix(
       `image ${names.join(', ')}: its build would get files with secrets`,
       `add to the end of ${file}:${lines.map((line) => `\n    ${line}`).join('')}`,
@@ -60,16 +65,17 @@ export function contextProblems(environment: BuiltEnvironment & KeySettings, loa
   });
 }
 
-/** Lists the secret files that a Dockerfile copies, and the keys in its context, unless the ignore file asks for them. */
+/** Lists the secret files that a Dockerfile copies, and the keys in its context, unless the ignore file allows them. */
 function leakedFiles({ ofStacks, keys }: SecretFiles, context: string, dockerfile: string): string[] {
   const root = realPath(path.resolve(process.cwd(), context));
   try {
     const rules = new IgnoreRules(readRules(context, dockerfile));
     const isCopied = copiedBy(requireText(dockerfilePath(context, dockerfile)));
-    return contextPaths(context, dockerfile).filter((place) => {
-      const file = `${root}/${place}`;
-      const isSecret = ofStacks.has(file) || (isOwnDotenv(place) && isRegularFile(file));
-      return (keys.has(file) || (isSecret && isCopied(place))) && !rules.asksFor(place);
+    return contextPaths(context, dockerfile).filter((contextPath) => {
+      const file = `${root}/${contextPath}`;
+      const isSecret = ofStacks.has(file) || (isProjectDotenv(contextPath) && isRegularFile(file));
+      const wouldLeak = keys.has(file) || (isSecret && isCopied(contextPath));
+      return wouldLeak && !rules.asksFor(contextPath);
     });
   } catch {
     // An unreadable context is reported when the image is hashed.
@@ -77,17 +83,21 @@ function leakedFiles({ ofStacks, keys }: SecretFiles, context: string, dockerfil
   }
 }
 
-/** Some npm packages come with a `.env`. */
-function isOwnDotenv(place: string): boolean {
-  return /(?:^|\/)\.env$/.test(place) && !place.split('/').includes('node_modules');
+/** True for a file `.env` outside of node_modules. Some npm packages come with one, which is no secret of the user. */
+function isProjectDotenv(contextPath: string): boolean {
+  return /(?:^|\/)\.env$/.test(contextPath) && !contextPath.split('/').includes('node_modules');
 }
 
-/** Returns a test for the paths of a context. A source with a variable may be any path. */
-function copiedBy(dockerfile: string): (place: string) => boolean {
+/**
+ * Returns a function that is true for the paths of a context that the Dockerfile copies. If a source has a variable,
+ * every path counts as copied.
+ */
+function copiedBy(dockerfile: string): (contextPath: string) => boolean {
   const sources = copiesOf(dockerfile).map(({ source }) => path.posix.join('.', source).replace(/\/$/, ''));
   if (sources.some((source) => source === '.' || source.includes('$'))) return () => true;
+  // The matcher of ignore files is used here only to match paths against the sources.
   const copied = new IgnoreRules(sources.join('\n'));
-  return (place) => copied.ignores(place);
+  return (contextPath) => copied.ignores(contextPath);
 }
 
 function realPaths(files: readonly string[]): Set<string> {

@@ -1,4 +1,8 @@
-/** Reads the stacks, images and sites of an environment or an application. */
+/**
+ * Reads the stacks, images and sites of an environment or an application, in two steps. `declareStacks` parses the
+ * compose files and adds builds, sites and dependencies. The caller uses these findings to check its other settings,
+ * such as ports and logins, and then calls `complete`, which reports all problems at once or returns the result.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import { namesFiles } from '../../components/deferred';
 import type { RegistryLoginArgs } from '../../components/resources';
@@ -37,7 +41,7 @@ type ApplicationKey = 'stacks' | 'images' | 'build' | 'registries' | 'volumes' |
 /** The keys of an application, with the settings of its swarm. */
 export type ApplicationFile = Pick<ApplicationEntry, ApplicationKey> & SwarmSettings & KeySettings;
 
-/** What the caller has found in the other keys. */
+/** The nodes, and the problems and warnings that the caller has found in its other settings. */
 interface OtherFindings {
   nodes: readonly BuilderNode[];
   problems: readonly Problem[];
@@ -49,10 +53,18 @@ export interface ApplicationStacks<File, Sites> {
   entries: File;
   found: ComposeFindings;
   https?: Sites;
-  /** @throws EnvironmentError with every problem found, one a line */
-  complete: (others: OtherFindings) => ApplicationSettings;
+  /**
+   * Runs the remaining checks, and returns the final settings.
+   * @throws EnvironmentError with every problem found, one a line
+   */
+  complete: (fromCaller: OtherFindings) => ApplicationSettings;
 }
 
+/**
+ * @param declareSites adds the stack that is generated from `https`, which differs between environments and
+ * applications
+ * @param reserve reserves the host names of sites that have outputs, once these are known
+ */
 export function declareStacks<File extends ApplicationFile, Sites extends SiteSettings>(
   { source, written, outputs, load: loadFiles, secretPaths, mask }: ValidSettings<File>,
   declareSites: (file: File & BuiltEnvironment, load: LoadCompose) => DeclaredSites<File & BuiltEnvironment, Sites>,
@@ -68,15 +80,16 @@ export function declareStacks<File extends ApplicationFile, Sites extends SiteSe
   );
   const entries = withMaintenanceFirst(ordered, https);
 
-  const complete = (others: OtherFindings): ApplicationSettings => {
+  const complete = (fromCaller: OtherFindings): ApplicationSettings => {
     const problems = [
-      ...others.problems,
+      ...fromCaller.problems,
       ...dependencyProblems(entries, found.registryDependencies),
-      ...imageProblems(written, others.nodes, source.isArguments),
+      ...imageProblems(written, fromCaller.nodes, source.isArguments),
       ...found.problems,
       ...sites.problems,
     ];
-    // A program's own environment has no file to put them in; the provider reports those.
+    // Missing secrets are reported here only for settings in a file, where `secret set` can add them. If a program
+    // passes the settings, the provider reports them.
     const missing = isInFile ? found.missingSecrets.map((keys) => missingSecret(name, keys)) : [];
     const lines = [
       ...problems.map(source.lineOf),
@@ -98,12 +111,13 @@ export function declareStacks<File extends ApplicationFile, Sites extends SiteSe
       ...(resolvedSites && stack === https?.stack && { resolvedText: resolvedSites.compose }),
       backup: stackBackup(stack, written, found.models[stack], secretPaths),
     }));
+    // If the sites have outputs, the generated stack was parsed with stand-ins. `resolvedSites` has its real model.
     const models = Object.entries(found.models).filter(([stack]) => !resolvedSites || stack !== https?.stack);
     const warnings = [
       ...found.unused,
       ...sites.warnings,
       ...(found.hasUnknownImages ? [] : unusedRegistries(entries, found.images)),
-      ...others.warnings,
+      ...fromCaller.warnings,
     ];
     return {
       name,
@@ -132,23 +146,26 @@ interface StackContext {
   settings: MergedSettings;
   load: LoadCompose;
   images: BuiltEnvironment['images'];
-  /** Places of the values that are encrypted, or passed as secrets. */
+  /** Paths of the values that are encrypted, or passed as secrets; undefined if they are unknown. */
   secretPaths?: readonly Path[];
 }
 
-/** If the encrypted variables can't be determined (`--config-file` names another file), all variables are kept secret. */
+/**
+ * Returns the declaration of a stack, with its secrets and its encrypted variables marked as secret. If it is unknown
+ * which variables are encrypted (`--config-file` names another file), all variables are marked.
+ */
 function stackSettings(
   name: string,
   entry: StackEntry,
   { settings, load, images, secretPaths }: StackContext,
 ): StackDeclaration {
   const secretVariables = secretPaths
-    ?.filter(([room, stack, kind]) => room === 'stacks' && stack === name && kind === 'variables')
+    ?.filter(([section, stack, kind]) => section === 'stacks' && stack === name && kind === 'variables')
     .map(([, , , variable]) => variable);
-  const known = secretVariables && new Set(secretVariables);
+  const secretNames = secretVariables && new Set(secretVariables);
   const variables = Object.entries(entry.variables).map(([variable, text]) => [
     variable,
-    (known?.has(variable) ?? true) ? pulumi.secret(text) : text,
+    (secretNames?.has(variable) ?? true) ? pulumi.secret(text) : text,
   ]);
   const serviceImages = imagesByService(entry, images);
   const compose = namesFiles(entry.compose) ? load(entry.compose) : undefined;

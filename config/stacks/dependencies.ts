@@ -1,4 +1,7 @@
-/** Finds the order in which stacks and images can be deployed: stacks wait for stacks and images, images for stacks. */
+/**
+ * Checks the dependencies between stacks and images: a stack waits for stacks and images, and an image waits for
+ * stacks.
+ */
 import type { Problem } from '../../core/problem';
 import { suggest } from '../../core/text/suggest';
 import type { EnvironmentFile } from '../schema';
@@ -17,20 +20,20 @@ export function dependencyProblems(declared: Declared, registryDependencies: rea
   if (!cycle) return unknown;
   const [kind = '', name = ''] = (cycle[0] ?? '').split(' ');
   const steps = cycle.slice(1).map((next, index) => `${cycle[index]} → ${next}`);
-  const own = registryDependencies.find(({ of, registry }) => steps.includes(`${of} → stack ${registry}`));
-  const fix = own
-    ? `take ${own.image} from another registry, or remove one of these dependencies`
+  const registryInCycle = registryDependencies.find(({ of, registry }) => steps.includes(`${of} → stack ${registry}`));
+  const fix = registryInCycle
+    ? `take ${registryInCycle.image} from another registry, or remove one of these dependencies`
     : 'remove one of these dependencies';
   const message = `dependency cycle: ${cycle.join(' → ')}; ${fix}`;
   return [...unknown, { path: `${kind}s.${name}.dependsOn`, message }];
 }
 
 function unknownStacks({ stacks, images, build }: Declared): Problem[] {
-  const of = ({ dependsOn }: { dependsOn: string[] }, at: string): Problem[] =>
+  const ofEntry = ({ dependsOn }: { dependsOn: string[] }, at: string): Problem[] =>
     dependsOn.flatMap((other, index) => unknownName('stack', other, stacks, `${at}.dependsOn[${index}]`));
-  const among = (kind: string, entries: Record<string, { dependsOn: string[] }>): Problem[] =>
-    Object.entries(entries).flatMap(([name, entry]) => of(entry, `${kind}.${name}`));
-  return [...among('stacks', stacks), ...among('images', images), ...(build ? of(build, 'build') : [])];
+  const ofSection = (kind: string, entries: Record<string, { dependsOn: string[] }>): Problem[] =>
+    Object.entries(entries).flatMap(([name, entry]) => ofEntry(entry, `${kind}.${name}`));
+  return [...ofSection('stacks', stacks), ...ofSection('images', images), ...(build ? ofEntry(build, 'build') : [])];
 }
 
 function unknownImages({ stacks, images }: Declared): Problem[] {

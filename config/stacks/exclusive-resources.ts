@@ -1,34 +1,38 @@
-/** Finds resources that only one stack can use at a time. */
+/**
+ * Finds the ports, networks and storage that only one stack can use at a time. Each becomes a claim of its stack, so
+ * that a stack that is no longer declared gives it up before another stack takes it.
+ */
 import type { StackModel } from '../../core/compose/model';
 import { isInMemory } from '../../core/swarm/specs';
 
 /**
- * Returns the exclusive resources by stack: published ports, names and subnets of networks that the compose file fixes,
- * and storage outside the stack that it writes to. Resources that several stacks use at once, such as a port in host
- * mode on different nodes, are left out.
+ * Returns the exclusive resources by stack, such as `port 8080/tcp`: ports, names and subnets of networks that the
+ * compose file fixes, and storage outside the stack that it writes to. Resources that several stacks use at once, such
+ * as a port in host mode on different nodes, are left out.
  */
 export function exclusiveResources(stacks: readonly { name: string; model: StackModel }[]): Record<string, string[]> {
-  const holdings = stacks.map(({ name, model }) => [name, holdingsOf(model)] as const);
-  const isShared = (holding: string): boolean => holdings.filter(([, held]) => held.has(holding)).length > 1;
+  const byStack = stacks.map(({ name, model }) => [name, resourcesOf(model)] as const);
+  const isShared = (resource: string): boolean => byStack.filter(([, resources]) => resources.has(resource)).length > 1;
   return Object.fromEntries(
-    holdings.map(([name, held]) => [name, [...held].filter((holding) => !isShared(holding)).sort()]),
+    byStack.map(([name, resources]) => [name, [...resources].filter((resource) => !isShared(resource)).sort()]),
   );
 }
 
-function holdingsOf(model: StackModel): Set<string> {
+function resourcesOf(model: StackModel): Set<string> {
   const { services, networks } = model;
   const ports = Object.values(services).flatMap((service) => service.ports);
-  const own = Object.values(networks).filter(({ external }) => !external);
+  const createdNetworks = Object.values(networks).filter(({ external }) => !external);
   return new Set([
     ...ports.flatMap(({ published, protocol }) => (published === undefined ? [] : [`port ${published}/${protocol}`])),
-    ...own.flatMap(({ name }) => (name === undefined ? [] : [`network ${name}`])),
-    ...own.flatMap(({ ipam }) => (ipam?.config ?? []).map(({ subnet }) => `subnet ${subnet}`)),
+    ...createdNetworks.flatMap(({ name }) => (name === undefined ? [] : [`network ${name}`])),
+    ...createdNetworks.flatMap(({ ipam }) => (ipam?.config ?? []).map(({ subnet }) => `subnet ${subnet}`)),
     ...storageOf(model),
   ]);
 }
 
 /**
- * Lists folders and volumes that a stack writes to. Two databases must never run on the same files, not even briefly.
+ * Lists the folders and volumes that a stack writes to, and that another stack could name too. They are exclusive
+ * because two databases must never run on the same files, not even briefly.
  */
 function storageOf({ services, volumes }: StackModel): string[] {
   const mounts = Object.values(services).flatMap((service) => service.volumes);

@@ -7,18 +7,18 @@ import { type Read, readSource } from '../../core/read-text';
 import type { EnvironmentFile } from '../schema';
 import { knownBeforeBuild } from './stack-images';
 
-/** Reads the compose files at the given places. */
-export type LoadCompose = (places: string | readonly string[]) => ReturnType<typeof loadComposeFiles>;
+/** Reads the compose files at the given paths. A path may also name the folder of a compose file. */
+export type LoadCompose = (paths: string | readonly string[]) => ReturnType<typeof loadComposeFiles>;
 
-/** Returns a function that reads each compose file only once, however many parts of the program need it. */
+/** Returns a function that reads each compose file only once, however many callers need it. */
 export function composeLoader(): LoadCompose {
-  const known = new Map<string, Read>();
+  const cache = new Map<string, Read>();
   const readOnce = (file: string): Read => {
-    const read = known.get(file) ?? readSource(file);
-    known.set(file, read);
+    const read = cache.get(file) ?? readSource(file);
+    cache.set(file, read);
     return read;
   };
-  return (places) => loadComposeFiles(places, readOnce);
+  return (paths) => loadComposeFiles(paths, readOnce);
 }
 
 /** The compose files of a stack, with its settings and the files that they refer to. */
@@ -33,7 +33,10 @@ export interface StackCompose {
 type Loaded =
   { files: ComposeFiles & Pick<ComposeFile, 'given' | 'unknown'>; passedOver?: string[] } | { failure: string };
 
-/** Parses the compose files of a stack with its settings. Images that are still to be built have a repository but no tag. */
+/**
+ * Parses the compose files of a stack with its settings. Images that are still to be built have a repository but no
+ * tag.
+ */
 export function composeOf(
   stack: string,
   entry: EnvironmentFile['stacks'][string],
@@ -60,7 +63,7 @@ export function composeOf(
   return { compose: { ...compose, ...parsed.referenced }, parsed, passedOver: loaded.passedOver ?? [] };
 }
 
-/** Returns the place of a stack's overrides in the environment file. */
+/** Returns the path of a stack's overrides in the environment file. */
 export function overridesPlaceOf(stack: string): string {
   return `stacks.${stack}.services`;
 }

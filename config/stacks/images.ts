@@ -1,3 +1,7 @@
+/**
+ * Checks the keys `images` and `build` of an environment. An image with a `repository` is pushed to a registry by
+ * Pulumi's plugin `docker`; an image without one is built on a node and copied to the others.
+ */
 import type { ConnectionArgs } from '../../components/resources';
 import { isImageReference } from '../../core/compose/image';
 import { dockerfilePath } from '../../core/docker/build/build-context';
@@ -11,7 +15,10 @@ import { originProblems } from './origin';
 
 type ImageEntry = EnvironmentFile['images'][string];
 
-/** A node that may build. The login of a machine that the program creates always works for that. */
+/**
+ * A node that may build images. `connection` is absent for a machine that the program creates, whose login always works
+ * for builds.
+ */
 export interface BuilderNode {
   name: string;
   connection?: ConnectionArgs;
@@ -20,7 +27,7 @@ export interface BuilderNode {
 export const NO_SECRETS = 'the plugin that pushes images to a registry has no build secrets; build without a registry';
 
 /**
- * Reports problems that would keep images from being built, or from being promoted.
+ * Reports problems that would keep images from being built, or from being taken from `build.from`.
  * @param isArguments true if a program passes the environment itself. Default: false
  */
 export function imageProblems(
@@ -29,7 +36,7 @@ export function imageProblems(
   isArguments = false,
 ): Problem[] {
   const from = build?.from;
-  // With `from`, the builders are nodes of another environment.
+  // With `from`, another environment builds the images, so the checks of builders don't apply.
   const ifBuiltHere = (problems: Problem[]): Problem[] => (from === undefined ? problems : []);
   const ofImages = Object.entries(images).flatMap(([name, image]) => [
     ...contextProblems(image, `images.${name}`),
@@ -138,10 +145,18 @@ function builderProblems(
 /** Reports logins that need a person at a terminal: image builds run the program `ssh` without one. */
 function loginProblems(node: string, connection: ConnectionArgs, at: string): Problem[] {
   const logins = [connection, ...(connection.proxy ? [connection.proxy] : [])];
-  const isUsable = ({ agentSocketPath, privateKey, privateKeyPassword, password }: (typeof logins)[number]): boolean =>
-    agentSocketPath !== undefined ||
-    (privateKeyPassword === undefined &&
-      (privateKey !== undefined || (usesOpenSsh(connection) && password === undefined)));
+  const isUsable = ({
+    agentSocketPath,
+    privateKey,
+    privateKeyPassword,
+    password,
+  }: (typeof logins)[number]): boolean => {
+    if (agentSocketPath !== undefined) return true;
+    if (privateKeyPassword !== undefined) return false;
+    if (privateKey !== undefined) return true;
+    // The client `openssh` finds a key by itself.
+    return usesOpenSsh(connection) && password === undefined;
+  };
   if (logins.every(isUsable)) return [];
   const message =
     `${node} has a login by password or by a key with a passphrase, and neither works for building images; use a key ` +

@@ -1,3 +1,7 @@
+/**
+ * Parses the compose files of all stacks of an environment or an application, and checks each stack, then the stacks
+ * against each other and against the nodes. Problems are collected and returned, not thrown.
+ */
 import { isDeferred, knownText, knownTexts } from '../../components/deferred';
 import { socketWarnings } from '../../core/compose/check/socket';
 import { type Hidden, withHidden } from '../../core/compose/hidden-values';
@@ -61,11 +65,11 @@ export interface ComposeFindings {
   claims: Record<string, string[]>;
   /** Problems of the environment file. */
   problems: Problem[];
-  /** Places in the environment file of the secrets that compose files need and don't get. */
+  /** Paths in the environment file of the secrets that compose files need and don't get. */
   missingSecrets: string[][];
   /** Problems of compose files, one line each with file and line number. */
   composeProblems: string[];
-  /** Settings of stacks without effect, with their place in the environment file. */
+  /** Settings of stacks without effect, with their path in the environment file. */
   unused: Problem[];
   /** Problems that don't prevent a deployment, one line each with file and line number. */
   warnings: string[];
@@ -74,7 +78,7 @@ export interface ComposeFindings {
 type Declared = Pick<EnvironmentFile, 'stacks' | 'images' | 'build' | 'startFirst'> & SwarmSettings & VolumeSettings;
 
 /**
- * Checks all compose files of an environment.
+ * Checks all compose files of an environment, and returns what other settings depend on.
  * @param environmentName only for an environment in a file, where `secret set` can write
  */
 export function inspectStacks(
@@ -87,15 +91,17 @@ export function inspectStacks(
   const problems: Problem[] = [];
   const composeProblems: string[] = [];
   const unused: Problem[] = [];
+  // The values of the stacks' `.env` files, which are masked in messages.
   const hidden: Hidden[] = [];
   const withOutputs = new Set<string>();
-  const report = (found: readonly ComposeProblem[], complete = (problem: ComposeProblem) => problem): void => {
-    for (const problem of found.length === 0 ? [] : withHidden(found, hidden).map(complete)) {
+  // Records problems. One without a file is about a key of the environment file.
+  const report = (reported: readonly ComposeProblem[], addFix = (problem: ComposeProblem) => problem): void => {
+    for (const problem of reported.length === 0 ? [] : withHidden(reported, hidden).map(addFix)) {
       if (problem.file === '') problems.push({ path: problem.path, message: problem.message });
       else composeProblems.push(formatProblem(problem));
     }
   };
-  const read = Object.entries(environment.stacks).flatMap(([name, entry]): ParsedStack[] => {
+  const stacks = Object.entries(environment.stacks).flatMap(([name, entry]): ParsedStack[] => {
     const files = composeOf(name, entry, {
       load,
       images: environment.images,
@@ -105,20 +111,20 @@ export function inspectStacks(
       return [];
     }
     const { compose, parsed, passedOver } = files;
-    const beside = passedOver.map(
+    const ignoredFileMessages = passedOver.map(
       (file) => `${file} is ignored, because ${compose.file} exists too; remove one of them`,
     );
-    unused.push(...beside.map((message) => ({ path: `stacks.${name}.compose`, message })));
+    unused.push(...ignoredFileMessages.map((message) => ({ path: `stacks.${name}.compose`, message })));
     const { model, root } = parsed;
     hidden.push(parsed);
     if (compose.unknown.length > 0) withOutputs.add(name);
-    const inEntry = (problem: ComposeProblem): ComposeProblem =>
+    const withPathInEnvironment = (problem: ComposeProblem): ComposeProblem =>
       problem.file === '' && problem.path === VARIABLES_FROM
         ? { ...problem, path: `stacks.${name}.${VARIABLES_FROM}` }
         : problem;
     const inFile = environmentName === undefined ? undefined : { environment: environmentName, stack: name };
     report(
-      parsed.problems.map(inEntry),
+      parsed.problems.map(withPathInEnvironment),
       inFile && ((problem) => withVariableFix(withEnvFileFix(problem, inFile), name)),
     );
     const unread = unreadVariables(compose, parsed, readSource);
@@ -129,12 +135,12 @@ export function inspectStacks(
     problems.push(...contents.problems);
     report(contents.composeProblems);
     unused.push(...unusedByStack(stack, entry, compose), ...unusedProfiles(name, entry, parsed.profiles));
-    // A service whose profile is off may have the mount.
+    // Mounts are checked only without profiles, as a service whose profile is off may have the mount.
     if (parsed.profiles.size === 0) unused.push(...unusedMounts(stack, entry));
     return [stack];
   });
-  problems.push(...portProblems(read));
-  const declared = nodes.map((node) => ({
+  problems.push(...portProblems(stacks));
+  const declaredNodes = nodes.map((node) => ({
     ...node,
     address: knownText(node.address),
     labels: knownTexts(node.labels),
@@ -143,47 +149,47 @@ export function inspectStacks(
     hasOwnAvailability: node.availability !== undefined,
     hasOtherLabels: membership.otherLabels === 'keep',
   }));
-  for (const stack of read) {
-    report(placementProblems(stack, declared));
+  for (const stack of stacks) {
+    report(placementProblems(stack, declaredNodes));
     report(engineProblems(stack, environment.engine.version));
   }
-  report(subnetProblems(read, nodes));
-  report(networkProblems(read));
-  const asDeployed = read.map((stack) => {
+  report(subnetProblems(stacks, nodes));
+  report(networkProblems(stacks));
+  const asDeployed = stacks.map((stack) => {
     const served = Object.keys(https?.served.get(stack.name) ?? {});
     return environment.startFirst ? { ...stack, model: withStartFirst(stack.model, served) } : stack;
   });
   const { subnetSize = cluster.echoed.subnetSize.default } = environment.cluster;
-  const addresses = addressFindings(asDeployed, declared, subnetSize);
+  const addresses = addressFindings(asDeployed, declaredNodes, subnetSize);
   report(addresses.problems);
-  const all = read.flatMap(({ model }) => portsOf(model));
-  const published = all.flatMap(({ published: port, protocol }) => (protocol === 'tcp' ? (port ?? []) : []));
-  const inMesh = all.flatMap(({ published: port, protocol, mode }) =>
+  const allPorts = stacks.flatMap(({ model }) => portsOf(model));
+  const published = allPorts.flatMap(({ published: port, protocol }) => (protocol === 'tcp' ? (port ?? []) : []));
+  const inMesh = allPorts.flatMap(({ published: port, protocol, mode }) =>
     port !== undefined && mode === 'ingress' ? [`${protocol}/${port}`] : [],
   );
-  const warnings = read.flatMap((stack) => [
-    ...placementWarnings(stack, declared),
+  const warnings = stacks.flatMap((stack) => [
+    ...placementWarnings(stack, declaredNodes),
     ...startFirstWarnings(stack),
     ...socketWarnings(stack, nodes.length),
   ]);
-  warnings.push(...sharedNameWarnings(read), ...addresses.warnings);
-  const known = read.filter(({ name }) => !withOutputs.has(name));
+  warnings.push(...sharedNameWarnings(stacks), ...addresses.warnings);
+  const stacksWithoutOutputs = stacks.filter(({ name }) => !withOutputs.has(name));
   return {
-    models: Object.fromEntries(known.map(({ name, model }) => [name, model])),
-    parsed: read,
+    models: Object.fromEntries(stacksWithoutOutputs.map(({ name, model }) => [name, model])),
+    parsed: stacks,
     ports: [...new Set(published)].sort((one, other) => one - other),
     meshPorts: [...new Set(inMesh)].sort(),
-    published: declaredPorts(read, declared),
-    encryptedNetworks: read.some(({ model: { networks } }) => Object.values(networks).some(isEncrypted)),
-    images: read.flatMap(knownImages),
-    hasUnknownImages: read.some((stack) => knownImages(stack).length < Object.keys(stack.model.services).length),
-    registryDependencies: findRegistryDependencies(environment, read),
-    networkDependencies: findNetworkDependencies(read),
-    claims: exclusiveResources(read),
+    published: declaredPorts(stacks, declaredNodes),
+    encryptedNetworks: stacks.some(({ model: { networks } }) => Object.values(networks).some(isEncrypted)),
+    images: stacks.flatMap(knownImages),
+    hasUnknownImages: stacks.some((stack) => knownImages(stack).length < Object.keys(stack.model.services).length),
+    registryDependencies: findRegistryDependencies(environment, stacks),
+    networkDependencies: findNetworkDependencies(stacks),
+    claims: exclusiveResources(stacks),
     problems,
-    missingSecrets: read.flatMap((stack) => missingSecrets(stack, environment.stacks[stack.name]?.secrets ?? {})),
+    missingSecrets: stacks.flatMap((stack) => missingSecrets(stack, environment.stacks[stack.name]?.secrets ?? {})),
     composeProblems,
-    unused: [...unused, ...unknownVolumes(environment, read)],
+    unused: [...unused, ...unknownVolumes(environment, stacks)],
     warnings: withHidden(warnings, hidden).map(formatProblem),
   };
 }

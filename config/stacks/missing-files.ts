@@ -1,4 +1,7 @@
-/** Says what to do about a missing file with secrets: git ignores such files, so a second checkout or a CI job lacks them. */
+/**
+ * Adds fixes to the problem of a missing file with secrets, such as `.env`. Git ignores such files, so a second
+ * checkout or a CI job lacks them.
+ */
 import { page } from '../../core/command-line';
 import { VARIABLES_FROM } from '../../core/compose/load';
 import type { ComposeProblem } from '../../core/compose/yaml/source';

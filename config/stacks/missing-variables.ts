@@ -1,4 +1,7 @@
-/** Says what to do about a variable without a value. Users of docker compose expect that of their shell to count. */
+/**
+ * Adds a fix to the problem of a variable without a value. Docker compose takes such a variable from the shell, and its
+ * users expect that here too, so the fix shows the line that does it.
+ */
 import { looksSecret } from '../../core/compose/from-swarm/variables';
 import { unsetVariableIn } from '../../core/compose/yaml/interpolate';
 import type { ComposeProblem } from '../../core/compose/yaml/source';

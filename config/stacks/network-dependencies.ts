@@ -10,47 +10,47 @@ export interface NetworkDependency {
   /** Name of the stack that uses the network. */
   stack: string;
   /** Name of the stack that creates the network. */
-  maker: string;
+  creator: string;
   /** Returns the problem to report if the creator depends on the user as well. */
   cycleProblem: (cycle: readonly string[]) => ComposeProblem;
 }
 
 /** Lists the external networks that another stack creates. */
 export function findNetworkDependencies(stacks: readonly ParsedStack[]): NetworkDependency[] {
-  const makers = new Map(
+  const creators = new Map(
     stacks.flatMap(({ name, model }) => networksOf(model, name).own.map(({ Name }) => [Name, name] as const)),
   );
   return stacks.flatMap(({ name: stack, model, root }) => {
     const used = networksOf(model, stack).external;
     return Object.entries(model.networks).flatMap(([key, network]): NetworkDependency[] => {
       const name = networkName(stack, key, network);
-      const maker = makers.get(name);
-      if (!network.external || !used.includes(name) || maker === undefined || maker === stack) return [];
+      const creator = creators.get(name);
+      if (!network.external || !used.includes(name) || creator === undefined || creator === stack) return [];
       const cycleProblem = (cycle: readonly string[]): ComposeProblem =>
         root
           .at('networks')
           .at(key)
           .problem(
-            `stack ${maker} creates this network, but the stacks would wait for each other: ${cycle.join(' → ')}; on a new ` +
+            `stack ${creator} creates this network, but the stacks would wait for each other: ${cycle.join(' → ')}; on a new ` +
               `swarm, create it first with docker network create --driver overlay ${name}, and declare it external in both`,
           );
-      return [{ stack, maker, cycleProblem }];
+      return [{ stack, creator, cycleProblem }];
     });
   });
 }
 
 /** Reports networks that two stacks create under the same name, which must be unique in a swarm. */
 export function networkProblems(stacks: readonly ParsedStack[]): ComposeProblem[] {
-  const makers = new Map<string, string>();
+  const creators = new Map<string, string>();
   return stacks.flatMap(({ name: stack, model, root }) => {
-    const made = networksOf(model, stack).own.filter(({ Driver }) => Driver === 'overlay');
-    return made.flatMap(({ Name }) => {
-      const maker = makers.get(Name);
-      makers.set(Name, maker ?? stack);
+    const created = networksOf(model, stack).own.filter(({ Driver }) => Driver === 'overlay');
+    return created.flatMap(({ Name }) => {
+      const creator = creators.get(Name);
+      creators.set(Name, creator ?? stack);
       const [key = ''] =
         Object.entries(model.networks).find(([name, one]) => networkName(stack, name, one) === Name) ?? [];
-      if (maker === undefined) return [];
-      const message = `stack ${maker} also creates the network ${Name}; declare it \`external: true\` in one of them`;
+      if (creator === undefined) return [];
+      const message = `stack ${creator} also creates the network ${Name}; declare it \`external: true\` in one of them`;
       return [root.at('networks').at(key).problem(message)];
     });
   });
@@ -69,12 +69,12 @@ export function withNetworkDependencies<Environment extends Declared>(
   const warnings: ComposeProblem[] = [];
   // dependencyProblems reports this cycle.
   if (findCycle(dependencyGraph(environment))) return { environment, warnings };
-  let complete = environment;
-  for (const { stack, maker, cycleProblem } of networkDependencies) {
-    const next = withDependency(complete, stack, maker);
+  let ordered = environment;
+  for (const { stack, creator, cycleProblem } of networkDependencies) {
+    const next = withDependency(ordered, stack, creator);
     const cycle = findCycle(dependencyGraph(next));
     if (cycle) warnings.push(cycleProblem(cycle));
-    else complete = next;
+    else ordered = next;
   }
-  return { environment: complete, warnings };
+  return { environment: ordered, warnings };
 }

@@ -1,4 +1,8 @@
-/** Follows `build.from` to the environment that builds the images. */
+/**
+ * With `build.from: staging`, an environment builds nothing, and runs the images that `staging` has released. This file
+ * reads the environment file of that origin, and follows its own `build.from` until it finds the environment that
+ * builds.
+ */
 import { readdirSync } from 'node:fs';
 import { hasCode } from '../../core/errors';
 import type { Problem } from '../../core/problem';
@@ -13,16 +17,18 @@ import { platforms as platformsSchema } from '../schema/image';
 
 type Build = NonNullable<EnvironmentFile['build']>;
 
+/** The result of the search for the environment that builds. */
 type Builder =
   | { kind: 'found'; build: Build; settings: unknown }
-  /** A program has the settings. */
+  /** The file exists, but a program passes the settings. */
   | { kind: 'not in its file' }
   | { kind: 'no file'; name: string }
   | { kind: 'invalid'; message: string };
 
 /**
- * Returns the environment with the build settings of the environment that builds its images, as they count for the tags.
- * Without `from`, or if no file has those settings, the environment keeps its own.
+ * Returns the environment with the build settings of the environment that builds its images. The tag of an image
+ * depends on these settings, so both environments need the same. Without `from`, or if no file has those settings, the
+ * environment keeps its own.
  */
 export function withOriginSettings<File extends Pick<EnvironmentFile, 'build' | 'images'>>(file: File): File {
   const from = file.build?.from;
@@ -35,7 +41,10 @@ export function withOriginSettings<File extends Pick<EnvironmentFile, 'build' | 
   return { ...file, images, build: { ...builder.build, from, dependsOn: [] } };
 }
 
-/** @param isInFile false for a program's own environment, whose origin needs no file either */
+/**
+ * Reports a `build.from` that leads to an invalid file, a cycle, or a missing file.
+ * @param isInFile false if a program passes the settings. Its origin then needs no file either
+ */
 export function originProblems(from: string, isInFile: boolean): Problem[] {
   const builder = findBuilder(from);
   if (builder.kind === 'invalid') return [{ path: 'build.from', message: builder.message }];
@@ -44,10 +53,10 @@ export function originProblems(from: string, isInFile: boolean): Problem[] {
   return [{ path: 'build.from', message: `there is no environment ${builder.name} (${hint})` }];
 }
 
-/** @param passed the environments that have led to this one */
-function findBuilder(name: string, passed: readonly string[] = []): Builder {
-  if (passed.includes(name)) {
-    const cycle = [...passed.slice(passed.indexOf(name)), name].join(' from ');
+/** @param visited the environments whose `build.from` has led to this one */
+function findBuilder(name: string, visited: readonly string[] = []): Builder {
+  if (visited.includes(name)) {
+    const cycle = [...visited.slice(visited.indexOf(name)), name].join(' from ');
     const fix = 'remove `from` in one of them, or leave it out there with `without: [build.from]`';
     return { kind: 'invalid', message: `no environment builds the images: ${cycle}; ${fix}` };
   }
@@ -68,5 +77,5 @@ function findBuilder(name: string, passed: readonly string[] = []): Builder {
   if (!isRecord(settings)) return { kind: 'not in its file' };
   const build = buildSchema.safeParse(settings.build ?? {}).data;
   if (!build) return { kind: 'invalid', message: `${file}: build is not valid; a preview of ${name} says why` };
-  return build.from === undefined ? { kind: 'found', build, settings } : findBuilder(build.from, [...passed, name]);
+  return build.from === undefined ? { kind: 'found', build, settings } : findBuilder(build.from, [...visited, name]);
 }

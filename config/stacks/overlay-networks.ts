@@ -22,7 +22,7 @@ interface Attachment {
   declared: NetworkModel;
 }
 
-/** Leaves out networks whose settings are only known later. */
+/** Lists each service of a stack with each of its networks, except for networks whose settings depend on outputs. */
 function attachmentsOf(stack: ParsedStack): Attachment[] {
   const { model, root } = stack;
   return Object.entries(model.services).flatMap(([key, service]) =>
@@ -49,23 +49,24 @@ export function sharedNameWarnings(stacks: readonly ParsedStack[]): ComposeProbl
   const all = stacks.flatMap(attachmentsOf);
   const servers = all.filter(({ service }) => !isJob(service));
   const byNetwork = grouped(servers, ({ network }) => network);
-  return [...grouped(all, ({ name }) => name).values()].flatMap((own) => {
-    const [client] = own;
-    const seen = own.flatMap(({ network }) => byNetwork.get(network) ?? []);
-    if (seen.every(({ stack }) => stack === client.stack)) return [];
-    const names = seen.flatMap((server) =>
+  return [...grouped(all, ({ name }) => name).values()].flatMap((clientAttachments) => {
+    const [client] = clientAttachments;
+    const reachable = clientAttachments.flatMap(({ network }) => byNetwork.get(network) ?? []);
+    if (reachable.every(({ stack }) => stack === client.stack)) return [];
+    const names = reachable.flatMap((server) =>
       [server.key, ...(server.service.networks[server.networkKey]?.aliases ?? [])].map((alias) => ({ alias, server })),
     );
     return [...grouped(names, ({ alias }) => alias)].flatMap(([alias, entries]) => {
       const owners = entries.map(({ server }) => server);
       if (new Set(owners.map(({ stack }) => stack)).size < 2) return [];
+      // The service with this name in the client's own stack, which the client most likely means.
       const meant = owners.find(({ stack, name }) => stack === client.stack && name !== client.name);
-      const mayUse = meant !== undefined && !connectsTo(client.service, meant.name);
-      if (!mayUse && !connectsTo(client.service, alias)) return [];
-      const full = [...new Set(owners.map(({ name }) => name))].sort();
+      const mayUseShortName = meant !== undefined && !connectsTo(client.service, meant.name);
+      if (!mayUseShortName && !connectsTo(client.service, alias)) return [];
+      const fullNames = [...new Set(owners.map(({ name }) => name))].sort();
       return client.stack.root.source.problemAt(
         ['services', client.key, 'networks'],
-        `for ${client.name}, the name ${alias} can lead to ${full.join(' or ')}; ` +
+        `for ${client.name}, the name ${alias} can lead to ${fullNames.join(' or ')}; ` +
           `connect to ${meant?.name ?? 'one of these names'} instead, or rename one of them`,
       );
     });
@@ -84,6 +85,7 @@ interface Demand {
   /** How messages name the network. */
   title: string;
   members: readonly Pick<Attachment, 'service'>[];
+  /** Prefix lengths of its subnets. */
   prefixes: readonly number[];
   /**
    * True if the compose file sets the subnets. Otherwise the size is assumed, as an existing swarm may have another
@@ -92,13 +94,14 @@ interface Demand {
   isExact: boolean;
   /** True if every node has an address, and not only those with a task. */
   isOnAllNodes: boolean;
+  /** Returns a problem at the line of the compose file where the fix belongs. */
   problem: (message: string) => ComposeProblem;
   fix: string;
 }
 
 /**
- * Reports networks with too few addresses. Each task takes one, each service one for its virtual IP, and each node with a
- * task one for its load balancer. It is a problem if no placement could work, else a warning.
+ * Reports networks with too few addresses. Each task takes one, each service one for its virtual IP, and each node with
+ * a task one for its load balancer. It is a problem if no placement could work, else a warning.
  * @param stacks with the order of updates that their services get
  * @param subnetSize prefix length of the networks that set no subnet
  */
@@ -117,28 +120,33 @@ export function addressFindings(
       sum(needs.map((need) => need.virtual)),
       sum(needs.map((need) => need.certain)),
     ];
-    const fitting = new Set(needs.flatMap((need) => need.nodes));
-    const balancers = isOnAllNodes ? nodes.length : Math.min(fitting.size, tasks + updates);
+    const possibleNodes = new Set(needs.flatMap((need) => need.nodes));
+    const balancers = isOnAllNodes ? nodes.length : Math.min(possibleNodes.size, tasks + updates);
     const total = tasks + virtual + balancers + updates;
     if (total <= usable) return [];
-    const parts = Object.entries({ tasks, services: virtual, nodes: balancers, 'updates that start first': updates })
+    const shares = Object.entries({ tasks, services: virtual, nodes: balancers, 'updates that start first': updates })
       .filter(([, count]) => count > 0)
       .map(([what, count]) => `${count} for ${what}`);
-    const message = `${title} has ${usable} addresses, but needs up to ${total}: ${parts.join(', ')}; ${fix}`;
-    return [{ isCertain: isExact && certain > 0 && certain + virtual + 1 > usable, found: problem(message) }];
+    const message = `${title} has ${usable} addresses, but needs up to ${total}: ${shares.join(', ')}; ${fix}`;
+    // Even with all tasks on one node, that node takes an address.
+    const fewestNeeded = certain + virtual + 1;
+    const isCertain = isExact && certain > 0 && fewestNeeded > usable;
+    return [{ isCertain, finding: problem(message) }];
   });
   return {
-    problems: findings.filter(({ isCertain }) => isCertain).map(({ found }) => found),
-    warnings: findings.filter(({ isCertain }) => !isCertain).map(({ found }) => found),
+    problems: findings.filter(({ isCertain }) => isCertain).map(({ finding }) => finding),
+    warnings: findings.filter(({ isCertain }) => !isCertain).map(({ finding }) => finding),
   };
 }
 
+/** The addresses that one service takes on a network. */
 interface Needs {
   tasks: number;
   /** Tasks that have to run at the same time, wherever they are placed. */
   certain: number;
   /** New tasks that run beside the old ones during an update. */
   updates: number;
+  /** 1 if the service has a virtual IP, else 0. */
   virtual: number;
   /** The nodes that may get a task. */
   nodes: DeclaredNode[];
@@ -162,9 +170,9 @@ function needsOf(service: ServiceModel, all: readonly DeclaredNode[]): Needs {
 /** Lists the overlay networks that stacks create. The size of any other is unknown. */
 function ownNetworks(stacks: readonly ParsedStack[], subnetSize: number): Demand[] {
   return [...grouped(stacks.flatMap(attachmentsOf), ({ network }) => network).values()].flatMap((members): Demand[] => {
-    const maker = members.find(({ declared }) => !declared.external);
-    if (!maker) return [];
-    const { stack, networkKey, declared } = maker;
+    const creator = members.find(({ declared }) => !declared.external);
+    if (!creator) return [];
+    const { stack, networkKey, declared } = creator;
     const { driver = 'overlay', ipam } = declared;
     if (driver !== 'overlay' || ipam?.driver) return [];
     const prefixes = (declared.ipam?.config ?? []).flatMap(({ subnet }) => parseNetwork(subnet)?.prefix ?? []);
@@ -177,7 +185,7 @@ function ownNetworks(stacks: readonly ParsedStack[], subnetSize: number): Demand
         prefixes: isExact ? prefixes : [subnetSize],
         isExact,
         isOnAllNodes: false,
-        problem: (message) => (at.present ? at : stack.root.at('services').at(maker.key)).problem(message),
+        problem: (message) => (at.present ? at : stack.root.at('services').at(creator.key)).problem(message),
         fix: `give it a larger subnet under networks.${networkKey}.ipam.config, or run fewer replicas`,
       },
     ];

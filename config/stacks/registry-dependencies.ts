@@ -1,4 +1,7 @@
-/** Finds registries that are stacks of the environment, and makes the users of their images wait for them. */
+/**
+ * Finds registries that are stacks of the environment, and makes the users of their images wait for them. For example,
+ * a stack with the image `127.0.0.1:5000/shop` is deployed after the stack that publishes port 5000.
+ */
 import { registryOf } from '../../core/registries';
 import type { EnvironmentFile } from '../schema';
 import { type SwarmSettings } from '../swarm-settings';
@@ -24,22 +27,22 @@ export function findRegistryDependencies(
   stacks: readonly ParsedStack[],
 ): RegistryDependency[] {
   const hosts = new Set(nodes.flatMap(({ name, address, host }) => [name, address, host]));
-  const publishers = new Map(
+  const stacksByPort = new Map(
     stacks.flatMap(({ name, model }) =>
       portsOf(model).map(({ published, protocol }) => [`${published}/${protocol}`, name]),
     ),
   );
-  const from = (of: string, image: string): RegistryDependency[] => {
+  const dependenciesOf = (of: string, image: string): RegistryDependency[] => {
     const [, host = '', port = '443'] = /^(.+?)(?::(\d+))?$/.exec(registryOf(image)) ?? [];
-    const registry = isLoopbackRegistry(host) || hosts.has(host) ? publishers.get(`${port}/tcp`) : undefined;
+    const registry = isLoopbackRegistry(host) || hosts.has(host) ? stacksByPort.get(`${port}/tcp`) : undefined;
     return registry === undefined ? [] : [{ of, image, registry }];
   };
   return [
     ...stacks.flatMap(({ name, model }) =>
-      Object.values(model.services).flatMap(({ image }) => from(`stack ${name}`, image)),
+      Object.values(model.services).flatMap(({ image }) => dependenciesOf(`stack ${name}`, image)),
     ),
     ...Object.entries(images).flatMap(([name, { repository }]) =>
-      repository === undefined ? [] : from(`image ${name}`, repository),
+      repository === undefined ? [] : dependenciesOf(`image ${name}`, repository),
     ),
   ];
 }
@@ -54,7 +57,7 @@ export function withRegistryDependencies<Environment extends { stacks: Entries; 
   environment: Environment,
   registryDependencies: readonly RegistryDependency[],
 ): Environment {
-  const complete = (kind: string, entries: Entries): Entries =>
+  const withDependencies = (kind: string, entries: Entries): Entries =>
     Object.fromEntries(
       Object.entries(entries).map(([name, entry]) => {
         const registries = registryDependencies
@@ -65,7 +68,7 @@ export function withRegistryDependencies<Environment extends { stacks: Entries; 
     );
   return {
     ...environment,
-    stacks: complete('stack', environment.stacks),
-    images: complete('image', environment.images),
+    stacks: withDependencies('stack', environment.stacks),
+    images: withDependencies('image', environment.images),
   };
 }

@@ -1,4 +1,7 @@
-/** Images that are built for the stacks of an environment. */
+/**
+ * Looks up the entries of `images`, the images that an environment builds, for the stacks that run them. A stack names
+ * an entry as the `image` of one of its `services`, or as the value of a variable under its own `images`.
+ */
 import { isDeferred, knownOverrides, knownTexts } from '../../components/deferred';
 import type { ServiceOverride } from '../../core/compose/merge/overrides';
 import { dockerfilePath } from '../../core/docker/build/build-context';
@@ -16,7 +19,10 @@ export function repositoryOf(name: string, images: Images): string {
   return Object.hasOwn(images, name) ? (images[name]?.repository ?? `${NO_REGISTRY}/${name}`) : name;
 }
 
-/** Lists the base images of an entry of `images`; none if its Dockerfile can't be read. @param target see {@link basesOf} */
+/**
+ * Lists the base images of an entry of `images`; none if its Dockerfile can't be read.
+ * @param target see {@link basesOf}
+ */
 export function basesOfImage(
   { context, dockerfile, args }: Pick<Images[string], 'context' | 'dockerfile' | 'args'>,
   target?: string,
@@ -38,7 +44,10 @@ export function imagesOfStack(entry: StackEntry, images: Images): string[] {
   return [...Object.values(entry.images), ...Object.values(imagesByService(entry, images))];
 }
 
-/** Returns the variables and overrides of a stack before its images are built: references have no tag yet. `unknown`: names of the values that are outputs. */
+/**
+ * Returns the variables and overrides of a stack as they are before its images are built: a built image has its
+ * repository, but no tag yet. `unknown` has the names of the values that are outputs.
+ */
 export function knownBeforeBuild(
   entry: StackEntry,
   images: Images,

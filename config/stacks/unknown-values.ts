@@ -1,4 +1,8 @@
-/** Marks the values of stacks that CI would pass as unknown, as a stand-in may be no valid port or number. */
+/**
+ * Handles `{ fromEnvironment: NAME }` in a run that may lack the variable, such as `review`. If such a setting has no
+ * value at all, it has the stand-in text `unknown` (../file/passed-values.ts). That text is no valid port or number, so
+ * this file turns it into an unknown output, which the checks of compose files skip.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import { changedAt } from '../file/edit';
 import type { Reference } from '../file/references';
@@ -11,8 +15,9 @@ type Declared = Pick<EnvironmentFile, 'stacks' | 'images'>;
 const BUILD_KEYS = ['build', 'image', 'platform'];
 
 /**
- * Replaces the stand-ins of variables and images by unknown outputs. Builds keep their stand-ins, as the program computes
- * their tags; so do secrets, as one unknown secret would hide the changes of all others.
+ * Replaces the stand-ins of a stack's variables and of the images of its services by unknown outputs. Two kinds keep
+ * their stand-ins: values that a build uses, as the program needs a text to compute the image's tag; and secrets, as
+ * one unknown secret would hide the changes of all others.
  */
 export function withUnknownValues<File extends Declared>(
   file: File,
@@ -22,12 +27,13 @@ export function withUnknownValues<File extends Declared>(
   let changed: unknown = file;
   for (const { kind, keys } of unknown) {
     const [, stack = '', , name = ''] = keys;
-    if (kind === 'image' || (kind === 'variable' && !variablesOfBuilds(file, stack, load).includes(name)))
-      changed = changedAt(changed, keys, pulumi.output(pulumi.unknown));
+    const isVariableOutsideBuilds = kind === 'variable' && !variablesOfBuilds(file, stack, load).includes(name);
+    if (kind === 'image' || isVariableOutsideBuilds) changed = changedAt(changed, keys, pulumi.output(pulumi.unknown));
   }
   return changed as File;
 }
 
+/** Lists the variables that a stack's services with `build` use under {@link BUILD_KEYS}. */
 function variablesOfBuilds({ stacks, images }: Declared, stack: string, load: LoadCompose): string[] {
   const entry = stacks[stack];
   const read = entry && composeOf(stack, entry, { load, images });

@@ -16,11 +16,12 @@ import { basesOfImage } from './stack-images';
 export function unusedByStack({ name: stack, model }: ParsedStack, entry: StackEntry, compose: ComposeFile): Problem[] {
   const secrets = Object.keys(entry.secrets).flatMap((name) => {
     const declared = model.secrets[name];
+    if (declared && !declared.external) return [];
     const near = suggest(name, Object.keys(model.secrets));
     const message = declared
       ? 'has no effect: the compose file declares this secret external, so it was made elsewhere'
       : `has no effect: no secret ${name} in the compose file${near === undefined ? '' : `; did you mean ${near}?`}`;
-    return declared && !declared.external ? [] : [{ path: `stacks.${stack}.secrets.${name}`, message }];
+    return [{ path: `stacks.${stack}.secrets.${name}`, message }];
   });
   return [...mistypedVariables(stack, entry, compose), ...secrets];
 }
@@ -39,7 +40,8 @@ export function unusedProfiles(stack: string, { profiles = [] }: StackEntry, dec
 export function unusedMounts({ name: stack, model, root }: ParsedStack, { mounts = {} }: StackEntry): Problem[] {
   if (Object.keys(mounts).length === 0 || areMountsUnknown({ root })) return [];
   const mounted = [...new Set(pathMounts(root.at('services')).map(({ path }) => path))];
-  // Only a deployment reads the `VOLUME`s of images.
+  // A path may also stand for a `VOLUME` of an image, such as `web:/app/storage`. Only a deployment reads images, so
+  // such a path gets no warning here.
   const ofImages = imageMounts(model, root.at('services'), mounts).map(({ path }) => path);
   const mayBeOfImage = (path: string): boolean =>
     mounts[path] === 'data'
@@ -54,18 +56,19 @@ export function unusedMounts({ name: stack, model, root }: ParsedStack, { mounts
 }
 
 /**
- * Reports variables that the compose file doesn't use, if it has one with a similar name and no value. Other unused
- * variables are fine: a YAML anchor may share them between stacks.
+ * Reports a variable that the compose file doesn't use, if the file uses a variable with a similar name that has no
+ * value: `DB_PASWORD` is set, and `${DB_PASSWORD}` isn't. Other unused variables are fine: a YAML anchor may share them
+ * between stacks.
  */
 function mistypedVariables(stack: string, { variables, images }: StackEntry, compose: ComposeFile): Problem[] {
   const { layers = [], files = {} } = compose;
   const text = [compose.text, ...layers.map((layer) => layer.text), ...Object.values(textsOf(files))].join('\n');
-  const isIn = (name: string): boolean => new RegExp(`(?<!\\w)${name}(?!\\w)`).test(text);
-  const wanted = new Set([...text.matchAll(/\$\{?([a-z_]\w*)/gi)].map(([, name = '']) => name));
-  const unset = [...wanted].filter((name) => !Object.hasOwn(variables, name) && !Object.hasOwn(images, name));
+  const occursInCompose = (name: string): boolean => new RegExp(`(?<!\\w)${name}(?!\\w)`).test(text);
+  const usedInCompose = new Set([...text.matchAll(/\$\{?([a-z_]\w*)/gi)].map(([, name = '']) => name));
+  const unset = [...usedInCompose].filter((name) => !Object.hasOwn(variables, name) && !Object.hasOwn(images, name));
   return Object.entries({ variables, images }).flatMap(([kind, given]) =>
     Object.keys(given).flatMap((name) => {
-      const near = /^\w+$/.test(name) && !isIn(name) ? suggest(name, unset) : undefined;
+      const near = /^\w+$/.test(name) && !occursInCompose(name) ? suggest(name, unset) : undefined;
       if (near === undefined) return [];
       const message = `has no effect: no \${${name}} in the compose file; did you mean ${near}?`;
       return [{ path: `stacks.${stack}.${kind}.${name}`, message }];

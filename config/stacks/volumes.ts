@@ -1,4 +1,7 @@
-/** The policies of volumes, and warnings about their names and writers. */
+/**
+ * Completes the key `volumes`, which says whether a volume pins its service to a node or is disposable. Also warns of
+ * mistyped volume names, and of updates in which two tasks write to one volume.
+ */
 import { dataVolumeKey, normalPath } from '../../core/compose/mounted';
 import { writtenOnNode } from '../../core/compose/start-first';
 import type { ComposeProblem } from '../../core/compose/yaml/source';
@@ -12,21 +15,29 @@ import type { ParsedStack } from './checks';
 
 export type VolumeSettings = Pick<EnvironmentFile, 'volumes' | 'stacks'> & Pick<ApplicationEntry, 'backup'>;
 
-/** Returns the policies of the file. A volume that is backed up, or that stands for a folder with data, stays pinned under `default: disposable`. */
+/**
+ * Returns the policies under `volumes`, plus `pinned` for each volume that is listed under `backup.volumes` or that
+ * `mounts` marks as `data`. So `default: disposable` doesn't apply to these; only an entry with their name does.
+ */
 export function volumePolicies({ volumes, backup, stacks }: VolumeSettings): VolumePolicies | undefined {
-  const folders = Object.entries(stacks).flatMap(([stack, { mounts = {} }]) =>
+  const dataVolumes = Object.entries(stacks).flatMap(([stack, { mounts = {} }]) =>
     Object.entries(mounts).flatMap(([path, kind]) => (kind === 'data' ? `${stack}_${dataVolumeKey(path)}` : [])),
   );
-  const pinned = [...Object.keys(listedVolumes(backup)), ...folders].map((name) => [name, 'pinned'] as const);
+  const pinned = [...Object.keys(listedVolumes(backup)), ...dataVolumes].map((name) => [name, 'pinned'] as const);
   const policies = { ...Object.fromEntries(pinned), ...volumes };
   return Object.keys(policies).length > 0 ? policies : undefined;
 }
 
-/** Warns of services whose old and new task would write to the same files of a node. The provider refuses that for a database. */
+/**
+ * Warns of services whose old and new task would write to the same files of a node. The provider refuses that for a
+ * database.
+ */
 export function startFirstWarnings({ name: stack, model, root }: ParsedStack): ComposeProblem[] {
   return Object.entries(model.services).flatMap(([name, service]) => {
     const { deploy } = service;
-    const key = (['update_config', 'rollback_config'] as const).find((one) => deploy[one]?.order === 'start-first');
+    const key = (['update_config', 'rollback_config'] as const).find(
+      (config) => deploy[config]?.order === 'start-first',
+    );
     if (key === undefined || deploy.mode.endsWith('-job')) return [];
     const targets = writtenOnNode(service, model);
     if (targets.length === 0) return [];
@@ -45,7 +56,8 @@ export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks:
       declaredMounts(name, model, service).map(({ volume }) => volume),
     ),
   );
-  // Only a deployment reads the `VOLUME`s of images, which get such names.
+  // The volume for an image's `VOLUME` has a name with such a prefix. Only a deployment reads images, so any name with
+  // one of these prefixes counts as known.
   const prefixes = stacks.flatMap(({ name, model }) =>
     Object.keys(model.services).map((service) => `${name}_${dataVolumeKey(service)}-`),
   );
@@ -64,7 +76,8 @@ export function unknownVolumes({ volumes = {}, backup }: VolumeSettings, stacks:
   const withPolicy = Object.keys(volumes).filter(
     (name) => name !== DEFAULT_KEY && !(isFolder(name) && folders.includes(name)),
   );
-  // A name that begins with another stack's may be that of a `ComposeStack`'s volume.
+  // A name with the prefix of an unknown stack gets no warning, as the program may declare that stack as a separate
+  // `ComposeStack`.
   const isMeantForStacks = (name: string): boolean =>
     !name.includes('_') ||
     stacks.some((stack) => name.startsWith(`${stack.name}_`)) ||
