@@ -9,7 +9,11 @@ import { nameProblems, rateLimitWarnings, sitePath, takenPorts, usesLetsEncrypt 
 import { type DeclaredSites, describeSites, generatedStack, modelsOf, withGeneratedFile } from './site-settings';
 import { readSites } from './sites';
 
-/** @param stack name of the generated stack */
+/**
+ * Returns the settings with a generated stack for the routes, and a loader that also has that stack's compose file.
+ * Both stay unchanged if there are no sites, or if a site or a compose file has a problem.
+ * @param stack name of the generated stack, such as `https--shop`
+ */
 export function declareSites<File extends Pick<ApplicationEntry, 'stacks' | 'images' | 'https'>>(
   file: File,
   load: LoadCompose,
@@ -25,17 +29,17 @@ export function declareSites<File extends Pick<ApplicationEntry, 'stacks' | 'ima
   }
   const models = modelsOf(file, load);
   const issuer = file.https?.issuer ?? proxies.issuer;
-  const { sites, secrets, ...found } = readSites({ sites: written, issuer }, models);
+  const { sites, secrets, ...ofSites } = readSites({ sites: written, issuer }, models);
   const served = { sites, http: proxies.http, acme: { directory: proxies.directory } };
   const problems = [
-    ...found.problems,
+    ...ofSites.problems,
     ...nameProblems(served),
     ...takenPorts(served, models),
     ...(proxies.hasAuthority ? [] : authorityProblems(sites, target)),
   ];
-  const warnings = [...found.warnings, ...rateLimitWarnings(served, proxies.count)];
-  if (!hasSites || problems.length > 0 || [...models.values()].includes('invalid'))
-    return { ...unchanged, problems, warnings };
+  const warnings = [...ofSites.warnings, ...rateLimitWarnings(served, proxies.count)];
+  const hasInvalidStack = [...models.values()].includes('invalid');
+  if (!hasSites || problems.length > 0 || hasInvalidStack) return { ...unchanged, problems, warnings };
   return {
     environment: { ...file, stacks: { ...file.stacks, [stack]: generatedStack(secrets) } },
     load: withGeneratedFile(load, routesCompose(stack, { image: proxies.image, sites })),
@@ -45,6 +49,7 @@ export function declareSites<File extends Pick<ApplicationEntry, 'stacks' | 'ima
   };
 }
 
+/** Refuses sites with `issuer: internal`, for a target whose proxies have no internal certificate authority. */
 function authorityProblems(sites: readonly Site[], target: string): Problem[] {
   const message = `${target} has no internal authority; set \`https.issuer: internal\` there, or give the site a certificateFile`;
   return sites.filter(({ issuer }) => issuer === 'internal').map((site) => ({ path: sitePath(site), message }));

@@ -40,7 +40,7 @@ import { readSites } from './sites';
 
 /** The proxies of an environment, besides their stack. */
 export interface HttpsSettings extends SiteSettings, ProxySettings, Pick<HttpsEntry, 'addresses'> {
-  /** Names of their nodes. */
+  /** Names of the nodes that run a proxy. */
   nodes: string[];
   /** Set if there is no `https.nodes`, and more nodes could run a proxy than get one. */
   defaultChoice?: ProxyChoice;
@@ -48,11 +48,18 @@ export interface HttpsSettings extends SiteSettings, ProxySettings, Pick<HttpsEn
   ports: number[];
 }
 
-/** The environment replaces these contents by the outputs of the authority's key pair. */
-const AUTHORITY = { [FILES.rootCertificate]: 'to come', [FILES.rootKey]: 'to come' };
+/**
+ * Placeholders for the secrets of the internal certificate authority. The component `Environment` replaces them by the
+ * outputs of the authority's key pair.
+ */
+const AUTHORITY_PLACEHOLDERS = { [FILES.rootCertificate]: 'to come', [FILES.rootKey]: 'to come' };
 
 const DEFAULT_PROXIES = 3;
 
+/**
+ * Returns the settings with the proxies' stack, and a loader that also has its generated compose file. Both stay
+ * unchanged if the environment needs no proxies, or if `https` or a compose file has a problem.
+ */
 export function declareHttps<File extends EnvironmentFile>(
   file: File,
   load: LoadCompose,
@@ -60,12 +67,12 @@ export function declareHttps<File extends EnvironmentFile>(
   const { https } = file;
   if (!https || !needsProxies(https, file)) return { environment: file, load, problems: [], warnings: [] };
   const models = modelsOf(file, load);
-  const { sites, secrets, ...found } = readSites(https, models);
-  const { directory = LETS_ENCRYPT, certificateAuthority: given } = https.acme;
-  const certificateAuthority = given && certificatesIn(given)?.join('');
+  const { sites, secrets, ...ofSites } = readSites(https, models);
+  const { directory = LETS_ENCRYPT, certificateAuthority: acmeAuthorityText } = https.acme;
+  const certificateAuthority = acmeAuthorityText && certificatesIn(acmeAuthorityText)?.join('');
   const acme = { directory, email: https.email, certificateAuthority };
   const { chosen: nodes, passedOver } = proxyNodes(file, https);
-  // A guest can't create the authority later.
+  // An environment that takes guests always gets the internal authority, as a guest can't create it later.
   const hasAuthority = file.guests === true || [https, ...sites].some(({ issuer }) => issuer === 'internal');
   const proxies: Proxies = {
     image: https.image,
@@ -77,20 +84,20 @@ export function declareHttps<File extends EnvironmentFile>(
     acme,
   };
   const problems = [
-    ...found.problems,
+    ...ofSites.problems,
     ...nameProblems(proxies),
     ...emailProblems(proxies),
     ...takenPorts(proxies, models),
     ...nodeProblems(file, nodes),
   ];
-  if (given !== undefined && certificateAuthority === undefined) {
+  if (acmeAuthorityText !== undefined && certificateAuthority === undefined) {
     problems.push({ path: 'https.acme.certificateAuthority', message: 'must be a certificate in PEM format' });
   }
   if (Object.hasOwn(file.stacks, HTTPS_STACK)) {
     problems.push({ path: `stacks.${HTTPS_STACK}`, message: 'is the name of the proxies’ stack; choose another one' });
   }
   const warnings = [
-    ...found.warnings,
+    ...ofSites.warnings,
     ...rateLimitWarnings(proxies, nodes.length),
     ...privateAddressWarnings(file, proxies, nodes),
   ];
@@ -99,7 +106,7 @@ export function declareHttps<File extends EnvironmentFile>(
   }
   const clientPort = shiftedHttpsPort(file);
   return {
-    environment: withProxies(file, nodes, { ...secrets, ...(hasAuthority && AUTHORITY) }),
+    environment: withProxies(file, nodes, { ...secrets, ...(hasAuthority && AUTHORITY_PLACEHOLDERS) }),
     load: withGeneratedFile(load, proxyCompose(proxies)),
     https: {
       ...describeSites(sites, models, clientPort),
@@ -122,12 +129,17 @@ export function declareHttps<File extends EnvironmentFile>(
   };
 }
 
+/** Returns the port at which clients reach the sites of container machines: 8443 with `portOffset: 8000`. */
 function shiftedHttpsPort({ machines }: EnvironmentFile): number | undefined {
   if (machines.kind !== 'containers' || machines.portOffset === 0) return undefined;
   return HTTPS_PORT + machines.portOffset;
 }
 
-/** DNS points at these nodes, so the default depends on neither roles nor a node's own, passing availability. */
+/**
+ * Returns the nodes of `https.nodes`, or by default the first three by name, without the managers that
+ * `membership.drainManagers` drains. DNS points at these nodes, so the default ignores a node's own `drain` or `pause`,
+ * which is temporary, and doesn't prefer a role.
+ */
 function proxyNodes(file: EnvironmentFile, { nodes }: HttpsEntry): ProxyChoice {
   if (nodes) return { chosen: [...new Set(nodes)].sort(compareNames), passedOver: [] };
   const usable = file.nodes.filter((node) => node.availability === 'active' || !isDrainedManager(file, node));
@@ -135,6 +147,7 @@ function proxyNodes(file: EnvironmentFile, { nodes }: HttpsEntry): ProxyChoice {
   return { chosen: names.slice(0, DEFAULT_PROXIES), passedOver: names.slice(DEFAULT_PROXIES) };
 }
 
+/** True if `membership.drainManagers` applies to the node, whatever its own `availability` says. */
 function isDrainedManager(file: EnvironmentFile, node: EnvironmentFile['nodes'][number]): boolean {
   return availabilityOf(file, { ...node, availability: undefined }) === 'drain';
 }
@@ -150,6 +163,7 @@ function nodeProblems(file: EnvironmentFile, chosen: readonly string[]): Problem
   return messages.map((message) => ({ path: 'https.nodes', message }));
 }
 
+/** Adds the proxies' stack, the label of their nodes, and the defaults for their volumes. */
 function withProxies<File extends EnvironmentFile>(
   file: File,
   proxies: readonly string[],
@@ -166,9 +180,9 @@ function withProxies<File extends EnvironmentFile>(
         ? { ...node, labels: { ...node.labels, [PROXY_LABEL.key]: PROXY_LABEL.value } }
         : node,
     ),
-    // A proxy on another node orders its own certificates, so no volume must keep a node in the swarm.
+    // The volumes are disposable, so that they keep no node in the swarm: a new proxy orders its own certificates.
     volumes: { ...Object.fromEntries(disposable), ...volumes },
-    // A pause would stop all sites, and Caddy only writes when it gets a certificate.
+    // Certificates are saved without a pause, which would stop all sites. Caddy only writes when it gets a certificate.
     backup: backup && { ...backup, volumes: { [certificates]: { pause: false }, ...backup.volumes } },
   };
 }

@@ -1,21 +1,25 @@
-/** Lets the page of a site in maintenance appear before its stack is released, which may stop the site's service. */
+/**
+ * Orders stacks for sites with the key `maintenance`. The maintenance page has to be up before the site's stack is
+ * released, as that release may stop the site's service.
+ */
 import type { EnvironmentFile } from '../schema';
 import { dependencyGraph, findCycle, withDependency } from '../stacks/dependencies';
 import { type SiteSettings } from './site-settings';
 
 /**
- * Deploys these stacks after the proxies, except for a stack that the proxies wait for because of another site.
- * @param environment with all other dependencies
+ * Makes each stack behind a site in maintenance wait for the generated stack with the routes, which has the page. A
+ * stack is skipped if that would close a cycle, as when the routes wait for it because of another site.
+ * @param environment must have all other dependencies already
  */
 export function withMaintenanceFirst<Environment extends Pick<EnvironmentFile, 'stacks' | 'images'>>(
   environment: Environment,
   https: Pick<SiteSettings, 'stack' | 'stacksInMaintenance'> | undefined,
 ): Environment {
   if (!https) return environment;
-  let complete = environment;
+  let ordered = environment;
   for (const stack of https.stacksInMaintenance) {
-    const next = withDependency(complete, stack, https.stack);
-    if (!findCycle(dependencyGraph(next))) complete = next;
+    const next = withDependency(ordered, stack, https.stack);
+    if (!findCycle(dependencyGraph(next))) ordered = next;
   }
-  return complete;
+  return ordered;
 }

@@ -18,7 +18,10 @@ export interface OwnCertificate {
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** Returns the certificates in a text and nothing else: many such files have the key, too. Undefined if one is invalid. */
+/**
+ * Returns the certificates in a PEM text, and ignores the rest, as many such files have the private key too. Undefined
+ * if the text has no certificate, or an invalid one.
+ */
 export function certificatesIn(text: string): X509Certificate[] | undefined {
   try {
     return text.match(CERTIFICATE)?.map((pem) => new X509Certificate(pem));
@@ -27,20 +30,27 @@ export function certificatesIn(text: string): X509Certificate[] | undefined {
   }
 }
 
-/** @param at path of the site in the environment */
+/**
+ * Reads the `certificateFile` of a site and its private key, and checks that the certificate fits the key and all
+ * names. Stops at the first problem. A site without a certificate of its own gets an empty result.
+ * @param at path of the site in the environment
+ */
 export function readOwnCertificate(site: SiteEntry, names: readonly string[], at: string): OwnCertificate {
   const refuse = (key: string, message: string): OwnCertificate => ({
     problems: [{ path: `${at}.${key}`, message }],
     warnings: [],
   });
   const { certificateFile, privateKeyFile } = site;
-  const keys = (['privateKey', 'privateKeyFile'] as const).filter((key) => site[key] !== undefined);
-  const [keyPlace] = keys;
+  const keySettings = (['privateKey', 'privateKeyFile'] as const).filter((key) => site[key] !== undefined);
+  const [keySetting] = keySettings;
   if (certificateFile === undefined) {
-    return keyPlace ? refuse('certificateFile', `missing, but there is a ${keyPlace}`) : { problems: [], warnings: [] };
+    return keySetting
+      ? refuse('certificateFile', `missing, but there is a ${keySetting}`)
+      : { problems: [], warnings: [] };
   }
   if (site.issuer !== undefined) return refuse('issuer', 'has no effect beside certificateFile; remove one of them');
-  if (!keyPlace || keys.length > 1) return refuse('certificateFile', 'needs either privateKey or privateKeyFile');
+  if (!keySetting || keySettings.length > 1)
+    return refuse('certificateFile', 'needs either privateKey or privateKeyFile');
 
   const file = readSource(expandHome(certificateFile));
   if ('failure' in file) return refuse('certificateFile', `${certificateFile}: ${file.failure}`);
@@ -54,12 +64,12 @@ export function readOwnCertificate(site: SiteEntry, names: readonly string[], at
   }
 
   const keyFile = privateKeyFile === undefined ? undefined : readSource(expandHome(privateKeyFile));
-  if (keyFile && 'failure' in keyFile) return refuse(keyPlace, `${privateKeyFile}: ${keyFile.failure}`);
+  if (keyFile && 'failure' in keyFile) return refuse(keySetting, `${privateKeyFile}: ${keyFile.failure}`);
   const privateKey = keyFile?.text ?? site.privateKey;
   const mismatch = keyProblem(leaf, knownText(privateKey));
-  if (mismatch !== undefined) return refuse(keyPlace, mismatch);
+  if (mismatch !== undefined) return refuse(keySetting, mismatch);
 
-  // No error: it must not keep other changes from being deployed.
+  // An expired certificate is only a warning, as it must not keep other changes from being deployed.
   const expired = { path: `${at}.certificateFile`, message: `has expired on ${leaf.validTo}; replace it` };
   const warnings = Date.parse(leaf.validTo) < Date.now() ? [expired] : [];
   return { chain: chain.join(''), privateKey, problems: [], warnings };

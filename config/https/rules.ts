@@ -1,4 +1,4 @@
-/** Rules for the key `https` that involve several of its parts, or the rest of the environment. */
+/** Rules for the key `https` that involve several of its settings, or the rest of the environment. */
 import { isIP, isIPv4 } from 'node:net';
 import { knownText, knownTexts } from '../../components/deferred';
 import { HTTP_PORT, isWildcard, namesIssuedBy, type Proxies, publishedPorts, type Site } from '../../core/https/sites';
@@ -16,7 +16,7 @@ const PRIVATE_NAME = /^[^.]+$|\.(local|localhost|test|invalid|example|internal|l
 /** New certificates in seven days. Source: https://letsencrypt.org/docs/rate-limits/ */
 const RATE_LIMITS = { eachName: 5, eachDomain: 50 };
 
-/** The rest of a password is ignored by bcrypt, or refused. */
+/** The limit of bcrypt, which ignores further bytes of a password or refuses it. */
 const LONGEST_PASSWORD_BYTES = 72;
 
 /** The sites of an environment or an application, and the settings of the proxies that decide on their certificates. */
@@ -26,18 +26,18 @@ export function sitePath({ names, key = names[0] }: Pick<Site, 'key' | 'names'>)
   return `https.sites["${key}"]`;
 }
 
-/** Reports names that are doubled, or that their issuer can't certify. */
+/** Reports a name that occurs twice, a second IP address among the names, and names that ACME can't certify. */
 export function nameProblems(proxies: Served): Problem[] {
   const all = proxies.sites.flatMap((site) => site.names.map((name) => ({ name, site })));
-  const address = all.find(({ name }) => isIPv4(name));
+  const firstIpAddress = all.find(({ name }) => isIPv4(name));
   return all.flatMap((entry) => {
     const { name, site } = entry;
     const first = all.find((other) => other.name === name) ?? entry;
     const problemOf = (): string | undefined => {
       if (first !== entry)
         return `${name} is a name of ${first.site.key ?? first.site.names[0]} already; remove one of them`;
-      if (isIPv4(name) && address !== entry) {
-        return `only one name of all sites can be an IP address, as clients send no server name for an address; ${address?.name} is one already`;
+      if (isIPv4(name) && firstIpAddress !== entry) {
+        return `only one name of all sites can be an IP address, as clients send no server name for an address; ${firstIpAddress?.name} is one already`;
       }
       const refusal = site.issuer === 'acme' ? acmeRefusal(name, proxies) : undefined;
       return refusal && `${refusal}; set issuer: internal, or give it a certificateFile`;
@@ -47,6 +47,7 @@ export function nameProblems(proxies: Served): Problem[] {
   });
 }
 
+/** Returns why the ACME server can't certify a name; undefined if it can, or if the name is still unknown. */
 function acmeRefusal(name: string, { http, acme }: Served): string | undefined {
   if (!http) return `ACME needs port ${HTTP_PORT} for ${name}, but https.http is false`;
   if (hasStandIn(name)) return undefined;
@@ -61,17 +62,22 @@ export function usesLetsEncrypt({ sites, acme }: Served): boolean {
   return /^https:\/\/[\w-]+\.api\.letsencrypt\.org\//.test(acme.directory) && namesIssuedBy('acme', sites).length > 0;
 }
 
-/** Reports a contact for which Let's Encrypt opens no account. Source: letsencrypt/boulder, policy/pa.go, ValidEmail. */
+/**
+ * Reports a contact for which Let's Encrypt opens no account. Source: letsencrypt/boulder, policy/pa.go, ValidEmail.
+ */
 export function emailProblems(proxies: Served): Problem[] {
   const domain = proxies.acme.email?.split('@')[1]?.toLowerCase();
   if (domain === undefined || !usesLetsEncrypt(proxies)) return [];
-  // Unlike the other private endings, arpa is a top-level domain.
+  // `home.arpa` is let through: unlike the other private endings, arpa is a real top-level domain.
   const isRefused = /^example\.(com|net|org)$/.test(domain) || (PRIVATE_NAME.test(domain) && !domain.endsWith('.arpa'));
   const message = `Let’s Encrypt refuses addresses at ${domain}, and would issue no certificate; set your own, or remove the key`;
   return isRefused ? [{ path: 'https.email', message }] : [];
 }
 
-/** Warns if the addresses that DNS is to point at are of no use to Let's Encrypt. @param proxyNodes names of nodes */
+/**
+ * Warns if Let's Encrypt can't reach the proxies, because their addresses are private.
+ * @param proxyNodes names of the nodes that run a proxy
+ */
 export function privateAddressWarnings(
   file: EnvironmentFile,
   proxies: Served,
@@ -88,7 +94,7 @@ export function privateAddressWarnings(
 function privateAddresses({ https, machines, nodes, hosts }: EnvironmentFile, proxyNodes: readonly string[]): string[] {
   const isPrivate = (text: string): boolean => isIP(text) !== 0 && !isPublicAddress(text);
   if (https?.addresses) {
-    // Beside a public address, private ones are for clients in the same network.
+    // The list is fine if it has one public address. The private ones are then for clients in the same network.
     const given = https.addresses.map((address) => knownText(address) ?? '');
     return given.every(isPrivate) ? given : [];
   }
@@ -136,7 +142,9 @@ export function takenPorts(proxies: Served, models: Models): Problem[] {
   );
 }
 
-/** Warns if the proxies, which each order their own certificates, would pass a limit of Let's Encrypt at their start. */
+/**
+ * Warns if the proxies, which each order their own certificates, would pass a limit of Let's Encrypt at their start.
+ */
 export function rateLimitWarnings({ sites, acme }: Served, proxyCount: number): Problem[] {
   const names = acme.directory === LETS_ENCRYPT ? namesIssuedBy('acme', sites) : [];
   const counts = [

@@ -1,4 +1,7 @@
-/** What the sites of an environment and those of an application have in common: a generated stack, and its place among the others. */
+/**
+ * Helpers for the stack that is generated from `https.sites`, for an environment (index.ts) and for an application
+ * (application.ts). That stack has no compose file on disk, so a wrapper around the compose loader returns its text.
+ */
 import type { Site } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
 import { hasStandIn } from '../../core/stand-ins';
@@ -20,10 +23,11 @@ export interface SiteSettings {
   stacksInMaintenance: string[];
 }
 
+/** The result of reading the sites of an environment or an application. */
 export interface DeclaredSites<File, Settings extends SiteSettings = SiteSettings> {
-  /** With the generated stack. */
+  /** The settings, with the generated stack among `stacks`. */
   environment: File;
-  /** Also returns the generated compose file. */
+  /** A loader that also returns the generated compose file. */
   load: LoadCompose;
   /** Undefined if no stack is generated. */
   https?: Settings;
@@ -34,17 +38,23 @@ export interface DeclaredSites<File, Settings extends SiteSettings = SiteSetting
 /** Stands for the path of a generated compose file, also in messages. */
 const GENERATED = '(generated from https)';
 
-/** Its gateways join the networks of other stacks, so it is deployed after these and removed before them. */
+/**
+ * Returns the entry of the generated stack for `stacks`. It needs no `dependsOn`: its gateways join the networks of
+ * other stacks, which makes it wait for those stacks (../stacks/network-dependencies.ts).
+ */
 export function generatedStack(secrets: StackEntry['secrets']): StackEntry {
   return { ...stackSchema.parse({ compose: GENERATED }), secrets };
 }
 
-/** @param text the compose file of the generated stack */
+/** Returns a loader that answers with `text` for the generated stack, and loads all other compose files as before. */
 export function withGeneratedFile(load: LoadCompose, text: string): LoadCompose {
-  return (places) => (places === GENERATED ? { files: { text, file: GENERATED, layers: [] } } : load(places));
+  return (paths) => (paths === GENERATED ? { files: { text, file: GENERATED, layers: [] } } : load(paths));
 }
 
-/** @param load the result of {@link withGeneratedFile} */
+/**
+ * Returns the compose file of the generated stack.
+ * @param load the result of {@link withGeneratedFile}
+ */
 export function generatedText(load: LoadCompose): string {
   const loaded = load(GENERATED);
   if ('failure' in loaded) throw new Error(loaded.failure);
@@ -56,14 +66,15 @@ export function describeSites(
   models: Models,
   clientPort: number | undefined,
 ): Pick<SiteSettings, 'names' | 'served' | 'stacksInMaintenance'> {
-  const closed = sites.filter(({ maintenance }) => maintenance !== undefined);
+  const inMaintenance = sites.filter(({ maintenance }) => maintenance !== undefined);
   return {
     names: sites.flatMap(({ names }) => names).filter((name) => !hasStandIn(name)),
     served: servedUrls(sites, models, clientPort),
-    stacksInMaintenance: [...servedUrls(closed, models).keys()],
+    stacksInMaintenance: [...servedUrls(inMaintenance, models).keys()],
   };
 }
 
+/** Parses the compose file of each stack, so that sites can look up their services. */
 export function modelsOf({ stacks, images }: Pick<EnvironmentFile, 'stacks' | 'images'>, load: LoadCompose): Models {
   return new Map(
     Object.entries(stacks).map(([name, entry]): [string, Model] => {
@@ -76,6 +87,7 @@ export function modelsOf({ stacks, images }: Pick<EnvironmentFile, 'stacks' | 'i
 
 /** True if outputs in a compose object decide which networks the proxies would have to join. */
 function hasUnknownNetworks({ compose: { given = [] }, parsed }: StackCompose): boolean {
-  const places = parsed.dependents(given.map(({ name }) => name));
-  return places.some(([section = 'networks', , key = 'name']) => section === 'networks' && key === 'name');
+  const paths = parsed.dependents(given.map(({ name }) => name));
+  // A path matches if it is `networks.<key>.name`, or a parent of that such as `networks`.
+  return paths.some(([section = 'networks', , key = 'name']) => section === 'networks' && key === 'name');
 }

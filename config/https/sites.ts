@@ -1,4 +1,4 @@
-/** Reads the sites of an environment. */
+/** Turns the entries of `https.sites` into sites with their routes, certificates and logins, and checks each entry. */
 import { FILES, isWildcard, loginsOf, type Site } from '../../core/https/sites';
 import type { Problem } from '../../core/problem';
 import type { HttpsEntry, SiteEntry } from '../schema/https';
@@ -22,6 +22,7 @@ export function readSites(https: Pick<HttpsEntry, 'sites' | 'issuer'>, models: M
   const secrets: Sites['secrets'] = {};
   const passwords = new Map<Site, SiteEntry['users']>();
   const sites = sorted(https.sites ?? {}).map(([key, written]): Site => {
+    // `shop_web:8080` is short for `{ service: shop_web:8080 }`.
     const entry: SiteEntry = typeof written === 'string' ? { service: written, names: [], paths: {} } : written;
     const name = entry.host ?? key;
     const redirects = entry.redirects?.toSorted() ?? [];
@@ -34,16 +35,16 @@ export function readSites(https: Pick<HttpsEntry, 'sites' | 'issuer'>, models: M
         problems.push({ path: path === '/' ? at : `${at}.paths["${path}"]`, message: problem });
       return route ?? [];
     });
-    const own = readOwnCertificate(entry, names, at);
-    problems.push(...own.problems, ...userProblems(entry, at), ...doubledPaths(Object.keys(entry.paths), at));
+    const certificate = readOwnCertificate(entry, names, at);
+    problems.push(...certificate.problems, ...userProblems(entry, at), ...doubledPaths(Object.keys(entry.paths), at));
     if (redirects.length > 0 && isWildcard(name))
       problems.push({
         path: `${at}.redirects`,
         message:
           'can’t redirect to a wildcard; use a plain domain as the site’s key or host, and list the wildcard under names',
       });
-    warnings.push(...own.warnings);
-    if (own.privateKey !== undefined) secrets[FILES.key({ key, names })] = own.privateKey;
+    warnings.push(...certificate.warnings);
+    if (certificate.privateKey !== undefined) secrets[FILES.key({ key, names })] = certificate.privateKey;
     const site: Site = {
       key,
       names,
@@ -52,7 +53,7 @@ export function readSites(https: Pick<HttpsEntry, 'sites' | 'issuer'>, models: M
       headers: Object.fromEntries(sorted(entry.headers ?? {})),
       routes,
       issuer: entry.certificateFile === undefined ? (entry.issuer ?? https.issuer) : 'own',
-      chain: own.chain,
+      chain: certificate.chain,
       users: Object.keys(entry.users ?? {}).sort(),
       allow: entry.allow?.toSorted() ?? [],
       maintenance: entry.maintenance,
@@ -65,6 +66,7 @@ export function readSites(https: Pick<HttpsEntry, 'sites' | 'issuer'>, models: M
   return { sites, secrets, problems, warnings };
 }
 
+/** Reports paths of a site that differ only in case, such as /api and /API. */
 function doubledPaths(paths: readonly string[], at: string): Problem[] {
   return paths.flatMap((path) => {
     const first = paths.find((other) => other.toLowerCase() === path.toLowerCase());
