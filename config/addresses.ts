@@ -28,13 +28,13 @@ export function addressesOf(machines: readonly Pick<NodeEntry, 'name' | 'address
  * because the range of an existing swarm can only be changed by rebuilding it.
  */
 export function addressWarnings({ cluster, nodes }: Pick<EnvironmentFile, 'cluster' | 'nodes'>): Problem[] {
-  const hidden = addressesOf(nodes).flatMap(({ name, text }) => {
+  const unreachable = addressesOf(nodes).flatMap(({ name, text }) => {
     const range = rangeHiding(text, cluster.defaultAddressPools ?? []);
     return range === undefined ? [] : [{ machine: `${name} (${text})`, range }];
   });
-  if (hidden.length === 0) return [];
-  const machines = hidden.map(({ machine }) => machine).join(', ');
-  const ranges = [...new Set(hidden.map(({ range }) => range))].join(' and ');
+  if (unreachable.length === 0) return [];
+  const machines = unreachable.map(({ machine }) => machine).join(', ');
+  const ranges = [...new Set(unreachable.map(({ range }) => range))].join(' and ');
   const message =
     `the swarm's overlay networks use ${ranges}, so tasks can't reach machines of your LAN in that range, such as ` +
     `${machines}; remove the key before the swarm is created, and it takes a free range (changing it later rebuilds ` +

@@ -1,4 +1,8 @@
-/** Reads an application, and checks it against the environment on whose swarm it runs. */
+/**
+ * Reads the settings of an `Application`, and checks them against its target: the environment on whose swarm it runs.
+ * It is called for an application in the environment's own program (environment/local-target.ts), and for a guest
+ * (guest/index.ts).
+ */
 import { routesStackName } from '../core/https/sites';
 import type { Problem } from '../core/problem';
 import type { ApplicationSettings } from './environment';
@@ -18,12 +22,19 @@ export interface ApplicationSurroundings {
   /** Unique among the applications of the swarm. */
   uniqueName: string;
   nodes: readonly BuilderNode[];
-  /** Called with all host names, once those that are outputs are known. Default: the provider compares them with others. */
+  /**
+   * Reserves all host names of the application, once the names that are outputs are known. Default: nothing is reserved
+   * here, and the provider checks for conflicts.
+   */
   reserve?: SiteReader['reserve'];
+  /** The caller's own rules. It gets the findings in the compose files, and the host names that are known already. */
   check: (found: ComposeFindings, hostNames: readonly string[]) => { problems: Problem[]; warnings: Problem[] };
 }
 
-/** @throws EnvironmentError with every problem found, one a line */
+/**
+ * Returns the stacks, images and sites of an application, with their defaults.
+ * @throws EnvironmentError with every problem found, one a line
+ */
 export function readApplication(
   valid: ValidSettings<ApplicationEntry>,
   { target, uniqueName, nodes, reserve, check }: ApplicationSurroundings,

@@ -9,33 +9,41 @@ import { restoreRequest } from '../core/restore-request';
 import type { EnvironmentFile } from './schema';
 import { type ApplicationEntry } from './schema/application';
 
-/** @param environment name of the environment */
+/**
+ * Checks the section `backup`. A missing section is a problem only in a run that restores backups, unless the user
+ * allows empty volumes.
+ * @param environment name of the environment
+ */
 export function backupProblems({ backup, nodes }: EnvironmentFile, environment: string): Problem[] {
   if (!backup) {
     const message =
       'missing, but this run restores backups; add this section with the repository and password of the backups';
-    return restoreRequest(environment) && !new Agreements(environment, process.env).has('SWARM_ALLOW_EMPTY_VOLUMES')
-      ? [{ path: 'backup', message }]
-      : [];
+    if (!restoreRequest(environment)) return [];
+    const allowsEmptyVolumes = new Agreements(environment, process.env).has('SWARM_ALLOW_EMPTY_VOLUMES');
+    return allowsEmptyVolumes ? [] : [{ path: 'backup', message }];
   }
   const names = new Set(nodes.map(({ name }) => name));
-  const unknown = Object.entries(backup.folders).flatMap(([path, { nodes: wanted = [] }]) => {
+  const unknownNodes = Object.entries(backup.folders).flatMap(([path, { nodes: wanted = [] }]) => {
     return wanted.filter((name) => !names.has(name)).map((name) => ({ path, name }));
   });
-  // The provider checks the others once they are known.
-  const known = Object.fromEntries(
+  // Settings that are outputs are left out here. The provider checks them once they are known.
+  const knownSettings = Object.fromEntries(
     Object.entries({ ...backup, volumes: listedVolumes(backup) }).filter(([, value]) => !isDeferred(value)),
   );
   return [
-    ...checkBackup(known, 'backup.'),
-    ...unknown.map(({ path, name }) => ({
+    ...checkBackup(knownSettings, 'backup.'),
+    ...unknownNodes.map(({ path, name }) => ({
       path: `backup.folders["${path}"].nodes`,
       message: `there is no node ${name}; name one of ${[...names].join(', ')}`,
     })),
   ];
 }
 
-/** @param environment name of the environment */
+/**
+ * Returns the settings for the backups of the nodes. A volume with the value `false` moves from `volumes` to
+ * `excludedVolumes`.
+ * @param environment name of the environment
+ */
 export function backupSettings({ backup }: EnvironmentFile, environment: string): BackupSettings | undefined {
   if (!backup) return undefined;
   const excludedVolumes = Object.keys(backup.volumes).filter((name) => backup.volumes[name] === false);

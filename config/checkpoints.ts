@@ -1,12 +1,19 @@
-/** Decides where Pulumi may write the state only at the end of a run (command/project/state/journal.ts). */
+/**
+ * Checks the key `checkpoints` of an environment file. With `false`, Pulumi writes the state only at the end of a run,
+ * and not after each step (command/project/state/journal.ts). That is faster, but a killed run has written nothing.
+ */
 import { page } from '../core/command-line';
 import type { Problem } from '../core/problem';
 import { traitsOf } from './machines/kinds';
 import type { EnvironmentFile } from './schema';
 
-/** From about this number of nodes on, writing the state takes most of the time of a run (docs/measurements.md#many-nodes). */
+/**
+ * From about this number of nodes on, writing the state takes most of the time of a run
+ * (docs/measurements.md#many-nodes).
+ */
 const MANY_NODES = 100;
 
+/** Refuses `checkpoints: false` if a killed run would lose something that only the state records. */
 export function checkpointProblems(file: EnvironmentFile): Problem[] {
   const loss = lossAfterKill(file);
   if (file.checkpoints !== false || loss === undefined) return [];
@@ -15,6 +22,7 @@ export function checkpointProblems(file: EnvironmentFile): Problem[] {
   ];
 }
 
+/** Suggests `checkpoints: false` to an environment with many nodes, if it doesn't set the key and may use `false`. */
 export function checkpointWarnings(file: EnvironmentFile): Problem[] {
   if (file.checkpoints !== undefined || file.nodes.length < MANY_NODES || lossAfterKill(file)) return [];
   const message =
@@ -23,7 +31,9 @@ export function checkpointWarnings(file: EnvironmentFile): Problem[] {
   return [{ path: 'checkpoints', message }];
 }
 
-/** Returns what only the state knows, so that no later run could find it on the machines. */
+/**
+ * Describes what a killed run without checkpoints would lose; undefined if a later run can find all on the machines.
+ */
 function lossAfterKill({ machines, cluster }: EnvironmentFile): string | undefined {
   if (traitsOf(machines.kind).isCreated) return 'the machines that it has created';
   return cluster.autolock ? 'the unlock key of cluster.autolock' : undefined;

@@ -1,3 +1,7 @@
+/**
+ * The types of settings after they have been read and validated (read.ts, application.ts). The components in
+ * environment/ create their resources from these.
+ */
 import type * as pulumi from '@pulumi/pulumi';
 import type { BackupSettings } from '../components/backups';
 import type { HostSettings, OwnSettings } from '../components/hosts';
@@ -40,15 +44,18 @@ export interface ApplicationSettings {
   models: Record<string, StackModel>;
   /** The sites, whose generated stack is among `stacks`. Default: none. */
   https?: SiteSettings;
-  /** Set if the settings of a site have outputs. */
+  /** The sites as they are once their outputs are known. Set only if the settings of a site have outputs. */
   resolvedSites?: pulumi.Output<ResolvedSites>;
-  /** Settings that are allowed but probably unintended, one line each with file and place. */
+  /** Settings that are allowed but probably unintended, one line each with the file and the key. */
   warnings: string[];
 }
 
-/** A complete environment (one Pulumi stack, from machines to compose stacks). Its own stacks are its first application. A source in its firewall rules may be an output. */
+/**
+ * A complete environment, from machines to stacks. It extends the settings of an application, as its own stacks are its
+ * first application. A source in its firewall rules may be an output.
+ */
 export interface ParsedEnvironment extends ApplicationSettings {
-  /** The key that machines share, if it is known before any resource exists. */
+  /** The SSH key that machines share, if it is known before any resource exists. */
   login?: ProviderArgs['login'];
   engine: EnvironmentFile['engine'];
   /** Operating system settings of all hosts. */
@@ -64,9 +71,9 @@ export interface ParsedEnvironment extends ApplicationSettings {
   nodes: NodeSettings[];
   /** The proxies, whose stack is among `stacks`. Default: none. */
   https?: HttpsSettings;
-  /** The applications of the program add theirs. */
+  /** The host names that are taken by sites. Each application of the program adds its own. */
   hostNames: HostNames;
-  /** What further applications are checked against. */
+  /** The settings that further applications are checked against. */
   swarm: SwarmSettings;
   /** Set if the environment takes guests. `portRules`: the ports that they may publish. */
   guests?: { portRules: PortRules };

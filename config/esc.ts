@@ -1,6 +1,7 @@
 /**
- * Finds the secrets that come from Pulumi ESC. Pulumi adds the keys of an ESC environment that the file lacks (pulumi,
- * pkg/workspace/config.go, mergeConfig), and passes the program the result without saying which parts are secrets.
+ * Finds the secrets that come from Pulumi ESC, its service for shared configuration. Pulumi adds the keys of an ESC
+ * environment that the file lacks (pulumi, pkg/workspace/config.go, mergeConfig), and passes the program the result
+ * without saying which values are secrets. So these functions compare that result with the file on disk.
  */
 import { spawnSync } from 'node:child_process';
 import * as pulumi from '@pulumi/pulumi';
@@ -24,14 +25,16 @@ export function addedVariables(given: unknown, written: unknown): Keys[] {
 }
 
 /**
- * Lists the secrets that Pulumi has added at keys that aren't kept secret. Only texts are secrets in Pulumi's configuration.
+ * Lists the secrets that Pulumi has added at keys whose values would be stored as plain text, such as a node's label.
+ * Only texts are examined, as no other value can be a secret in Pulumi's configuration.
  * @param given the value that Pulumi passes
  * @param written the same value as it stands in the file
- * @param hasSecret is slow, so it is asked about a section before the section's keys, and only once about each
+ * @param hasSecret asks Pulumi, which is slow. So each answer is cached, and an added section is asked about first: if
+ * it has no secret, its keys are skipped
  */
 export function misplacedSecrets(given: unknown, written: unknown, hasSecret = hasSecretInPulumi): Keys[] {
   const answers = new Map<string, boolean>();
-  const ask = (keys: Keys): boolean => {
+  const hasSecretCached = (keys: Keys): boolean => {
     const answer = answers.get(configPath(keys)) ?? hasSecret(keys);
     answers.set(configPath(keys), answer);
     return answer;
@@ -39,17 +42,17 @@ export function misplacedSecrets(given: unknown, written: unknown, hasSecret = h
   const isAdded = (keys: Keys): boolean => valueAt(written, keys) === undefined;
   return placesOf(given, (value) => typeof value === 'string')
     .filter((keys) => isAdded(keys) && !canBeSecret(keys))
-    .filter((keys) => placesDownTo(keys).filter(isAdded).every(ask));
+    .filter((keys) => pathsDownTo(keys).filter(isAdded).every(hasSecretCached));
 }
 
-/** Lists the sections around a place, the outermost first, and then the place itself. */
-function placesDownTo(keys: Keys): Keys[] {
+/** Lists the paths from the root down to a key: for `[a, b]`, these are `[]`, `[a]` and `[a, b]`. */
+function pathsDownTo(keys: Keys): Keys[] {
   return Array.from({ length: keys.length + 1 }, (_, length) => keys.slice(0, length));
 }
 
 /**
- * True if the value at these keys is or contains a secret. Only warns if Pulumi can't answer, as with a passphrase that
- * was typed at its prompt: plain settings from ESC have to work then, too.
+ * True if the value at these keys is or contains a secret. If Pulumi can't answer, as with a passphrase that was typed
+ * at its prompt, this warns and returns false: plain settings from ESC have to work then, too.
  */
 function hasSecretInPulumi(keys: Keys): boolean {
   const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
@@ -64,7 +67,7 @@ function hasSecretInPulumi(keys: Keys): boolean {
   return false;
 }
 
-/** Formats a place for `pulumi config --path`. */
+/** Formats the keys for `pulumi config --path`. */
 function configPath(keys: Keys): string {
   return CONFIG_KEY + keys.map((key) => `[${JSON.stringify(key)}]`).join('');
 }

@@ -21,12 +21,12 @@ export function hostSettings(file: EnvironmentFile): HostSettings {
   const authorities = Object.entries(registries).flatMap(([host, { certificateAuthority }]): [string, string][] =>
     certificateAuthority === undefined ? [] : [[host, certificateAuthority]],
   );
-  const { firewall: _, openSwarmPorts, ...others } = hosts;
+  const { firewall: _, openSwarmPorts, ...otherSettings } = hosts;
   const firewall = firewallOf(file);
   return {
-    ...others,
+    ...otherSettings,
     ...(authorities.length > 0 ? { registryAuthorities: Object.fromEntries(authorities) } : {}),
-    ...(firewall ? { firewall: { ...forOwnPrograms(firewall), dataPathPort } } : {}),
+    ...(firewall ? { firewall: { ...withoutPublishedPorts(firewall), dataPathPort } } : {}),
     ...(openSwarmPorts ? { openSwarmPorts: { dataPathPort } } : {}),
   };
 }
@@ -42,8 +42,8 @@ export function firewallOf({ hosts: { firewall }, machines }: EnvironmentFile): 
   return firewall ?? (traitsOf(machines.kind).isCreated ? undefined : { policy: 'accept', allow: [] });
 }
 
-/** Leaves out what only concerns the port filters (ports.ts). */
-function forOwnPrograms(firewall: Firewall): Omit<Firewall, 'publishedPorts'> {
+/** Leaves out `publishedPorts`, which only the filters for the ports of services need (ports.ts). */
+function withoutPublishedPorts(firewall: Firewall): Omit<Firewall, 'publishedPorts'> {
   const { publishedPorts: _, ...others } = firewall;
   return others;
 }
@@ -83,18 +83,16 @@ function nfsProblems({ hosts: { nfs }, machines, nodes }: EnvironmentFile): Prob
   const { server, exports, mounts } = nfs;
   const isNode = nodes.some(({ name }) => name === server);
   const sources = exports.map(({ path }) => path);
+  const serverProblems: Problem[] = [];
+  if (server !== undefined && !isNode) {
+    const message = `there is no node ${server}; for a server outside the swarm, set server at each mount`;
+    serverProblems.push({ path: 'hosts.nfs.server', message });
+  }
+  if (server === undefined && exports.length > 0) {
+    serverProblems.push({ path: 'hosts.nfs.server', message: 'missing; name the node that exports the folders' });
+  }
   return [
-    ...(server !== undefined && !isNode
-      ? [
-          {
-            path: 'hosts.nfs.server',
-            message: `there is no node ${server}; for a server outside the swarm, set server at each mount`,
-          },
-        ]
-      : []),
-    ...(server === undefined && exports.length > 0
-      ? [{ path: 'hosts.nfs.server', message: 'missing; name the node that exports the folders' }]
-      : []),
+    ...serverProblems,
     ...repeated(sources).map((index) => ({
       path: `hosts.nfs.exports[${index}].path`,
       message: `${sources[index] ?? ''} is exported twice; remove one entry`,
@@ -109,6 +107,7 @@ function nfsProblems({ hosts: { nfs }, machines, nodes }: EnvironmentFile): Prob
 
 type Nfs = NonNullable<EnvironmentFile['hosts']['nfs']>;
 
+/** Reports a mount without any server, and a mount of a folder that the node in `hosts.nfs.server` doesn't export. */
 function mountProblems(
   { server, exports }: Nfs,
   mount: Nfs['mounts'][number],
@@ -117,14 +116,14 @@ function mountProblems(
 ): Problem[] {
   if (mount.server === undefined && server === undefined) {
     if (machines.kind === 'aws' && machines.sharedFiles) return [];
-    const others = machines.kind === 'aws' ? ' and machines.sharedFiles is off' : '';
+    const awsHint = machines.kind === 'aws' ? ' and machines.sharedFiles is off' : '';
     return [
-      { path: `${at}.server`, message: `missing: name the NFS server here, as hosts.nfs.server isn't set${others}` },
+      { path: `${at}.server`, message: `missing: name the NFS server here, as hosts.nfs.server isn't set${awsHint}` },
     ];
   }
-  const isOurs = (mount.server ?? server) === server;
+  const isFromOwnServer = (mount.server ?? server) === server;
   const exported = exports.some(({ path }) => mount.source === path || mount.source.startsWith(`${path}/`));
-  if (!isOurs || exported) return [];
+  if (!isFromOwnServer || exported) return [];
   return [{ path: `${at}.source`, message: `${mount.source} is not exported; add it to hosts.nfs.exports` }];
 }
 

@@ -1,4 +1,7 @@
-/** Checks an environment against the lab machines that exist on this computer. */
+/**
+ * Checks an environment with `machines.kind: uml` against the machines that exist in the lab: the maintainers' virtual
+ * machines on this computer.
+ */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import type { Problem } from '../core/problem';

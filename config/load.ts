@@ -1,3 +1,7 @@
+/**
+ * Where the program gets its settings: from the environment file through Pulumi's configuration, or from the arguments
+ * of a component. "Opening" merges them with their shared files; "loading" validates them.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import { warn } from '../components/under-mocks';
 import { readSource } from '../core/read-text';
@@ -14,18 +18,20 @@ import { guestSchema } from './schema/application';
 import { OpenedSource } from './source';
 
 /**
- * Opens the environment file of the running Pulumi stack.
+ * Opens the environment file of the environment that Pulumi runs.
  * @throws EnvironmentError
  */
 export function openEnvironmentFile(): OpenedSource {
   const name = pulumi.getStack();
   const file = `Pulumi.${name}.yaml`;
   const [namespace = '', key = ''] = CONFIG_KEY.split(':');
-  const stray = Object.keys(pulumi.runtime.allConfig()).filter(
+  const unknownKeys = Object.keys(pulumi.runtime.allConfig()).filter(
     (other) => other.startsWith(`${namespace}:`) && other !== CONFIG_KEY,
   );
-  if (stray.length > 0) {
-    throw new EnvironmentError(stray.map((other) => `${file}: ${other}: unknown key (the only one is ${CONFIG_KEY})`));
+  if (unknownKeys.length > 0) {
+    throw new EnvironmentError(
+      unknownKeys.map((other) => `${file}: ${other}: unknown key (the only one is ${CONFIG_KEY})`),
+    );
   }
   const onDisk = readSource(file);
   // A missing file is no error: `pulumi --config-file` may name another one.
@@ -54,14 +60,14 @@ export function openArguments(component: 'environment' | 'application', name: st
  * @throws EnvironmentError with every problem found, one a line, before any resource is registered
  */
 export function loadEnvironment(source: OpenedSource = openEnvironmentFile()): ParsedEnvironment {
-  const environment = readEnvironment(source, checkHere);
+  const environment = readEnvironment(source, checkOnThisComputer);
   for (const warning of environment.warnings) warn(warning);
   // These are about the computer, so a unit test of the program doesn't get them.
   for (const warning of agentWarnings()) void pulumi.log.warn(warning);
   return environment;
 }
 
-function checkHere(environment: ParsedEnvironment): ReturnType<EnvironmentCheck> {
+function checkOnThisComputer(environment: ParsedEnvironment): ReturnType<EnvironmentCheck> {
   const problems = [...packageProblems(environment), ...pluginProblems(environment), ...labProblems(environment)];
   const examples = exampleProblems(environment);
   // A preview creates nothing, and may show what an example would make.

@@ -1,3 +1,4 @@
+/** Checks whether the official Pulumi plugins `docker` and `command` can work on this computer. */
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
@@ -36,7 +37,8 @@ export function agentWarnings(): string[] {
 }
 
 /**
- * Returns true if remote commands run in the official plugin `command`, not in the project's replacement (setup/locate).
+ * Returns true if remote commands run in the official plugin `command`, not in the project's replacement
+ * (setup/locate).
  */
 export function usesOfficialCommandPlugin(): boolean {
   return process.env.SWARM_COMMAND_PLUGIN === undefined;

@@ -1,4 +1,9 @@
-/** Turns the firewall's settings and the ports in compose files into rules for published ports, and checks them. */
+/**
+ * Decides who may reach the ports that stacks publish. It turns `hosts.firewall` and the ports in compose files into
+ * rules for the port filter of each node, and reports ports and rules that are probably mistakes.
+ *
+ * A rule "names" a port if it has the port's number, alone or in a range. In its `from`, `members` means all nodes.
+ */
 import { isDeferred } from '../components/deferred';
 import type { OwnSettings } from '../components/hosts';
 import { swarmPorts } from '../core/hosts/firewalls';
@@ -44,12 +49,19 @@ export interface DeclaredPort extends ServicePort {
 export interface DeclaredPorts {
   /** The combined effect of the hosts' rules and the security groups; undefined if all ports are open. */
   rules?: PortRules;
-  /** Returns undefined for all nodes if no port has to be closed. */
+  /** Returns the settings of a node's port filter; undefined for all nodes if no port has to be closed. */
   filterOf: (node: string) => OwnSettings['portFilter'];
   aws?: AwsPorts;
-  /** Only the ports that the owner has opened in so many words: Docker's default would let a guest open any. */
+  /**
+   * The ports that guests may publish: only those that the owner's settings open explicitly. The policy defaults to
+   * `closed` here, as Docker's default would let a guest open any port.
+   */
   forGuests: PortRules;
-  /** What the provider needs to check the ports that the environment doesn't declare, or has declared before. */
+  /**
+   * Inputs of Preflight, with which the provider checks ports that the environment doesn't declare, or has declared
+   * before. `limitedPorts`: ports of registries that only nodes may reach, without a rule by the user. `portCheck`: set
+   * for existing machines with a firewall that has no `publishedPorts`.
+   */
   preflight: { limitedPorts: number[]; portCheck?: { allow: PortRule[]; mayBePublic: boolean } };
   problems: Problem[];
   warnings: Problem[];
@@ -57,7 +69,11 @@ export interface DeclaredPorts {
 
 const FIREWALL = 'hosts.firewall';
 
-/** @param sources the outputs for which the rules have stand-ins */
+/**
+ * Returns the rules for published ports. Besides the written rules, they limit a registry without a login to the nodes,
+ * and open the ports of the HTTPS proxies.
+ * @param sources the outputs for which the rules have stand-ins
+ */
 export function declarePorts(
   file: EnvironmentFile,
   ports: readonly DeclaredPort[],
@@ -67,26 +83,27 @@ export function declarePorts(
   const firewall = firewallOf(file);
   const written: PortRules = { policy: firewall?.publishedPorts ?? NO_RULES.policy, allow: firewall?.allow ?? [] };
   const aws = file.machines.kind === 'aws' ? awsPorts(file.machines, written, ports, https, sources) : undefined;
-  const limited = firewall && !aws ? unprotectedRegistries(ports, written) : [];
-  const allow = [...written.allow, ...limited.map((port) => ({ port, from: ['members'] }))];
+  const registryPorts = firewall && !aws ? unprotectedRegistries(ports, written) : [];
+  const allow = [...written.allow, ...registryPorts.map((port) => ({ port, from: ['members'] }))];
   const onHosts = aws?.onHosts ?? withSites({ ...written, allow }, https?.ports ?? []);
-  const isUndecided = firewall && firewall.publishedPorts === undefined && !traitsOf(file.machines.kind).isCreated;
-  const named = [...allow.map(withoutStandIns), ...(https?.ports ?? []).map((port) => ({ port }))];
-  const portCheck = isUndecided ? { allow: named, mayBePublic: hasPublicMachines(file) } : undefined;
-  const filtered = ports.filter((port) => sourcesOf(port, onHosts) !== 'anybody');
-  const hasFilter = restrictsPorts(onHosts) || filtered.length > 0;
+  // Without `publishedPorts`, existing machines that may be public need a rule for each port but 80 and 443.
+  const lacksPolicy = firewall && firewall.publishedPorts === undefined && !traitsOf(file.machines.kind).isCreated;
+  const knownRules = [...allow.map(withoutStandIns), ...(https?.ports ?? []).map((port) => ({ port }))];
+  const portCheck = lacksPolicy ? { allow: knownRules, mayBePublic: hasPublicMachines(file) } : undefined;
+  const filteredPorts = ports.filter((port) => sourcesOf(port, onHosts) !== 'anybody');
+  const hasFilter = restrictsPorts(onHosts) || filteredPorts.length > 0;
   const rules = aws?.together ?? (restrictsPorts(onHosts) ? onHosts : undefined);
   return {
     rules,
-    filterOf: (node) => (hasFilter ? { rules: onHosts, ports: filteredOn(node, filtered) } : undefined),
+    filterOf: (node) => (hasFilter ? { rules: onHosts, ports: filteredOn(node, filteredPorts) } : undefined),
     aws,
     forGuests: { policy: firewall?.publishedPorts ?? 'closed', allow: written.allow },
-    preflight: { limitedPorts: limited, portCheck },
+    preflight: { limitedPorts: registryPorts, portCheck },
     problems: [
       ...(aws?.problems ?? []),
       ...sharedLoopbackProblems(ports),
-      ...unfilterableProblems(filtered),
-      ...(portCheck?.mayBePublic ? missingRuleProblems(ports, named) : []),
+      ...unfilterableProblems(filteredPorts),
+      ...(portCheck?.mayBePublic ? missingRuleProblems(ports, knownRules) : []),
     ],
     warnings: [
       ...(aws?.warnings ?? []),
@@ -102,12 +119,18 @@ export function declarePorts(
   };
 }
 
-/** The preflight only asks which ports have a rule. Without the outputs, it can answer that in every preview. */
+/**
+ * Removes the sources that are outputs. Preflight only asks which ports have a rule, and without the outputs it can
+ * answer that in every preview.
+ */
 function withoutStandIns(rule: PortRule): PortRule {
   return rule.from ? { ...rule, from: rule.from.filter((source) => !hasStandIn(source)) } : rule;
 }
 
-/** True if the internet may reach an existing machine. So it may if its address is an output, as that of a cloud's server. */
+/**
+ * True if the internet may reach an existing machine. An address that is an output counts as public, as it may be that
+ * of a cloud's server.
+ */
 export function hasPublicMachines({
   machines,
   nodes,
@@ -131,12 +154,15 @@ export function unprotectedRegistries(
 }
 
 function missingRuleProblems(ports: readonly DeclaredPort[], allow: readonly PortRule[]): Problem[] {
-  return [...grouped(ports, ({ stack }) => stack)].flatMap(([stack, own]) =>
-    describeMissingRules(own, allow).map((message) => ({ path: `stacks.${stack}`, message })),
+  return [...grouped(ports, ({ stack }) => stack)].flatMap(([stack, stackPorts]) =>
+    describeMissingRules(stackPorts, allow).map((message) => ({ path: `stacks.${stack}`, message })),
   );
 }
 
-/** Opens the ports of the proxies, unless a rule has just that port: a site may be for one network only. */
+/**
+ * Opens the ports of the proxies to everybody. A port with a rule of its own is left as it is, as the sites may be
+ * meant for one network only.
+ */
 function withSites(rules: PortRules, ports: readonly number[]): PortRules {
   const closed = ports.filter(
     (published) =>
@@ -150,11 +176,13 @@ function withSites(rules: PortRules, ports: readonly number[]): PortRules {
  * program may use the port there.
  */
 function filteredOn(node: string, ports: readonly DeclaredPort[]): FilteredPort[] {
-  return ports.flatMap(({ published, protocol, mode, loopback, nodes }) =>
-    published === undefined || protocol === 'sctp' || nodes?.includes(node) === false
-      ? []
-      : [{ published, protocol, mode, ...(loopback && { loopback }) }],
-  );
+  const filtered: FilteredPort[] = [];
+  for (const { published, protocol, mode, loopback, nodes } of ports) {
+    if (published === undefined || protocol === 'sctp') continue;
+    if (nodes && !nodes.includes(node)) continue;
+    filtered.push({ published, protocol, mode, ...(loopback && { loopback }) });
+  }
+  return filtered;
 }
 
 /**
@@ -172,6 +200,7 @@ function sharedLoopbackProblems(ports: readonly DeclaredPort[]): Problem[] {
   });
 }
 
+/** Refuses a port that has to be filtered, but is in host mode without a fixed number. */
 function unfilterableProblems(filtered: readonly DeclaredPort[]): Problem[] {
   return filtered
     .filter(({ mode, published }) => mode === 'host' && published === undefined)
@@ -206,19 +235,20 @@ function ruleWarning(
   ports: readonly DeclaredPort[],
   rules: PortRules,
 ): string | undefined {
-  const ofSwarm = Object.entries(swarmPorts(file.cluster.dataPathPort ?? DATA_PATH_PORT))
+  const openedSwarmPorts = Object.entries(swarmPorts(file.cluster.dataPathPort ?? DATA_PATH_PORT))
     .flatMap(([protocol, numbers]) => numbers.map((published) => ({ published, protocol })))
     .filter((port) => isOpenToAll(port, { policy: 'closed', allow: [rule] }));
-  if (ofSwarm.length > 0)
-    return `opens the swarm's own ${ofSwarm.map(portName).join(', ')} to everybody; leave that out of the rule, or add \`from\``;
-  const named = ports.filter((port) => namesPort(rule, port));
-  const onLoopback = named.find(({ loopback, published }) => loopback && published === rule.port);
+  if (openedSwarmPorts.length > 0)
+    return `opens the swarm's own ${openedSwarmPorts.map(portName).join(', ')} to everybody; leave that out of the rule, or add \`from\``;
+  const namedPorts = ports.filter((port) => namesPort(rule, port));
+  const onLoopback = namedPorts.find(({ loopback, published }) => loopback && published === rule.port);
   if (onLoopback)
     return `doesn't open ${describePort(onLoopback)}, which is on 127.0.0.1; remove that address from the compose file, or this rule`;
-  const [first] = named;
+  const [first] = namedPorts;
   if (first && rule.from && rules.allow.some((other) => !other.from && namesPort(other, first)))
     return `doesn't limit ${describePort(first)}, which another rule opens to everybody; remove one of them`;
   if (first || rule.port === undefined) return undefined;
+  // The rule names no published port. Its author may have written the container's port, or the wrong protocol.
   const meant = ports.find(
     (port) =>
       [port.published, port.target].includes(Number(rule.port)) &&
@@ -238,9 +268,9 @@ function registryWarnings(ports: readonly DeclaredPort[], rules: PortRules | und
     .filter((port) => port.isOpenRegistry && isOpenToAll(port, rules))
     .filter(({ published }) => published !== undefined && !hasOwnRule(published, 'tcp', written))
     .map((port) => {
-      const others = written.allow.some((rule) => namesPort(rule, port))
+      const replacementHint = written.allow.some((rule) => namesPort(rule, port))
         ? ', in place of the rule that opens the port now'
         : '';
-      return { path: `stacks.${port.stack}`, message: describeOpenRegistry(port) + others };
+      return { path: `stacks.${port.stack}`, message: describeOpenRegistry(port) + replacementHint };
     });
 }

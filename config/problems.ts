@@ -1,3 +1,4 @@
+/** Turns the issues that zod finds in the settings into problems in plain words, each with the path of its key. */
 import { RunError } from '@pulumi/pulumi';
 import * as z from 'zod';
 import { isDeferred } from '../components/deferred';
@@ -36,22 +37,29 @@ export function schemaProblems(schema: z.ZodType, value: unknown): Problem[] {
     });
 }
 
+/** Returns the code for a missing value or a wrong type. For a union, the issue of its first option decides. */
 function codeOf(issue: z.core.$ZodIssue): Pick<Problem, 'code'> {
-  const [own = issue] = issue.code === 'invalid_union' ? (issue.errors[0] ?? []) : [];
-  if (own.code !== 'invalid_type') return {};
+  const [firstIssue = issue] = issue.code === 'invalid_union' ? (issue.errors[0] ?? []) : [];
+  if (firstIssue.code !== 'invalid_type') return {};
   return { code: issue.input === undefined ? 'missing' : 'wrong-type' };
 }
 
-/** For a mapping that could also have been written in a short form, returns what is wrong with it as a mapping. */
+/**
+ * For a mapping at a setting that also has a short form, such as a site, returns the issues inside the mapping instead
+ * of the one issue of the union. The mapping is the last option of such a union. Any other issue stays as it is.
+ */
 function issuesWithin(issue: z.core.$ZodIssue, schema: z.ZodType, value: unknown): z.core.$ZodIssue[] {
   if (issue.code !== 'invalid_union' || knownKeys(schema, value, issue.path).length === 0) return [issue];
   return (issue.errors.at(-1) ?? [issue]).map((inner) => ({ ...inner, path: [...issue.path, ...inner.path] }));
 }
 
-/** For a setting that also takes outputs, returns what is wrong with the value as a text. */
+/** Returns the message of an issue. For a setting that takes a text or an output, it is the message about the text. */
 function messageOf(issue: z.core.$ZodIssue): string {
-  const [asText, asDeferred] = issue.code === 'invalid_union' ? issue.errors : [];
-  return (asDeferred?.[0]?.message === NOT_DEFERRED ? asText?.[0]?.message : undefined) ?? issue.message;
+  if (issue.code !== 'invalid_union') return issue.message;
+  const [asText, asDeferred] = issue.errors;
+  const takesOutputs = asDeferred?.[0]?.message === NOT_DEFERRED;
+  if (!takesOutputs) return issue.message;
+  return asText?.[0]?.message ?? issue.message;
 }
 
 /** Describes an issue for which the schema has no message of its own. */
@@ -119,14 +127,14 @@ function suggestion(given: string, known: readonly string[]): string {
 /** Lists the keys that the schema allows at `path` of the value. */
 function knownKeys(schema: z.ZodType, value: unknown, path: readonly PropertyKey[]): string[] {
   const here = unwrap(schema, value);
-  const [part, ...rest] = path;
-  if (part === undefined) return here instanceof z.ZodObject ? Object.keys(here.shape) : [];
-  const child = childSchema(here, part);
-  return child ? knownKeys(child, (value as Record<PropertyKey, unknown>)[part], rest) : [];
+  const [key, ...rest] = path;
+  if (key === undefined) return here instanceof z.ZodObject ? Object.keys(here.shape) : [];
+  const child = childSchema(here, key);
+  return child ? knownKeys(child, (value as Record<PropertyKey, unknown>)[key], rest) : [];
 }
 
-function childSchema(schema: z.ZodType, part: PropertyKey): z.ZodType | undefined {
-  if (schema instanceof z.ZodObject) return schema.shape[String(part)] as z.ZodType | undefined;
+function childSchema(schema: z.ZodType, key: PropertyKey): z.ZodType | undefined {
+  if (schema instanceof z.ZodObject) return schema.shape[String(key)] as z.ZodType | undefined;
   if (schema instanceof z.ZodArray) return schema.element as z.ZodType;
   if (schema instanceof z.ZodRecord) return schema.valueType as z.ZodType;
   return undefined;

@@ -1,3 +1,7 @@
+/**
+ * Turns the settings of an environment into a {@link ParsedEnvironment}. It calls the readers of stacks, ports, logins
+ * and machines, and reports their problems together. The program runs this before it registers any resource.
+ */
 import * as pulumi from '@pulumi/pulumi';
 import { isUnderMocks } from '../components/under-mocks';
 import { withLogRotation } from '../core/engine/daemon-file';
@@ -26,17 +30,20 @@ import { swarmSettingsOf } from './swarm-settings';
 /** Finds further problems of a valid environment. */
 export type EnvironmentCheck = (environment: ParsedEnvironment) => { problems: Problem[]; warnings: Problem[] };
 
-/** Validates an environment, with the settings of its shared files, and fills in its defaults. @throws EnvironmentError */
+/**
+ * Validates an environment, with the settings of its shared files, and fills in its defaults.
+ * @throws EnvironmentError
+ */
 export function readEnvironment(given: EnvironmentSource | OpenedSource, check?: EnvironmentCheck): ParsedEnvironment {
   const source = given instanceof OpenedSource ? given : new OpenedSource(given);
   const { name } = source;
   const valid = source.validate(environmentSchema);
-  const { ofFirewall: sources } = valid.outputs;
+  const { ofFirewall: firewallOutputs } = valid.outputs;
   const hostNames = new HostNames();
-  const reserve = (own: readonly string[]): Problem[] => hostNames.reserve(`the environment ${name}`, own);
+  const reserve = (siteNames: readonly string[]): Problem[] => hostNames.reserve(`the environment ${name}`, siteNames);
   const { entries, found, https, complete } = declareStacks(valid, declareHttps, reserve);
   reserve(https?.names ?? []);
-  const ports = declarePorts(entries, found.published, https, sources);
+  const ports = declarePorts(entries, found.published, https, firewallOutputs);
   const connections = new Connections(entries.ssh, pulumi.runtime.isDryRun(), isUnderMocks());
   const secrets = new LoginSecrets();
   const names = entries.nodes.map((node) => node.name);
@@ -60,12 +67,13 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
       packages,
       dockerDisk: dockerDiskOf(entries, node),
       ...(https?.nodes.includes(node.name) && { openPorts: https.ports }),
-      portFilter: withOutputs(ports.filterOf(node.name), sources),
+      portFilter: withOutputs(ports.filterOf(node.name), firewallOutputs),
       otherLabels: entries.membership.otherLabels,
       availability: availabilityOf(entries, node),
       machine,
     };
   });
+  // Throws if the stacks, or any of the other settings, have problems.
   const application = complete({
     nodes: nodes.map(({ name: node, machine }) => ({
       name: node,
@@ -79,16 +87,16 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
       ...connections.warnings,
     ],
   });
-  const { protect, rotateJoinTokens, rotateUnlockKey, encryptNetworks, ...others } = entries.cluster;
-  const { defaultAddressPools, subnetSize, dataPathPort, mtu, ...spec } = others;
-  const [first] = nodes.sort(byName).map(({ machine }) => machine);
+  const { protect, rotateJoinTokens, rotateUnlockKey, encryptNetworks, ...otherClusterSettings } = entries.cluster;
+  const { defaultAddressPools, subnetSize, dataPathPort, mtu, ...spec } = otherClusterSettings;
+  const [firstMachine] = nodes.sort(byName).map(({ machine }) => machine);
   const environment: ParsedEnvironment = {
     ...application,
-    // Keys of created machines aren't known in time.
-    login: first?.kind === 'existing' ? secrets.knownKeyOf(first.connection) : undefined,
+    // Only existing machines have a login here. The keys of machines that the program creates are known too late.
+    login: firstMachine?.kind === 'existing' ? secrets.knownKeyOf(firstMachine.connection) : undefined,
     engine: { ...entries.engine, daemon: entries.engine.daemon && withLogRotation(entries.engine.daemon) },
-    hosts: withOutputs(hostSettings(entries), sources),
-    portRules: withOutputs(ports.rules, sources),
+    hosts: withOutputs(hostSettings(entries), firewallOutputs),
+    portRules: withOutputs(ports.rules, firewallOutputs),
     backup: backupSettings(entries, name),
     limits: entries.limits,
     cluster: {
@@ -118,7 +126,7 @@ export function readEnvironment(given: EnvironmentSource | OpenedSource, check?:
     https,
     hostNames,
     swarm: swarmSettingsOf(entries),
-    guests: entries.guests ? { portRules: withOutputs(ports.forGuests, sources) } : undefined,
+    guests: entries.guests ? { portRules: withOutputs(ports.forGuests, firewallOutputs) } : undefined,
   };
   const { problems = [], warnings = [] } = check?.(environment) ?? {};
   source.refuse(problems);

@@ -1,4 +1,7 @@
-/** Reads the settings of an environment or an application, up to the point where they fit their schema. */
+/**
+ * The first steps of reading the settings of an environment or an application: {@link OpenedSource} merges them with
+ * their shared files and notes which values are secret, and its `validate` checks them against their schema.
+ */
 import type * as z from 'zod';
 import { namesFiles } from '../components/deferred';
 import type { Path } from '../core/compose/yaml/source';
@@ -39,24 +42,25 @@ export interface EnvironmentSource {
 /** Settings that fit their schema, with their defaults and the values of `fromEnvironment`. */
 export interface ValidSettings<File> {
   source: OpenedSource;
+  /** The settings themselves. */
   written: File;
-  /** The outputs for which `written` has stand-ins. */
+  /** The host names and addresses that are outputs. `written` has a stand-in text for each (stand-ins.ts). */
   outputs: OutputSettings;
   load: LoadCompose;
-  /** Places of the values that are encrypted, or passed as secrets. */
+  /** Paths of the values that are encrypted, or passed as secrets. */
   secretPaths: readonly Path[];
   /** Hides the passed secrets in a message. Pulumi masks only the secrets that it has decrypted itself. */
   mask: (text: string) => string;
 }
 
-/** A source with the settings of its shared files. */
+/** Settings that are merged with their shared files, but not validated yet. It also formats their problems. */
 export class OpenedSource {
   readonly name: string;
   readonly isArguments: boolean;
   /** True if the settings are in the environment's file on disk, where `secret set` can write. */
   readonly isInFile: boolean;
   readonly settings: MergedSettings;
-  /** Places of the encrypted values; undefined if they are unknown, as when `--config-file` names another file. */
+  /** Paths of the encrypted values; undefined if they are unknown, as when `--config-file` names another file. */
   readonly encrypted?: readonly Path[];
 
   /** @throws EnvironmentError */
@@ -66,6 +70,7 @@ export class OpenedSource {
     this.isInFile = fileText !== undefined;
     const parsed = fileText === undefined ? {} : parseFile(file, fileText);
     const onDisk = environmentIn(parsed);
+    // Values that Pulumi passes, but that the file lacks, come from Pulumi ESC. Such variables count as secret.
     const added = this.isInFile ? addedVariables(value, onDisk) : [];
     // Under `environment`, a file imports environments of Pulumi ESC.
     if (parsed.environment !== undefined) added.push(...misplacedSecrets(value, onDisk));
@@ -79,15 +84,22 @@ export class OpenedSource {
     return namesTarget(this.settings.value);
   }
 
-  /** A missing secret belongs in the environment's own file, wherever the keys above it are. */
+  /**
+   * Formats the problem of a missing secret. It always names the environment's own file, where the secret belongs, even
+   * if the keys above the secret are in a shared file.
+   */
   readonly secretLine = ({ path, message }: Problem): string => `${placeIn(this.settings.source, path)}: ${message}`;
 
+  /** Formats a problem as one line with its file. A missing password or key gets the command that sets it. */
   readonly lineOf = (problem: Problem): string => {
     const secret = this.isInFile ? asMissingSecret(this.name, problem) : undefined;
     return secret ? this.secretLine(secret) : this.settings.problemLine(problem);
   };
 
-  /** @throws EnvironmentError */
+  /**
+   * Checks the settings against the schema, and fills in defaults and the values of `fromEnvironment`.
+   * @throws EnvironmentError
+   */
   validate<File extends Pick<EnvironmentFile, 'stacks' | 'images'> & SettingsWithOutputs>(
     schema: z.ZodType<File>,
   ): ValidSettings<File> {
@@ -99,6 +111,7 @@ export class OpenedSource {
     const parsed = withUnknownValues(withHomeFolder(schema.parse(passed.settings)), passed.unknown, load);
     const outputs = findOutputs(parsed, (problem) => new EnvironmentError([this.lineOf(problem)]));
     const written = withTexts(parsed, [...outputs.ofSites, ...outputs.ofFirewall]);
+    // Only a program may pass a compose object. In a file, `compose` has to be a path.
     const objects = Object.entries(written.stacks).filter(([, { compose }]) => !namesFiles(compose));
     if (!this.isArguments)
       this.refuse(objects.map(([stack]) => ({ path: `stacks.${stack}.compose`, message: NO_PATH })));

@@ -1,6 +1,10 @@
 /**
- * Lets host names and allowed addresses be outputs. The settings are read with a stand-in for each output, so everything
- * else is checked before any resource exists. Only the inputs that depend on an output wait for it.
+ * Lets host names and allowed addresses be outputs. The settings are read with a stand-in text for each output, such as
+ * `[unknown:shop]`, so everything else is checked before any resource exists. Only the inputs that depend on an output
+ * wait for it.
+ *
+ * `findOutputs` lists the outputs, `withTexts` puts their stand-ins into the settings, and `withOutputs` turns
+ * stand-ins back into outputs in the inputs of resources.
  */
 import * as pulumi from '@pulumi/pulumi';
 import { isDeferred } from '../components/deferred';
@@ -24,7 +28,7 @@ export interface OutputSetting {
 }
 
 export interface OutputSettings {
-  /** `host` and the entries of `allow`. */
+  /** `host` and the entries of `allow`, of all sites. */
   ofSites: OutputSetting[];
   /** The entries of `hosts.firewall.allow[].from`. */
   ofFirewall: OutputSetting[];
@@ -34,11 +38,14 @@ export type SettingsWithOutputs = Partial<Pick<EnvironmentFile, 'hosts' | 'machi
   https?: Pick<NonNullable<EnvironmentFile['https']>, 'sites'>;
 };
 
-const SECRET =
+const SECRET_OUTPUT_MESSAGE =
   'is a secret output, but host names and addresses are shown in previews and stored unencrypted on the nodes; ' +
   'if that is acceptable, wrap it in pulumi.unsecret()';
 
-/** @param errorOf returns the error for an invalid value */
+/**
+ * Lists the settings that are outputs, each with a check of its value that runs once the value is known.
+ * @param errorOf returns the error for an invalid value
+ */
 export function findOutputs(
   { https, hosts, machines }: SettingsWithOutputs,
   errorOf: (problem: Problem) => Error,
@@ -48,30 +55,30 @@ export function findOutputs(
     const output = pulumi.output<unknown>(given) as pulumi.Output<unknown>;
     const value = pulumi.all([output, pulumi.isSecret(output)]).apply(async ([resolved, isSecret]) => {
       const text = typeof resolved === 'string' ? resolved : '';
-      const message = isSecret ? SECRET : problemOf(text);
+      const message = isSecret ? SECRET_OUTPUT_MESSAGE : problemOf(text);
       if (message === undefined) return text;
       await failLater(errorOf({ path: pathText(keys), message }));
       return standIn(label);
     });
     return [{ keys, standIn: standIn(label), value }];
   };
-  const found: OutputSettings = { ofSites: [], ofFirewall: [] };
+  const outputs: OutputSettings = { ofSites: [], ofFirewall: [] };
   for (const [key, site] of Object.entries(https?.sites ?? {})) {
     if (typeof site === 'string') continue;
-    found.ofSites.push(...settingAt(['https', 'sites', key, 'host'], site.host, key, hostProblem));
+    outputs.ofSites.push(...settingAt(['https', 'sites', key, 'host'], site.host, key, hostProblem));
     for (const [index, client] of (site.allow ?? []).entries()) {
       const keys = ['https', 'sites', key, 'allow', index];
-      found.ofSites.push(...settingAt(keys, client, `allow[${index}]`, networkProblem));
+      outputs.ofSites.push(...settingAt(keys, client, `allow[${index}]`, networkProblem));
     }
   }
   const check = machines?.kind === 'aws' ? awsSourceProblem : sourceProblem;
   for (const [rule, { from = [] }] of (hosts?.firewall ? hosts.firewall.allow : []).entries()) {
     for (const [index, source] of from.entries()) {
       const keys = ['hosts', 'firewall', 'allow', rule, 'from', index];
-      found.ofFirewall.push(...settingAt(keys, source, `allow[${rule}].from[${index}]`, check));
+      outputs.ofFirewall.push(...settingAt(keys, source, `allow[${rule}].from[${index}]`, check));
     }
   }
-  return found;
+  return outputs;
 }
 
 /** Returns the problem of a value; undefined if it has none. */
@@ -85,7 +92,10 @@ function networkProblem(value: string): string | undefined {
   return network.isGood(value) ? undefined : network.error;
 }
 
-/** Which ports are filtered is decided before the value is known, so an output has to be a limited source. */
+/**
+ * Checks an output in the `from` of a firewall rule. It must be an address or a network, and not `members` or the whole
+ * internet: which ports are filtered is decided before the value is known.
+ */
 function sourceProblem(value: string): string | undefined {
   if (value !== 'members' && !value.endsWith('/0')) return networkProblem(value);
   return `is an output with the value ${value}, but a preview counts an output as a limited network; write ${value} as plain text`;
@@ -96,7 +106,7 @@ function awsSourceProblem(value: string): string | undefined {
   return sourceProblem(value) ?? (value.includes(':') ? ipv6 : undefined);
 }
 
-/** Returns the settings with these texts in the places of the outputs. Default: their stand-ins. */
+/** Returns the settings with these texts in place of the outputs. Default: their stand-ins. */
 export function withTexts<File>(file: File, outputs: readonly OutputSetting[], texts: readonly string[] = []): File {
   let changed: unknown = file;
   for (const [index, output] of outputs.entries())

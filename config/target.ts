@@ -1,4 +1,7 @@
-/** The output `target` of an environment with `guests: true`. It has no secret, as each guest brings its own login. */
+/**
+ * The output `target` of an environment with `guests: true`. That environment, the owner, exports it, and guests read
+ * it to deploy to the owner's swarm. It has no secret, as each guest brings its own login.
+ */
 import type * as pulumi from '@pulumi/pulumi';
 import type { Limits } from '../components/resources';
 import { commandLine, PACKAGE } from '../core/command-line';
@@ -10,7 +13,7 @@ import type { Connection } from '../core/ssh/connection';
 import { type ParsedEnvironment } from './environment';
 import type { TargetSettings } from './swarm-settings';
 
-/** @internal Rises with a change that an older package would misread. */
+/** @internal The version of the output's format. It rises with a change that an older package would misread. */
 export const TARGET_FORMAT = 1;
 
 /** Names the owner in messages if the guest hasn't named it, as with a `StackReference` in a program. */

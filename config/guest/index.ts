@@ -1,4 +1,4 @@
-/** Reads an application that runs on the swarm of another Pulumi project or stack. */
+/** Reads the settings of a guest: an application that runs on the swarm of another environment, its target. */
 import * as pulumi from '@pulumi/pulumi';
 import type { ConnectionArgs, ProviderArgs } from '../../components/resources';
 import { isUnderMocks } from '../../components/under-mocks';
@@ -14,14 +14,17 @@ import { guestPortProblems, temporaryProblems } from './rules';
 export interface GuestSettings extends ApplicationSettings {
   /** The nodes of the target, with the guest's own login. */
   machines: (TargetMachine & { connection: ConnectionArgs })[];
-  /** The key that the machines share, if it is known before any resource exists. */
+  /** The SSH key that the machines share, if it is known before any resource exists. */
   login?: ProviderArgs['login'];
   isTemporary: boolean;
   /** True if it has settings for the target's backups. */
   needsBackups: boolean;
 }
 
-/** @throws EnvironmentError with every problem found, one a line */
+/**
+ * Returns the guest's stacks, and a connection to each node of the target.
+ * @throws EnvironmentError with every problem found, one a line
+ */
 export function readGuest(valid: ValidSettings<ApplicationEntry>, target: Target): GuestSettings {
   const { source, written } = valid;
   const { ssh, temporary = false, backup, stacks } = written;
@@ -37,20 +40,15 @@ export function readGuest(valid: ValidSettings<ApplicationEntry>, target: Target
     target: { ...target.settings, name: target.owner },
     uniqueName: [...new Set([pulumi.getProject(), environment, source.name])].join('-'),
     nodes: machines,
-    check: (found) => ({
-      problems: [
-        ...connections.problems,
-        ...guestPortProblems(found.published, target),
-        ...(temporary
-          ? temporaryProblems(
-              environment,
-              written,
-              found.parsed.filter(({ name }) => name in stacks),
-            )
-          : []),
-      ],
-      warnings: connections.warnings,
-    }),
+    check: (found) => {
+      const problems = [...connections.problems, ...guestPortProblems(found.published, target)];
+      if (temporary) {
+        // Leaves out the stack that is generated for the sites.
+        const writtenStacks = found.parsed.filter(({ name }) => name in stacks);
+        problems.push(...temporaryProblems(environment, written, writtenStacks));
+      }
+      return { problems, warnings: connections.warnings };
+    },
   });
   const [first] = machines;
   return {
@@ -62,14 +60,18 @@ export function readGuest(valid: ValidSettings<ApplicationEntry>, target: Target
   };
 }
 
+/**
+ * Combines the address, host key and jump host that the target exports with the guest's own login. `user` and `sudo`
+ * default to those of the target; a `sudoPassword` turns sudo on.
+ */
 function connectionTo(
-  { name, role, ssh: { instanceId, client: _client, ...place } }: TargetMachine,
-  own: ApplicationEntry['ssh'],
+  { name, role, ssh: { instanceId, client: _client, ...targetSsh } }: TargetMachine,
+  guestSsh: ApplicationEntry['ssh'],
   connections: Connections,
 ): ConnectionArgs {
-  const { user = place.user, sudoPassword, sudo = sudoPassword === undefined ? place.sudo : true } = own;
+  const { user = targetSsh.user, sudoPassword, sudo = sudoPassword === undefined ? targetSsh.sudo : true } = guestSsh;
   const { connection, jumpHost } = connections.forExisting(
-    { ...place, name, role, labels: {}, user, sudo, sudoPassword },
+    { ...targetSsh, name, role, labels: {}, user, sudo, sudoPassword },
     'ssh',
   );
   return { ...connection, ...(instanceId && { instanceId }), ...(jumpHost && { proxy: jumpHost.connection }) };

@@ -9,7 +9,10 @@ import type { ApplicationEntry } from '../schema/application';
 import type { ParsedStack } from '../stacks/checks';
 import type { Target } from '../target';
 
-/** The owner's filters know only the owner's ports, and can't close another one over IPv6. So a guest's port has to be open to all. */
+/**
+ * Refuses each port that a guest publishes, unless the swarm's owner has opened it to everybody. A port can't be
+ * limited to some clients: the owner's filters list only the owner's ports, and can't close an unlisted port over IPv6.
+ */
 export function guestPortProblems(
   ports: readonly DeclaredPort[],
   { owner, portRules, guestPortRules }: Pick<Target, 'owner' | 'portRules' | 'guestPortRules'>,
@@ -27,7 +30,11 @@ export function guestPortProblems(
   });
 }
 
-/** A temporary guest's volumes are deleted with it, so it must have only its own. @param environment the guest's */
+/**
+ * Checks a guest with `temporary: true`. Its volumes are deleted with it, so it must not share any data: each stack
+ * needs the guest's name in its own, such as `shop-pr-12`, and may use only plain volumes. It gets no backups.
+ * @param environment name of the guest's environment, such as `pr-12`
+ */
 export function temporaryProblems(
   environment: string,
   { stacks, backup }: Pick<ApplicationEntry, 'stacks' | 'backup'>,
@@ -52,19 +59,19 @@ export function temporaryProblems(
 
 /** Describes each volume and folder that a stack may share with somebody else. */
 function sharedStorage(stack: string, { services, volumes }: StackModel): string[] {
-  const found = new Set<string>();
+  const descriptions = new Set<string>();
   for (const [service, { volumes: mounts }] of Object.entries(services)) {
     for (const { type, source = '', read_only: isReadOnly } of mounts) {
       if (type === 'bind' && !isReadOnly && !isOfSystem(source))
-        found.add(`${stack}_${service} writes to the folder ${source} of its node`);
+        descriptions.add(`${stack}_${service} writes to the folder ${source} of its node`);
       const volume = type === 'volume' ? volumes[source] : undefined;
       if (!volume) continue;
       const hasDevice = Object.keys(volume.driver_opts).length > 0 && !isInMemory(volume.driver_opts);
-      if (volume.external) found.add(`the volume ${source} is external`);
-      else if (volume.name !== undefined) found.add(`the volume ${source} has a \`name\``);
+      if (volume.external) descriptions.add(`the volume ${source} is external`);
+      else if (volume.name !== undefined) descriptions.add(`the volume ${source} has a \`name\``);
       else if (hasDevice || (volume.driver ?? 'local') !== 'local')
-        found.add(`the volume ${source} is on other storage`);
+        descriptions.add(`the volume ${source} is on other storage`);
     }
   }
-  return [...found];
+  return [...descriptions];
 }

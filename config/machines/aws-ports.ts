@@ -1,4 +1,9 @@
-/** Makes the security groups of AWS and the rules on the hosts agree about published ports. */
+/**
+ * On AWS, traffic to a published port passes two filters: the security groups, and the rules on the hosts. This file
+ * derives both from `machines.publish`, the proxies' ports and `hosts.firewall.allow`, so that they agree.
+ *
+ * In the `from` of a rule, `members` means all nodes, and a stand-in such as `[unknown:…]` means an output.
+ */
 import type { IngressRule } from '../../components/machines/aws/security-groups';
 import {
   describePorts,
@@ -40,39 +45,46 @@ const EVERYBODY = ['0.0.0.0/0'];
  *   sources in both.
  * - A port that only a firewall rule names is opened in the security groups only with `publishedPorts: closed`.
  *   Environment files without that setting rely on the security groups to keep the port closed.
+ * @param firewallRules the rules as they are written under `hosts.firewall`
+ * @param ports the ports that the stacks publish
+ * @param sources the outputs for which the rules have stand-ins
  */
 export function awsPorts(
   { publish: listed, loadBalancer }: AwsMachines,
-  written: PortRules,
+  firewallRules: PortRules,
   ports: readonly ServicePort[],
   https: Pick<HttpsSettings, 'ports' | 'nodes'> | undefined,
   sources: readonly OutputSetting[],
 ): AwsPorts {
   const opened = withProxyPorts(listed, https);
   const openedNames = new Set(opened.map(nameOf));
-  const named = ports.filter((port) => !port.loopback && written.allow.some((rule) => namesPort(rule, port)));
-  const onlyNamed = named.filter((port) => !openedNames.has(portName(port)));
-  const byRules = entriesOf(written.policy === 'closed' ? onlyNamed : []);
+  const portsWithRule = ports.filter(
+    (port) => !port.loopback && firewallRules.allow.some((rule) => namesPort(rule, port)),
+  );
+  const portsWithOnlyRule = portsWithRule.filter((port) => !openedNames.has(portName(port)));
+  const openedByRules = entriesOf(firewallRules.policy === 'closed' ? portsWithOnlyRule : []);
   const publish = [
-    ...opened.map((entry) => (hasOwnRule(entry.port, entry.protocol, written) ? narrowed(entry, written) : entry)),
-    ...byRules.map((entry) => narrowed({ ...entry, from: EVERYBODY }, written)),
+    ...opened.map((entry) =>
+      hasOwnRule(entry.port, entry.protocol, firewallRules) ? narrowed(entry, firewallRules) : entry,
+    ),
+    ...openedByRules.map((entry) => narrowed({ ...entry, from: EVERYBODY }, firewallRules)),
   ].filter(({ from }) => from.length > 0);
-  const amongNodes = entriesOf(named).filter((entry) => sourcesAt(entry, written).includes('members'));
+  const amongNodes = entriesOf(portsWithRule).filter((entry) => sourcesAt(entry, firewallRules).includes('members'));
   const onHosts = publish.flatMap(({ port, protocol, from }): AllowedTraffic[] => {
-    if (sourcesOf({ published: port, protocol }, written) === 'anybody') return [];
+    if (sourcesOf({ published: port, protocol }, firewallRules) === 'anybody') return [];
     // Behind a load balancer, hosts accept any source, as health checks come from the load balancer's own addresses.
     // That is safe, because the nodes' security group admits only the load balancer.
     return [{ port, protocol, ...(!(loadBalancer && protocol === 'tcp') && { from: [...from] }) }];
   });
-  const keptClosed = onlyNamed.filter(
+  const keptClosed = portsWithOnlyRule.filter(
     (port) =>
-      written.policy === 'open' &&
-      entriesOf([port]).some((entry) => sourcesAt(entry, written).some((source) => source !== 'members')),
+      firewallRules.policy === 'open' &&
+      entriesOf([port]).some((entry) => sourcesAt(entry, firewallRules).some((source) => source !== 'members')),
   );
   return {
     publish: publish.map((entry) => withNetworksOfOutputs(entry, sources)),
     amongNodes,
-    onHosts: { ...written, allow: [...written.allow, ...onHosts] },
+    onHosts: { ...firewallRules, allow: [...firewallRules.allow, ...onHosts] },
     together: {
       policy: 'closed',
       allow: [
@@ -80,7 +92,7 @@ export function awsPorts(
         ...amongNodes.map((entry) => ({ ...entry, from: ['members'] })),
       ],
     },
-    problems: opened.flatMap((entry) => outputProblems(entry, written)),
+    problems: opened.flatMap((entry) => outputProblems(entry, firewallRules)),
     warnings: describePorts(keptClosed).map((port) => ({
       path: 'hosts.firewall.allow',
       message: `the security groups keep ${port} closed in spite of its rule; add it to machines.publish, or set \`publishedPorts: closed\`, so that rules also open the security groups`,
@@ -88,15 +100,18 @@ export function awsPorts(
   };
 }
 
-/** Moves the stand-ins out of `from`. */
+/** Replaces the stand-ins in `from` by their outputs, which go into `fromOutputs`. */
 function withNetworksOfOutputs(entry: IngressRule, sources: readonly OutputSetting[]): IngressRule {
-  const own = sources.filter(({ standIn }) => entry.from.includes(standIn));
-  if (own.length === 0) return entry;
+  const outputs = sources.filter(({ standIn }) => entry.from.includes(standIn));
+  if (outputs.length === 0) return entry;
   const from = entry.from.filter((source) => !hasStandIn(source));
-  return { ...entry, from, fromOutputs: own.map(({ value }) => value.apply(asNetwork)) };
+  return { ...entry, from, fromOutputs: outputs.map(({ value }) => value.apply(asNetwork)) };
 }
 
-/** Each network of a security group is a resource, and a preview can't tell how many an intersection with an output has. */
+/**
+ * Refuses a port that `machines.publish` limits to some networks if its firewall rule has an output as a source. The
+ * two would have to be intersected, and a preview can't tell how many networks result, each of which is a resource.
+ */
 function outputProblems(entry: IngressRule, rules: PortRules): Problem[] {
   const hasOutput = hasOwnRule(entry.port, entry.protocol, rules) && sourcesAt(entry, rules).some(hasStandIn);
   if (!hasOutput || isForEverybody(entry)) return [];
@@ -130,6 +145,7 @@ function nameOf({ port, protocol }: Entry): string {
   return portName({ published: port, protocol });
 }
 
+/** Lists number and protocol of each port once, without ports that have no fixed number or use SCTP. */
 function entriesOf(ports: readonly ServicePort[]): Entry[] {
   const entries = ports.flatMap(({ published: port, protocol }) =>
     port === undefined || protocol === 'sctp' ? [] : [{ port, protocol }],
@@ -144,11 +160,11 @@ function sourcesAt({ port, protocol }: Entry, rules: PortRules): readonly string
 
 /**
  * Intersects the sources of a port with the sources that the rules allow. Two CIDR networks are either nested or
- * disjoint.
+ * disjoint, so the intersection has the inner network of each nested pair: 10.1.0.0/16 for that and 10.0.0.0/8.
  */
 function narrowed(entry: IngressRule, rules: PortRules): IngressRule {
   const sources = sourcesAt(entry, rules);
-  const others = sources.filter((source) => source !== 'members' && !hasStandIn(source)).map(asNetwork);
+  const allowedNetworks = sources.filter((source) => source !== 'members' && !hasStandIn(source)).map(asNetwork);
   const outputs = isForEverybody(entry) ? sources.filter(hasStandIn) : [];
   const isInside = (inner: string, outer: string): boolean => {
     const [one, other] = [parseCidr(inner), parseCidr(outer)];
@@ -156,5 +172,8 @@ function narrowed(entry: IngressRule, rules: PortRules): IngressRule {
   };
   const inside = (some: readonly string[], all: readonly string[]): string[] =>
     some.filter((inner) => all.some((outer) => isInside(inner, outer)));
-  return { ...entry, from: [...new Set([...inside(entry.from, others), ...inside(others, entry.from), ...outputs])] };
+  return {
+    ...entry,
+    from: [...new Set([...inside(entry.from, allowedNetworks), ...inside(allowedNetworks, entry.from), ...outputs])],
+  };
 }

@@ -20,26 +20,24 @@ export function vpcProblems(
   { vpc, publicAddresses, securityGroups = {} }: AwsMachines,
 ): Problem[] {
   const problem = (key: string, message: string): Problem => ({ path: `machines.${key}`, message });
-  if (vpc.id === undefined) {
-    return [
-      ...(vpc.subnets
-        ? [problem('vpc.subnets', 'only works with an existing VPC; set vpc.id too, or remove subnets')]
-        : []),
-      ...(Object.keys(securityGroups).length > 0
-        ? [problem('securityGroups', 'only works with an existing VPC; set vpc.id to that of the groups')]
-        : []),
-      ...cidrProblems(vpc.cidr ?? DEFAULT_CIDR, firstOverlayNetworks(cluster.defaultAddressPools ?? [])),
-      ...(publicAddresses
-        ? []
-        : [problem('publicAddresses', 'must be true for a new VPC, which has no other access to the internet')]),
-    ];
+  const problems: Problem[] = [];
+  const isNewVpc = vpc.id === undefined;
+  if (isNewVpc) {
+    if (vpc.subnets)
+      problems.push(problem('vpc.subnets', 'only works with an existing VPC; set vpc.id too, or remove subnets'));
+    if (Object.keys(securityGroups).length > 0)
+      problems.push(problem('securityGroups', 'only works with an existing VPC; set vpc.id to that of the groups'));
+    problems.push(...cidrProblems(vpc.cidr ?? DEFAULT_CIDR, firstOverlayNetworks(cluster.defaultAddressPools ?? [])));
+    if (!publicAddresses)
+      problems.push(
+        problem('publicAddresses', 'must be true for a new VPC, which has no other access to the internet'),
+      );
+    return problems;
   }
-  return [
-    ...(vpc.cidr === undefined ? [] : [problem('vpc.cidr', 'is fixed by the existing VPC; remove it')]),
-    ...(vpc.subnets && Object.keys(vpc.subnets).length > 0
-      ? []
-      : [problem('vpc.subnets', 'missing; for an existing VPC, give a subnet id for each zone letter')]),
-  ];
+  if (vpc.cidr !== undefined) problems.push(problem('vpc.cidr', 'is fixed by the existing VPC; remove it'));
+  if (Object.keys(vpc.subnets ?? {}).length === 0)
+    problems.push(problem('vpc.subnets', 'missing; for an existing VPC, give a subnet id for each zone letter'));
+  return problems;
 }
 
 function cidrProblems(cidr: string, overlayNetworks: readonly Network[]): Problem[] {

@@ -66,7 +66,7 @@ export function awsProblems(file: EnvironmentFile, machines: AwsMachines): Probl
       : []),
     ...sshProblems(machines),
     ...publishProblems(machines, Object.keys(file.https?.sites ?? {}).length > 0),
-    ...Object.keys(ssh).map((key) => unused(`ssh.${key}`)),
+    ...Object.keys(ssh).map((key) => unsupportedLogin(`ssh.${key}`)),
     ...nodes.flatMap((node, index) => nodeProblems(node, `nodes[${index}]`, machines)),
     ...quorumProblems(nodes, machines),
   ];
@@ -81,7 +81,10 @@ export const AWS_PREFLIGHT: Pick<PreflightArgs, 'bootSeconds' | 'unreachableHint
     'until they are deleted: pulumi-swarm down',
 };
 
-/** Reports an `sshFrom` that still has nothing but an example: machines would be created, and never be reached. */
+/**
+ * Reports an `sshFrom` whose only public networks are examples from the documentation, such as 203.0.113.0/24. The
+ * machines would be created, and never be reached.
+ */
 export function exampleProblems({ nodes: [first] }: Pick<ParsedEnvironment, 'nodes'>): Problem[] {
   if (first?.machine.kind !== 'aws' || !first.machine.network.publicAddresses) return [];
   const usable = first.machine.network.sshFrom.filter((network) => reachesMachines(network, true));
@@ -100,7 +103,7 @@ function zoneOf({ name, zone }: NodeEntry, machines: AwsMachines): string | unde
   return zone ?? zoneByName(name, zonesOf(machines));
 }
 
-function unused(path: string): Problem {
+function unsupportedLogin(path: string): Problem {
   return { path, message: 'is not supported for aws machines, whose login is set up when they are created; remove it' };
 }
 
@@ -119,8 +122,8 @@ function sshProblems({ sshFrom, sshFromAnywhere, publicAddresses }: AwsMachines)
 }
 
 /**
- * Returns true if this computer can have an address in the network as the machines see it: IPv4, and public from
- * outside.
+ * Returns true if SSH connections to the machines can come from this network. It has to be IPv4, and must not be
+ * private if the machines are reached at public addresses.
  */
 function reachesMachines(text: string, publicAddresses: boolean): boolean {
   const network = parseNetwork(text);
@@ -135,7 +138,9 @@ function publishProblems({ publish, loadBalancer }: AwsMachines, hasSites: boole
       path: `machines.publish[${index}]`,
       message: `${name} is listed twice; put all its networks into one entry`,
     };
-    return seen.size === seen.add(name).size ? [problem] : [];
+    const isRepeated = seen.has(name);
+    seen.add(name);
+    return isRepeated ? [problem] : [];
   });
   if (!loadBalancer || hasSites || publish.some(({ protocol }) => protocol === 'tcp')) return twice;
   const message = 'forwards the TCP ports in publish, but none is listed; add one, or remove the load balancer';
@@ -145,7 +150,7 @@ function publishProblems({ publish, loadBalancer }: AwsMachines, hasSites: boole
 function nodeProblems(node: NodeEntry, at: string, machines: AwsMachines): Problem[] {
   const address: Problem[] =
     node.address === undefined ? [] : [{ path: `${at}.address`, message: 'is assigned by AWS; remove it' }];
-  const reach = REACH_KEYS.filter((key) => node[key] !== undefined).map((key) => unused(`${at}.${key}`));
+  const reach = REACH_KEYS.filter((key) => node[key] !== undefined).map((key) => unsupportedLogin(`${at}.${key}`));
   return [...address, ...reach, ...zoneProblems(node, `${at}.zone`, machines)];
 }
 
@@ -157,8 +162,8 @@ function zoneProblems(node: NodeEntry, path: string, machines: AwsMachines): Pro
     return [{ path, message }];
   }
   if (zones.includes(zone)) return [];
-  const place = machines.vpc.subnets ? 'machines.vpc.subnets' : 'machines.zones';
-  return [{ path, message: `${zone} is not in ${place}; choose ${zones.join(' or ')}` }];
+  const setting = machines.vpc.subnets ? 'machines.vpc.subnets' : 'machines.zones';
+  return [{ path, message: `${zone} is not in ${setting}; choose ${zones.join(' or ')}` }];
 }
 
 /** Reports zones whose loss would cost the quorum, if the managers could be spread better over the available zones. */

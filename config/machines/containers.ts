@@ -25,7 +25,10 @@ function loginSettings({ ssh, nodes }: EnvironmentFile): string[] {
   return [...Object.keys(ssh).map((key) => `ssh.${key}`), ...nodeSettings(nodes, ['address', ...REACH_KEYS])];
 }
 
-/** Lists the settings that would reach beyond a container. Of the kernel's parameters, it only has its own for the network. */
+/**
+ * Lists the settings that would affect this computer, and not only the container. Kernel parameters under `net.` are
+ * allowed, as a container has its own.
+ */
 function globalSettings({ hosts, engine, nodes }: EnvironmentFile): string[] {
   const parameters = Object.keys(hosts.sysctl ?? {}).filter((name) => !name.startsWith('net.'));
   const paths = parameters.map((name) => `hosts.sysctl.${name}`);
@@ -36,7 +39,7 @@ function globalSettings({ hosts, engine, nodes }: EnvironmentFile): string[] {
   return [...paths, ...nodeSettings(nodes, ['dockerDisk'])];
 }
 
-/** Lists the places where nodes have one of the keys. */
+/** Lists the paths of these keys in all nodes that have them, such as `nodes[0].address`. */
 function nodeSettings(nodes: readonly NodeEntry[], keys: readonly (keyof NodeEntry)[]): string[] {
   return nodes.flatMap((node, index) =>
     keys.filter((key) => node[key] !== undefined).map((key) => `nodes[${index}].${key}`),

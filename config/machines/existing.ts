@@ -30,6 +30,9 @@ export function declareExisting(
   };
 }
 
+/**
+ * Returns the settings for a static address: the node's `network` over `hosts.network`. Undefined if both are absent.
+ */
 function networkOf(hosts: Hosts, { network }: NodeEntry): NetworkSettings | undefined {
   return hosts.network || network ? { prefixLength: 24, ...hosts.network, ...network } : undefined;
 }
@@ -49,17 +52,17 @@ function addressProblems(hosts: Hosts, node: NodeEntry, at: string): Problem[] {
   const network = networkOf(hosts, node);
   if (network === undefined) return [];
   if (address === undefined) return [{ path: `${at}.address`, message: 'missing; `network` needs the address to set' }];
-  // The provider checks it once it is known.
+  // The provider checks an address that is an output, once it is known.
   if (isDeferred(address)) return [];
-  const place = (field: 'prefixLength' | 'gateway' | 'nameservers'): string =>
+  const pathOf = (field: 'prefixLength' | 'gateway' | 'nameservers'): string =>
     `${node.network?.[field] === undefined ? 'hosts' : at}.network.${field}`;
   return checkAddressSettings(
     { address, ...network },
     {
       address: `${at}.address`,
-      prefixLength: place('prefixLength'),
-      gateway: place('gateway'),
-      nameservers: place('nameservers'),
+      prefixLength: pathOf('prefixLength'),
+      gateway: pathOf('gateway'),
+      nameservers: pathOf('nameservers'),
     },
   );
 }

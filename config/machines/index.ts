@@ -35,9 +35,9 @@ export function machineProblems(file: EnvironmentFile): Problem[] {
     case 'containers':
       return [...networkProblems(file), ...awsKeyProblems(file), ...containerProblems(file)];
     case 'uml':
-      return [...madeWithAddress(file), ...umlProblems(file, machines)];
+      return [...fixedAddressMachineProblems(file), ...umlProblems(file, machines)];
     case 'virtualbox':
-      return [...madeWithAddress(file), ...virtualBoxProblems(file, machines)];
+      return [...fixedAddressMachineProblems(file), ...virtualBoxProblems(file, machines)];
     case 'existing':
       return [...awsKeyProblems(file), ...existingProblems(file)];
     case 'aws':
@@ -45,18 +45,19 @@ export function machineProblems(file: EnvironmentFile): Problem[] {
   }
 }
 
-function madeWithAddress(file: EnvironmentFile): Problem[] {
+/** Checks the rules that all machines share which are created with the `address` of their node. */
+function fixedAddressMachineProblems(file: EnvironmentFile): Problem[] {
   return [...addressProblems(file), ...networkProblems(file), ...awsKeyProblems(file)];
 }
 
 /** Reports network settings for machines that get their address when they are created. */
 function networkProblems({ machines, hosts, nodes }: EnvironmentFile): Problem[] {
-  const places = [
+  const paths = [
     ...(hosts.network ? ['hosts.network'] : []),
     ...nodes.flatMap(({ network }, index) => (network ? [`nodes[${index}].network`] : [])),
   ];
   const message = `is not supported for ${machines.kind} machines, which get their address when they are created; remove it`;
-  return places.map((path) => ({ path, message }));
+  return paths.map((path) => ({ path, message }));
 }
 
 /** Reports missing addresses of machines that are created with a fixed address. */

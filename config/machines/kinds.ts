@@ -1,4 +1,6 @@
-/** What sets the kinds of machines apart, for code that has to know nothing else about them. */
+/**
+ * The traits of each kind of machine (`machines.kind`), so that other code asks for a trait instead of listing kinds.
+ */
 import type { EnvironmentFile } from '../schema';
 
 type MachineKind = EnvironmentFile['machines']['kind'];
@@ -8,13 +10,13 @@ export interface MachineTraits {
   isCreated: boolean;
   /** True if they run on this computer, so that everybody has their own machines and their own state. */
   isLocal: boolean;
-  /** True if they need the lab, which only a clone has. */
+  /** True if they need the scripts in lab/, which a clone has and the npm package lacks. */
   needsLab: boolean;
   /** True if they need Pulumi's package and plugin for AWS, and a login there. */
   needsAws: boolean;
   /** True if the environment file shows whether a run replaces a machine. Otherwise only a preview can tell. */
   isPredictable: boolean;
-  /** The list of rules that open published ports. The ports of `machines.publish` are closed without a rule. */
+  /** The setting whose rules open published ports. With `machines.publish`, a port without a rule is closed. */
   portRules: 'hosts.firewall.allow' | 'machines.publish';
 }
 

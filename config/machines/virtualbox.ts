@@ -31,7 +31,7 @@ const LOGIN_KEYS: readonly string[] = ['user', 'privateKeyFile', 'privateKeyPass
 
 /** Checks the settings of VirtualBox machines. */
 export function virtualBoxProblems({ nodes, ssh }: EnvironmentFile, { subnet, image }: VirtualBoxMachines): Problem[] {
-  const unused = (path: string): Problem => ({
+  const unsupportedLogin = (path: string): Problem => ({
     path,
     message:
       'is not supported for virtualbox machines, whose login is set up when they are created; remove it ' +
@@ -41,9 +41,9 @@ export function virtualBoxProblems({ nodes, ssh }: EnvironmentFile, { subnet, im
     ...imageProblems(image),
     ...Object.keys(ssh)
       .filter((key) => !LOGIN_KEYS.includes(key))
-      .map((key) => unused(`ssh.${key}`)),
+      .map((key) => unsupportedLogin(`ssh.${key}`)),
     ...nodes.flatMap((node, index) => [
-      ...REACH_KEYS.filter((key) => node[key] !== undefined).map((key) => unused(`nodes[${index}].${key}`)),
+      ...REACH_KEYS.filter((key) => node[key] !== undefined).map((key) => unsupportedLogin(`nodes[${index}].${key}`)),
       ...nodeProblems(node, `nodes[${index}]`, subnet),
     ]),
   ];
@@ -66,8 +66,8 @@ function nodeProblems(node: NodeEntry, at: string, subnet: string): Problem[] {
     const message = 'must consist of lower-case letters, digits and inner hyphens, at most 63 characters';
     problems.push({ path: `${at}.name`, message });
   }
-  const last = address?.startsWith(`${subnet}.`) ? Number(address.slice(subnet.length + 1)) : NaN;
-  if (address !== undefined && !(last >= 2 && last <= 254)) {
+  const lastOctet = address?.startsWith(`${subnet}.`) ? Number(address.slice(subnet.length + 1)) : NaN;
+  if (address !== undefined && !(lastOctet >= 2 && lastOctet <= 254)) {
     const message = `${address} is not in the host-only network; choose one from ${subnet}.2 to ${subnet}.254`;
     problems.push({ path: `${at}.address`, message });
   }

@@ -1,3 +1,7 @@
+/**
+ * Decides which SSH host key each existing machine has to show: its `hostKey`, a key from known_hosts, or the key that
+ * it shows on first contact.
+ */
 import { isDeferred, knownText } from '../../components/deferred';
 import type { ConnectionArgs } from '../../components/resources';
 import type { Problem } from '../../core/problem';
@@ -31,13 +35,17 @@ export class HostKeys {
   }
 
   /**
-   * Adds the host key to a connection. Keys from known_hosts are pinned here only if `recordHostKeys` is off; otherwise
-   * each computer would pin a different one.
+   * Returns the connection with the host key that the machine has to show (SSH's "pinning"), if the settings fix one.
+   * - A `hostKey` in the settings is always used.
+   * - With `recordHostKeys: false`, the key comes from known_hosts, and a missing entry is a problem.
+   * - Otherwise the connection gets no key, as each computer's known_hosts may have a different one. The keys from
+   *   known_hosts are only returned beside it, for the first contact.
+   * @param at path of the machine in the settings
    */
   pinned(target: HostKeyEndpoint, given: HostKeyEndpoint['hostKey'], name: string, at: string): SshTarget {
-    const place = { host: knownText(target.host) ?? '<its address>', port: target.port ?? DEFAULT_PORT };
+    const endpoint = { host: knownText(target.host) ?? '<its address>', port: target.port ?? DEFAULT_PORT };
     if (given !== undefined) {
-      this.warnOfOldKey(knownText(given), `${at}.hostKey`, () => oldHostKey(name, place));
+      this.warnOfOldKey(knownText(given), `${at}.hostKey`, () => oldHostKey(name, endpoint));
       return { connection: { ...target, hostKey: given }, knownHostKeys: [] };
     }
     const { knownHostsFile, recordHostKeys = true } = this.ssh;
@@ -45,30 +53,34 @@ export class HostKeys {
     if (usesOpenSsh(target) && knownHostsFile === undefined && recordHostKeys) {
       return { connection: target, knownHostKeys: [] };
     }
-    const knownHostKeys = this.lookUp(place, name, at);
+    const knownHostKeys = this.lookUp(endpoint, name, at);
     if (recordHostKeys) return { connection: target, knownHostKeys };
     const [hostKey] = knownHostKeys;
     const message = isDeferred(target.host)
       ? `${name} needs a hostKey, as its address is only known later`
-      : unknownHostKey(name, place, this.file);
+      : unknownHostKey(name, endpoint, this.file);
     if (hostKey === undefined) this.problems.push({ path: at, message });
     return { connection: { ...target, hostKey }, knownHostKeys };
   }
 
-  /** Returns the keys of a machine in known_hosts. Revoked ones only if it has no other, so that they are refused. */
-  private lookUp(place: { host: string; port: number }, name: string, at: string): string[] {
+  /**
+   * Returns the keys of a machine in known_hosts, without revoked ones. If all of them are revoked, it returns them
+   * anyway, so that the connection is refused and no other key is recorded on first contact.
+   */
+  private lookUp(endpoint: { host: string; port: number }, name: string, at: string): string[] {
     const { trusted, revoked, authorities } = (this.lines ??= this.read());
-    const { host, port } = place;
+    const { host, port } = endpoint;
     const keys = trusted.keysOf(host, port);
     const valid = keys.filter((key) => !revoked.keysOf(host, port).includes(key));
     if (keys.length === 0 && !usesOpenSsh(this.ssh) && authorities.keysOf(host, port).length > 0) {
       const message = `the built-in client doesn't check ${name} against the @cert-authority in ${this.file}; set its hostKey, or ${USE_OPENSSH}`;
       this.warnings.push({ path: at, message });
     }
-    this.warnOfOldKey(valid[0], at, () => oldHostKey(name, place, this.file));
+    this.warnOfOldKey(valid[0], at, () => oldHostKey(name, endpoint, this.file));
     return valid.length > 0 ? valid : keys;
   }
 
+  /** Warns of an ssh-rsa key if the official plugin `command` will connect with it. */
   private warnOfOldKey(hostKey: string | undefined, path: string, message: () => string): void {
     if (!isLastResort(hostKey) || usesOpenSsh(this.ssh) || !usesOfficialCommandPlugin()) return;
     this.warnings.push({ path, message: message() });
@@ -92,16 +104,19 @@ export class HostKeys {
   }
 }
 
-function unknownHostKey(name: string, place: Connection, file: string): string {
-  return `${name} at ${place.host} has no known host key: hostKey isn't set and ${file} has no entry; add one with: ${scan(place)} >> ${file} ${COMPARE}`;
+function unknownHostKey(name: string, endpoint: Connection, file: string): string {
+  return `${name} at ${endpoint.host} has no known host key: hostKey isn't set and ${file} has no entry; add one with: ${scan(endpoint)} >> ${file} ${COMPARE}`;
 }
 
-/** Returns a warning. It is no error because servers older than OpenSSH 8.8 still accept the key. */
-function oldHostKey(name: string, place: Connection, file?: string): string {
-  const other = `${scan(place, '-t ecdsa,ed25519 ')}${file === undefined ? '' : ` >> ${file}`}`;
+/**
+ * Returns the warning about an ssh-rsa key. It is no error, because servers older than OpenSSH 8.8 still accept the
+ * key.
+ */
+function oldHostKey(name: string, endpoint: Connection, file?: string): string {
+  const scanCommand = `${scan(endpoint, '-t ecdsa,ed25519 ')}${file === undefined ? '' : ` >> ${file}`}`;
   return (
     `only an ssh-rsa host key is known for ${name}, with which Pulumi's command plugin can't connect to OpenSSH 8.8 and ` +
-    `later; ${file === undefined ? 'set another of its keys' : 'add its other keys'}: ${other} ${COMPARE}`
+    `later; ${file === undefined ? 'set another of its keys' : 'add its other keys'}: ${scanCommand} ${COMPARE}`
   );
 }
 

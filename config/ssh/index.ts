@@ -1,3 +1,4 @@
+/** Turns the SSH settings under `ssh` and of each node into connections. */
 import * as path from 'node:path';
 import { knownText } from '../../components/deferred';
 import type { ConnectionArgs } from '../../components/resources';
@@ -70,7 +71,8 @@ export class Connections {
     const { user = 'root', privateKeyFile, privateKeyPassword } = this.ssh;
     if (privateKeyFile === undefined) return { user };
     const at = 'ssh.privateKeyFile';
-    const privateKey = this.keys.read(privateKeyFile, name, at, newKey(privateKeyFile), privateKeyPassword) ?? '';
+    const privateKey =
+      this.keys.read(privateKeyFile, name, at, keygenCommand(privateKeyFile), privateKeyPassword) ?? '';
     const publicKey = isAbsentKey(privateKey) ? privateKey : (publicHalf(privateKey) ?? '');
     const isReported = this.otherProblems.some(({ path: reported }) => reported === at);
     if (privateKey !== '' && publicKey === '' && !isReported) {
@@ -84,76 +86,85 @@ export class Connections {
   forExisting(node: NodeEntry, at: string): SshTarget & { jumpHost?: SshTarget } {
     const { ssh } = this;
     const jump = node.jumpHost ?? ssh.jumpHost;
-    const place = {
+    const endpoint = {
       host: node.host ?? node.address ?? '',
       ...this.login({ ...node, port: node.port ?? ssh.port }, node.name, at),
       ...privileges(node, ssh),
     };
     return {
-      ...this.hostKeys.pinned(place, node.hostKey, node.name, at),
+      ...this.hostKeys.pinned(endpoint, node.hostKey, node.name, at),
       ...(jump ? { jumpHost: this.jumpHost(jump, node.jumpHost ? `${at}.jumpHost` : 'ssh.jumpHost') } : {}),
     };
   }
 
   private jumpHost(jump: JumpHostEntry, at: string): SshTarget {
     const { host } = jump;
-    const place = { host, ...this.login(jump, `jump host ${knownText(host) ?? ''}`.trim(), at) };
-    return this.hostKeys.pinned(place, jump.hostKey, 'jump host', at);
+    const endpoint = { host, ...this.login(jump, `jump host ${knownText(host) ?? ''}`.trim(), at) };
+    return this.hostKeys.pinned(endpoint, jump.hostKey, 'jump host', at);
   }
 
   /**
-   * Combines a node's own login with the shared one. Key, password and agent are taken from one of them, never mixed. The
-   * client `openssh` gets no defaults: its configuration has the user's own.
+   * Combines the login of a node or a jump host with the shared one under `ssh`. If it has its own key, password or
+   * agent, it takes none of these from the shared login. The client `openssh` gets no default port, user or key, as it
+   * reads them from the user's ~/.ssh/config.
    */
   private login(own: LoginKeys, name: string, at: string): Omit<HostKeyEndpoint, 'host'> {
     const { ssh: shared } = this;
-    const proof = provesIdentity(own) ? own : shared;
-    const proofAt = proof === own ? at : 'ssh';
-    if (proof.privateKey !== undefined) this.keys.checkGiven(proof, name, proofAt);
+    const credentials = hasCredentials(own) ? own : shared;
+    const credentialsAt = credentials === own ? at : 'ssh';
+    if (credentials.privateKey !== undefined) this.keys.checkGiven(credentials, name, credentialsAt);
     const isOpenSsh = usesOpenSsh(shared);
-    // OpenSSH has its own configuration for these.
     const defaults = isOpenSsh ? {} : { port: DEFAULT_PORT, user: DEFAULT_USER };
     return withoutUndefined({
       port: own.port ?? defaults.port,
       user: own.user ?? shared.user ?? defaults.user,
       client: isOpenSsh ? shared.client : undefined,
       knownHostsFile: shared.knownHostsFile,
-      ...this.key(proof, name, `${proofAt}.privateKeyFile`),
-      privateKeyPassword: proof.privateKeyPassword,
-      password: proof.password,
-      agentSocketPath: proof.agentSocketPath && (isOpenSsh ? proof.agentSocketPath : expandHome(proof.agentSocketPath)),
+      ...this.key(credentials, name, `${credentialsAt}.privateKeyFile`),
+      privateKeyPassword: credentials.privateKeyPassword,
+      password: credentials.password,
+      agentSocketPath:
+        credentials.agentSocketPath &&
+        (isOpenSsh ? credentials.agentSocketPath : expandHome(credentials.agentSocketPath)),
     });
   }
 
-  /** Returns the key itself; or only its file, if `ssh` or an agent has to use it. */
-  private key(proof: LoginKeys, name: string, at: string): Pick<HostKeyEndpoint, 'privateKey' | 'privateKeyFile'> {
-    const { privateKey, privateKeyPassword, agentSocketPath } = proof;
+  /** Returns the content of the private key; or only the path of its file, if `ssh` or an agent has to use it. */
+  private key(
+    credentials: LoginKeys,
+    name: string,
+    at: string,
+  ): Pick<HostKeyEndpoint, 'privateKey' | 'privateKeyFile'> {
+    const { privateKey, privateKeyPassword, agentSocketPath } = credentials;
     if (privateKey !== undefined) return { privateKey };
     const isOpenSsh = usesOpenSsh(this.ssh);
-    const defaultFile = isOpenSsh || provesIdentity(proof) ? undefined : DEFAULT_KEY_FILE;
-    const file = proof.privateKeyFile ?? defaultFile;
+    const defaultFile = isOpenSsh || hasCredentials(credentials) ? undefined : DEFAULT_KEY_FILE;
+    const file = credentials.privateKeyFile ?? defaultFile;
     if (file === undefined) return {};
-    if (!isOpenSsh && !(agentSocketPath !== undefined && choosesAgentKey(file, privateKeyPassword))) {
-      return { privateKey: this.keys.read(file, name, at, newKey(file), privateKeyPassword) };
+    const needsOnlyPath = isOpenSsh || (agentSocketPath !== undefined && choosesAgentKey(file, privateKeyPassword));
+    if (!needsOnlyPath) {
+      return { privateKey: this.keys.read(file, name, at, keygenCommand(file), privateKeyPassword) };
     }
     this.keys.checkExists(file, name, at);
     return { privateKeyFile: file };
   }
 }
 
-function newKey(file: string): string {
+function keygenCommand(file: string): string {
   return `ssh-keygen -t ed25519 -f ${file}`;
 }
 
 /** Returns the sudo settings of a node. The shared sudo password only applies to the shared user. */
 function privileges(own: NodeEntry, shared: Ssh): Pick<ConnectionArgs, 'sudo' | 'sudoPassword'> {
-  const isOther = own.user !== undefined && own.user !== shared.user;
-  const sudoPassword = own.sudoPassword ?? (isOther ? undefined : shared.sudoPassword);
-  if (!(own.sudo ?? shared.sudo ?? sudoPassword !== undefined)) return {};
+  const isOtherUser = own.user !== undefined && own.user !== shared.user;
+  const sudoPassword = own.sudoPassword ?? (isOtherUser ? undefined : shared.sudoPassword);
+  const hasPassword = sudoPassword !== undefined;
+  const usesSudo = own.sudo ?? shared.sudo ?? hasPassword;
+  if (!usesSudo) return {};
   return { sudo: true, ...(sudoPassword === undefined ? {} : { sudoPassword }) };
 }
 
-function provesIdentity(login: LoginKeys): boolean {
+function hasCredentials(login: LoginKeys): boolean {
   return [login.privateKey, login.privateKeyFile, login.password, login.agentSocketPath].some(
     (value) => value !== undefined,
   );

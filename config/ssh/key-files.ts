@@ -47,35 +47,36 @@ export class KeyFiles {
     return this.keys.get(file);
   }
 
-  /** Checks a file that is only read at the login. */
+  /** Checks that a key file can be read, for a key whose path is passed on to `ssh` or chooses a key of an agent. */
   checkExists(file: string, node: string, setting: string): void {
     if (this.isMocked) return;
     const read = readText(expandHome(file));
     if ('text' in read) return;
     const names = [...(this.failures.get(`${setting} ${file}`)?.names ?? []), node];
-    const what = `key file ${file}: ${read.failure}; ${commandLine('up')} needs it, so correct its path`;
-    this.failures.set(`${setting} ${file}`, { path: setting, names, what, isAbsent: this.isPreview });
+    const reason = `key file ${file}: ${read.failure}; ${commandLine('up')} needs it, so correct its path`;
+    this.failures.set(`${setting} ${file}`, { path: setting, names, reason, isAbsent: this.isPreview });
   }
 
   /** Checks a key that is given as a text, and not as a file. @param at path of the login */
   checkGiven({ privateKey, privateKeyFile, privateKeyPassword }: LoginKeys, node: string, at: string): void {
     const path = `${at}.privateKey`;
-    const what =
-      privateKeyFile === undefined ? unusableText(privateKey, privateKeyPassword) : 'remove it, or privateKeyFile';
+    const reason =
+      privateKeyFile === undefined ? textRefusal(privateKey, privateKeyPassword) : 'remove it, or privateKeyFile';
     const names = [...(this.failures.get(path)?.names ?? []), node];
-    if (what !== undefined) this.failures.set(path, { path, names, what, isAbsent: false });
+    if (reason !== undefined) this.failures.set(path, { path, names, reason, isAbsent: false });
   }
 
+  /** Reads a file for the first time, and stores its key or its failure. */
   private readFirst(file: string, node: string, setting: string, createCommand: string, passphrase?: unknown): void {
-    const fail = (what: string, isAbsent = false): void => {
-      const failure = { path: setting, names: [node], what: `private key file ${file}: ${what}`, isAbsent };
+    const fail = (reason: string, isAbsent = false): void => {
+      const failure = { path: setting, names: [node], reason: `private key file ${file}: ${reason}`, isAbsent };
       this.failures.set(`${setting} ${file}`, failure);
     };
     const read = readText(expandHome(file));
     if ('text' in read) {
-      const what = unusable(read.text, file, passphrase);
-      if (what === undefined) this.keys.set(file, withoutIndentation(read.text));
-      else fail(what);
+      const reason = fileRefusal(read.text, file, passphrase);
+      if (reason === undefined) this.keys.set(file, withoutIndentation(read.text));
+      else fail(reason);
     } else if (this.isPreview && read.kind === 'missing') {
       this.keys.set(file, absentKey(file));
       fail(
@@ -88,7 +89,9 @@ export class KeyFiles {
   }
 }
 
-/** Returns true for a key file that only an agent can use: a public key, or a private one whose passphrase isn't set. */
+/**
+ * Returns true for a key file that only an agent can use: a public key, or a private one whose passphrase isn't set.
+ */
 export function choosesAgentKey(file: string, passphrase: unknown): boolean {
   const read = readText(expandHome(file));
   if (!('text' in read)) return file.endsWith('.pub');
@@ -99,17 +102,17 @@ export function choosesAgentKey(file: string, passphrase: unknown): boolean {
 interface UnusableKey extends Omit<Problem, 'message'> {
   /** Nodes that use the key. */
   names: string[];
-  what: string;
+  reason: string;
   /** True if the file is missing during a preview, which is only a warning. */
   isAbsent: boolean;
 }
 
-function problemOf({ path, names, what }: UnusableKey): Problem {
-  return { path, message: `${names.join(', ')}: ${what}` };
+function problemOf({ path, names, reason }: UnusableKey): Problem {
+  return { path, message: `${names.join(', ')}: ${reason}` };
 }
 
 /** Returns why a given key can't be used; undefined if it can, or if it is only known later. */
-function unusableText(key: LoginKeys['privateKey'], passphrase: unknown): string | undefined {
+function textRefusal(key: LoginKeys['privateKey'], passphrase: unknown): string | undefined {
   if (typeof key !== 'string') return undefined;
   if (!key.includes('PRIVATE KEY'))
     return 'is not a private key; give the content of the key file, or its path as privateKeyFile';
@@ -119,7 +122,7 @@ function unusableText(key: LoginKeys['privateKey'], passphrase: unknown): string
 }
 
 /** Returns why the text of a file can't be used as a private key; undefined if it can. */
-function unusable(text: string, file: string, passphrase: unknown): string | undefined {
+function fileRefusal(text: string, file: string, passphrase: unknown): string | undefined {
   const format = foreignFormat(text, file);
   if (format !== undefined) return format;
   if (!text.includes('PRIVATE KEY'))

@@ -4,20 +4,23 @@ import { secretText, withSecrets, type ConnectionArgs, type ProviderArgs } from 
 import { isAbsentKey } from '../../core/ssh/keys/private-key';
 
 /**
- * Marks the keys and passwords of an environment as secret. Equal ones get the same output, by which resources tell that
- * a manager has their own login, and needn't store it again.
+ * Marks the SSH keys and passwords of an environment as secret. Equal values get the very same output. By that, a
+ * resource can tell that a manager has the same login as the resource's own connection, and needn't store it again.
  */
 export class LoginSecrets {
   private readonly outputs = new Map<unknown, pulumi.Output<string>>();
-  /** Outputs of values that the program only knows later. */
-  private readonly later = new Set<unknown>();
+  /** The secret outputs whose values were given as outputs or promises, and so may be unknown in a preview. */
+  private readonly deferredOutputs = new Set<unknown>();
 
-  /** The placeholder of a key that this computer lacks stays plain, so that resources recognize it. */
+  /**
+   * Returns the value as a secret. The placeholder for a key file that this computer lacks stays plain, so that
+   * resources recognize it.
+   */
   readonly mark = (value: pulumi.Input<string>): pulumi.Input<string> => {
     if (isAbsentKey(value)) return value;
     const output = this.outputs.get(value) ?? secretText(value);
     this.outputs.set(value, output);
-    if (isDeferred(value)) this.later.add(output);
+    if (isDeferred(value)) this.deferredOutputs.add(output);
     return output;
   };
 
@@ -25,11 +28,14 @@ export class LoginSecrets {
     return withSecrets(connection, this.mark);
   }
 
-  /** Returns the key and the client of a marked connection, if it has them and they are known in every preview. */
+  /**
+   * Returns the private key and the SSH client of a connection from {@link markAll}. Undefined if it has neither, or if
+   * the key or its passphrase may be unknown in a preview.
+   */
   knownKeyOf(connection: ConnectionArgs): ProviderArgs['login'] {
     const { client, knownHostsFile, privateKey, privateKeyFile, privateKeyPassword } = connection;
     if ((privateKey ?? client) === undefined) return undefined;
-    if (this.later.has(privateKey) || this.later.has(privateKeyPassword)) return undefined;
+    if (this.deferredOutputs.has(privateKey) || this.deferredOutputs.has(privateKeyPassword)) return undefined;
     return { client, knownHostsFile, privateKey, privateKeyFile, privateKeyPassword };
   }
 }
