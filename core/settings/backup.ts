@@ -1,4 +1,4 @@
-/** Backups of a machine's volumes and folders, made by restic. */
+/** Defines the settings of the resource `Backup`: backups of a machine's volumes and folders, made by restic. */
 import { managers, ownConnection } from './connection';
 import { boolean, integer, list, map, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';

@@ -1,10 +1,13 @@
-/** The swarm as a whole. */
+/** Defines the settings of the resource `Cluster`: the swarm as a whole. */
 import { ETHERNET_MTU } from '../swarm/mtu';
 import { managers } from './connection';
 import { boolean, integer, list, object, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';
 
-/** Defaults are those of Docker, for a new swarm and for a key that is removed. Source: Docker documentation, `docker swarm init` and `docker swarm update`. */
+/**
+ * Defaults are those of Docker, for a new swarm and for a key that is removed. Source: Docker documentation,
+ * `docker swarm init` and `docker swarm update`.
+ */
 export const clusterSpec = object('ClusterSpec', 'Settings of the swarm that can change while it runs.', {
   autolock: setting(
     boolean,
@@ -28,7 +31,7 @@ export const clusterSpec = object('ClusterSpec', 'Settings of the swarm that can
   }),
 });
 
-/** Of VXLAN: the port that IANA has assigned, and Docker's default. */
+/** Docker's default UDP port for overlay networks, which is the port that IANA has assigned to VXLAN. */
 export const DATA_PATH_PORT = 4789;
 
 const REBUILDS = 'A change rebuilds the swarm, see `protect`.';

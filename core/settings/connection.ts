@@ -1,4 +1,4 @@
-/** How machines are reached. */
+/** Defines the settings with which resources reach machines over SSH. */
 import { boolean, choice, integer, list, object, setting, text } from './definition';
 
 export const sshClient = choice('SshClient', 'The program that logs in to a machine.', 'built-in', 'openssh');
@@ -95,5 +95,5 @@ export const managerEndpoint = object(
 
 export const managers = setting(list(managerEndpoint), 'All managers of the swarm, in any order.', { plain: true });
 
-/** For the resources that belong to one machine. */
+/** The input `connection` of the resources that belong to one machine. */
 export const ownConnection = setting(connection, 'How to reach the machine.', { plain: true });

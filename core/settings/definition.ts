@@ -1,4 +1,7 @@
-/** How settings are defined: a type, a description, a default. */
+/**
+ * The building blocks with which the files of this folder define the settings of the provider's resources. A setting
+ * has a type, a description and maybe a default. The provider's schema and the TypeScript types are made from them.
+ */
 import { mapValues } from '../records';
 
 /** The type of a value. */
@@ -14,7 +17,9 @@ export interface Type {
 }
 
 export interface Details {
-  /** Used when the setting is left out. A default that isn't one value, such as "all nodes", stands in the description. */
+  /**
+   * Used when the setting is left out. A default that isn't one value, such as "all nodes", stands in the description.
+   */
   readonly default?: string | number | boolean | string[];
   /** Shown in the reference of environment files. */
   readonly example?: unknown;
@@ -66,7 +71,7 @@ export function choice(name: string, description: string, ...words: string[]): N
   return { kind: 'named', name, description, words, properties: {}, required: [] };
 }
 
-/** What a resource takes and what it shows. */
+/** The inputs and outputs of a resource. */
 export interface ResourceDefinition {
   readonly description: string;
   readonly required: readonly string[];

@@ -1,4 +1,4 @@
-/** Docker on one machine. */
+/** Defines the settings of the resource `Engine`: Docker on one machine. */
 import { managers, ownConnection } from './connection';
 import { any, boolean, list, map, object, oneOf, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';

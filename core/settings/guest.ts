@@ -1,4 +1,4 @@
-/** An application on the swarm of another Pulumi project or stack. */
+/** Defines the settings of the resource `Guest`: an application on the swarm of another environment. */
 import { connection } from './connection';
 import { boolean, list, object, oneOf, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';

@@ -1,4 +1,4 @@
-/** The operating system of a host. */
+/** Defines the settings of the resource `Host`: the operating system of a machine. */
 import { DATA_PATH_PORT } from './cluster';
 import { ownConnection } from './connection';
 import {
@@ -15,7 +15,8 @@ import {
 } from './definition';
 import { limits } from './limits';
 
-const PLACES = 'addresses, networks in CIDR form, and `members` for all nodes.';
+const SOURCES = 'addresses, networks in CIDR form, and `members` for all nodes.';
+/** Marks a setting that a program has to give as a plain value, not as an output. */
 const plain = { plain: true } as const;
 
 export const dockerDisk = object(
@@ -55,7 +56,7 @@ export const memberHost = object(
 export const allowedTraffic = object('AllowedTraffic', 'Traffic to a host that its firewall lets in.', {
   port: setting(textOrInteger, 'A port of the host, or a range such as "8000-8010". Default: all ports.', plain),
   protocol: setting(oneOf('tcp', 'udp'), 'Protocol. Default: tcp if `port` is set, otherwise all protocols.', plain),
-  from: setting(list(text), `Where the traffic may come from: ${PLACES} Default: anywhere.`, plain),
+  from: setting(list(text), `Where the traffic may come from: ${SOURCES} Default: anywhere.`, plain),
 });
 
 export const hostFirewall = object(
@@ -70,7 +71,7 @@ export const hostFirewall = object(
     dataPathPort: setting(integer, 'UDP port of overlay networks.', { ...plain, default: DATA_PATH_PORT }),
     sshFrom: setting(
       list(text),
-      `With policy drop, where SSH connections may come from: ${PLACES} Default: anywhere.`,
+      `With policy drop, where SSH connections may come from: ${SOURCES} Default: anywhere.`,
       plain,
     ),
     allow: setting(list(allowedTraffic), 'Traffic to let in. These rules come before all others.', plain),
@@ -89,7 +90,7 @@ export const nfsExport = object(
   'A folder that a host exports over NFS.',
   {
     path: setting(text, 'Folder on the server, created if missing.', { ...plain, example: '/srv/share' }),
-    clients: setting(list(text), `Who may mount the folder: ${PLACES}`, { ...plain, example: ['192.168.1.0/24'] }),
+    clients: setting(list(text), `Who may mount the folder: ${SOURCES}`, { ...plain, example: ['192.168.1.0/24'] }),
     options: setting(list(text), 'Options as in exports(5).', plain),
   },
   ['path', 'clients', 'options'],

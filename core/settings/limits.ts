@@ -1,11 +1,12 @@
+/** Defines the time limits that resources take as their input `limits`, and an environment file under the same key. */
 import { integer, object, setting, type Property } from './definition';
 
 type Seconds = Property & { default: number };
 
-const seconds = (description: string, value: number, example: number): Seconds => ({
+const seconds = (description: string, defaultSeconds: number, example: number): Seconds => ({
   ...integer,
   description,
-  default: value,
+  default: defaultSeconds,
   example,
   plain: true,
 });
@@ -24,7 +25,7 @@ export const limitsType = object(
       180,
       300,
     ),
-    // Three missed heartbeats: 13 s were measured.
+    // Swarm marks a node as Down after three missed heartbeats, which took 13 s when measured.
     downSeconds: seconds('Seconds to wait until a node that left is Down; at least seven heartbeats.', 90, 120),
     turnSeconds: seconds('Seconds to wait for the change of another node, as nodes change one at a time.', 3600, 7200),
     managersSeconds: seconds('Seconds to wait for other managers that have to join or leave first.', 900, 1800),
@@ -34,7 +35,7 @@ export const limitsType = object(
       30,
       60,
     ),
-    // For a slow board behind a slow line.
+    // The default allows for a single-board computer with a slow internet connection.
     installSeconds: seconds(
       'Seconds for each of these to finish: the set-up of a host, the download of Docker, its installation, the build of an image without a registry, its copy to a node, the pull of an image before a release.',
       1800,

@@ -1,4 +1,7 @@
-/** Machines before they are in the swarm: keys, addresses, and what is checked first. */
+/**
+ * Defines the settings of the resources that prepare machines before they join the swarm: `KeyPair`, `StaticAddress`,
+ * `HostKey` and `Preflight`.
+ */
 import { DATA_PATH_PORT } from './cluster';
 import { connection, firstContact, ownConnection } from './connection';
 import { any, boolean, integer, list, object, oneOf, type ResourceDefinition, setting, text } from './definition';

@@ -1,4 +1,7 @@
-/** An image that a machine has without a registry. */
+/**
+ * Defines the settings of the resource `NodeImage`: an image that is built on a node or copied to it, without a
+ * registry.
+ */
 import { ownConnection } from './connection';
 import { boolean, integer, list, map, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';

@@ -1,4 +1,4 @@
-/** A machine as a member of the swarm. */
+/** Defines the settings of the resource `Node`: a machine as a member of the swarm. */
 import { managers, ownConnection } from './connection';
 import { boolean, choice, map, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';

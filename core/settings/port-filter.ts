@@ -1,8 +1,11 @@
-/** The rules for ports that services publish. */
+/**
+ * Defines the settings of the resource `PortFilter`: a machine's firewall rules for the ports that services publish.
+ */
 import { ownConnection } from './connection';
 import { boolean, integer, list, object, oneOf, type ResourceDefinition, setting, text } from './definition';
 import { allowedTraffic, host } from './host';
 
+/** Marks a setting that a program has to give as a plain value, not as an output. */
 const plain = { plain: true } as const;
 
 export const portRules = object(

@@ -1,4 +1,6 @@
-/** An image that another environment has released. */
+/**
+ * Defines the settings of the resource `PromotedImage`: an image that another environment has released (`build.from`).
+ */
 import { list, map, object, type ResourceDefinition, setting, text } from './definition';
 import { nodeImage } from './node-image';
 import { registryLogin } from './stack';

@@ -1,4 +1,4 @@
-/** The timers that start scheduled jobs. */
+/** Defines the settings of the resource `Scheduler`: the timer that starts a stack's scheduled jobs. */
 import { ownConnection } from './connection';
 import { list, type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';

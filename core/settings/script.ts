@@ -1,4 +1,4 @@
-/** A script that runs on a machine. */
+/** Defines the settings of the resource `Script`: a script that runs on a machine. */
 import { ownConnection } from './connection';
 import { type ResourceDefinition, setting, text } from './definition';
 import { limits } from './limits';

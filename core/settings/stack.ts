@@ -1,4 +1,4 @@
-/** Compose applications. */
+/** Defines the settings of the resources `Stack`, a compose application on the swarm, and `Claim`. */
 import { mapValues } from '../records';
 import { stackBackup } from './backup';
 import { managers } from './connection';
@@ -160,7 +160,10 @@ const unchanged = {
 
 export type UnchangedKey = keyof typeof unchanged;
 
-/** Returns only these settings, for the next step on their way from the file to the stack. */
+/**
+ * Returns only the settings of {@link unchanged}, to pass them from the environment file to `ComposeStack`, and from
+ * there to the resource.
+ */
 export function pickUnchanged<Given extends Partial<Record<UnchangedKey, unknown>>>(
   given: Given,
 ): Pick<Given, UnchangedKey> {

@@ -1,4 +1,4 @@
-/** What happens to services with local volumes. */
+/** Defines the setting `volumes`: whether a service stays on the node that has its local volume. */
 import { choice, map, setting } from './definition';
 
 export const volumePolicy = choice(
