@@ -1,13 +1,13 @@
 /**
- * The number of the format in which this version stores properties in the state, backups and run records. Releases up to
- * 0.5.0, which is format 7, stored no number. test/released has what each of them wrote.
+ * The number of the format in which this version stores properties in the state, backups and run records. Releases up
+ * to 0.5.0, which is format 7, stored no number. test/released has what each of them wrote.
  */
 import { Failure } from '../errors';
 
 export const FORMAT = 8;
 
 /**
- * True if an earlier release has stored something.
+ * True if stored data has an earlier format than this version's, or no number at all.
  * @param subject such as `the backup 3f2a90c1`
  * @param format the number that was stored with it, if any
  * @throws Error for a later format, which this version might misread

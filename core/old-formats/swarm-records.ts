@@ -1,9 +1,15 @@
-/** The formats of the records in a swarm's configs. A config has its number as the value of the label that names its kind. */
+/**
+ * Upgrades the records that earlier versions have stored in a swarm's configs. A label names the kind of a record, and
+ * its value is the number of the format: `pulumi-swarm.set-ups=2`.
+ */
 import type { Place } from '../swarm/data/places';
 import type { SetUp } from '../swarm/releases/history';
 import { type UnfinishedDeployment, type UnfinishedStep } from '../swarm/releases/unfinished';
 
-/** Today's number of each kind. They count by themselves, as any checkout of a team may read what another has written. */
+/**
+ * Today's format of each kind of record. Each kind has its own number, as the checkouts of a team may have different
+ * versions and read each other's records.
+ */
 export const RECORD_FORMATS = {
   'pulumi-swarm.release': 1,
   'pulumi-swarm.data': 1,
@@ -19,13 +25,16 @@ export function upgradeRecord(label: RecordLabel, format: number, record: unknow
   if (label === 'pulumi-swarm.set-ups' && format === 1) return upgradeSetUps(record as SetUpOfFormat1[]);
   if (label === 'pulumi-swarm.unfinished' && format === 1) {
     const { time, steps } = record as UnfinishedDeployment;
-    return { time, steps: steps.map(withFacts) };
+    return { time, steps: steps.map(withFieldsFromText) };
   }
   return record;
 }
 
-/** Up to 0.5.0, a step had only the text of its error. */
-function withFacts(step: UnfinishedStep): UnfinishedStep {
+/**
+ * Derives `code` and `missingVolumes` of a failed step from its error text, which is all that versions up to 0.5.0
+ * stored.
+ */
+function withFieldsFromText(step: UnfinishedStep): UnfinishedStep {
   const { error = '' } = step;
   if (error.includes('was left running')) return { ...step, code: 'left-running' };
   if (error.endsWith('see the error of another node’s image')) return { ...step, code: 'repeated' };
@@ -33,7 +42,10 @@ function withFacts(step: UnfinishedStep): UnfinishedStep {
   return missingVolumes ? { ...step, code: 'refused', missingVolumes: [...missingVolumes] } : step;
 }
 
-/** As 0.4.0 has recorded it. Only databases have `folders`, and `places` are by the id of the node. */
+/**
+ * A set-up, the first start of a service on empty volumes, as 0.4.0 has recorded it. Only databases have `folders`.
+ * `places` are by the id of the node.
+ */
 interface SetUpOfFormat1 {
   service: string;
   folders?: Place[];
@@ -41,10 +53,11 @@ interface SetUpOfFormat1 {
   firstTasks?: { id: string; nodeId: string; isFinished?: boolean }[];
 }
 
+/** Keeps only the set-ups of databases that have an unfinished first task, each with the places on that task's node. */
 function upgradeSetUps(setUps: readonly SetUpOfFormat1[]): SetUp[] {
   return setUps.flatMap(({ service, folders, places, firstTasks = [] }) => {
-    const first = firstTasks.find(({ isFinished }) => !isFinished);
-    if (!folders || !first) return [];
-    return [{ service, folders, places: places[first.nodeId] ?? [], taskId: first.id }];
+    const unfinishedTask = firstTasks.find(({ isFinished }) => !isFinished);
+    if (!folders || !unfinishedTask) return [];
+    return [{ service, folders, places: places[unfinishedTask.nodeId] ?? [], taskId: unfinishedTask.id }];
   });
 }

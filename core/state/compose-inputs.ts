@@ -1,8 +1,12 @@
+/** The inputs of a Stack resource from which its compose file is parsed. */
 import { asRead, type ComposeFile } from '../compose/parse';
 import { mapValues } from '../records';
 import { type StackInputs } from '../settings/values';
 
-/** The inputs of a Stack resource that hold its compose files, and everything else that is needed to parse those files. */
+/**
+ * The inputs of a Stack resource that contain its compose files, and everything else that is needed to parse those
+ * files.
+ */
 export const COMPOSE_INPUTS = [
   'compose',
   'layers',
@@ -16,7 +20,7 @@ export const COMPOSE_INPUTS = [
   'mountedFiles',
 ] as const;
 
-/** The inputs that determine the model. */
+/** The inputs that determine the stack's model, which is its parsed compose file. */
 export type DeclaredCompose = Pick<
   StackInputs,
   (typeof COMPOSE_INPUTS)[number] | 'file' | 'overrides' | 'overridesPlace' | 'startFirst' | 'sites'

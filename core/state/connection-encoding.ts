@@ -1,6 +1,7 @@
 /**
- * How connections are stored in the state: `ubuntu@192.0.2.1:22 Ilo4r…`, and managers with their name and address before
- * that. As objects, they would take two to three times the space, in each resource of each node.
+ * Stores SSH connections in Pulumi's state as one line each: `ubuntu@192.0.2.1:22 Ilo4r…`, where the last word is the
+ * host key. A manager's line has its name and address before that. As objects, connections would take two to three
+ * times the space, in each resource of each node.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord, isRecordOrList } from '../records';
@@ -8,7 +9,10 @@ import { DEFAULT_USER } from '../ssh/connection';
 import { formatHostKey } from '../ssh/keys/host-key';
 import { childPath, type PropertyMap, type PropertyPath, type Value, type StateEncoding } from './values';
 
-/** Connections with more settings, such as a jump host or a login of their own, stay objects. */
+/**
+ * Matches `[user@]host:port key[ sudo]`. Connections with more settings, such as a jump host or a login of their own,
+ * stay objects.
+ */
 const CONNECTION = /^(?:([^\s@]+)@)?([^\s@]+):(\d+|\?) (\S+)( sudo)?$/;
 /** Stands for a user or port that is left to the configuration of `ssh`. */
 const UNSET = '?';
@@ -27,13 +31,16 @@ export function withConnectionLines(inner: StateEncoding): StateEncoding {
   return {
     encode(properties, secretPaths) {
       const encoded = inner.encode(properties, secretPaths);
-      const lineOr = (toLine: (value: Value) => string | undefined) => (value: Value, path: PropertyPath) =>
-        (containsSecret(value, path, secretPaths) ? undefined : toLine(value)) ?? value;
-      return change(encoded, { connection: lineOr(connectionLine), manager: lineOr(managerLine) });
+      // A value with a secret inside stays an object, as Pulumi can't mark a piece of a text as secret.
+      const lineOr = (toLine: (value: Value) => string | undefined) => (value: Value, path: PropertyPath) => {
+        if (containsSecret(value, path, secretPaths)) return value;
+        return toLine(value) ?? value;
+      };
+      return mapConnections(encoded, { connection: lineOr(connectionLine), manager: lineOr(managerLine) });
     },
     decode(encoded, secretPaths) {
       const objectOr = (fromLine: (line: Value) => PropertyMap | undefined) => (line: Value) => fromLine(line) ?? line;
-      const decoded = change(encoded, { connection: objectOr(connectionOf), manager: objectOr(managerOf) });
+      const decoded = mapConnections(encoded, { connection: objectOr(connectionOf), manager: objectOr(managerOf) });
       return inner.decode(decoded, secretPaths);
     },
   };
@@ -53,9 +60,9 @@ function connectionLine(connection: Value): string | undefined {
 }
 
 function connectionOf(line: Value): PropertyMap | undefined {
-  const parts = typeof line === 'string' ? CONNECTION.exec(line) : null;
-  if (!parts) return undefined;
-  const [, user = DEFAULT_USER, host, port, key = '', sudo] = parts;
+  const match = typeof line === 'string' ? CONNECTION.exec(line) : null;
+  if (!match) return undefined;
+  const [, user = DEFAULT_USER, host, port, key = '', sudo] = match;
   const hostKey = formatHostKey(Buffer.from(key.length === ED25519_REST ? ED25519 + key : key, 'base64'));
   return {
     host,
@@ -76,9 +83,9 @@ function managerLine(manager: Value): string | undefined {
 }
 
 function managerOf(line: Value): PropertyMap | undefined {
-  const parts = typeof line === 'string' ? MANAGER.exec(line) : null;
-  if (!parts) return undefined;
-  const [, name, address, rest = ''] = parts;
+  const match = typeof line === 'string' ? MANAGER.exec(line) : null;
+  if (!match) return undefined;
+  const [, name, address, rest = ''] = match;
   const connection = connectionOf(rest);
   return connection && { name, address, connection };
 }
@@ -90,8 +97,11 @@ export function withoutConnectionLines(properties: PropertyMap): PropertyMap {
 
 type Change = (value: Value, path: PropertyPath) => Value;
 
-/** Changes all managers of a resource, its connection, and those of its machines. */
-function change(
+/**
+ * Applies the two functions to a resource's `connection`, each of its `managers`, and the connection of each of its
+ * `machines`.
+ */
+function mapConnections(
   properties: PropertyMap,
   { connection, manager }: Record<'connection' | 'manager', Change>,
 ): PropertyMap {
@@ -103,10 +113,10 @@ function change(
   return {
     ...withConnection(properties, ''),
     ...(Array.isArray(managers) && {
-      managers: managers.map((one, index) => manager(one, `managers[${index}]`)),
+      managers: managers.map((item, index) => manager(item, `managers[${index}]`)),
     }),
     ...(Array.isArray(machines) && {
-      machines: machines.map((one, index) => (isRecord(one) ? withConnection(one, `machines[${index}]`) : one)),
+      machines: machines.map((item, index) => (isRecord(item) ? withConnection(item, `machines[${index}]`) : item)),
     }),
   };
 }

@@ -1,9 +1,12 @@
 /**
- * Two edits of an environment do harm before any resource could refuse them: a new node that takes the HTTPS proxy from its
- * DNS record, and the removal of the shared files on AWS. So the program first has the provider compare them with the state.
+ * The request with which the program asks the provider whether an edit of the environment file is safe. The provider
+ * compares the request with the state.
+ *
+ * Two edits would do harm before any resource could refuse them: a new node that changes the default choice of HTTPS
+ * proxies, so that a node loses its proxy while DNS still points at it; and the removal of the shared files on AWS.
  */
 
-/** The provider's function that takes an {@link Edit}, and returns a {@link EditVerdict}. */
+/** The provider's function that takes an {@link Edit}, and returns an {@link EditVerdict}. */
 export const CHECK_EDIT = 'swarm:index:checkEdit';
 
 export interface Edit {

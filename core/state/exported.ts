@@ -1,4 +1,4 @@
-/** The format of `pulumi stack export`. Source: pulumi/pulumi, apitype.DeploymentV3. */
+/** Reads a state in the format of `pulumi stack export`. Source: pulumi/pulumi, apitype.DeploymentV3. */
 import { isRecordOrList, mapValues } from '../records';
 import { SIGNATURE_KEY } from './values';
 
@@ -44,12 +44,15 @@ export interface ExportedState<Properties = object> {
 /** How Pulumi shows a secret value. */
 export const HIDDEN = '[secret]';
 
-/** Returns the arguments for Pulumi. Secrets stay encrypted by default, which needs no passphrase. */
+/** Returns Pulumi's arguments for an export. Secrets stay encrypted by default, which needs no passphrase. */
 export function exportArguments(environment: string, { withSecrets = false } = {}): string[] {
   return ['stack', 'export', ...(withSecrets ? ['--show-secrets'] : []), '--stack', environment];
 }
 
-/** Returns the current resources. Their secrets are plain values, or {@link HIDDEN} if the export has left them encrypted. */
+/**
+ * Returns the current resources. Their secrets are plain values, or {@link HIDDEN} if the export has left them
+ * encrypted.
+ */
 export function resourcesIn({ deployment }: ExportedState): StoredResource[] {
   const resources = (deployment?.resources ?? []).filter(({ delete: isOld }) => !isOld);
   return resources.map((resource) => ({
@@ -66,8 +69,8 @@ export function outputsIn({ deployment }: ExportedState): object {
 }
 
 /**
- * True if the state shows a run that hasn't ended. Plain Pulumi keeps the pending creates of a killed run for ever, so they
- * don't count once a later run has created their resources.
+ * True if the state has pending operations, which show a run that hasn't ended. They don't count if all their resources
+ * exist, and a run has ended since the state was written: plain Pulumi keeps a killed run's pending creates for ever.
  * @param hasEndedSince returns true if a run has ended at or after a time, in milliseconds since 1970
  */
 export function hasPendingOperations(
@@ -77,7 +80,8 @@ export function hasPendingOperations(
   const { pending_operations: pending = [], resources = [], manifest } = deployment;
   if (pending.length === 0) return false;
   const urns = new Set(resources.map(({ urn }) => urn));
-  return !pending.every(({ resource }) => urns.has(resource.urn)) || !hasEndedSince(Date.parse(manifest?.time ?? ''));
+  const allExist = pending.every(({ resource }) => urns.has(resource.urn));
+  return !allExist || !hasEndedSince(Date.parse(manifest?.time ?? ''));
 }
 
 /** An exported secret is an object with a signature. A decrypted one has its value as JSON. */

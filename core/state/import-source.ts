@@ -1,11 +1,14 @@
-/** What the provider needs of an environment file to import a resource. */
+/**
+ * For `pulumi import`, the provider needs the logins and compose files of the environment file. The provider's folder
+ * doesn't read settings itself, so it gets a function of the type {@link ReadSource} (environment/import-source.ts).
+ */
 import { StepError } from '../errors';
 import { type StackInputs } from '../settings/values';
 import { type Connection } from '../ssh/connection';
 import { type ManagerEndpoint } from '../swarm/endpoints';
 import { type COMPOSE_INPUTS } from './compose-inputs';
 
-/** The parts of an environment that an import needs. */
+/** The settings of an environment that an import needs. */
 export interface ImportSource {
   managers: ManagerEndpoint[];
   nodes: { name: string; address: string; connection: Connection }[];
@@ -25,7 +28,10 @@ export interface ImportSource {
  */
 export type ReadSource = (configuration: string | undefined, what: string) => ImportSource;
 
-/** @param machine name of the resource that could not be imported */
+/**
+ * Returns the error for an import that is refused.
+ * @param machine name of the resource that could not be imported
+ */
 export function refused(machine: string, cause: string, fix: string): StepError {
   return new StepError({ subject: machine, step: 'import', cause, fix });
 }

@@ -1,4 +1,7 @@
-/** Finds out from the state of another environment how to reach its swarm, and which images its last `up` has had. */
+/**
+ * With `build.from: staging`, an environment takes its images from `staging`, its origin. This file reads from the
+ * origin's state how to reach its swarm, and which images its last `up` had.
+ */
 import { type BuildOptions, buildOptionsOf, type ImageSource } from '../docker/build/image-source';
 import { isRecord } from '../records';
 import { type Connection } from '../ssh/connection';
@@ -27,14 +30,15 @@ export interface StoredOrigin {
 }
 
 /**
- * @param state whose secrets may be hidden
- * @param own a login of the environment that asks
- * @returns undefined if the state has no swarm
+ * Returns the swarm and the images in the origin's state; undefined if the state has no swarm.
+ * @param name of the origin
+ * @param state the origin's resources, whose secrets may be hidden
+ * @param callerLogin a login of the environment that wants the images
  */
 export function originIn(
   name: string,
   state: StoredResource[],
-  own: Partial<Connection> = {},
+  callerLogin: Partial<Connection> = {},
 ): StoredOrigin | undefined {
   const resources = ofOneSwarm(state, name) ?? [];
   const cluster = resources.find(({ type }) => type === 'swarm:index:Cluster');
@@ -42,12 +46,12 @@ export function originIn(
   const stored = [...withConnections<OriginNode>(resources, 'swarm:index:Node'), ...targetNodesAmong(resources)];
   if (!swarm || stored.length === 0) return undefined;
   const nodes = stored.map(({ name: node, role, address, connection }) => ({
-    // Both environments may have a node1.
+    // The name includes the origin, as both environments may have a node1.
     name: `${node} of ${name}`,
     role,
     address,
     // One try shows that a machine is off.
-    connection: { ...withUsableLogin(connection, own), dialErrorLimit: 1 },
+    connection: { ...withUsableLogin(connection, callerLogin), dialErrorLimit: 1 },
   }));
   return {
     name,
@@ -59,13 +63,16 @@ export function originIn(
   };
 }
 
-/** Passwords are never passed on: the machines of the other environment would get to read them. */
-function withUsableLogin({ proxy, ...connection }: Connection, own: Partial<Connection>): Connection {
-  const { client, knownHostsFile, privateKey, privateKeyFile, privateKeyPassword, agentSocketPath } = own;
+/**
+ * Returns a connection of the origin. If its secrets are hidden, it gets the caller's key or agent instead. It never
+ * gets the caller's passwords, as the origin's machines could read them.
+ */
+function withUsableLogin({ proxy, ...connection }: Connection, callerLogin: Partial<Connection>): Connection {
+  const { client, knownHostsFile, privateKey, privateKeyFile, privateKeyPassword, agentSocketPath } = callerLogin;
   const key = { client, knownHostsFile, privateKey, privateKeyFile, privateKeyPassword, agentSocketPath };
   return {
     ...(isHidden(connection) ? { ...withoutLogin(connection), ...key } : connection),
-    ...(proxy && { proxy: withUsableLogin(proxy, own.proxy ?? own) }),
+    ...(proxy && { proxy: withUsableLogin(proxy, callerLogin.proxy ?? callerLogin) }),
   };
 }
 
@@ -73,6 +80,7 @@ function isHidden(connection: Connection): boolean {
   return Object.values(connection).includes(HIDDEN);
 }
 
+/** Returns the image that a resource stands for, if the origin has built or promoted it. */
 function imageIn({ type, inputs, outputs }: StoredResource): OriginImage | undefined {
   if (type === 'swarm:index:PromotedImage') {
     const { image, options = {} } = inputs as { image: string; options?: BuildOptions };
@@ -82,7 +90,8 @@ function imageIn({ type, inputs, outputs }: StoredResource): OriginImage | undef
     const source = inputs as ImageSource & { image: string; from?: string };
     return source.from === undefined ? { image: source.image, options: buildOptionsOf(source) } : undefined;
   }
-  // An earlier release has recorded only the reference.
+  // An image that is pushed to a registry. One without `imageName` is skipped: an earlier version of pulumi-swarm has
+  // recorded only its reference.
   if (type === 'swarm:images:Image' && isRecord(outputs) && typeof outputs.imageName === 'string') {
     const { imageName, reference, options } = outputs as {
       imageName: string;

@@ -1,4 +1,7 @@
-/** The file system of `machines.sharedFiles` in a state. Pulumi retains it, so only `down` and the user delete it. */
+/**
+ * Finds the EFS file system of `machines.sharedFiles` on AWS in a state. It has `retainOnDelete`, so Pulumi never
+ * deletes it by itself: only the command `down` and the user do.
+ */
 import { type StoredResource } from './exported';
 
 const PARENT = 'swarm:machines:AwsSharedFiles';
@@ -18,14 +21,14 @@ export function deletionCommand(files: StoredResource): string {
 }
 
 /**
- * Returns the resources with file systems that a destroy deletes. Where a program retains the whole environment, the
- * mount targets are retained too, and the file system stays with them.
+ * Clears `retainOnDelete` of the file systems, so that the destroy of `down` deletes them. A file system stays retained
+ * if a sibling such as a mount target is retained too, as when a program retains the whole environment.
  */
 export function withDeletableFiles(resources: readonly StoredResource[]): StoredResource[] {
   const retainsSibling = (files: StoredResource): boolean =>
     resources.some((other) => other.parent === files.parent && other.retainOnDelete && !isSharedFiles(other));
   return resources.map((resource) => {
-    const isHeldByUs = resource.retainOnDelete && isSharedFiles(resource) && !retainsSibling(resource);
-    return isHeldByUs ? { ...resource, retainOnDelete: false } : resource;
+    const mayBeDeleted = resource.retainOnDelete && isSharedFiles(resource) && !retainsSibling(resource);
+    return mayBeDeleted ? { ...resource, retainOnDelete: false } : resource;
   });
 }

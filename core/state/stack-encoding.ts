@@ -1,7 +1,9 @@
 /**
- * How stacks are stored in the state. Each setting of a service is stored as one value, with lists and mappings as JSON
- * text. The fingerprint of each deployed service is one JSON text too. Pulumi shows JSON in a readable form.
- * A setting with a secret or unknown part stays as it is, as Pulumi can't mark a part of a text.
+ * Stores the properties of a Stack resource in Pulumi's state as fewer values, which makes runs faster. In the input
+ * `model`, each setting of a service becomes one value: `ports` is one JSON text instead of a list of objects. In the
+ * output `deployed`, the fingerprint of each service is one JSON text too. Pulumi shows JSON in a readable form.
+ *
+ * A setting that contains a secret or unknown value stays as it is, as Pulumi can't mark a piece of a text.
  */
 import { type ServiceModel } from '../compose/model';
 import { isRecord, isRecordOrList, mapValues } from '../records';
@@ -14,7 +16,7 @@ import {
   type PropertyPath,
 } from './values';
 
-/** Settings that often change, are secret or are unknown in part: each key in them is a separate value. */
+/** Settings of which each key is stored as a separate value, as single keys often change, are secret or are unknown. */
 const SPLIT_SETTINGS = ['environment', 'deploy'];
 
 /** Defaults of services, which are not stored. */
@@ -45,7 +47,7 @@ export const stackEncoding: StateEncoding = {
         containsSecret(['services', name, ...keys]) || containsUnknown(value) ? value : encodeValue(value),
       );
     };
-    return mapParts(properties, encodeService, encodeValue);
+    return mapServicesAndFingerprints(properties, encodeService, encodeValue);
   },
 
   decode(properties) {
@@ -53,7 +55,7 @@ export const stackEncoding: StateEncoding = {
       ...DEFAULTS,
       ...mapSettings(service, decodeValue),
     });
-    return mapParts(properties, decodeService, decodeValue);
+    return mapServicesAndFingerprints(properties, decodeService, decodeValue);
   },
 };
 
@@ -68,9 +70,9 @@ function secretFinder(secrets: readonly string[][]): (path: readonly string[]) =
  * Shortens a path in the model to that of its stored value: `services.web.ports.0.target` to `services.web.ports`, and
  * `services.web.deploy.placement.constraints` to `services.web.deploy.placement`.
  */
-export function placeInState(place: readonly string[]): readonly string[] {
-  if (place[0] !== 'services') return place;
-  return place.slice(0, SPLIT_SETTINGS.includes(place[2] ?? '') ? 4 : 3);
+export function placeInState(path: readonly string[]): readonly string[] {
+  if (path[0] !== 'services') return path;
+  return path.slice(0, SPLIT_SETTINGS.includes(path[2] ?? '') ? 4 : 3);
 }
 
 type Change = (value: Value | undefined, ...keys: string[]) => Value | undefined;
@@ -80,11 +82,11 @@ function mapSettings(service: PropertyMap, change: Change): PropertyMap {
   return mapValues(service, (value, key) => {
     if (key === 'environment') return value;
     const isSplit = SPLIT_SETTINGS.includes(key) && isRecord(value);
-    return isSplit ? mapValues(value, (part, inside) => change(part, key, inside)) : change(value, key);
+    return isSplit ? mapValues(value, (inner, innerKey) => change(inner, key, innerKey)) : change(value, key);
   });
 }
 
-function mapParts(
+function mapServicesAndFingerprints(
   properties: PropertyMap,
   ofService: (service: PropertyMap, name: string) => PropertyMap,
   ofFingerprint: Change,
@@ -122,8 +124,8 @@ function decodeValue(value: Value | undefined): Value | undefined {
   }
 }
 
-/** Returns the places of the secrets in the model, given the paths of the secret inputs. */
+/** Returns the paths of the secrets in the model, given the paths of the secret inputs. */
 export function secretPlaces(secretInputs: ReadonlySet<PropertyPath>): string[][] {
   const paths = [...secretInputs].map((path) => pathSegments(path).map(String));
-  return paths.flatMap(([input, ...place]) => (input === 'model' ? [place] : []));
+  return paths.flatMap(([input, ...path]) => (input === 'model' ? [path] : []));
 }

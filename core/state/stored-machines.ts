@@ -12,14 +12,20 @@ import { nameOf } from './urn';
 
 const GUEST = 'swarm:index:Guest';
 
-/** If a program has several swarms, keeps only the swarm with this name; undefined if no swarm has the name. */
+/**
+ * Returns the resources of one swarm. A state with only one swarm is returned whole. With several, this package's
+ * resources are kept only if they have a provider of the swarm with this name; undefined if no swarm has the name.
+ */
 export function ofOneSwarm(resources: StoredResource[], name: string): StoredResource[] | undefined {
   const roots = resources.filter(({ type }) => type === 'swarm:index:Cluster' || type === GUEST);
-  // Several applications may be guests of one swarm, each with a provider of its own.
+  // Each Cluster is one swarm. Guests are grouped by their owner, as several applications may be guests of one swarm,
+  // each with a provider of its own.
   const swarms = [...grouped(roots, (root) => guestAmong([root])?.owner ?? root.urn).values()];
   if (swarms.length < 2) return resources;
-  const own = swarms.find((same) => same.some(({ urn }) => nameOf(urn) === name))?.map(({ provider }) => provider);
-  return own && resources.filter(({ type, provider }) => !type.startsWith('swarm:index:') || own.includes(provider));
+  const wanted = swarms.find((swarm) => swarm.some(({ urn }) => nameOf(urn) === name));
+  if (!wanted) return undefined;
+  const providers = wanted.map(({ provider }) => provider);
+  return resources.filter(({ type, provider }) => !type.startsWith('swarm:index:') || providers.includes(provider));
 }
 
 /** What the state of a guest says about the swarm that it runs on. */
@@ -39,7 +45,10 @@ export function targetNodesAmong(resources: readonly StoredResource[]): GuestMac
   return machines.map((machine) => withSharedLogin(machine, guest, resources)).sort(byName);
 }
 
-/** Returns the inputs of the resources of a type that each machine has, with their complete logins, sorted by name. */
+/**
+ * Returns the inputs of all resources of one type, with their complete logins, sorted by name.
+ * @param wanted a type that each machine has, such as `swarm:index:Node`
+ */
 export function withConnections<Inputs extends MachineEndpoint>(
   resources: readonly StoredResource[],
   wanted: string,
@@ -54,7 +63,7 @@ export function withConnections<Inputs extends MachineEndpoint>(
     .sort(byName);
 }
 
-/** The login that machines share is in the configuration of their resource's provider. */
+/** Gives a machine without a login of its own the shared login, which is stored in the resource's provider. */
 function withSharedLogin<Machine extends MachineEndpoint>(
   machine: Machine,
   { provider }: StoredResource,

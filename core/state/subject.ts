@@ -3,7 +3,7 @@ import { MEMBERS_SUFFIX } from '../failure-notes';
 import { ownValue } from '../records';
 import { nameOf, typeOf } from './urn';
 
-/** By the type of the resource, after the type of its parent where that matters. */
+/** The kind of subject by the type of a resource. Where the parent matters, the key is `<parent's type>$<type>`. */
 const KINDS = {
   'swarm:machines:Aws$aws:ec2/instance:Instance': 'machine',
   'swarm:machines:Container$command:local:Command': 'machine',
@@ -36,20 +36,25 @@ const KINDS = {
 
 export interface Subject {
   /**
-   * `record`: exists only in the state, such as a provider or a component of this package. `part`: a resource of another
-   * provider that a component of this package has made. `foreign`: a resource of the user's own program.
+   * `record`: exists only in the state, such as a provider or a component of this package. `part`: a resource of
+   * another provider that a component of this package has made. `foreign`: a resource of the user's own program.
    */
   kind: (typeof KINDS)[keyof typeof KINDS] | 'forwarded ports' | 'part' | 'foreign';
   /** For the kinds that each machine has, the name of the machine. */
   name: string;
-  /** Tells subjects of one kind and name apart: an image, the stack of a timer, or the type of a part or a foreign resource. */
+  /**
+   * Tells subjects of one kind and name apart: an image, the stack of a timer, or the type of a part or a foreign
+   * resource.
+   */
   item: string;
 }
 
+/** Returns what the resource with this URN stands for. */
 export function subjectOf(urn: string): Subject {
   const [type, name] = [typeOf(urn), nameOf(urn)];
   const parent = urn.split('::')[2]?.split('$').at(-2) ?? '';
   const kind = ownValue(KINDS, `${parent}$${type}`) ?? ownValue(KINDS, type);
+  // These resources are named `<machine>/<image>` and `<machine>/<stack>`.
   if (kind === 'image' || kind === 'schedules')
     return { kind, name: name.replace(/\/.*/, ''), item: name.replace(/^[^/]*\//, '') };
   if (kind === 'host' && name.endsWith(MEMBERS_SUFFIX))
@@ -57,7 +62,8 @@ export function subjectOf(urn: string): Subject {
   if (['swarm:machines:Uml', 'swarm:machines:ContainerGroup'].includes(parent) && name.endsWith('-ports'))
     return { kind: 'forwarded ports', name: name.replace(/-ports$/, ''), item: '' };
   if (kind) return { kind, name, item: '' };
-  if (/^(swarm:|pulumi:providers:|pulumi:pulumi:Stack$|$)/.test(type)) return { kind: 'record', name, item: '' };
+  const isOnlyInState = /^(swarm:|pulumi:providers:|pulumi:pulumi:Stack$|$)/.test(type);
+  if (isOnlyInState) return { kind: 'record', name, item: '' };
   return { kind: parent.startsWith('swarm:') ? 'part' : 'foreign', name, item: type };
 }
 

@@ -1,4 +1,4 @@
-/** Parts of a resource's URN: `urn:pulumi:<environment>::<project>::<types>::<name>`. */
+/** Reads the fields of a resource's URN: `urn:pulumi:<environment>::<project>::<types>::<name>`. */
 import { type Owner } from '../swarm/owner';
 
 /** Returns the name of the Pulumi stack, which is the environment. */

@@ -1,6 +1,9 @@
-/** The properties of resources, as the provider gets them and as a state stores them. Constants: pulumi/sdk, `resource.SigKey`. */
+/** The properties of resources, as the provider gets them and as a state stores them. */
 
-/** Key that marks an object as an encoded value of a special type, such as a secret. */
+/**
+ * Key that marks an object as an encoded value of a special type, such as a secret. Source: pulumi/sdk,
+ * `resource.SigKey`.
+ */
 export const SIGNATURE_KEY = '4dabf18193072939515e22adb298388d';
 
 /** A value that is unknown until the deployment (only in `check`, `diff` and `preview`). */
@@ -24,8 +27,8 @@ export function childPath(parent: PropertyPath, key: string | number): PropertyP
 
 /** Splits a property path into its keys and indices. */
 export function pathSegments(path: PropertyPath): (string | number)[] {
-  const parts = path.matchAll(/\[(\d+)\]|\[("(?:[^"\\]|\\.)*")\]|([^.[]+)/g);
-  return [...parts].map(([, index, quoted, plain = '']) => {
+  const matches = path.matchAll(/\[(\d+)\]|\[("(?:[^"\\]|\\.)*")\]|([^.[]+)/g);
+  return [...matches].map(([, index, quoted, plain = '']) => {
     if (index !== undefined) return Number(index);
     return quoted === undefined ? plain : (JSON.parse(quoted) as string);
   });
