@@ -1,4 +1,7 @@
-/** The environment variables by which a user allows one run what is otherwise refused. */
+/**
+ * Agreements: the environment variables by which a user allows one run to do what is otherwise refused, as in
+ * `SWARM_ALLOW_VOLUME_LOSS=production npx pulumi-swarm up production`.
+ */
 import { commandLine } from './command-line';
 import { quote } from './ssh/shell';
 
@@ -21,7 +24,10 @@ const TAKE_FROM = 'SWARM_TAKE_FROM';
 /** Tells the provider the stacks of `up --only`. */
 export const ONLY_VARIABLE = 'SWARM_ONLY_STACKS';
 
-/** What the user allows one run in one environment. The command, the program and the provider each pass theirs down. */
+/**
+ * What the user allows one run in one environment. The command, the program and the provider each create an instance,
+ * and pass it to the code that they call.
+ */
 export class Agreements {
   /** @param variables those of the process. Default: none, so that nothing is allowed */
   constructor(
@@ -52,9 +58,11 @@ export class Agreements {
   }
 
   /**
-   * Returns a command line with an agreement, and with those that this run has: without them, it would be refused earlier.
+   * Returns the command line that a refusal suggests: the command, preceded by the variable of the added agreement. The
+   * agreements of this run are repeated too, as the command would otherwise be refused at an earlier step.
    * @param command default: `up` of the whole environment
-   * @param names to which the added agreement is limited. Default: it holds for the whole environment
+   * @param names volumes or folders to which the added agreement is limited. Default: it applies to the whole
+   * environment. So it does if one of the names would need quotes
    */
   commandWith(
     added: Agreement | { takeFrom: string },

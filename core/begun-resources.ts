@@ -1,7 +1,7 @@
 /**
- * The new stacks and nodes that a run has begun to create. Pulumi records a resource only when its creation ends, so after
- * a kill, they would look like somebody else's: a change would be refused as a takeover, and a removal would leave them in
- * the swarm. The provider notes them in a file, from which the command puts them into the state.
+ * The new stacks and nodes that a run has begun to create. Pulumi records a resource only when its creation ends, so
+ * after a kill, they would look like somebody else's: a change would be refused as a takeover, and a removal would
+ * leave them in the swarm. The provider notes them in a file, from which the command puts them into the state.
  */
 import { appendFileSync, existsSync } from 'node:fs';
 import { readText } from './read-text';
@@ -9,7 +9,7 @@ import { readText } from './read-text';
 /** The environment variable with the path of the file. Plain `pulumi` doesn't set it. */
 export const BEGUN_RESOURCES_VARIABLE = 'SWARM_BEGUN_STACKS';
 
-/** The outputs of a node whose join hasn't ended. The provider looks an empty `nodeId` up by the node's address. */
+/** The outputs for a node whose join hasn't ended. If `nodeId` is empty, the provider finds the node by its address. */
 export const UNFINISHED_NODE = {
   nodeId: '',
   state: 'disconnected',

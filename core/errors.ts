@@ -1,7 +1,7 @@
-/** Failures as data. Code decides by their fields, and never by their words; the text is made last. */
+/** Failures as data. Code decides by their fields, such as `code`, and never by the text of their messages. */
 
 /**
- * A step that didn't get to its end, so that another try or another machine may succeed:
+ * The codes of a step that couldn't run to its end on one machine, so that another machine may succeed:
  * - `unreachable`: no connection (unknown name, refused, timed out, reset, lost earlier): the step has not started;
  * - `host-key`, `login`, `credentials`: connected, but verification or login failed; a retry won't help;
  * - `dropped`: the connection was lost during the step; whether it took effect is unknown;
@@ -42,7 +42,9 @@ export type FailureCode =
   | 'held'
   /** The program doesn't declare the node. */
   | 'no-login'
-  /** The state has no nodes: nothing is deployed yet, a refresh has found the swarm gone, or a restore isn't finished. */
+  /**
+   * The state has no nodes: nothing is deployed yet, a refresh has found the swarm gone, or a restore isn't finished.
+   */
   | 'no-nodes'
   /** The image has no shell. */
   | 'no-shell'
@@ -55,13 +57,13 @@ export type FailureCode =
   /** A shared file, `extends` or `without` is invalid. */
   | 'shared-file'
   | 'git'
-  /** Of SSH's clients, before core/ssh/errors/ explains them. */
+  /** The last four are raw failures of the SSH clients, before core/ssh/errors/ explains them. */
   | 'missing-key'
   | 'revoked-key'
   | 'invalid-host-key'
   | 'sessions-refused';
 
-/** What is wrong. Errors, and the findings of `status` and of preflight, are all such records. */
+/** Describes something that is wrong: an error, or a finding of `status` or of preflight. */
 export interface Report<Code extends string = FailureCode> {
   code?: Code;
   /** What it is about: the name of a machine, or a phrase such as `stack shop`. */
@@ -78,17 +80,21 @@ export interface Step {
   subject: string;
   /** A phrase: `installing Docker`. */
   step: string;
-  /** What a refusal leaves behind: `nothing was changed`. Default: unknown, as the step may have done a part. */
+  /** What a refusal leaves behind: `nothing was changed`. Default: unknown, as the step may be half done. */
   outcome?: string;
 }
 
+/** The fields of a {@link StepError}. */
 export interface FailureParts extends Omit<Report, 'subject'>, Step {
   fix?: string;
   /** Subject, step and cause as a heading and further lines. Default: they fit on one line. */
   report?: readonly string[];
-  /** The lines that `status` recalls, without advice that could outlast its reason. Default: those of the message. */
+  /**
+   * The lines that are recorded for `status` to show later. They have no advice, which may be outdated by then.
+   * Default: the lines of the message.
+   */
   summary?: readonly string[];
-  /** The volumes for whose lack a change was refused. Default: none. */
+  /** The volumes that are missing, if that is why a change was refused. Default: none. */
   missingVolumes?: readonly string[];
 }
 
@@ -157,8 +163,9 @@ export function headline({ subject, cause }: Pick<Report, 'subject' | 'cause'>):
 }
 
 export function reportText({ details = [], fix = [], ...heading }: Report<string>): string {
-  const [lines, [first, ...others]] = [[headline(heading), ...details], [fix].flat()];
-  return first === undefined ? lines.join('\n  ') : withFix(lines, first, ...others);
+  const lines = [headline(heading), ...details];
+  const [firstFix, ...otherFixes] = [fix].flat();
+  return firstFix === undefined ? lines.join('\n  ') : withFix(lines, firstFix, ...otherFixes);
 }
 
 /** Returns `deploying it (nothing was changed)`. */

@@ -1,19 +1,23 @@
 /**
- * Pulumi passes an error on as text. So the provider first sends the fields that the command decides by, as a debug
- * message of the same resource: Pulumi shows none of those, but has them among its events.
+ * Sends the fields of an error from the provider to the command. Pulumi passes an error on only as text, so the
+ * provider first logs the fields as JSON in a debug message of the same resource. Pulumi doesn't show debug messages,
+ * but the command finds them among its events.
  */
 import { Failure, type FailureCode, StepError } from './errors';
 
 export interface FailureFacts {
   code: FailureCode;
-  /** See `FailureParts`. */
+  /** The lines that `status` shows later for this failure. */
   summary?: string;
   missingVolumes?: readonly string[];
 }
 
 const PREFIX = 'failure: ';
 
-/** @param mask hides secrets in a text @returns undefined for an error that has nothing but its text */
+/**
+ * Returns the fields of an error; undefined for an error that has nothing but its text.
+ * @param mask hides secrets in a text
+ */
 export function factsOf(error: unknown, mask: (text: string) => string): FailureFacts | undefined {
   if (!(error instanceof Failure)) return undefined;
   const { summary, missingVolumes } = error instanceof StepError ? error.parts : {};

@@ -1,11 +1,13 @@
 /**
- * Limits of the files that are read, as docs/stack-details.md states them. They are far above real files, and low enough that
- * a file beyond them is refused within two seconds.
+ * Limits for the files that users give, such as compose files; docs/stack-details.md states them. They are far above
+ * real files, and low enough that a file beyond them is refused within two seconds.
  */
 
 const MEGABYTE = 1024 * 1024;
 
-/** Maximum size of a file that is parsed: YAML, and files with variables. A compose file may contain a config of 1 MB. */
+/**
+ * Maximum size of a file that is parsed: YAML, and files with variables. A compose file may contain a config of 1 MB.
+ */
 export const MAX_TEXT_BYTES = 2 * MEGABYTE;
 
 /** Maximum size of any other file, and of the text that aliases and variables expand to. */

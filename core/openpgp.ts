@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 
 const PUBLIC_KEY_PACKET = 6;
-const MARKER = '-----BEGIN PGP PUBLIC KEY BLOCK-----';
+const ARMOR_BEGIN = '-----BEGIN PGP PUBLIC KEY BLOCK-----';
 /** The header lines, an empty line, then base64, up to a checksum line or the end. */
 const ARMOR = /-----BEGIN PGP PUBLIC KEY BLOCK-----\r?\n(?:[^\r\n]+\r?\n)*\r?\n([^=-]*={0,2})/g;
 
@@ -22,7 +22,7 @@ export function canonicalFingerprint(text: string): string | undefined {
  * @throws RangeError if the file has no such key; the message continues a sentence that starts with the file's name
  */
 export function fingerprintsOf(file: Buffer): string[] {
-  const blocks = file.toString('latin1').includes(MARKER) ? dearmor(file.toString('latin1')) : [file];
+  const blocks = file.toString('latin1').includes(ARMOR_BEGIN) ? dearmor(file.toString('latin1')) : [file];
   const keys = blocks.flatMap((block) => packetsOf(block).filter(({ tag }) => tag === PUBLIC_KEY_PACKET));
   if (keys.length === 0) throw new RangeError('holds no OpenPGP public key');
   return keys.map(({ body }) => fingerprintOf(body));
@@ -32,8 +32,8 @@ export function fingerprintsOf(file: Buffer): string[] {
 export function keyRefusal(file: Buffer, fingerprint: string): string | undefined {
   const wanted = canonicalFingerprint(fingerprint);
   try {
-    const strange = fingerprintsOf(file).find((found) => found !== wanted);
-    return strange && `has the fingerprint ${strange}, not ${wanted ?? fingerprint}`;
+    const unexpected = fingerprintsOf(file).find((actual) => actual !== wanted);
+    return unexpected && `has the fingerprint ${unexpected}, not ${wanted ?? fingerprint}`;
   } catch (error) {
     if (error instanceof RangeError) return error.message;
     throw error;
@@ -43,7 +43,7 @@ export function keyRefusal(file: Buffer, fingerprint: string): string | undefine
 /** Returns a key file in binary form, which every program can read. */
 export function binaryKey(file: Buffer): Buffer {
   const text = file.toString('latin1');
-  return text.includes(MARKER) ? Buffer.concat(dearmor(text)) : file;
+  return text.includes(ARMOR_BEGIN) ? Buffer.concat(dearmor(text)) : file;
 }
 
 function dearmor(text: string): Buffer[] {
@@ -77,11 +77,13 @@ function packetsOf(file: Buffer): Packet[] {
 function headerAt(file: Buffer, at: number): { tag: number; start: number; length: number } {
   const [first = 0, second = 0, third = 0] = file.subarray(at, at + 3);
   if ((first & 0x80) === 0) throw new RangeError('holds no OpenPGP public key');
+  // The old packet format: the lowest two bits say how many bytes the length has.
   if ((first & 0x40) === 0) {
     const bytes = [1, 2, 4][first & 3];
     if (bytes === undefined || at + 1 + bytes > file.length) throw new RangeError('holds no OpenPGP public key');
     return { tag: (first >> 2) & 0xf, start: at + 1 + bytes, length: file.readUIntBE(at + 1, bytes) };
   }
+  // The new packet format: the second byte says whether the length has one, two or five bytes.
   const tag = first & 0x3f;
   if (second < 192) return { tag, start: at + 2, length: second };
   if (second < 224) return { tag, start: at + 3, length: (second - 192) * 256 + third + 192 };

@@ -1,6 +1,7 @@
 /**
- * The provider tells the command's screen about the parts of a long step: a build, a copy, one service of a release. Each report
- * travels as a status line of Pulumi, which keeps it in order with the other events, and masks its secrets.
+ * Sends progress from the provider to the command's screen. A step is the change of one resource, and a long step
+ * reports on its activities: a build, a copy, or one service of a release. Each report is encoded as a status line of
+ * Pulumi, which keeps it in order with the other events, and masks its secrets.
  */
 
 /** The command sets this variable for the provider unless it shows Pulumi's own screen. */
@@ -8,21 +9,25 @@ export const SCREEN_VARIABLE = 'SWARM_SCREEN';
 
 const STATES = ['running', 'done', 'failed', 'abandoned', 'watching'] as const;
 
+/** The progress of one activity within a step. */
 export interface PartProgress {
   /**
-   * `watching`: the part still runs, but its step only waits for time to pass. `abandoned`: the part's line goes away without
-   * a result, as when another part has failed.
+   * `watching`: the activity still runs, but its step only waits for time to pass. `abandoned`: the activity's line
+   * goes away without a result, as when another activity has failed.
    */
   state: (typeof STATES)[number];
-  /** Such as `copy shop-web to`. Parts with the same label share a line. */
+  /** Such as `copy shop-web to`. Activities with the same label share a line. */
   label: string;
   /** Completes the label. Default: none. */
   machine?: string;
-  /** Such as `1 of 2 tasks replaced`. Default: the status line of the step, while the part runs. */
+  /** Such as `1 of 2 tasks replaced`. Default: the status line of the step, while the activity runs. */
   detail?: string;
 }
 
-/** A report is no JSON, and has no keywords, as the mask for a secret may replace any word. */
+/**
+ * Separates the fields of a report. A report isn't JSON, and gives its state as a number, as Pulumi's mask for a secret
+ * may replace any word in it.
+ */
 const SEPARATOR = '\u001f';
 
 export function encodeProgress(
@@ -41,5 +46,8 @@ export function decodeProgress(line: string): Required<PartProgress> | undefined
   return { state, label, machine, detail };
 }
 
-/** The note of a deletion that only changes the state. The command's screen then doesn't call it a removal. */
+/**
+ * The provider's message for a deletion that only removes a resource from the state. The command's screen recognizes
+ * it, and doesn't call the step a removal.
+ */
 export const TAKEN_OVER = 'nothing is removed, as another resource manages it now';

@@ -24,8 +24,9 @@ export interface DeclaredRegistry {
 export const DOCKER_HUB = 'docker.io';
 
 /**
- * The registry in the names of images that are built on a node and copied to the others. Swarm tries to pull an image before it takes
- * the node's own, so a name without a registry would run whatever Docker Hub has under it. Nothing can listen on port 0.
+ * A dummy registry for the names of images that are built on a node and copied to the others. Swarm tries to pull an
+ * image before it takes the node's copy, so a name without a registry would run whatever Docker Hub has under that
+ * name. A pull from this registry always fails, as nothing can listen on port 0.
  */
 export const NO_REGISTRY = 'localhost:0';
 
@@ -53,7 +54,7 @@ export function hasRegistry(image: string): boolean {
   return /[.:]/.test(first) || first === 'localhost' || first !== first.toLowerCase();
 }
 
-/** Returns the registries that the images come from. */
+/** Returns only those entries of `registries`, by host, that the images come from. */
 export function registriesOf<Value>(
   images: readonly string[],
   registries: Readonly<Record<string, Value>>,
@@ -62,7 +63,7 @@ export function registriesOf<Value>(
   return Object.fromEntries(Object.entries(registries).filter(([host]) => hosts.has(host)));
 }
 
-/** Returns the logins in the docker client's config.json; none if the text is empty or invalid. Secret. */
+/** Returns the logins in the docker client's config.json; none if the text is empty or invalid. They are secret. */
 export function loginsIn(configuration: string): Record<string, RegistryLogin> {
   const logins = Object.entries(configurationOf(configuration).auths ?? {}).flatMap(
     ([key, { auth = '', identitytoken }]) => {
@@ -80,17 +81,17 @@ const CLIENT_FILE = '"${DOCKER_CONFIG:-$HOME/.docker}/config.json"';
 /** A command that prints the docker client's config.json, if the user has one. */
 export const READ_CLIENT_CONFIGURATION = `if [ -r ${CLIENT_FILE} ]; then cat ${CLIENT_FILE}; fi`;
 
-/** Returns the text of the docker client's config.json with more logins, which take precedence. Secret. */
+/** Returns the text of the docker client's config.json with more logins, which take precedence. The text is secret. */
 export function withLogins(configuration: string, logins: Readonly<Record<string, RegistryLogin>>): string {
-  const own = configurationOf(configuration);
-  const [auths, credHelpers] = [{ ...own.auths }, { ...own.credHelpers }];
+  const existing = configurationOf(configuration);
+  const [auths, credHelpers] = [{ ...existing.auths }, { ...existing.credHelpers }];
   for (const [host, { username, password }] of Object.entries(logins)) {
     const key = host === DOCKER_HUB ? DOCKER_HUB_KEY : host;
     auths[key] = { auth: Buffer.from(`${username}:${password}`).toString('base64') };
     // An empty helper stands for the file itself, also if `credsStore` names another one for all registries.
     credHelpers[key] = '';
   }
-  return JSON.stringify({ ...own, auths, credHelpers });
+  return JSON.stringify({ ...existing, auths, credHelpers });
 }
 
 /** Source: docker/cli, `config/types/authconfig.go`. */
@@ -114,7 +115,7 @@ function configurationOf(text: string): ClientConfiguration {
 
 /**
  * Encodes a login as the header X-Registry-Auth of the Engine API: base64url with padding. The engine ignores a header
- * without padding. Secret. Source: Engine API, "Authentication".
+ * without padding. The result is secret. Source: Engine API, "Authentication".
  */
 export function authenticationHeader(
   host: string,
@@ -225,6 +226,7 @@ export function explainPullFailure(image: string, message: string, hasLogin: boo
   };
 }
 
+/** Fixes for the engine's errors of a pull. The first pattern that matches wins. */
 const FIXES: { pattern: RegExp; fix: (host: string, image: string, hasLogin: boolean) => string }[] = [
   {
     pattern: /too ?many ?requests|rate limit/i,

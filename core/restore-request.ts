@@ -1,17 +1,22 @@
-/** Tells the program and the provider that a run restores backups. */
+/**
+ * Tells the program and the provider that a run restores backups. The command `restore` sets an environment variable
+ * for Pulumi, and both read it.
+ */
 
 /**
- * Set by `restore`: name of the environment, when the restore began, the time until which backups count (may be empty), and
- * the digests as JSON, separated by spaces.
+ * Its value has four fields, separated by spaces: the name of the environment, and `id`, `before` (may be empty) and
+ * `digests` (as JSON) of the {@link RestoreRequest}.
  */
 const VARIABLE = 'SWARM_RESTORE';
 
 export interface RestoreRequest {
-  /** Identifies the restore: when it is continued, a machine leaves out what it has restored already. */
+  /** The time when the restore began. A continued restore has the same id, so a machine skips what it has restored. */
   id: string;
   /** Backups made after this time don't count. Default: all count. */
   before?: Date;
-  /** The digests that the lost swarm ran, by `digestKey`, for backups that name no image. Default: none. */
+  /**
+   * The digests of the images that the lost swarm ran, by `digestKey`, for backups that name no image. Default: none.
+   */
   digests?: Record<string, string>;
 }
 
@@ -26,7 +31,7 @@ export function restoreRequest(environment: string): RestoreRequest | undefined 
   };
 }
 
-/** Returns the environment variables for such a run. */
+/** Returns the environment variables that make a run restore backups. */
 export function restoreVariables(
   environment: string,
   { id, before, digests = {} }: RestoreRequest,

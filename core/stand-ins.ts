@@ -1,4 +1,7 @@
-/** Texts that stand for outputs of other resources while settings are read. No valid host name or address looks like one. */
+/**
+ * A stand-in is a text that replaces an output of another resource while the settings are read (config/stand-ins.ts).
+ * No valid host name or address looks like one.
+ */
 
 /** Returns a text such as `[unknown:shop]`. @param label tells it from the other stand-ins */
 export function standIn(label: string): string {

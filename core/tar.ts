@@ -8,19 +8,23 @@ export interface TarCall {
 }
 
 /**
- * Returns the call that writes an archive to standard output. There are no patterns: bsdtar matches `./dist` at any depth.
- * @param places relative to the working directory of the call
+ * Returns the call that writes an archive of these paths to standard output. The call uses no patterns, as bsdtar would
+ * match a pattern such as `./dist` at any depth.
+ * @param paths relative to the working directory of the call
  */
-export function tarCall(places: readonly string[], ...options: ('--gzip' | '--no-recursion')[]): TarCall {
+export function tarCall(paths: readonly string[], ...options: ('--gzip' | '--no-recursion')[]): TarCall {
   return {
-    // macOS would add extended attributes, which Linux refuses, and files named ._*.
+    // Without `--no-xattrs` and COPYFILE_DISABLE, macOS would add extended attributes, which Linux refuses, and files
+    // named ._*.
     args: ['-cf', '-', ...options, '--no-xattrs', '--null', '-T', '-'],
     env: { ...process.env, COPYFILE_DISABLE: '1' },
-    input: listOf(places),
+    input: listOf(paths),
   };
 }
 
-/** Ends each path with NUL. With `./`, no program takes a name for an option. */
-export function listOf(places: readonly string[]): string {
-  return places.map((place) => `./${place}\0`).join('');
+/**
+ * Returns the paths as a list for `tar --null` or `xargs -0`. Each begins with `./`, so that none looks like an option.
+ */
+export function listOf(paths: readonly string[]): string {
+  return paths.map((path) => `./${path}\0`).join('');
 }

@@ -28,7 +28,7 @@ export class TimeLimitError extends Error {
 export async function within<T>(limits: TimeLimit, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   limits.signal?.throwIfAborted();
   const controller = new AbortController();
-  const forget = whenAborted(limits.signal, (reason) => {
+  const stopListening = whenAborted(limits.signal, (reason) => {
     controller.abort(reason);
   });
   const timer = Number.isFinite(limits.seconds)
@@ -40,23 +40,23 @@ export async function within<T>(limits: TimeLimit, work: (signal: AbortSignal) =
     return await untilAborted(controller.signal, work(controller.signal));
   } finally {
     clearTimeout(timer);
-    forget();
+    stopListening();
   }
 }
 
-/** Runs several works at once, and ends like the first one that ends. The signal of the others is aborted then. */
+/** Runs several functions at once, and returns the result or error of the first that ends. Then aborts the others. */
 export async function firstToEnd<T>(
   signal: AbortSignal,
   works: readonly ((signal: AbortSignal) => Promise<T>)[],
 ): Promise<T> {
   const ended = new AbortController();
-  const forget = whenAborted(signal, (reason) => {
+  const stopListening = whenAborted(signal, (reason) => {
     ended.abort(reason);
   });
   try {
     return await Promise.race(works.map((work) => work(ended.signal)));
   } finally {
-    forget();
+    stopListening();
     ended.abort(new Error('its result is no longer needed'));
   }
 }
@@ -64,8 +64,8 @@ export async function firstToEnd<T>(
 /** Waits for the promise, or throws the signal's reason as soon as it is aborted. */
 export function untilAborted<T>(signal: AbortSignal | undefined, promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    const forget = whenAborted(signal, reject);
-    promise.then(resolve, reject).finally(forget);
+    const stopListening = whenAborted(signal, reject);
+    promise.then(resolve, reject).finally(stopListening);
   });
 }
 

@@ -35,7 +35,7 @@ export interface ParsedYaml {
   documents: Document[];
   /** The node that each alias refers to. Aliases without an anchor are missing. */
   targets: ReadonlyMap<Alias, Node>;
-  /** The cause of the errors, where it is a common slip that the parser's own messages don't name. */
+  /** The cause of the errors, if it is a common mistake that the parser's own messages don't name. */
   slip?: YamlError;
   /** Returns the line, counted from 1, of an offset in the ranges of nodes and errors. */
   lineOf: (offset: number) => number;
@@ -52,7 +52,7 @@ export function parseYaml(text: string, options: Pick<SchemaOptions, 'merge' | '
   // A carriage return alone ends a line too (YAML 1.2, 5.4), which the library overlooks.
   const normal = text.replaceAll(/\r(?!\n)/g, '\n');
   const tokens = tokensOf(normal, lineCounter);
-  // The library compares each key with all before it, and searches the whole document for each alias.
+  // The library's check for repeated keys and its lookup of aliases take quadratic time. So `Survey` does both.
   const all = [...new Composer({ ...options, uniqueKeys: false }).compose(tokens)];
   const documents = all.filter(({ contents, errors }) => errors.length > 0 || !isEmpty(contents));
   const targets = new Map<Alias, Node>();
@@ -60,6 +60,7 @@ export function parseYaml(text: string, options: Pick<SchemaOptions, 'merge' | '
   return { documents, targets, slip: slipIn(normal, documents[0]?.errors ?? [], lineOf), lineOf };
 }
 
+/** Explains syntax errors that come from a Markdown fence, a tab or a no-break space. */
 function slipIn(text: string, errors: Document['errors'], lineOf: ParsedYaml['lineOf']): YamlError | undefined {
   const [first] = errors;
   if (!first) return undefined;
@@ -77,7 +78,7 @@ function isEmpty(contents: unknown): boolean {
   return contents === null || (isScalar(contents) && contents.value === null);
 }
 
-/** The parser spends as much time on a document as on so many tokens. */
+/** A `---` or `...` counts as this many tokens, as a document costs the parser that much time. */
 const TOKENS_OF_DOCUMENT = 100;
 
 /** Splits a text into tokens, which is quick, so that a text with too many is refused before it is parsed. */
@@ -86,7 +87,8 @@ function lexemesOf(text: string): string[] {
   let [count, line] = [0, 1];
   for (const lexeme of new Lexer().lex(text)) {
     lexemes.push(lexeme);
-    // The text of a scalar follows its own mark, and has no type.
+    // Spaces don't count. Nor does the text of a scalar, which has no type: the lexer emits a token before it that
+    // counts.
     const type = CST.tokenType(lexeme);
     if (type === 'doc-start' || type === 'doc-end') count += TOKENS_OF_DOCUMENT;
     else if (type !== null && type !== 'space') count += 1;
@@ -117,7 +119,7 @@ interface Size {
 /** Visits each node once. Resolves aliases, finds repeated keys, and adds up what the aliases expand to. */
 class Survey {
   private readonly anchors = new Map<string, Node>();
-  /** Of nodes with an anchor, once they have been visited to their end. */
+  /** The expanded size of each node with an anchor, once the node has been visited to its end. */
   private readonly sizes = new Map<Node, Size>();
   private readonly total = { values: 0, characters: 0 };
   private readonly path: (string | number)[] = [];
@@ -164,9 +166,13 @@ class Survey {
     return levels;
   }
 
-  /** Returns the text of a key. @param keys those before it in the mapping; the key is added */
+  /**
+   * Returns the text of a key, and records an error if it is repeated.
+   * @param keys the earlier keys of the mapping; this key is added
+   */
   private visitKey(node: unknown, keys: Set<string>): string {
-    // A key is no value, but it may have an anchor or be an alias.
+    // A key is visited, as it may have an anchor or be an alias. It is no value, so this offsets the count of its
+    // visit.
     if (isScalar(node)) this.total.values -= 1;
     this.visit(node);
     const key = isAlias(node) ? this.targets.get(node) : node;

@@ -1,24 +1,26 @@
 /**
- * Swarm expands some values of a service as Go templates, while docker compose passes them on as they are. So the model
- * has these values escaped, except for the templates of swarm's own fields that the compose file spells out.
+ * Swarm expands some values of a service as Go templates, while docker compose passes them on as they are. So `{{` in
+ * these values is escaped when a compose file is parsed. The exception are templates of swarm's own fields, such as
+ * `{{.Node.Hostname}}`, that are written in the compose file itself.
  *
  * Example: with NAME=a{{b, the value `{{.Node.Hostname}}-${NAME}` becomes `{{.Node.Hostname}}-a{{"{{"}}b`.
  */
 
-/** An action of a template, which has no further `{{`. */
+/** Matches an action, which is Go's word for `{{…}}`, with no further `{{` inside. */
 const ACTION = /\{\{(?!\{)(?:(?!\{\{|\}\}).)*\}\}/gs;
 
-/** Source: swarmkit, template/context.go. */
-const OWN_FIELD = /(?<![\w)])\.(?:Service\.(?:ID|Name|Labels)|Node\.(?:ID|Hostname|Platform)|Task\.(?:ID|Name|Slot))\b/;
+/** Matches the fields that swarm fills in. Source: swarmkit, template/context.go. */
+const SWARM_FIELD =
+  /(?<![\w)])\.(?:Service\.(?:ID|Name|Labels)|Node\.(?:ID|Hostname|Platform)|Task\.(?:ID|Name|Slot))\b/;
 
-/** The rest of a block such as `{{if eq .Task.Slot "1"}}`. */
-const BLOCK_PART = /^\{\{-?\s*(?:else|end)\s*-?\}\}$/;
+/** Matches the `{{else}}` and `{{end}}` of a block such as `{{if eq .Task.Slot "1"}}`. */
+const ELSE_OR_END = /^\{\{-?\s*(?:else|end)\s*-?\}\}$/;
 
 /** Lists the actions in a text that are meant for swarm, such as `{{.Task.Slot}}`. */
 export function swarmActions(text: string): string[] {
   const actions = text.match(ACTION) ?? [];
-  if (!actions.some((action) => OWN_FIELD.test(action))) return [];
-  return actions.filter((action) => OWN_FIELD.test(action) || BLOCK_PART.test(action));
+  if (!actions.some((action) => SWARM_FIELD.test(action))) return [];
+  return actions.filter((action) => SWARM_FIELD.test(action) || ELSE_OR_END.test(action));
 }
 
 /** Returns a template that expands to the text. @param actions that stay as they are. Default: none */
