@@ -5,8 +5,8 @@ import type { ComposeProblem } from './yaml/source';
 
 /**
  * Sets `bases` of each build: the other builds whose images its Dockerfile uses. A built image has the name in the
- * service's `image`, or else `<stack>-<service>` as in docker compose. If several services match, the same stack takes
- * precedence.
+ * service's `image`, or else `<stack>-<service>` as in docker compose. So with `FROM shop-base`, the build of
+ * `shop_base` is a base. If several services build that image, those of the same stack take precedence.
  * @param imagesIn lists the images that the Dockerfile of a build names
  */
 export function withBases<Build extends StackBuild>(
@@ -15,19 +15,19 @@ export function withBases<Build extends StackBuild>(
 ): { builds: Build[]; problems: ComposeProblem[] } {
   const problems: ComposeProblem[] = [];
   const linked = new Map<Build, Build>();
-  const link = (build: Build, children: readonly Build[]): Build => {
+  const link = (build: Build, waitingBuilds: readonly Build[]): Build => {
     const known = linked.get(build);
     if (known) return known;
-    const chain = [...children, build];
-    const bases = imagesIn(build).flatMap((image): [string, Build][] => {
+    const chain = [...waitingBuilds, build];
+    const bases: [string, Build][] = [];
+    for (const image of imagesIn(build)) {
       const makers = makersOf(image, build, builds);
       const [base] = makers;
-      if (!base) return [];
+      if (!base) continue;
       const problem = problemWith(image, makers, chain);
-      if (problem === undefined) return [[image, link(base, chain)]];
-      problems.push(build.at.problem(problem));
-      return [];
-    });
+      if (problem === undefined) bases.push([image, link(base, chain)]);
+      else problems.push(build.at.problem(problem));
+    }
     const result = bases.length === 0 ? build : { ...build, bases: Object.fromEntries(bases) };
     linked.set(build, result);
     return result;
@@ -35,6 +35,7 @@ export function withBases<Build extends StackBuild>(
   return { builds: builds.map((build) => link(build, [])), problems };
 }
 
+/** Lists the builds that produce an image which the Dockerfile of `user` names. */
 function makersOf<Build extends StackBuild>(image: string, user: Build, builds: readonly Build[]): Build[] {
   const makes = (build: Build): boolean =>
     normalImage(build.image || `${build.stack}-${build.service}`.toLowerCase()) === normalImage(image);
@@ -44,7 +45,10 @@ function makersOf<Build extends StackBuild>(image: string, user: Build, builds: 
   return inStack.length > 0 ? inStack : makers;
 }
 
-/** @param chain the builds that wait for the image */
+/**
+ * Returns a problem if the image has several different builds, or if the builds form a cycle.
+ * @param chain the builds that wait for the image
+ */
 function problemWith(image: string, makers: readonly StackBuild[], chain: readonly StackBuild[]): string | undefined {
   const names = makers.map(({ stack, service }) => `${stack}_${service}`).join(' and ');
   if (new Set(makers.map(buildKey)).size > 1)

@@ -1,4 +1,8 @@
-/** Reads the `env_file` of services, with the rules of docker compose, or on request with those of `docker stack deploy`. */
+/**
+ * Reads the `env_file` of services, with the rules of docker compose, or on request (`raw`) with those of
+ * `docker stack deploy`. For each variable, it also records which files and other variables the value comes from, so
+ * that the value counts as secret or unknown if one of those is.
+ */
 import { grouped, isRecord, ownValue } from '../records';
 import { asTemplate } from '../text/templates';
 import { parseWithBareNames } from './load/dotenv';
@@ -26,10 +30,12 @@ interface EnvFileReference {
 export function envFileReferences(service: Cursor): EnvFileReference[] {
   const files = service.at('env_file');
   if (!files.present) return [];
-  if (isRecord(files.value)) files.report('must be a path, or a list');
-  return isRecord(files.value)
-    ? []
-    : present((Array.isArray(files.value) ? files.items() : [files]).map(readReference));
+  if (isRecord(files.value)) {
+    files.report('must be a path, or a list');
+    return [];
+  }
+  const entries = Array.isArray(files.value) ? files.items() : [files];
+  return present(entries.map(readReference));
 }
 
 function readReference(at: Cursor): EnvFileReference | undefined {
@@ -54,8 +60,8 @@ export function withEnvFiles(layer: Layer, reading: Reading): Layer {
   const trees = services.records().flatMap(([name, service]): [string, Tree][] => {
     const variables = readVariables(service, reading);
     if (variables.length === 0) return [];
-    const own = ownNames(service.at('environment'));
-    for (const { name: key, names, scope } of variables.filter((variable) => !own.has(variable.name)))
+    const overridden = namesInEnvironment(service.at('environment'));
+    for (const { name: key, names, scope } of variables.filter((variable) => !overridden.has(variable.name)))
       source.use([...service.path, 'environment', key], names, undefined, scope);
     const entries = variables.map((variable): [string, Tree] => [variable.name, variable.tree]);
     return [[name, treeOf(service, { environment: treeOf(service, entries) })]];
@@ -64,7 +70,7 @@ export function withEnvFiles(layer: Layer, reading: Reading): Layer {
 }
 
 /** Returns the names of variables in the service's `environment`. */
-function ownNames(environment: Cursor): ReadonlySet<string> {
+function namesInEnvironment(environment: Cursor): ReadonlySet<string> {
   const { value } = environment;
   if (isRecord(value)) return new Set(Object.keys(value));
   const pairs = Array.isArray(value) ? environment.items().map((item) => item.text() ?? '') : [];
@@ -84,16 +90,24 @@ interface EnvVariable {
 /** A line of an env file: a variable, with the names of the variables in its value, or what is wrong with it. */
 type ReadLine = { line: number } & ({ name: string; value: string; names: string[] } | { problem: string });
 
-/** Reads the env files of a service. */
+/** Reads the env files of a service. A later value of a variable replaces an earlier one. */
 function readVariables(service: Cursor, reading: Reading): EnvVariable[] {
   const earlier = new Map<string, EnvVariable>();
   for (const reference of envFileReferences(service)) {
     const { at, path, required, raw } = reference;
-    const [file, read, { scope }] = [envFileName(path), reading.envFile(path), at];
-    if (!read) at.source.use(at.path, [file, ANY_FILE.envFiles]);
-    else if ('failure' in read && (required || read.kind !== 'missing'))
-      at.report(`${path}: ${read.failure}`, read.kind === 'missing' ? 'missing-env-file' : undefined);
-    if (!read || 'failure' in read) continue;
+    const file = envFileName(path);
+    const read = reading.envFile(path);
+    const { scope } = at;
+    if (!read) {
+      // The file's content is unknown in this preview.
+      at.source.use(at.path, [file, ANY_FILE.envFiles]);
+      continue;
+    }
+    if ('failure' in read) {
+      const isMissing = read.kind === 'missing';
+      if (required || !isMissing) at.report(`${path}: ${read.failure}`, isMissing ? 'missing-env-file' : undefined);
+      continue;
+    }
     const lines =
       raw || scope.envFileFormat === 'raw'
         ? rawLines(reference, read.text, reading)
@@ -116,37 +130,46 @@ function reportLines(at: Cursor, path: string, lines: readonly ReadLine[]): void
 
 const AS_RAW = 'or, to take all after = as it is, list the file with format: raw';
 
-/** A value may use the stack's variables, which take precedence, and the values of earlier lines and files. */
+/**
+ * Reads a file as docker compose does. A value may use the stack's variables, which take precedence, and the values of
+ * earlier lines and files. A name alone takes the stack's variable of that name, and is left out if there is none.
+ */
 function composeLines(
   at: Cursor,
   text: string,
   reading: Reading,
   earlier: ReadonlyMap<string, EnvVariable>,
 ): ReadLine[] {
-  const { variables: own, origins } = at.scope;
+  const { variables: stackVariables, origins } = at.scope;
   const variables: Record<string, string> = Object.create(null) as Record<string, string>;
-  const from = new Map([...earlier].map(([name, { names }]) => [name, names]));
+  const dependenciesOf = new Map([...earlier].map(([name, { names }]) => [name, names]));
   for (const { name, value } of earlier.values()) variables[name] = value;
-  Object.assign(variables, own);
+  Object.assign(variables, stackVariables);
   return reading.variablesIn(at, text, parseWithBareNames).flatMap((entry): ReadLine[] => {
     if ('problem' in entry) return [entry];
     const { line, name, template, isBare } = entry;
-    if (isBare) return Object.hasOwn(own, name) ? [{ line, name, value: own[name] ?? '', names: [name] }] : [];
+    if (isBare)
+      return Object.hasOwn(stackVariables, name)
+        ? [{ line, name, value: stackVariables[name] ?? '', names: [name] }]
+        : [];
     const { text: value, errors, names: used } = interpolate(template, variables);
     if (errors.length > 0) return [{ line, problem: `${NO_VALUE}; ${AS_RAW}` }];
-    const names = [...new Set(used.flatMap((other) => [other, ...(origins.get(other) ?? from.get(other) ?? [])]))];
+    const names = [
+      ...new Set(used.flatMap((other) => [other, ...(origins.get(other) ?? dependenciesOf.get(other) ?? [])])),
+    ];
     reading.budget.spend(at, names.length, value.length);
-    if (!Object.hasOwn(own, name)) variables[name] = value;
-    from.set(name, names);
+    if (!Object.hasOwn(stackVariables, name)) variables[name] = value;
+    dependenciesOf.set(name, names);
     return [{ line, name, value, names }];
   });
 }
 
+/** Reads a file as docker stack deploy does: values are literal. A name alone needs a variable of the stack. */
 function rawLines({ at, path }: EnvFileReference, text: string, reading: Reading): ReadLine[] {
-  const joined = text.split('\n').findIndex((line) => /\r[^\r]/.test(line));
-  if (joined !== -1)
+  const lineWithReturn = text.split('\n').findIndex((line) => /\r[^\r]/.test(line));
+  if (lineWithReturn !== -1)
     at.warn(
-      `${path}:${joined + 1}: a carriage return alone doesn’t end a line, so the text after it isn’t read as a variable; ` +
+      `${path}:${lineWithReturn + 1}: a carriage return alone doesn’t end a line, so the text after it isn’t read as a variable; ` +
         'save the file with LF or CRLF line endings',
     );
   return reading.variablesIn(at, text, parseEnvFile).map(({ line, ...entry }): ReadLine => {

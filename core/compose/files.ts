@@ -1,3 +1,4 @@
+/** Finds and reads the compose files of a stack on this computer, and resolves the paths that they name. */
 import * as path from 'node:path';
 import type { Read } from '../read-text';
 import { isRecord } from '../records';
@@ -19,18 +20,18 @@ interface Loaded {
 
 /**
  * Reads the compose files of a stack.
- * @param places paths of compose files, or of folders that contain one; later ones take precedence
+ * @param paths paths of compose files, or of folders that contain one; later ones take precedence
  * @returns the files, and in `passedOver` other compose files in the same folders with different content, which are
  * ignored
  */
 export function loadComposeFiles(
-  places: string | readonly string[],
+  paths: string | readonly string[],
   readText: (file: string) => Read,
 ): { files: ComposeFiles; passedOver?: string[] } | { failure: string } {
   const texts: { text: string; file: string }[] = [];
   const passedOver: string[] = [];
-  for (const place of [places].flat()) {
-    const loaded = loadOne(place, readText);
+  for (const fileOrFolder of [paths].flat()) {
+    const loaded = loadOne(fileOrFolder, readText);
     if ('failure' in loaded) return loaded;
     texts.push({ text: loaded.text, file: loaded.file });
     passedOver.push(...(loaded.passedOver ?? []));
@@ -40,23 +41,23 @@ export function loadComposeFiles(
   return { files: { ...lowest, layers }, ...(passedOver.length > 0 && { passedOver }) };
 }
 
-function loadOne(place: string, readText: (file: string) => Read): Loaded | { failure: string } {
-  const read = readText(place);
-  if ('text' in read) return { text: read.text, file: place };
-  if (read.kind !== 'folder') return { failure: `${place}: ${read.failure}` };
-  const candidates = NAMES.map((name) => path.join(place, name));
+function loadOne(fileOrFolder: string, readText: (file: string) => Read): Loaded | { failure: string } {
+  const read = readText(fileOrFolder);
+  if ('text' in read) return { text: read.text, file: fileOrFolder };
+  if (read.kind !== 'folder') return { failure: `${fileOrFolder}: ${read.failure}` };
+  const candidates = NAMES.map((name) => path.join(fileOrFolder, name));
   for (const [index, file] of candidates.entries()) {
-    const inside = readText(file);
-    if ('text' in inside) {
+    const content = readText(file);
+    if ('text' in content) {
       const passedOver = candidates.slice(index + 1).filter((other) => {
-        const beside = readText(other);
-        return 'text' in beside && beside.text !== inside.text;
+        const otherContent = readText(other);
+        return 'text' in otherContent && otherContent.text !== content.text;
       });
-      return { text: inside.text, file, passedOver };
+      return { text: content.text, file, passedOver };
     }
-    if (inside.kind !== 'missing') return { failure: `${file}: ${inside.failure}` };
+    if (content.kind !== 'missing') return { failure: `${file}: ${content.failure}` };
   }
-  return { failure: `${place}: the folder contains none of ${NAMES.join(', ')}` };
+  return { failure: `${fileOrFolder}: the folder contains none of ${NAMES.join(', ')}` };
 }
 
 /** Parses the compose files of a stack, and reads the files that they refer to. */
@@ -71,21 +72,26 @@ export function parseWithFiles(compose: ComposeFile, readText: (file: string) =>
 export function areEnvFilesUnknown({ root }: ParsedCompose): boolean {
   const services = root.at('services');
   const entries = isRecord(services.value) ? services.entries() : [];
-  const places = [services, ...entries.map(([, service]) => service.at('env_file'))];
-  return places.some(({ source, path: place }) => source.dependsOnUnknown(place));
+  const cursors = [services, ...entries.map(([, service]) => service.at('env_file'))];
+  return cursors.some((at) => at.source.dependsOnUnknown(at.path));
 }
 
-/** Returns true if mounted files may be added, because the source of a mount depends on a value that is still unknown. */
+/**
+ * Returns true if mounted files may be added, because the source of a mount depends on a value that is still unknown.
+ */
 export function areMountsUnknown({ root: { source } }: Pick<ParsedCompose, 'root'>): boolean {
-  return source.uses.some(({ path: [section, , key, , part], names, written = '' }) => {
-    const isSource = section === 'services' && key === 'volumes' && ['source', undefined].includes(part?.toString());
-    return isSource && /^[.$]/.test(written) && names.some((name) => source.unknown.has(name));
+  return source.uses.some(({ path: [section, , key, , mountKey], names, written = '' }) => {
+    // The value is a whole mount in the short syntax, or the `source` of one in the long syntax.
+    const isSource =
+      section === 'services' && key === 'volumes' && ['source', undefined].includes(mountKey?.toString());
+    const mayBeRelativePath = /^[.$]/.test(written);
+    return isSource && mayBeRelativePath && names.some((name) => source.unknown.has(name));
   });
 }
 
 /** Converts paths from the program's folder to paths from the folder of the first compose file. */
-export function fromCompose(file: string, places: string | readonly string[] | undefined): string[] | undefined {
-  return places === undefined ? undefined : [places].flat().map((place) => path.relative(path.dirname(file), place));
+export function fromCompose(file: string, paths: string | readonly string[] | undefined): string[] | undefined {
+  return paths === undefined ? undefined : [paths].flat().map((target) => path.relative(path.dirname(file), target));
 }
 
 /** Resolves a path in a compose file: relative to the folder of the first compose file, as docker does. */

@@ -1,29 +1,35 @@
-/** Finds the parts of a stack's model that depend on a variable. */
+/**
+ * Finds the values of a stack's model (the parsed compose file, see model.ts) that depend on a variable. Callers use
+ * this to treat those values as secret, or as unknown in a preview.
+ *
+ * Most values have the same path in the file and in the model. This file has the exceptions: with `scale: ${COUNT}` in
+ * the service `web`, it is `services.web.deploy.replicas` that depends on COUNT.
+ */
 import { OLDER_KEYS } from './support/deploy';
 import { PathSet, startsWith } from './yaml/paths';
 import type { Path, VariableUse } from './yaml/source';
 
 /** A path in a model; empty for all of it. Lists count as one value, because they are sorted. */
-export type ModelPlace = string[];
+export type ModelPath = string[];
 
 /**
  * Returns the paths in a model whose values depend on the given variables. A value that determines other keys, such as
  * a service's mode, results in a shorter path that includes them.
  */
-export function dependentPaths(uses: readonly VariableUse[], names: ReadonlySet<string>): ModelPlace[] {
+export function dependentPaths(uses: readonly VariableUse[], names: ReadonlySet<string>): ModelPath[] {
   return outermost(uses.filter((use) => use.names.some((name) => names.has(name))).flatMap(placesOf));
 }
 
-/** Removes duplicates, and places that are inside others. */
-export function outermost(places: readonly ModelPlace[]): ModelPlace[] {
-  const distinct = [...new Map(places.map((place) => [JSON.stringify(place), place])).values()];
+/** Removes duplicates, and paths that are inside other paths of the list. */
+export function outermost(paths: readonly ModelPath[]): ModelPath[] {
+  const distinct = [...new Map(paths.map((path) => [JSON.stringify(path), path])).values()];
   const all = new PathSet();
-  for (const place of distinct) all.add(place);
-  return distinct.filter((place) => place.length === 0 || !all.hasStartOf(place.slice(0, -1)));
+  for (const path of distinct) all.add(path);
+  return distinct.filter((path) => path.length === 0 || !all.hasStartOf(path.slice(0, -1)));
 }
 
 /** Returns the paths in a model that one value of a compose file ends up in. */
-export function placesOf({ path, written }: VariableUse): ModelPlace[] {
+export function placesOf({ path, written }: VariableUse): ModelPath[] {
   const [section, name, key, ...inside] = path;
   if (section === undefined || (section === 'services' && name === undefined)) return [[]];
   if (section !== 'services') return [ofObject(path)];
@@ -40,22 +46,22 @@ export function placesOf({ path, written }: VariableUse): ModelPlace[] {
       [...service, 'platform'],
       [...service, 'deploy', 'placement', 'constraints'],
     ];
-  // These aren't part of the model.
+  // These aren't in the model.
   if (key === 'build' || key === 'profiles') return [];
   return [[...service, ...ofService([key, ...inside], written)]];
 }
 
 /** Returns the path for a value of a network, volume, config or secret. */
-function ofObject(path: Path): ModelPlace {
-  const place = keysOf(path);
-  const [section = '', name, key] = place;
+function ofObject(path: Path): ModelPath {
+  const keys = keysOf(path);
+  const [section = '', name, key] = keys;
   if (name === undefined) return [section];
   // `external` determines which other keys are used.
   if (key === 'external') return [section, name];
-  return key === 'ipam' ? [section, name, key] : place;
+  return key === 'ipam' ? [section, name, key] : keys;
 }
 
-/** Keys whose values end up under another key of the model, or affect all keys beside them. */
+/** Keys of a service whose values end up under another key of the model, or affect all keys beside them. */
 const ELSEWHERE: readonly { from: readonly string[]; to: readonly string[] }[] = [
   ...OLDER_KEYS.map(({ older, inDeploy }) => ({ from: [older], to: ['deploy', ...inDeploy] })),
   { from: ['container_name'], to: ['networks'] },
@@ -70,14 +76,19 @@ const ELSEWHERE: readonly { from: readonly string[]; to: readonly string[] }[] =
   { from: ['env_file'], to: ['environment'] },
 ];
 
-function ofService(path: Path, written = ''): ModelPlace {
-  const place = keysOf(path);
-  const elsewhere = ELSEWHERE.find(({ from }) => startsWith(place, from));
+/**
+ * Returns the model's path for a value of a service. Both paths start inside the service. An entry of a list stands for
+ * the whole list, unless it is a pair with a literal key: `DB=${DB}` under `environment` gives `environment.DB`.
+ * @param written the value before its variables were replaced
+ */
+function ofService(path: Path, written = ''): ModelPath {
+  const keys = keysOf(path);
+  const elsewhere = ELSEWHERE.find(({ from }) => startsWith(keys, from));
   if (elsewhere) return [...elsewhere.to];
-  if (place[0] === 'depends_on') return place.slice(0, 2);
-  const isPair = PAIRS.includes(place.join('.')) && path.length === place.length + 1;
+  if (keys[0] === 'depends_on') return keys.slice(0, 2);
+  const isPair = PAIRS.includes(keys.join('.')) && path.length === keys.length + 1;
   const [, key] = isPair ? (/^([^$=]+)(?:=|$)/.exec(written) ?? []) : [];
-  return key === undefined ? place : [...place, key];
+  return key === undefined ? keys : [...keys, key];
 }
 
 /** Keys that can also be written as a list of `KEY=value`. */
@@ -85,6 +96,6 @@ const PAIRS = ['environment', 'labels', 'sysctls', 'deploy.labels', 'logging.opt
 
 /** Returns the path up to the first list. */
 function keysOf(path: Path): string[] {
-  const index = path.findIndex((part) => typeof part === 'number');
+  const index = path.findIndex((key) => typeof key === 'number');
   return path.slice(0, index === -1 ? undefined : index).map(String);
 }

@@ -1,3 +1,5 @@
+/** Checks and normalizes image references, such as `registry.lab:5000/swarm/httpd:1`. */
+
 // The grammar of an image reference (distribution/reference, regexp.go).
 const DOMAIN_PART = '(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])';
 const DOMAIN = `(?:${DOMAIN_PART}(?:\\.${DOMAIN_PART})*|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?`;
@@ -51,8 +53,8 @@ export function withDigest(image: string, digest: string): string {
 }
 
 /**
- * Returns an image's platforms in the form that nodes use. For ARM without the architecture, because nodes add the
- * variant.
+ * Converts an image's platforms to those of a service's placement. The architecture `arm` is left out: nodes report it
+ * with a variant, such as `armv7l`, so it would match none of them.
  */
 export function platformsOf(platforms: readonly { architecture: string; os: string }[]): ResolvedImage['platforms'] {
   return platforms.map(({ architecture, os }) => ({

@@ -5,21 +5,21 @@ import type { Path } from './yaml/source';
 
 const SUBPATH_SINCE: EngineRelease = [26, 1];
 
-/** The keys, each with the first release that supports it. `part` names an option inside the key. */
+/** The keys, each with the first release that supports it. With `option`, only that option of the key is new. */
 const NEWER: readonly {
   key: string;
-  part?: string;
+  option?: string;
   since: EngineRelease;
   isUsed: (service: ServiceModel) => unknown;
 }[] = [
   { key: 'oom_score_adj', since: [27, 0], isUsed: ({ oom_score_adj }) => oom_score_adj },
   {
     key: 'volumes',
-    part: 'subpath',
+    option: 'subpath',
     since: SUBPATH_SINCE,
     isUsed: ({ volumes }) => volumes.some(({ volume }) => volume?.subpath),
   },
-  { key: 'tmpfs', part: 'exec', since: [27, 0], isUsed: ({ volumes }) => volumes.some(({ tmpfs }) => tmpfs?.exec) },
+  { key: 'tmpfs', option: 'exec', since: [27, 0], isUsed: ({ volumes }) => volumes.some(({ tmpfs }) => tmpfs?.exec) },
   {
     key: 'security_opt',
     since: [25, 0],
@@ -44,19 +44,21 @@ export function keysIgnoredBy(version: string, { services }: StackModel): Ignore
   return Object.entries(services).flatMap(([name, service]) =>
     ignored
       .filter(({ isUsed }) => isUsed(service))
-      .map(({ key, part = 'the key', since }) => ({
+      .map(({ key, option = 'the key', since }) => ({
         path: ['services', name, key],
-        message: `Docker ${version} ignores ${part}, which needs ${since.join('.')} or later`,
+        message: `Docker ${version} ignores ${option}, which needs ${since.join('.')} or later`,
       })),
   );
 }
 
-/** True unless an engine is known to mount the whole volume in place of a subpath. */
+/**
+ * False for an engine before 26.1, which mounts the whole volume instead of a subpath. True if the version is unknown.
+ */
 export function supportsSubpath(version = ''): boolean {
   return !isOlder(version, SUBPATH_SINCE);
 }
 
-/** Returns false if the version is unknown. */
+/** True if a version is before `since`. False if it is unknown, or is only the same major number, such as `26`. */
 function isOlder(version: string, since: EngineRelease): boolean {
   const release = releaseOf(version);
   return release !== undefined && isBefore([release.major, release.minor ?? since[1]], since);

@@ -29,17 +29,17 @@ export function wavesOf(services: Services): string[][] {
 
 /** Returns a dependency cycle, with the first service repeated at the end; undefined if there is none. */
 export function findCycle(services: Services): string[] | undefined {
-  const placed = new Set(wavesOf(services).flat());
-  const stuck = Object.keys(services).filter((name) => !placed.has(name));
-  const way = new Set<string>();
+  const inWaves = new Set(wavesOf(services).flat());
+  const stuck = Object.keys(services).filter((name) => !inWaves.has(name));
+  const visited = new Set<string>();
   // Each service in `stuck` depends on another one in it, so the path must return to a service that it has visited.
   for (
     let name = stuck.sort()[0];
     name !== undefined;
-    name = needsOf(services, name).find((need) => !placed.has(need))
+    name = needsOf(services, name).find((need) => !inWaves.has(need))
   ) {
-    if (way.has(name)) return [...way, name].slice([...way].indexOf(name));
-    way.add(name);
+    if (visited.has(name)) return [...visited, name].slice([...visited].indexOf(name));
+    visited.add(name);
   }
   return undefined;
 }

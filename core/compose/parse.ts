@@ -1,3 +1,8 @@
+/**
+ * The entry to the compose parser: turns the compose files of a stack into its model (model.ts), or into a list of
+ * problems with their lines. It loads and merges the files, reads the model, checks it, and replaces the mounts of
+ * local files. In a preview, some inputs may be unknown; values that depend on them aren't checked.
+ */
 import { expansionProblem } from '../input-limits';
 import { mapValues } from '../records';
 import type { EnvFileFormat } from '../settings/values';
@@ -56,16 +61,16 @@ export interface ComposeFile extends ComposeText, Partial<Referenced> {
   /** Paths of values that the caller inserted into the text, with a name for each. Default none. */
   given?: readonly { name: string; path: Path }[];
   /**
-   * Names of variables, of `given` values, of overrides (`overrideName`) and of files (`envFileName`, `ANY_FILE`) that are
-   * still unknown in this preview. Placeholders for them are ignored. Default none.
+   * Names of variables, of `given` values, of overrides (`overrideName`) and of files (`envFileName`, `ANY_FILE`) that
+   * are still unknown in this preview. Placeholders for them are ignored. Default none.
    */
   unknown?: readonly string[];
 }
 
-/** The secret values of `.env` files are masked in the problems and warnings. */
+/** The result besides the model. The secret values of `.env` files are masked in its problems and warnings. */
 interface Parsed extends Hidden {
   warnings: ComposeProblem[];
-  /** The content of the files, for callers that report problems at a place in it. */
+  /** The content of the files, for callers that report problems at a line of it. */
   root: Cursor;
   /** The files that the compose files refer to. */
   referenced: Referenced;
@@ -92,9 +97,14 @@ export function parseCompose(compose: ComposeFile, reader?: FileReader): ParsedC
   const reading = new Reading(compose.file, new Set(compose.unknown), reader ?? compose);
   const { root, profiles, ...loaded } = load(compose, reading);
   root.support(TOP_KEYS);
-  const written = withSchedules(readModel(root), compose.overrides ?? {}, root.at('services'));
-  if (profiles) checkStack(root, written, profiles, compose, reading);
-  const { model = written, excess = loaded.excess } = replaceMounts(written, root, compose, reading);
+  const declaredModel = withSchedules(readModel(root), compose.overrides ?? {}, root.at('services'));
+  if (profiles) checkStack(root, declaredModel, profiles, compose, reading);
+  const { model = declaredModel, limitProblem = loaded.limitProblem } = replaceMounts(
+    declaredModel,
+    root,
+    compose,
+    reading,
+  );
   const { isUnknown, referenced, sources } = reading;
   const hidden = { hiddenValues: hiddenValuesOf(root), readable: readableOf(compose.stack, model) };
   const parsed: Parsed = {
@@ -106,38 +116,46 @@ export function parseCompose(compose: ComposeFile, reader?: FileReader): ParsedC
     isUnknown,
     dependents: (names) => dependentPaths(root.source.uses, new Set(names)),
   };
-  // Parts of an unknown stack are missing, so its problems may be false alarms.
-  const problems = excess ? [excess] : joinRepeated(isUnknown ? [] : sources.flatMap((source) => source.problems));
+  // An unknown stack is incomplete, so its problems may be false alarms, and are dropped.
+  const reported = isUnknown ? [] : sources.flatMap((source) => source.problems);
+  const problems = limitProblem ? [limitProblem] : joinRepeated(reported);
   return problems.length > 0
     ? { problems: withHidden(problems, [hidden]), ...parsed }
     : { model, problems: [], ...parsed };
 }
 
-/** Returns the content of the stack. It is empty and has no `profiles` if the stack can't be read as a whole. */
-function load(compose: ComposeFile, reading: Reading): { root: Cursor; profiles?: Profiles; excess?: ComposeProblem } {
+/**
+ * Returns the merged content of the stack. If the stack can't be read as a whole, the content is empty and `profiles`
+ * is absent. `limitProblem` is set if the stack exceeds a size limit.
+ */
+function load(
+  compose: ComposeFile,
+  reading: Reading,
+): { root: Cursor; profiles?: Profiles; limitProblem?: ComposeProblem } {
   const empty = new Source(compose.file, { variables: {}, origins: new Map(), folder: '' }, reading.unknown);
   try {
     const stack = loadStack(compose, reading);
     if (stack) return { root: new Cursor(stack.source, [], stack.value), profiles: stack.profiles };
+    // The empty path stands for the whole stack, which depends on the unknown inputs.
     if (reading.isUnknown) empty.use([], [...reading.unknown]);
     return { root: new Cursor(empty, [], null) };
   } catch (error) {
     if (!(error instanceof LimitError)) throw error;
-    return { root: new Cursor(empty, [], null), excess: error.problem };
+    return { root: new Cursor(empty, [], null), limitProblem: error.problem };
   }
 }
 
 function replaceMounts(
-  written: StackModel,
+  declaredModel: StackModel,
   root: Cursor,
   { mounts = {} }: ComposeFile,
   reading: Reading,
-): { model?: StackModel; excess?: ComposeProblem } {
+): { model?: StackModel; limitProblem?: ComposeProblem } {
   try {
-    return { model: withMounts(written, root.at('services'), mounts, reading) };
+    return { model: withMounts(declaredModel, root.at('services'), mounts, reading) };
   } catch (error) {
     if (!(error instanceof LimitError)) throw error;
-    return { excess: error.problem };
+    return { limitProblem: error.problem };
   }
 }
 
@@ -151,7 +169,10 @@ function checkStack(root: Cursor, model: StackModel, profiles: Profiles, compose
   if (compose.stack !== undefined) checkNameLengths(services, compose.stack);
 }
 
-/** A key of `environment` without a value gets that of a variable, which hasn't been counted while the files were read. */
+/**
+ * Checks the total size of the services' `environment` against the size limit. A key without a value gets the value of
+ * a variable, which wasn't counted while the files were read.
+ */
 function checkEnvironments(services: Cursor, model: StackModel): void {
   const values = Object.values(model.services).flatMap(({ environment }) => Object.values(environment));
   const problem = expansionProblem({ values: 0, characters: values.reduce((sum, { length }) => sum + length, 0) });

@@ -37,7 +37,7 @@ export interface BuildPlan {
 /**
  * Plans one image for all services with the same build settings, unless their names differ. As with docker compose,
  * `image` sets the name; the default is `<stack>-<service>` of the first service.
- * @param registry registry for images whose name contains none. Default: nothing is pushed, so `image` names nothing
+ * @param registry registry for images whose name contains none. Default: nothing is pushed, and `image` is ignored
  */
 export function planBuilds(builds: readonly StackBuild[], registry?: string): BuildPlan {
   const plan: BuildPlan = { images: [], runs: {}, problems: [] };
@@ -56,9 +56,9 @@ export function planBuilds(builds: readonly StackBuild[], registry?: string): Bu
 /** Returns the same text for services whose builds give the same image. */
 export function buildKey(service: StackBuild): string {
   const { stack, build, bases = {} } = service;
-  // The same names stand for other secrets in another stack.
-  const parts = [settingsOf(service), build.secrets && stack, Object.values(bases).map(buildKey)];
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
+  // A build with secrets includes its stack, as the same names stand for other secrets in another stack.
+  const identity = [settingsOf(service), build.secrets && stack, Object.values(bases).map(buildKey)];
+  return createHash('sha256').update(JSON.stringify(identity)).digest('hex');
 }
 
 /** Returns the build settings of a service, with a context that is relative to the working directory. */
@@ -66,7 +66,11 @@ export function settingsOf({ file, build }: StackBuild): BuildModel {
   return { ...build, context: fromCompose(file, build.context) };
 }
 
-/** @param keys the {@link buildKey} of each planned image */
+/**
+ * Returns the planned image that a service can share, or adds a new one. Returns undefined if its name has a problem,
+ * which is added to the plan.
+ * @param keys the {@link buildKey} of each planned image
+ */
 function findOrAdd(
   plan: BuildPlan,
   build: StackBuild,
@@ -85,15 +89,15 @@ function findOrAdd(
   const isSameBuild = (other: PlannedImage): boolean => keys.get(other) === keys.get(wanted);
   const isSameName = (other: PlannedImage): boolean =>
     other.repository === wanted.repository && other.tag === wanted.tag;
-  const found = plan.images.find((other) => isSameBuild(other) && (image === '' || isSameName(other)));
-  if (found) return found;
+  const shared = plan.images.find((other) => isSameBuild(other) && (image === '' || isSameName(other)));
+  if (shared) return shared;
   const problem = nameProblem(build, wanted, plan.images.find(isSameName));
   if (problem) plan.problems.push(problem);
   else plan.images.push(wanted);
   return problem ? undefined : wanted;
 }
 
-/** Names of services may have capitals, and separators in a row. */
+/** Turns `<stack>-<service>` into a valid image name, which has no capitals, and no separators in a row. */
 function validName(name: string): string {
   return name.toLowerCase().replaceAll(/[._-]{2,}/g, '-');
 }
@@ -109,6 +113,10 @@ function fromCompose(file: string, context: string): string {
   return path.join(path.isAbsolute(context) ? '' : path.dirname(file), context, '.').replace(/(?<=.)\/$/, '');
 }
 
+/**
+ * Refuses an image name with a digest, an invalid name, and a name with a tag that another build has already.
+ * @param other a planned image with the same repository and tag, but other build settings
+ */
 function nameProblem(
   { at, image }: StackBuild,
   { repository, tag = 'tag' }: PlannedImage,

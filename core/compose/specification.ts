@@ -1,4 +1,8 @@
-/** Types of a compose file for programs, derived from the tables by which files are checked. Refused keys are left out. */
+/**
+ * The TypeScript types for a program that passes a compose file as an object. They are derived from the tables in
+ * support/, by which files are checked: the entry `replicas: honoured<number>()` becomes `replicas?: number`. Keys that
+ * the tables refuse have no type, and are left out.
+ */
 import type { INCLUDE_KEYS, TOP_KEYS } from './support';
 import type { BUILD_KEYS, BUILD_SECRET_KEYS } from './support/build';
 import type {
@@ -50,6 +54,7 @@ export type Bytes = number | string;
 /** Extension keys, which every mapping may have. */
 type Free = Partial<Record<`x-${string}`, unknown>>;
 
+/** The type of each key of a table that has one. */
 type Values<Table> = {
   [Key in keyof Table as 'value' extends keyof Table[Key] ? Key : never]: Exclude<
     Table[Key]['value' & keyof Table[Key]],
@@ -57,7 +62,7 @@ type Values<Table> = {
   >;
 };
 
-/** The mapping that a table describes. */
+/** The mapping that a table describes. Its keys are optional, except those in `Needed`. */
 type Keys<Table, Needed extends keyof Values<Table> = never> = Partial<Omit<Values<Table>, Needed>> &
   Pick<Values<Table>, Needed>;
 

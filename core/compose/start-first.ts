@@ -7,7 +7,11 @@ import type { ServiceModel, StackModel, UpdateModel } from './model';
 import { isUserDefined, networkName } from './swarm-spec';
 import { mountsOf } from './swarm-spec/mounts';
 
-/** @param served names of the services behind a site */
+/**
+ * Makes `start-first` the default order of updates and rollbacks for the services that have clients: those behind a
+ * site, or with a port in the routing mesh. Leaves out jobs, and services with a {@link reasonToStopFirst}.
+ * @param served names of the services behind a site
+ */
 export function withStartFirst(model: StackModel, served: readonly string[]): StackModel {
   const services = mapValues(model.services, (service, name) => {
     const { deploy } = service;
@@ -42,13 +46,14 @@ export function reasonToStopFirst(service: ServiceModel, model: StackModel): str
     return network !== undefined && !isUserDefined(networkName('', key, network));
   });
   if (isOnHost || ports.some(({ mode }) => mode === 'host')) return 'it has a port of its node';
-  // The new task would wait for ever for the place of the old one (moby issue 40797).
+  // The new task would wait for ever for the old one to leave its node (moby issue 40797).
   return deploy.placement.max_replicas_per_node ? 'it has max_replicas_per_node' : undefined;
 }
 
 /**
- * True if a task is the only writer of a volume, wherever that is stored: as the only replica, as a database, or as each
- * replica has its own volume.
+ * True if a task expects to be the only writer of a volume, even of one on shared storage. That is assumed if the
+ * service has one replica, if the volume's name is a template (each replica has its own), or if it has a database's
+ * files.
  */
 function writesAlone({ image, deploy, volumes }: ServiceModel, model: StackModel): boolean {
   const hasOneReplica = deploy.mode === 'replicated' && (deploy.replicas ?? 1) <= 1;
@@ -58,8 +63,10 @@ function writesAlone({ image, deploy, volumes }: ServiceModel, model: StackModel
 }
 
 /**
- * Returns the setting by which a user asks that a service goes back even while it may be converting its data.
- * @param startFirst true if {@link withStartFirst} was applied, whose order nobody has asked for
+ * Returns the setting by which the user asks to roll back a service with data when its new image isn't ready in time;
+ * undefined if there is none. By default such a service keeps running, as it may be converting its data.
+ * `order: start-first` only counts if the user has written it.
+ * @param startFirst true if {@link withStartFirst} was applied, which may have added that order
  */
 export function wishToGoBack(service: ServiceModel, model: StackModel, startFirst: boolean): string | undefined {
   const { failure_action: action, order } = service.deploy.update_config ?? {};

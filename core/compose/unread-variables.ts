@@ -7,8 +7,9 @@ import { PROFILES_VARIABLE } from './load/profiles';
 import type { ComposeFile, ParsedCompose } from './parse';
 
 /**
- * Returns a problem if a `.env` file beside the compose file would change a value. Docker compose reads it by itself, but
- * a laptop's passwords must not reach production. A stack that sets `variablesFrom` has made its choice.
+ * Returns a problem if a `.env` file lies beside the compose file, isn't read, and would change a value if it were.
+ * Docker compose reads that file by itself. Here the stack has to name it in `variablesFrom`, as a laptop's passwords
+ * must not reach production. A stack that sets `variablesFrom`, even to an empty list, gets no problem.
  */
 export function unreadVariables(
   compose: ComposeFile,
@@ -16,16 +17,18 @@ export function unreadVariables(
   readText: (file: string) => Read,
 ): string | undefined {
   const file = path.join(path.dirname(compose.file), '.env');
-  // Password managers provide it as a pipe, and ask the user when it is read.
+  // Only a regular file is read: password managers provide `.env` as a pipe, and ask the user when it is read.
   if (compose.file === '' || compose.variablesFrom !== undefined || !isRegularFile(file)) return undefined;
   const read = readText(file);
-  const used = new Set(parsed.root.source.uses.flatMap(({ names }) => names));
-  if (parsed.profiles.size > 0) used.add(PROFILES_VARIABLE);
-  for (const name of [...Object.keys(compose.variables ?? {}), ...(compose.unknown ?? [])]) used.delete(name);
-  const entries = 'text' in read && used.size > 0 ? parseDotenv(read.text) : [];
-  const names = new Set(entries.flatMap((entry) => ('name' in entry && used.has(entry.name) ? [entry.name] : [])));
+  // The variables that the compose files use, and that the stack doesn't set itself.
+  const unset = new Set(parsed.root.source.uses.flatMap(({ names }) => names));
+  if (parsed.profiles.size > 0) unset.add(PROFILES_VARIABLE);
+  for (const name of [...Object.keys(compose.variables ?? {}), ...(compose.unknown ?? [])]) unset.delete(name);
+  const entries = 'text' in read && unset.size > 0 ? parseDotenv(read.text) : [];
+  const namesInFile = entries.filter((entry) => 'name' in entry).map(({ name }) => name);
+  const names = new Set(namesInFile.filter((name) => unset.has(name)));
   if (names.size === 0) return undefined;
-  const other = parseWithFiles({ ...compose, variablesFrom: ['.env'] }, readText);
-  if (isDeepStrictEqual([other.root.value, other.model], [parsed.root.value, parsed.model])) return undefined;
+  const withFile = parseWithFiles({ ...compose, variablesFrom: ['.env'] }, readText);
+  if (isDeepStrictEqual([withFile.root.value, withFile.model], [parsed.root.value, parsed.model])) return undefined;
   return `${file} sets ${[...names].join(', ')}, but isn't read; to use its values, also in running services, set \`variablesFrom: ${file}\`; to go without them, \`variablesFrom: []\``;
 }

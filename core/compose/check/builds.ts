@@ -3,8 +3,9 @@ import type { Cursor } from '../yaml/cursor';
 const ONLY_IN_ENVIRONMENT = 'only the stacks of an environment are built; declare this one under its `stacks`';
 
 /**
- * Checks the services with `build` of a stack that nothing builds. As with docker stack deploy, they run their `image`, so
- * problems in `build` don't matter. Without an image there is nothing to run.
+ * Checks a stack that is declared outside an environment's `stacks`, where nothing is built. A service with both
+ * `build` and `image` runs its image, as with docker stack deploy: it gets a warning, and the problems inside its
+ * `build` are dropped. A service with only `build` is refused, as it has nothing to run.
  */
 export function checkUnbuilt(services: Cursor): void {
   for (const [, service] of services.entries()) {

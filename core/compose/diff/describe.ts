@@ -33,12 +33,13 @@ export function changeLines(changes: readonly StackChange[], context: ChangeCont
   const inOrder = ['', ...SECTIONS].flatMap((section) => changes.filter(({ keys }) => (keys[0] ?? '') === section));
   // Routes come first, as a long list is cut off.
   const routes = inOrder.map((change) => (context.isSecret(change.keys) ? undefined : routeLine(change)));
-  const others = inOrder.filter((_, index) => routes[index] === undefined);
-  const ownerOf = ({ keys }: StackChange): string => keys.slice(0, 2).join('.');
+  const otherChanges = inOrder.filter((_, index) => routes[index] === undefined);
+  // The service, network etc. that a change belongs to, such as `services.web`.
+  const objectOf = ({ keys }: StackChange): string => keys.slice(0, 2).join('.');
   const endsTasks = (change: StackChange): boolean =>
-    change.effect === 'restartsTasks' || change.effect === 'replacesService' || surplusOf(change) > 0;
-  const losingTasks = new Set(changes.filter(endsTasks).map(ownerOf));
-  const lines = others.map((change) => lineOf(change, context, losingTasks.has(ownerOf(change))));
+    change.effect === 'restartsTasks' || change.effect === 'replacesService' || removedReplicas(change) > 0;
+  const losingTasks = new Set(changes.filter(endsTasks).map(objectOf));
+  const lines = otherChanges.map((change) => lineOf(change, context, losingTasks.has(objectOf(change))));
   return [...routes.filter((line) => line !== undefined), ...lines];
 }
 
@@ -49,7 +50,7 @@ export function contentLine(
   isKnown: boolean,
   context: ChangeContext,
 ): string {
-  const effect = restartOf(section, key, context);
+  const effect = describeRestart(section, key, context);
   return `${section}.${key}: ${isKnown ? 'content changes' : 'content [unknown]'}${inParentheses(effect)}`;
 }
 
@@ -77,10 +78,12 @@ export function limited(lines: readonly string[]): string[] {
 }
 
 /**
- * Returns a line for each manual change that the deployment reverts. Leaves out places that the deployment changes
+ * Returns a line for each manual change that the deployment reverts. Leaves out paths that the deployment changes
  * anyway.
- * @param deployed the deployed stack, by paths in the compose file; @param observed its actual state
- * @param secret paths of secret values; @param cause completes "was changed", such as `by hand`
+ * @param deployed the deployed stack, by paths in the compose file
+ * @param observed its actual state, in the same form
+ * @param secret paths of secret values
+ * @param cause completes "was changed", such as `by hand`
  */
 export function driftLines(
   deployed: object,
@@ -89,10 +92,10 @@ export function driftLines(
   secret: readonly (readonly string[])[],
   cause = 'by hand',
 ): string[] {
-  const isOne = ([section = '', ...inside]: readonly string[]): boolean =>
+  const isWholeObject = ([section = '', ...inside]: readonly string[]): boolean =>
     inside.length === (SECTIONS.includes(section) ? 1 : 0);
-  const drift = diffTrees(observed, deployed, isOne).map((change) => ({ ...change, effect: effectOf(change) }));
-  const isSecret = (keys: readonly string[]): boolean => secret.some((place) => overlap(keys, place));
+  const drift = diffTrees(observed, deployed, isWholeObject).map((change) => ({ ...change, effect: effectOf(change) }));
+  const isSecret = (keys: readonly string[]): boolean => secret.some((secretPath) => overlap(keys, secretPath));
   const reverted = collapseBelow(drift, secret).sort((one, other) => byText(one.keys.join('.'), other.keys.join('.')));
   return reverted.flatMap((change) => {
     const { keys, kind } = change;
@@ -107,7 +110,11 @@ export function driftLines(
   });
 }
 
-/** @param losesTasks true if any change replaces or stops tasks of this service */
+/**
+ * Returns the line for one change: its path, its values, and in parentheses what happens to running tasks.
+ * @param losesTasks true if any change replaces or stops tasks of this service. The line then doesn't say that they
+ * keep running
+ */
 function lineOf(change: StackChange, context: ChangeContext, losesTasks: boolean): string {
   const { keys, effect } = change;
   const [section = '', name = '', ...inside] = keys;
@@ -116,33 +123,37 @@ function lineOf(change: StackChange, context: ChangeContext, losesTasks: boolean
   if (isContent(keys)) return contentLine(section as 'configs', name, !isUnknown(change.new), context);
   if (section === 'services' && effect !== 'replacesService' && hasSchedule(context.services[name]))
     return `${path}: ${valuesOf(change, context)} (from its next run on)`;
-  if (surplusOf(change) > 0 && !context.isSecret(keys))
+  if (removedReplicas(change) > 0 && !context.isSecret(keys))
     return `${path}: ${valuesOf(change, context)} (${describeStop(change)})`;
   if (inside.join('.') === 'deploy.replicas' && change.old === 0) return `${path}: ${valuesOf(change, context)}`;
   const isUnscheduled = inside[0] === 'schedule' && change.kind === 'delete';
-  const happens = {
+  const consequence = {
     inPlace: losesTasks ? '' : 'tasks keep running',
     moves: losesTasks ? '' : 'tasks keep running, except on nodes that no longer match',
-    restartsTasks: restartOf(section, name, context),
+    restartsTasks: describeRestart(section, name, context),
     replacesService: `the service is deleted and created again${isUnscheduled ? ', and runs now' : ''}`,
     notApplied: 'not applied: swarm cannot change an existing network',
   }[effect];
-  const kept = section === 'volumes' ? 'existing volumes do not change' : '';
-  return `${path}: ${valuesOf(change, context)}${inParentheses([happens, kept].filter(Boolean).join('; '))}`;
+  const volumeNote = section === 'volumes' ? 'existing volumes do not change' : '';
+  return `${path}: ${valuesOf(change, context)}${inParentheses([consequence, volumeNote].filter(Boolean).join('; '))}`;
 }
 
 /** Returns the number of replicas that a change takes from a service. */
-function surplusOf({ keys: [section, , ...inside], old, new: next }: Change): number {
+function removedReplicas({ keys: [section, , ...inside], old, new: next }: Change): number {
   const isOfReplicas = section === 'services' && inside.join('.') === 'deploy.replicas';
   return isOfReplicas && typeof old === 'number' && typeof next === 'number' ? Math.max(old - next, 0) : 0;
 }
 
 function describeStop(change: Change): string {
   if (change.new === 0) return 'all its tasks stop';
-  const surplus = surplusOf(change);
-  return surplus === 1 ? '1 task stops' : `${surplus} tasks stop`;
+  const count = removedReplicas(change);
+  return count === 1 ? '1 task stops' : `${count} tasks stop`;
 }
 
+/**
+ * Describes the change of a whole service, network etc. An update of the whole stands for changes whose keys are
+ * secret.
+ */
 function describeWhole({ keys: [section], kind, old, new: next }: StackChange): string {
   if (isUnknown(next)) return '[unknown]';
   if (kind === 'update') return `${MASK} => ${MASK}`;
@@ -152,7 +163,11 @@ function describeWhole({ keys: [section], kind, old, new: next }: StackChange): 
   return section === 'volumes' ? 'removed (its data stays on the nodes)' : 'removed';
 }
 
-function restartOf(section: string, name: string, { services }: ChangeContext): string {
+/**
+ * Says whose tasks a change replaces: those of the service itself, or of the services that use the changed volume,
+ * config or secret. Scheduled jobs aren't listed. Empty if no tasks are replaced.
+ */
+function describeRestart(section: string, name: string, { services }: ChangeContext): string {
   if (section === 'services') return 'its tasks are replaced';
   const users = Object.entries(services).filter(([, service]) => uses(service, section, name) && !hasSchedule(service));
   return users.length === 0 ? '' : `tasks of ${listed(users.map(([user]) => user))} are replaced`;
@@ -168,20 +183,24 @@ export function uses(service: unknown, section: string, name: string): boolean {
   return Array.isArray(used) && used.some((entry: unknown) => isRecord(entry) && entry.source === name);
 }
 
-/** Returns the old and the new value, or the added and removed entries of a list whose order doesn't matter. */
+/**
+ * Returns `old => new`, or the added and removed entries of a list whose order doesn't matter. For a private value, and
+ * for a mapping that is added or removed as a whole, it only says `added`, `removed` or `changes`.
+ */
 function valuesOf({ keys, kind, old, new: next }: Change, { isSecret }: Pick<ChangeContext, 'isSecret'>): string {
-  const known = [old, next].filter((value) => value !== undefined);
-  const isList = known.every((value) => Array.isArray(value));
+  const givenValues = [old, next].filter((value) => value !== undefined);
+  const isList = givenValues.every((value) => Array.isArray(value));
   if (isUnknown(next) && isPrivate(keys)) return '[unknown]';
   // A service's network is described as a whole, without its aliases.
   const isNetwork = keys[2] === 'networks' && keys.length === 4;
-  const isOne = kind !== 'update' && (isNetwork || known.every(isRecord));
-  if (isPrivate(keys) || isOne) return { add: 'added', delete: 'removed', update: 'changes' }[kind];
+  const isWholeMapping = kind !== 'update' && (isNetwork || givenValues.every(isRecord));
+  if (isPrivate(keys) || isWholeMapping) return { add: 'added', delete: 'removed', update: 'changes' }[kind];
   if (isSecret(keys)) return `${MASK} => ${MASK}`;
   if (!isList || ORDERED.includes(keys.at(-1) ?? '')) return `${shown(old)} => ${shown(next)}`;
   return describeSets((old ?? []) as unknown[], (next ?? []) as unknown[]);
 }
 
+/** Returns `added a; removed b; changed c`. An entry is "changed" if its old and new form have the same short text. */
 function describeSets(old: readonly unknown[], next: readonly unknown[]): string {
   const isIn = (list: readonly unknown[], entry: unknown): boolean => list.some((one) => isDeepStrictEqual(one, entry));
   const added = next.filter((entry) => !isIn(old, entry)).map(shownEntry);
@@ -224,13 +243,13 @@ function shownEntry(entry: unknown): string {
   const { source, target, published, protocol, mode, read_only, spread } = entry as Record<string, string | undefined>;
   if (protocol !== undefined) {
     const address = 'loopback' in (entry as object) ? '127.0.0.1' : undefined;
-    const numbers = [address, published, target].filter((part) => part !== undefined).join(':');
+    const numbers = [address, published, target].filter((field) => field !== undefined).join(':');
     return `${numbers}/${protocol}${mode === 'host' ? ' in mode host' : ''}`;
   }
   if (spread !== undefined) return spread;
   if (target === undefined) return JSON.stringify(entry);
-  const place = source === undefined || source === target ? target : `${source}:${target}`;
-  return `${place}${read_only ? ':ro' : ''}`;
+  const paths = source === undefined || source === target ? target : `${source}:${target}`;
+  return `${paths}${read_only ? ':ro' : ''}`;
 }
 
 function listed(names: readonly string[]): string {

@@ -1,3 +1,4 @@
+/** Compares the deployed model of a stack with the new one, and says what each change does to running tasks. */
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '../../records';
 import { byText } from '../yaml/cursor';
@@ -26,39 +27,48 @@ export interface StackChange extends Change {
 }
 
 /**
- * Lists the changes from one model of a stack to another, sorted by path. Unknown values can be any value that differs.
+ * Lists the changes from one model of a stack to another, sorted by path. A value that is unknown in a preview needs no
+ * special case: its placeholder differs from the old value.
  */
 export function diffStacks(old: object, next: object): StackChange[] {
-  return inOrder(diff(old, next, [], { isOne: isOneThing, normalize: withoutEmptyList })).map((change) => ({
-    ...change,
-    effect: effectOf(change),
-  }));
+  return inOrder(diff(old, next, [], { isOneChange: isObjectOrReference, normalize: withoutEmptyList })).map(
+    (change) => ({
+      ...change,
+      effect: effectOf(change),
+    }),
+  );
 }
 
 /** The effects from least to most disruptive. */
-const BY_WEIGHT: readonly Effect[] = ['inPlace', 'notApplied', 'moves', 'restartsTasks', 'replacesService'];
+const BY_DISRUPTION: readonly Effect[] = ['inPlace', 'notApplied', 'moves', 'restartsTasks', 'replacesService'];
 
-/** Merges all changes below each of the given paths into one, because even the keys there are secret. */
-export function collapseBelow(changes: readonly StackChange[], places: readonly (readonly string[])[]): StackChange[] {
-  const folded = new Map<string, StackChange>();
+/**
+ * Merges all changes below each secret path into one update without values, because even the keys there are secret. The
+ * merged change has the most disruptive of their effects.
+ */
+export function collapseBelow(
+  changes: readonly StackChange[],
+  secretPaths: readonly (readonly string[])[],
+): StackChange[] {
+  const byPath = new Map<string, StackChange>();
   for (const change of changes) {
-    const around = places.filter((place) => startsWith(change.keys, place));
-    const [keys = change.keys] = around.sort((one, other) => one.length - other.length);
-    const known = folded.get(JSON.stringify(keys));
-    const effects = [change.effect, ...(known ? [known.effect] : [])];
-    const effect = BY_WEIGHT.findLast((each) => effects.includes(each)) ?? change.effect;
+    const enclosing = secretPaths.filter((secretPath) => startsWith(change.keys, secretPath));
+    const [keys = change.keys] = enclosing.sort((one, other) => one.length - other.length);
+    const earlier = byPath.get(JSON.stringify(keys));
+    const effects = [change.effect, ...(earlier ? [earlier.effect] : [])];
+    const effect = BY_DISRUPTION.findLast((each) => effects.includes(each)) ?? change.effect;
     const isInside = keys.length < change.keys.length;
-    folded.set(JSON.stringify(keys), isInside || known ? { keys, kind: 'update', effect } : change);
+    byPath.set(JSON.stringify(keys), isInside || earlier ? { keys, kind: 'update', effect } : change);
   }
-  return [...folded.values()];
+  return [...byPath.values()];
 }
 
 /**
  * Lists the differences between two trees of values, sorted by path.
- * @param isOne returns true if an added or removed value at a path counts as one change, not one per key
+ * @param isOneChange returns true if an added or removed value at a path counts as one change, not one per key
  */
-export function diffTrees(old: object, next: object, isOne: (keys: readonly string[]) => boolean): Change[] {
-  return inOrder(diff(old, next, [], { isOne, normalize: (value) => value }));
+export function diffTrees(old: object, next: object, isOneChange: (keys: readonly string[]) => boolean): Change[] {
+  return inOrder(diff(old, next, [], { isOneChange, normalize: (value) => value }));
 }
 
 function inOrder(changes: readonly Change[]): Change[] {
@@ -66,22 +76,26 @@ function inOrder(changes: readonly Change[]): Change[] {
 }
 
 interface Comparison {
-  isOne: (keys: readonly string[]) => boolean;
+  isOneChange: (keys: readonly string[]) => boolean;
   /** Converts values to a form in which equivalent ones are equal. */
   normalize: (value: unknown) => unknown;
 }
 
 function diff(before: unknown, after: unknown, keys: readonly string[], comparison: Comparison): Change[] {
-  const { isOne, normalize } = comparison;
+  const { isOneChange, normalize } = comparison;
   const [old, next] = [normalize(before), normalize(after)];
   if (isDeepStrictEqual(old, next)) return [];
-  const whole = (old === undefined || next === undefined) && isOne(keys);
+  const whole = (old === undefined || next === undefined) && isOneChange(keys);
   if (!whole && isRecordOrAbsent(old) && isRecordOrAbsent(next)) {
     const inside = new Set([...Object.keys(old ?? {}), ...Object.keys(next ?? {})]);
     return [...inside].flatMap((key) => diff(old?.[key], next?.[key], [...keys, key], comparison));
   }
-  const kind = old === undefined ? 'add' : next === undefined ? 'delete' : 'update';
-  return [{ keys, kind, old, new: next }];
+  return [{ keys, kind: kindOf(old, next), old, new: next }];
+}
+
+function kindOf(old: unknown, next: unknown): Change['kind'] {
+  if (old === undefined) return 'add';
+  return next === undefined ? 'delete' : 'update';
 }
 
 /** In a model, an empty list means the same as none. */
@@ -90,7 +104,7 @@ function withoutEmptyList(value: unknown): unknown {
 }
 
 /** Returns true for a service, network etc., and for a service's reference to a network or another service. */
-function isOneThing(keys: readonly string[]): boolean {
+function isObjectOrReference(keys: readonly string[]): boolean {
   if (keys.length === 4) return keys[2] === 'networks' || keys[2] === 'depends_on';
   return keys.length === 2;
 }
@@ -99,8 +113,8 @@ function isRecordOrAbsent(value: unknown): value is Record<string, unknown> | un
   return value === undefined || isRecord(value);
 }
 
-/** The parts of a service that its tasks don't depend on. */
-const BESIDE_TASKS: readonly (readonly string[])[] = [
+/** The keys of a service that can change while its tasks keep running. */
+const KEYS_WITHOUT_RESTART: readonly (readonly string[])[] = [
   ['depends_on'],
   ['schedule'],
   ['timeZone'],
@@ -119,12 +133,13 @@ export function effectOf({ keys: [section, , ...inside], kind }: Pick<Change, 'k
   if (section === 'networks') return isWhole ? 'inPlace' : 'notApplied';
   if (section !== 'services') return isWhole && kind !== 'update' ? 'inPlace' : 'restartsTasks';
   if (isWhole) return 'inPlace';
-  if (inside.join('.') === 'deploy.mode' || (inside[0] === 'schedule' && kind !== 'update')) return 'replacesService';
+  const addsOrRemovesSchedule = inside[0] === 'schedule' && kind !== 'update';
+  if (inside.join('.') === 'deploy.mode' || addsOrRemovesSchedule) return 'replacesService';
   if (inside[0] === 'platform' || startsWith(inside, ['deploy', 'placement'])) return 'moves';
-  return BESIDE_TASKS.some((prefix) => startsWith(inside, prefix)) ? 'inPlace' : 'restartsTasks';
+  return KEYS_WITHOUT_RESTART.some((prefix) => startsWith(inside, prefix)) ? 'inPlace' : 'restartsTasks';
 }
 
-/** Returns true for changes that aren't applied to existing networks and volumes. */
+/** True for a change to the settings of a network or volume. It isn't applied: an existing one is kept as it is. */
 export function isKept({ keys: [section, , ...inside] }: Change): boolean {
   return (section === 'networks' || section === 'volumes') && inside.length > 0;
 }

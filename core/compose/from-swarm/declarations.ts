@@ -1,4 +1,7 @@
-/** Collects the networks, volumes, configs and secrets that the services of a stack use. */
+/**
+ * Collects the networks, volumes, configs and secrets that the services of a running stack use, for the compose file
+ * that is written from these services when an existing swarm is taken over.
+ */
 import { chosenOptions } from '../../docker/network-options';
 import type { ApiMount, ApiNetwork, ApiSwarmFile } from '../../docker/types';
 import { withoutEncryption } from '../../swarm/encryption';
@@ -40,18 +43,21 @@ export class Declarations {
     private readonly variables: Variables,
   ) {}
 
-  /** @param target the id or name of a network */
+  /**
+   * Declares a network. It is external if it belongs to another stack or none, or if a compose file can't describe it.
+   * @param target the id or name of a network
+   */
   network(target: string): string {
-    const found = this.swarm.networks.find(({ Id, Name }) => Id === target || Name === target);
-    if (!found || stackOf(found) !== this.stack) return this.external('networks', found?.Name ?? target);
-    if (!isDescribable(found)) {
-      this.undescribedNetworks.add(found.Name);
-      return this.external('networks', found.Name);
+    const network = this.swarm.networks.find(({ Id, Name }) => Id === target || Name === target);
+    if (!network || stackOf(network) !== this.stack) return this.external('networks', network?.Name ?? target);
+    if (!isDescribable(network)) {
+      this.undescribedNetworks.add(network.Name);
+      return this.external('networks', network.Name);
     }
-    const { Name, Options, Labels, Attachable, Internal, IPAM } = withoutEncryption(found);
+    const { Name, Options, Labels, Attachable, Internal, IPAM } = withoutEncryption(network);
     const subnets = (IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? []);
     return this.declare('networks', Name, Name, (key) => ({
-      name: this.ownName(key, Name),
+      name: this.explicitName(key, Name),
       driver_opts: chosenOptions(Options),
       attachable: Attachable || undefined,
       internal: Internal === true || undefined,
@@ -64,23 +70,27 @@ export class Declarations {
   volume(name: string, { Labels, DriverConfig }: ApiMount['VolumeOptions'] = {}): string {
     if (stackOf({ Labels }) !== this.stack) return this.external('volumes', name);
     return this.declare('volumes', name, [name, Labels, DriverConfig], (key) => ({
-      name: this.ownName(key, name),
+      name: this.explicitName(key, name),
       driver: DriverConfig?.Name === '' ? undefined : DriverConfig?.Name,
       driver_opts: this.variables.inRecord(key, DriverConfig?.Options),
       labels: this.variables.inRecord(key, ownLabels(Labels)),
     }));
   }
 
+  /**
+   * Declares a config, with a file for its content; as external if the content isn't known. The hash at the end of a
+   * name is dropped, as a deployment appends it again, unless another config has the name without the hash.
+   */
   config(name: string): string {
     const { Data, Labels, Templating } = this.swarm.configs.find(({ Spec }) => Spec.Name === name)?.Spec ?? {};
     if (Data === undefined) return this.external('configs', name);
     const base = withoutHash(name);
-    const isOnlyVersion = this.swarm.configs.every(({ Spec }) => Spec.Name === name || Spec.Name !== base);
-    const declared = isOnlyVersion ? base : name;
+    const isBaseFree = this.swarm.configs.every(({ Spec }) => Spec.Name === name || Spec.Name !== base);
+    const declared = isBaseFree ? base : name;
     return this.declare('configs', declared, name, (key) => {
       this.files.set(`configs/${key}`, Buffer.from(Data, 'base64'));
       return {
-        name: this.ownName(key, declared),
+        name: this.explicitName(key, declared),
         file: `./configs/${key}`,
         template_driver: Templating?.Name,
         labels: ownLabels(Labels),
@@ -108,7 +118,10 @@ export class Declarations {
     }));
   }
 
-  /** @param identity the same for all uses that can share an entry */
+  /**
+   * Returns the key of an object, and adds its entry on the first use.
+   * @param identity the same for all uses that can share an entry
+   */
   private declare(section: Section, name: string, identity: unknown, entryFor: (key: string) => Entry): string {
     const id = JSON.stringify([section, identity]);
     const known = this.keys.get(id);
@@ -121,7 +134,7 @@ export class Declarations {
   }
 
   /** Returns the value for `name:`, or undefined if the name is the default, `<stack>_<key>`. */
-  private ownName(key: string, name: string): string | undefined {
+  private explicitName(key: string, name: string): string | undefined {
     return name === `${this.stack}_${key}` ? undefined : name;
   }
 }

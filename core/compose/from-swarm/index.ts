@@ -1,4 +1,4 @@
-/** Writes the compose file of a running stack. */
+/** Writes the compose file of a running stack from the specs of its services, for the takeover of an existing swarm. */
 import type { ServiceSpec } from '../../docker/types';
 import { byText } from '../yaml/cursor';
 import { Declarations, type SwarmObjects } from './declarations';

@@ -1,4 +1,8 @@
-/** Converts the spec of a service to its entry in a compose file: the opposite of swarm-spec/service.ts. */
+/**
+ * Converts the spec of a running service to its entry in a compose file: the opposite of swarm-spec/service.ts. On the
+ * way, `declarations` collects the networks, volumes, configs and secrets that the service uses, and `variables`
+ * replaces values that may be secret by variables of a `.env` file.
+ */
 import type { ApiMount, ApiPort, ApiResources, ContainerSpec, ServiceSpec, TaskSpec } from '../../docker/types';
 import { isRecord, mapValues } from '../../records';
 import { fingerprintService } from '../../swarm/releases/fingerprint';
@@ -13,13 +17,13 @@ import { FileMode, pruned } from './text';
 import type { Text, Variables } from './variables';
 
 /** What the services of a stack share. */
-export interface StackParts {
+export interface StackCollectors {
   declarations: Declarations;
   variables: Variables;
 }
 
-/** The parts of a fingerprint that need more than a change of type. */
-interface Print {
+/** The fields of a fingerprint that this file has to convert, rather than copy. */
+interface FingerprintFields {
   entrypoint?: string[];
   command?: string[];
   extra_hosts?: string[];
@@ -51,19 +55,22 @@ const AS_IN_FINGERPRINT = [
   'cap_drop',
 ];
 
-/** Settings that a compose file has no key for are left out. @param key the service's name in the file */
-export function serviceEntry(key: string, spec: ServiceSpec, parts: StackParts): Record<string, unknown> {
-  const { declarations, variables } = parts;
+/**
+ * Returns the entry of a service. Settings that a compose file has no key for are left out.
+ * @param key the service's name in the file
+ */
+export function serviceEntry(key: string, spec: ServiceSpec, collectors: StackCollectors): Record<string, unknown> {
+  const { declarations, variables } = collectors;
   const container: ContainerSpec = spec.TaskTemplate.ContainerSpec ?? { Image: '' };
   // A fingerprint has most settings under their keys in a compose file, without swarm's defaults.
-  const whole = fingerprintService(spec, {});
-  const print = whole as unknown as Print;
+  const fingerprint = fingerprintService(spec, {});
+  const fields = fingerprint as unknown as FingerprintFields;
   const mounts = container.Mounts ?? [];
-  const { test } = print.healthcheck ?? {};
+  const { test } = fields.healthcheck ?? {};
   return pruned({
     image: imageOf(container.Image, spec.Labels?.[IMAGE_LABEL]),
-    entrypoint: variables.inCommand([key, 'entrypoint'], print.entrypoint),
-    command: variables.inCommand([key, 'command'], print.command),
+    entrypoint: variables.inCommand([key, 'entrypoint'], fields.entrypoint),
+    command: variables.inCommand([key, 'command'], fields.command),
     environment: Object.fromEntries(
       environmentOf(spec).map(([name, text]) => [name, variableEntry([key, name], text, variables)]),
     ),
@@ -76,28 +83,33 @@ export function serviceEntry(key: string, spec: ServiceSpec, parts: StackParts):
     healthcheck:
       test?.[0] === 'NONE'
         ? { disable: true }
-        : { ...typed(print.healthcheck), test: variables.inCommand([key, 'healthcheck'], test) },
-    ...typed(Object.fromEntries(AS_IN_FINGERPRINT.map((name) => [name, whole[name]]))),
+        : { ...typed(fields.healthcheck), test: variables.inCommand([key, 'healthcheck'], test) },
+    ...typed(Object.fromEntries(AS_IN_FINGERPRINT.map((name) => [name, fingerprint[name]]))),
     dns_opt: (container.DNSConfig as { Options?: string[] } | undefined)?.Options,
     group_add: container.Groups,
     security_opt: securityEntry(container),
-    extra_hosts: print.extra_hosts?.map((line) => line.replace(/^(\S+) (.*)$/s, '$2:$1')),
+    extra_hosts: fields.extra_hosts?.map((line) => line.replace(/^(\S+) (.*)$/s, '$2:$1')),
     memswap_limit: swapLimit(spec.TaskTemplate),
     sysctls: container.Sysctls,
     ulimits: ulimitsEntry(container),
-    logging: { driver: print.logging?.driver, options: variables.inRecord(key, print.logging?.options) },
+    logging: { driver: fields.logging?.driver, options: variables.inRecord(key, fields.logging?.options) },
     labels: variables.inRecord(key, ownLabels(container.Labels)),
-    deploy: deployEntry(key, spec, print.deploy, variables),
+    deploy: deployEntry(key, spec, fields.deploy, variables),
   });
 }
 
-/** Only the compose file itself can have a template. */
-function variableEntry(place: readonly string[], template: string, variables: Variables): Text {
+/**
+ * Returns the value for an entry of `environment`. It moves to the `.env` file, unless it has a template for swarm such
+ * as `{{.Task.Slot}}`: templates only work in the compose file itself.
+ */
+function variableEntry(nameWords: readonly string[], template: string, variables: Variables): Text {
   const text = withoutEscapes(template);
-  return swarmActions(template).length > 0 ? text : variables.hide(place, text);
+  return swarmActions(template).length > 0 ? text : variables.hide(nameWords, text);
 }
 
-/** Lists the names and values of a service's environment. A name alone, which removes a variable, has no compose key. */
+/**
+ * Lists the names and values of a service's environment. A name alone, which removes a variable, has no compose key.
+ */
 export function environmentOf({ TaskTemplate }: ServiceSpec): [string, string][] {
   const pairs = (TaskTemplate.ContainerSpec?.Env ?? []).flatMap((pair): [string, string][] => {
     const equals = pair.indexOf('=');
@@ -116,34 +128,40 @@ function imageOf(running: string, label: string | undefined): string {
   return running.replace(/(:[^/@]+)@.*$/, '$1');
 }
 
-function deployEntry(key: string, spec: ServiceSpec, print: Print['deploy'], variables: Variables): object {
+function deployEntry(
+  key: string,
+  spec: ServiceSpec,
+  fields: FingerprintFields['deploy'],
+  variables: Variables,
+): object {
   const { Placement, Resources, RestartPolicy } = spec.TaskTemplate;
   const { [IMAGE_LABEL]: _image, ...labels } = ownLabels(spec.Labels);
   const preferences = (Placement?.Preferences ?? []) as { Spread?: { SpreadDescriptor?: string } }[];
   const generic = (Resources?.Reservations?.GenericResources ?? []) as {
     DiscreteResourceSpec?: { Kind: string; Value: number };
   }[];
-  const { labels: _labels, max_concurrent: _concurrent, ...rest } = print as Record<string, unknown>;
-  // Without a policy, a job would run once.
+  const { labels: _labels, max_concurrent: _concurrent, ...rest } = fields as Record<string, unknown>;
+  // A job's restart condition is written even if it is the default: without a policy, the job would run only once.
   const condition = isJob(spec.Mode) && RestartPolicy ? { condition: RestartPolicy.Condition ?? 'any' } : {};
   return {
+    // These two come first in the file. The next line sets their values.
     mode: undefined,
     replicas: undefined,
-    ...typed({ ...rest, mode: print.mode === 'replicated' ? undefined : print.mode }),
+    ...typed({ ...rest, mode: fields.mode === 'replicated' ? undefined : fields.mode }),
     placement: {
-      ...typed(print.placement),
+      ...typed(fields.placement),
       preferences: preferences.map(({ Spread }) => ({ spread: Spread?.SpreadDescriptor })),
     },
     resources: {
-      limits: { ...typed(print.resources?.limits), swap: undefined },
+      limits: { ...typed(fields.resources?.limits), swap: undefined },
       reservations: {
-        ...typed(print.resources?.reservations),
+        ...typed(fields.resources?.reservations),
         generic_resources: generic.flatMap(({ DiscreteResourceSpec: resource }) =>
           resource ? [{ discrete_resource_spec: { kind: resource.Kind, value: resource.Value } }] : [],
         ),
       },
     },
-    restart_policy: { ...condition, ...typed(print.restart_policy) },
+    restart_policy: { ...condition, ...typed(fields.restart_policy) },
     labels: variables.inRecord(key, labels),
   };
 }
@@ -153,8 +171,8 @@ const NUMBERS =
 const FLAGS = /^(init|read_only|tty|stdin_open)$/;
 
 /** Gives the texts of a fingerprint the types that their keys have in a compose file. */
-function typed(print: object = {}): Record<string, unknown> {
-  return mapValues(print as Record<string, unknown>, (value, key) => {
+function typed(fields: object = {}): Record<string, unknown> {
+  return mapValues(fields as Record<string, unknown>, (value, key) => {
     if (isRecord(value)) return typed(value);
     if (typeof value !== 'string') return value;
     if (key === 'memory') return sizeText(Number(value));
@@ -176,6 +194,7 @@ function swapLimit({ Resources }: TaskSpec): unknown {
   return swap < 0 ? swap : sizeText(swap + (Limits?.MemoryBytes ?? 0));
 }
 
+/** Returns the short syntax, unless the port needs its `mode` written: in mode host, and as a mail port. */
 function portEntry({ TargetPort, PublishedPort, Protocol, PublishMode }: ApiPort): unknown {
   const published = PublishedPort === 0 ? undefined : PublishedPort;
   const port = { target: TargetPort, published, protocol: Protocol, mode: PublishMode ?? 'ingress' };
@@ -183,6 +202,7 @@ function portEntry({ TargetPort, PublishedPort, Protocol, PublishMode }: ApiPort
   return `${published === undefined ? '' : `${published}:`}${TargetPort}${Protocol === 'tcp' ? '' : `/${Protocol}`}`;
 }
 
+/** Returns a mapping if a network has settings, else a list; undefined if the service only has `default`. */
 function networksEntry(service: string, { Networks = [] }: TaskSpec, declarations: Declarations): unknown {
   const entries = Networks.map(({ Target, Aliases = [], DriverOpts }) => {
     // Every service gets its own name as an alias, so only a second one is written.
@@ -207,8 +227,8 @@ function mountEntry(mount: ApiMount, declarations: Declarations): unknown {
       mode: TmpfsOptions?.Mode ? new FileMode(TmpfsOptions.Mode) : undefined,
     },
   });
-  const isShort = ['bind', 'volume'].includes(type) && Object.keys(options).length === 0;
-  if (isShort && source !== undefined && !(source + target).includes(':'))
+  const hasShortSyntax = ['bind', 'volume'].includes(type) && Object.keys(options).length === 0;
+  if (hasShortSyntax && source !== undefined && !(source + target).includes(':'))
     return `${source}:${target}${ReadOnly === true ? ':ro' : ''}`;
   return { ...pruned({ type, source, target, read_only: unlessEmpty(ReadOnly) }), ...options };
 }
@@ -232,15 +252,15 @@ interface Privileges {
 
 function securityEntry({ Privileges }: ContainerSpec): unknown[] {
   const { NoNewPrivileges, Seccomp, AppArmor, SELinuxContext: label } = (Privileges ?? {}) as Privileges;
-  const parts = (['User', 'Role', 'Type', 'Level'] as const).map(
-    (part) => label?.[part] && `label=${part.toLowerCase()}:${label[part]}`,
+  const labelOptions = (['User', 'Role', 'Type', 'Level'] as const).map(
+    (field) => label?.[field] && `label=${field.toLowerCase()}:${label[field]}`,
   );
   return [
     NoNewPrivileges && 'no-new-privileges=true',
     Seccomp?.Mode === 'unconfined' && 'seccomp=unconfined',
     AppArmor?.Mode === 'disabled' && 'apparmor=unconfined',
     label?.Disable && 'label=disable',
-    ...parts,
+    ...labelOptions,
   ].filter(Boolean);
 }
 

@@ -1,4 +1,4 @@
-/** Writes the text of a compose file, in which every value is read back as it was. */
+/** Formats a compose file as YAML, with the quotes and escapes that make every value read back unchanged. */
 import { Document, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
 import { printable } from '../../text/printable';
 import { isRecord } from '../../records';

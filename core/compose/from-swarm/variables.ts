@@ -1,5 +1,6 @@
 /**
- * Keeps possible secrets out of a compose file: each is replaced by a variable, whose value goes into a `.env` file.
+ * Keeps possible secrets out of a compose file that is written from running services: each is replaced by a variable,
+ * whose value goes into a `.env` file.
  */
 import { mapValues } from '../../records';
 import { Names } from './names';
@@ -24,7 +25,7 @@ const SECRET_FORMS = [
   /:\/\/hooks\.|\/webhooks?\/\S/,
 ];
 
-/** Shorter values are too likely to be part of an ordinary word. */
+/** Shorter passwords aren't searched for in commands and labels, as they are too likely to occur in ordinary words. */
 const SHORTEST_SECRET = 4;
 
 /** True if a text seems to contain a password or key. A path under /run/secrets doesn't count. */
@@ -35,6 +36,7 @@ export function looksSecret(text: string): boolean {
 export class Variables {
   private readonly values = new Map<string, string>();
   private readonly names = new Names();
+  /** Values of environment variables with names such as DB_PASSWORD. Any text that contains one is hidden too. */
   private readonly passwords: string[];
 
   /** @param environment names and values in the environments of all services of the stack */
@@ -44,10 +46,13 @@ export class Variables {
       .map(([, value]) => value);
   }
 
-  /** Returns a new variable for a value, unless it is empty. @param place the words of its name */
-  hide(place: readonly string[], value: string): Text {
+  /**
+   * Returns a new variable for a value, unless the value is empty.
+   * @param nameWords `['web', 'token']` gives the name WEB_TOKEN
+   */
+  hide(nameWords: readonly string[], value: string): Text {
     if (value === '') return value;
-    const words = place.join('_').toUpperCase();
+    const words = nameWords.join('_').toUpperCase();
     const name = this.names.take(words.replaceAll(/\W+/g, '_').replace(/^(?=\d)/, '_'));
     this.values.set(name, value);
     return new Variable(name);
@@ -61,16 +66,16 @@ export class Variables {
   }
 
   /** Hides the words of a command that look secret, or follow an option such as --password. */
-  inCommand(place: readonly string[], words: readonly string[] = []): Text[] {
+  inCommand(nameWords: readonly string[], words: readonly string[] = []): Text[] {
     return words.map((word, index) => {
       const before = words[index - 1] ?? '';
       const isOption = (text: string): boolean => /^--?[a-z][a-z-]*$/.test(text);
-      const isOfRedis = before === '-a' && words.includes('redis-cli');
-      const isValue = isOfRedis || (isOption(before) && looksSecret(before));
-      const isAttached = /^-p./.test(word) && words.some((other) => /^(?:mysql|mariadb)/.test(other));
-      if (isValue || isAttached) return this.hide(place, word);
+      const isRedisPassword = before === '-a' && words.includes('redis-cli');
+      const followsSecretOption = isRedisPassword || (isOption(before) && looksSecret(before));
+      const isMysqlPassword = /^-p./.test(word) && words.some((other) => /^(?:mysql|mariadb)/.test(other));
+      if (followsSecretOption || isMysqlPassword) return this.hide(nameWords, word);
       if (isOption(word) || !this.isSecret(word)) return word;
-      return this.hide(place, word);
+      return this.hide(nameWords, word);
     });
   }
 

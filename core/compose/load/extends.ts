@@ -1,4 +1,7 @@
-/** Resolves `extends` of services. Source: Compose specification, 05-services.md. */
+/**
+ * Resolves `extends` of services. Besides the values, a service inherits the records of which values use variables
+ * (`uses`), so that an inherited secret or unknown value stays one. Source: Compose specification, 05-services.md.
+ */
 import * as path from 'node:path';
 import { MAX_LEVELS, TOO_DEEP } from '../../input-limits';
 import { grouped, isRecord } from '../../records';
@@ -25,9 +28,12 @@ interface Resolved {
 
 /** The services of a compose file. */
 class ServicesOfFile {
+  /** The services that are resolved already, by name. Undefined for one that couldn't be resolved. */
   readonly resolved = new Map<string, Resolved | undefined>();
   readonly services: Cursor;
+  /** Uses of variables, by service. */
   readonly uses: ReadonlyMap<string, UseIn[]>;
+  /** Paths with `!reset` or `!override`, by service. The service doesn't inherit the values at these paths. */
   readonly removed: ReadonlyMap<string, Path[]>;
 
   constructor({ source, value, removed }: Document) {
@@ -46,24 +52,28 @@ export function withExtends(document: Document, reading: Reading): Layer {
     .records()
     .filter(([, service]) => service.at('extends').present);
   if (extending.length === 0) return document;
-  const [own, resolver] = [new ServicesOfFile(document), new Resolver(reading)];
+  const [file, resolver] = [new ServicesOfFile(document), new Resolver(reading)];
   const resolved = extending.flatMap(([name]) => {
-    const service = resolver.resolve(own, name);
+    const service = resolver.resolve(file, name);
     return service ? [{ name, ...service }] : [];
   });
   for (const { name, bases } of resolved)
     reading.bases.set(name, new Set([...(reading.bases.get(name) ?? []), ...bases]));
-  const moved = resolved.flatMap(({ name, uses }) =>
-    uses.map((one) => ({ ...one, use: { ...one.use, path: ['services', name, ...one.use.path.slice(2)] } })),
+  // An inherited use gets the path of the service that inherits it.
+  const movedUses = resolved.flatMap(({ name, uses }) =>
+    uses.map((inherited) => ({
+      ...inherited,
+      use: { ...inherited.use, path: ['services', name, ...inherited.use.path.slice(2)] },
+    })),
   );
   const names = new Set<unknown>(resolved.map(({ name }) => name));
-  const others = usesIn([source]).filter(({ use }) => use.path[0] !== 'services' || !names.has(use.path[1]));
+  const otherUses = usesIn([source]).filter(({ use }) => use.path[0] !== 'services' || !names.has(use.path[1]));
   const services = withEntries(
-    treeAt(own.services),
+    treeAt(file.services),
     resolved.map(({ name, tree }) => [name, tree]),
   );
   const tree = withEntries(leaf(source, [], value), [['services', services]]);
-  return toDocument(tree, [source, ...resolver.sources], [...others, ...moved]);
+  return toDocument(tree, [source, ...resolver.sources], [...otherUses, ...movedUses]);
 }
 
 function treeAt({ source, path: at, value = null }: Cursor): Tree {
@@ -71,7 +81,7 @@ function treeAt({ source, path: at, value = null }: Cursor): Tree {
 }
 
 /** A service of a file. */
-interface Link {
+interface ServiceReference {
   file: ServicesOfFile;
   name: string;
 }
@@ -79,7 +89,7 @@ interface Link {
 class Resolver {
   private readonly files = new Map<string, ServicesOfFile | undefined>();
   /** The services that are being resolved, each extending the next. */
-  private readonly chain: Link[] = [];
+  private readonly chain: ServiceReference[] = [];
 
   constructor(private readonly reading: Reading) {}
 
@@ -103,36 +113,39 @@ class Resolver {
     const own = { tree: without(treeAt(service), [['extends']]), uses: file.uses.get(name) ?? [], bases: [] };
     const at = service.at('extends');
     if (!at.present) return own;
-    const found = this.find(at, file);
-    if (found && 'problem' in found) this.reading.failAt(found.at, found.problem);
-    if (!found || 'problem' in found) return undefined;
-    const base = this.resolve(found.file, found.name);
+    const extended = this.find(at, file);
+    if (extended && 'problem' in extended) this.reading.failAt(extended.at, extended.problem);
+    if (!extended || 'problem' in extended) return undefined;
+    const base = this.resolve(extended.file, extended.name);
     if (!base) return undefined;
     if (base.bases.length >= MAX_LEVELS) throw new LimitError(at.problem(TOO_DEEP));
     const { values, characters } = sizeOf(base.tree);
     this.reading.budget.spend(at, Math.max(values, base.uses.length), characters);
-    const removed = (file.removed.get(name) ?? []).map((place) => place.slice(2));
+    const removed = (file.removed.get(name) ?? []).map((removedPath) => removedPath.slice(2));
     return {
       tree: inheritService(without(base.tree, removed), own.tree),
       uses: [...base.uses, ...own.uses],
-      bases: [found.name, ...base.bases],
+      bases: [extended.name, ...base.bases],
     };
   }
 
   /** Finds the service that `extends` names. Returns undefined if it is unknown, or its file can't be read. */
-  private find(at: Cursor, own: ServicesOfFile): Link | { at: Cursor; problem: string } | undefined {
+  private find(
+    at: Cursor,
+    currentFile: ServicesOfFile,
+  ): ServiceReference | { at: Cursor; problem: string } | undefined {
     if (!this.reading.isKnown(at)) return undefined;
     const named = isRecord(at.value) ? at.support(EXTENDS_KEYS).at('service') : at;
     const name = typeof named.value === 'object' ? undefined : named.text();
     if (name === undefined) return { at, problem: 'must be the name of a service, or a mapping with service and file' };
-    const file = at.at('file').present ? this.fileAt(at.at('file')) : own;
+    const file = at.at('file').present ? this.fileAt(at.at('file')) : currentFile;
     if (!file) return undefined;
     const base = file.services.at(name);
     if (!isRecord(base.value)) {
       if (!this.reading.isKnown(base)) return undefined;
       const hint = hintAt(name, isRecord(file.services.value) ? Object.keys(file.services.value) : []);
-      const place = file === own ? 'this file' : base.source.file;
-      return { at: named, problem: `there is no service ${name} in ${place} (${hint})` };
+      const fileName = file === currentFile ? 'this file' : base.source.file;
+      return { at: named, problem: `there is no service ${name} in ${fileName} (${hint})` };
     }
     if (this.chain.length > MAX_LEVELS) throw new LimitError(at.problem(TOO_DEEP));
     const start = this.chain.findIndex((link) => link.file === file && link.name === name);

@@ -1,4 +1,7 @@
-/** Resolves `include`. Source: Compose specification, 14-include.md. */
+/**
+ * Resolves `include`: merges other compose files into the one that names them. Source: Compose specification,
+ * 14-include.md.
+ */
 import * as path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { MAX_INCLUDES, MAX_LEVELS, TOO_DEEP } from '../../input-limits';
@@ -15,7 +18,7 @@ import { withExtends } from './extends';
 import { type Document, inFolder, type Reading } from './reading';
 import { type VariableFile, withVariableFiles } from './variables';
 
-/** What a file takes from those that it includes. */
+/** The sections that a file takes from the files that it includes. */
 const SECTIONS = ['services', 'networks', 'volumes', 'configs', 'secrets'];
 
 /**
@@ -27,7 +30,9 @@ export function resolveDocument(document: Document, reading: Reading, chain: rea
   return { ...withExtends({ ...withIncludes(document, reading, chain), removed }, reading), removed };
 }
 
-/** As in docker compose, the file's own content is merged over included content, and earlier entries over later ones. */
+/**
+ * As in docker compose, the file's own content is merged over included content, and earlier entries over later ones.
+ */
 function withIncludes(document: Document, reading: Reading, chain: readonly string[]): Layer {
   const at = new Cursor(document.source, [], document.value).at('include');
   if (!at.present || !reading.isKnown(at)) return document;
@@ -50,25 +55,26 @@ function treeOfLayer({ source, value }: Layer): Tree {
 /** Reads an entry of `include`: a compose application of its own, with its own folder and variables. */
 function readEntry(entry: Cursor, reading: Reading, chain: readonly string[]): Layer | undefined {
   const paths = isRecord(entry.value) ? entry.support(INCLUDE_KEYS).at('path') : entry;
-  const places = Array.isArray(paths.value) && paths.value.length > 0 ? paths.items() : [paths];
-  const files = present(places.map((at) => reading.pathAt(at)));
+  const pathCursors = Array.isArray(paths.value) && paths.value.length > 0 ? paths.items() : [paths];
+  const files = present(pathCursors.map((at) => reading.pathAt(at)));
   const [first] = files;
-  if (first === undefined || files.length < places.length) return undefined;
+  if (first === undefined || files.length < pathCursors.length) return undefined;
   const scope = scopeOf(entry, first, reading);
-  const documents = present(places.map((at, index) => readFile(at, files[index] ?? '', scope, reading, chain)));
-  const [lowest, ...others] = documents;
-  if (!lowest || documents.length < places.length) return undefined;
-  const merged = others.reduce(
+  const documents = present(pathCursors.map((at, index) => readFile(at, files[index] ?? '', scope, reading, chain)));
+  const [lowest, ...laterDocuments] = documents;
+  if (!lowest || documents.length < pathCursors.length) return undefined;
+  const merged = laterDocuments.reduce(
     (base, over) => inheritFile(without(base, over.removed), treeOfLayer(over)),
     treeOfLayer(lowest),
   );
   const { values, characters } = sizeOf(merged);
-  // What is included in the first level has been counted while it was read.
+  // Nested includes count against the stack's size limit once more. Those of the top file were counted when read.
   if (chain.length > 1) reading.budget.spend(entry, values, characters);
   const sources = documents.map(({ source }) => source);
   return withBuildContexts(toDocument(merged, sources), new Source(lowest.source.file, scope));
 }
 
+/** Reads one included file with its own includes. Returns undefined if it is unknown, unreadable or in a cycle. */
 function readFile(
   at: Cursor,
   file: string,
@@ -94,7 +100,11 @@ function readFile(
   return { source, value: Object.fromEntries(sections), removed };
 }
 
-/** @param first path of the entry's first file */
+/**
+ * Returns the folder and variables of an entry. Its folder is `project_directory`, or else that of its first file. It
+ * adds the variables of its `env_file`, or else those of an optional `.env` in that folder.
+ * @param first path of the entry's first file
+ */
 function scopeOf(entry: Cursor, first: string, reading: Reading): Scope {
   const folder = entry.at('project_directory').file() ?? path.posix.dirname(first);
   const scope = inFolder(entry.scope, folder);
@@ -103,20 +113,24 @@ function scopeOf(entry: Cursor, first: string, reading: Reading): Scope {
     const file = at.file();
     return file === undefined ? [] : [{ path: file, at, required: true }];
   });
-  const beside = { path: fileIn(scope, '.env'), at: entry, required: false };
-  return withVariableFiles(scope, given.length > 0 ? given : [beside], reading);
+  const defaultFile = { path: fileIn(scope, '.env'), at: entry, required: false };
+  return withVariableFiles(scope, given.length > 0 ? given : [defaultFile], reading);
 }
 
-/** Sets the default context of builds, which is the folder of the included application, whoever adds to them later. */
-function withBuildContexts(layer: Layer, own: Source): Layer {
+/**
+ * Gives each `build` without a `context` the folder of the included application. This happens before the merge, as the
+ * default would otherwise become the folder of the including file.
+ * @param includedSource a source with the scope of the included application
+ */
+function withBuildContexts(layer: Layer, includedSource: Source): Layer {
   const withoutContext = new Cursor(layer.source, [], layer.value)
     .at('services')
     .records()
     .filter(([, service]) => isRecord(service.at('build').value) && !service.at('build').at('context').present);
   if (withoutContext.length === 0) return layer;
-  const root = { source: own, path: [] };
+  const root = { source: includedSource, path: [] };
   const defaults = withoutContext.map(([name, service]): [string, Tree] => {
-    return [name, leaf(own, service.path, { build: { context: '.' } })];
+    return [name, leaf(includedSource, service.path, { build: { context: '.' } })];
   });
   const tree = inheritFile(treeOf(root, { services: treeOf(root, defaults) }), treeOfLayer(layer));
   return toDocument(tree, [layer.source]);

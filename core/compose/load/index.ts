@@ -1,4 +1,7 @@
-/** Reads all files of a stack into one document. */
+/**
+ * Reads all files of a stack into one document. The steps are: `.env` files, `include` and `extends` of each compose
+ * file, its `env_file`s, the merge of the files, the overrides of the environment file, and profiles.
+ */
 import * as path from 'node:path';
 import { isRecord } from '../../records';
 import { withEnvFiles } from '../env-files';
@@ -21,7 +24,7 @@ export const STAND_IN = '?';
 export const VARIABLES_FROM = 'variablesFrom';
 
 /**
- * Returns the content of a stack; undefined if it is unknown, or if a problem leaves a part of it missing.
+ * Returns the content of a stack; undefined if it is unknown, or if a problem leaves some of it missing.
  * @param reading collects the files and problems of each step, and notes when content is missing or unknown
  * @throws LimitError
  */
@@ -36,13 +39,14 @@ export function loadStack(compose: ComposeFile, reading: Reading): (Layer & { pr
     if (index === 0) for (const { path: at, name } of given) document.source.use(at, [name]);
     return resolveDocument(document, reading, [path.relative(path.dirname(file), layer.file || '.')]);
   });
-  // Removed before env files are read: a later file may remove `env_file` itself, or only `environment`.
-  const read = documents.map((document, index) => {
+  // The `!reset` and `!override` of later files apply before env files are read, as a later file may remove `env_file`
+  // itself, or only `environment`.
+  const layersWithEnv = documents.map((document, index) => {
     const removed = documents.slice(index + 1).flatMap((later) => later.removed);
     return withEnvFiles(withoutValues(document, removed), reading);
   });
   if (mustStop()) return undefined;
-  const merged = layers.length === 0 && read[0] ? read[0] : mergeLayers(read);
+  const merged = layers.length === 0 && layersWithEnv[0] ? layersWithEnv[0] : mergeLayers(layersWithEnv);
   // Overrides come from no file, so they get an empty source for their problems.
   const overridden =
     Object.keys(overrides).length === 0

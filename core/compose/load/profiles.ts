@@ -16,7 +16,7 @@ export const PROFILES_VARIABLE = 'COMPOSE_PROFILES';
 
 /** The profiles of a stack's services. */
 export interface Profiles {
-  /** All that services name. */
+  /** All profiles that services name. */
   declared: ReadonlySet<string>;
   /** The services that are left out, with their profiles. */
   off: ReadonlyMap<string, readonly string[]>;
@@ -33,14 +33,20 @@ export function applyProfiles(
 ): Layer & { profiles: Profiles } {
   const root = new Cursor(layer.source, [], layer.value);
   const services = root.at('services').records();
-  const named = services.flatMap(([name, service]): [string, string[]][] => {
+  const withProfiles: [string, string[]][] = [];
+  for (const [name, service] of services) {
     const at = service.at('profiles');
-    const profiles = at.present && reading.isKnown(at) ? present(at.items().map((item) => item.text())) : [];
-    return profiles.length > 0 ? [[name, profiles]] : [];
-  });
-  const on = new Set(named.length === 0 ? [] : (chosen ?? profilesOfVariable(root, reading)));
-  const off = new Map(named.filter(([, own]) => !on.has(ALL_PROFILES) && !own.some((profile) => on.has(profile))));
-  const profiles = { declared: new Set(named.flatMap(([, own]) => own)), off };
+    if (!at.present || !reading.isKnown(at)) continue;
+    const profiles = present(at.items().map((item) => item.text()));
+    if (profiles.length > 0) withProfiles.push([name, profiles]);
+  }
+  const active = new Set(withProfiles.length === 0 ? [] : (chosen ?? profilesOfVariable(root, reading)));
+  const off = new Map(
+    withProfiles.filter(
+      ([, serviceProfiles]) => !active.has(ALL_PROFILES) && !serviceProfiles.some((profile) => active.has(profile)),
+    ),
+  );
+  const profiles = { declared: new Set(withProfiles.flatMap(([, serviceProfiles]) => serviceProfiles)), off };
   if (off.size === 0) return { ...layer, profiles };
   if (off.size === root.at('services').entries().length) {
     const all = [...profiles.declared].join(', ');
@@ -49,16 +55,18 @@ export function applyProfiles(
       `no service is in an active profile; set profiles of the stack to one of ${all}`,
     );
   }
+  // Paths of the configs and secrets of the services that are off, or of those that are on.
   const objectsOf = (isOff: boolean): Path[] =>
     services.filter(([name]) => off.has(name) === isOff).flatMap(([, service]) => filesOf(service));
   const needed = new Set(objectsOf(false).map(keyOf));
-  const unused = objectsOf(true).filter((place) => !needed.has(keyOf(place)));
+  const unused = objectsOf(true).filter((objectPath) => !needed.has(keyOf(objectPath)));
   const unusedKeys = new Set(unused.map(keyOf));
-  layer.source.retractWhere((place) => unusedKeys.has(keyOf(place.slice(0, 2))));
+  layer.source.retractWhere((objectPath) => unusedKeys.has(keyOf(objectPath.slice(0, 2))));
   const removed = [...[...off.keys()].map((name) => ['services', name]), ...unused];
   return { ...toDocument(without(leaf(layer.source, [], layer.value), removed), [layer.source]), profiles };
 }
 
+/** Returns the profiles in COMPOSE_PROFILES. If that variable is unknown in this preview, so is the whole stack. */
 function profilesOfVariable({ scope }: Cursor, reading: Reading): string[] {
   reading.isUnknown ||= [PROFILES_VARIABLE, ...(scope.origins.get(PROFILES_VARIABLE) ?? [])].some((name) =>
     reading.unknown.has(name),
@@ -66,7 +74,7 @@ function profilesOfVariable({ scope }: Cursor, reading: Reading): string[] {
   return (ownValue(scope.variables, PROFILES_VARIABLE) ?? '').split(',').map((profile) => profile.trim());
 }
 
-/** Lists the places of the configs and secrets that a service uses. */
+/** Lists the paths of the configs and secrets that a service uses, such as `['secrets', 'token']`. */
 function filesOf(service: Cursor): Path[] {
   return ['configs', 'secrets'].flatMap((section) => {
     const { source, path, value = null } = service.at(section);

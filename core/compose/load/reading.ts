@@ -1,3 +1,10 @@
+/**
+ * Gives the steps that load a stack (load/index.ts) the files that its compose files refer to, and keeps what these
+ * steps share. The files come from the disk through a `FileReader`, or from texts that the caller has read before.
+ *
+ * In a preview, inputs may be unknown. They are tracked by name: variables by their own, and files by the names of
+ * {@link envFileName} and {@link ANY_FILE}.
+ */
 import * as path from 'node:path';
 import { MAX_TEXT_BYTES, tooLarge } from '../../input-limits';
 import { type Problem } from '../../problem';
@@ -38,13 +45,13 @@ export function textsOf(files: Readonly<Record<string, Read>>): Record<string, s
 
 /** Returns the files of the mounted paths that could be listed. */
 export function listingsOf(mounted: Referenced['mounted']): Record<string, Record<string, FileKind>> {
-  const listed = Object.entries(mounted).flatMap(([place, one]) =>
-    'files' in one ? [[place, one.files] as const] : [],
+  const listed = Object.entries(mounted).flatMap(([mountedPath, listing]) =>
+    'files' in listing ? [[mountedPath, listing.files] as const] : [],
   );
   return Object.fromEntries(listed);
 }
 
-/** Returns the name that the content of a file with variables has among the variables. */
+/** Returns the name under which an env file is tracked like a variable, as secret or unknown: `envFiles.db.env`. */
 export function envFileName(file: string): string {
   return `envFiles.${file}`;
 }
@@ -53,17 +60,17 @@ export function isEnvFileName(name: string): boolean {
   return name.startsWith(envFileName(''));
 }
 
-/** Stands among the unknown names for all files of a kind. */
+/** If one of these names is among the unknown names, all files of that kind are unknown. */
 export const ANY_FILE = { files: 'files.*', envFiles: envFileName('*'), mounted: 'mountedFiles.*' } as const;
 
-/** A parsed compose file, with the paths that its `!reset` and `!override` remove from the files below. */
+/** A parsed compose file, with the paths that its `!reset` and `!override` remove from earlier files. */
 export interface Document extends Layer {
   removed: readonly Path[];
 }
 
 const MISSING: Unread = { failure: 'no such file, or not readable', kind: 'missing' };
 
-/** So many lines of a file with variables count as one value, whatever is in them. */
+/** For the stack's size limit, this many lines of an env file count as one value, whatever is in them. */
 const LINES_PER_VALUE = 5;
 
 /** URLs, Git repositories and OCI artifacts, which docker compose downloads. */
@@ -72,7 +79,7 @@ const REMOTE = /^(?:[a-z][a-z+]*:\/\/|git@|github\.com\/)/i;
 /** The state while the files of one stack are read. */
 export class Reading {
   readonly budget = new Budget();
-  /** Every file that has been read, in order. They have the problems and warnings. */
+  /** Every file that has been read, in order, each with its problems and warnings. */
   readonly sources: Source[] = [];
   /** By service, the names of all services that it extends. */
   readonly bases = new Map<string, Set<string>>();
@@ -88,7 +95,8 @@ export class Reading {
 
   /**
    * @param first path of the first compose file
-   * @param from the files that it may refer to, or what reads them
+   * @param unknown names of the variables and files that are unknown in this preview
+   * @param from the files that the compose files may refer to, or a reader for them
    */
   constructor(
     private readonly first: string,
@@ -127,7 +135,7 @@ export class Reading {
     this.isWhole = false;
   }
 
-  /** Returns true if a value is known. If it isn't, the stack is unknown. */
+  /** Returns true if a value is known in this preview. If it isn't, marks the whole stack as unknown. */
   isKnown({ source, path: at }: Cursor): boolean {
     const isUnknown = source.dependsOnUnknown(at, { orInside: true });
     this.isUnknown ||= isUnknown;
@@ -140,21 +148,21 @@ export class Reading {
   }
 
   /** Lists the files of a mounted path; undefined if they are unknown, and with them the whole model. */
-  mounted(at: Cursor, place: string, mayBeFolder: boolean): Listing | undefined {
+  mounted(at: Cursor, mountedPath: string, mayBeFolder: boolean): Listing | undefined {
     if (this.unknown.has(ANY_FILE.mounted)) {
       at.source.use([], [ANY_FILE.mounted]);
       return undefined;
     }
     const { from } = this;
-    let listing = this.listed.get(place);
-    if ('read' in from) listing ??= from.list(place, mayBeFolder);
-    else listing ??= ownValue(from.mounted ?? {}, place) ?? MISSING;
-    this.listed.set(place, listing);
+    let listing = this.listed.get(mountedPath);
+    if ('read' in from) listing ??= from.list(mountedPath, mayBeFolder);
+    else listing ??= ownValue(from.mounted ?? {}, mountedPath) ?? MISSING;
+    this.listed.set(mountedPath, listing);
     if ('files' in listing) this.budget.spend(at, Object.keys(listing.files).length);
     return listing;
   }
 
-  /** Parses a file with variables, and counts them. @throws LimitError */
+  /** Parses a file with variables, and counts it against the stack's size limit. @throws LimitError */
   variablesIn<Entry>(at: Cursor, text: string, parse: (text: string) => Entry[]): Entry[] {
     if (Buffer.byteLength(text) > MAX_TEXT_BYTES) throw new LimitError(at.problem(tooLarge(MAX_TEXT_BYTES)));
     // Empty lines and comments take time too.
@@ -188,9 +196,14 @@ export class Reading {
   /** Parses the compose file that a value names. Returns undefined if it is unknown or can't be read. */
   documentAt(at: Cursor, file: string, scope: Scope): Document | undefined {
     const read = this.read('files', file);
-    if (!read) this.isUnknown = true;
-    else if ('failure' in read) this.failAt(at, `${this.nameOf(file)}: ${read.failure}`);
-    if (!read || 'failure' in read) return undefined;
+    if (!read) {
+      this.isUnknown = true;
+      return undefined;
+    }
+    if ('failure' in read) {
+      this.failAt(at, `${this.nameOf(file)}: ${read.failure}`);
+      return undefined;
+    }
     this.budget.spend(at, 1, this.parsed.has(read.text) ? 0 : read.text.length);
     return this.document(read.text, this.nameOf(file), scope);
   }

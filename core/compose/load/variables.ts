@@ -1,3 +1,4 @@
+/** Reads the `.env` files that give values to the `${...}` of compose files. */
 import { Cursor } from '../yaml/cursor';
 import { interpolate } from '../yaml/interpolate';
 import { type Scope, Source } from '../yaml/source';
@@ -13,23 +14,29 @@ export interface VariableFile {
   required: boolean;
 }
 
-/** Without the name of the variable, which may be a part of a password. */
+/** The problem of a value with an unset variable. It doesn't name the variable, which may be a piece of a password. */
 export const NO_VALUE =
   'a variable in the value is not set, or not valid; put the value in single quotes if its $ is text';
 
-/** Adds the variables of files to a scope. Its own variables take precedence, then those of later files. */
+/**
+ * Adds the variables of files to a scope. The scope's own variables take precedence, then those of later files. A value
+ * may use earlier variables. `origins` records the files and variables that each value comes from.
+ */
 export function withVariableFiles(scope: Scope, files: readonly VariableFile[], reading: Reading): Scope {
-  const texts = files.flatMap(({ path, at, required }) => {
+  const texts: { path: string; text: string }[] = [];
+  for (const { path, at, required } of files) {
     const read = reading.envFile(path);
-    if (!read) reading.isUnknown = true;
-    else if ('failure' in read && (required || read.kind === undefined))
-      reading.failAt(
-        at,
-        `${reading.nameOf(path)}: ${read.failure}`,
-        read.kind === 'missing' ? 'missing-env-file' : undefined,
-      );
-    return read && 'text' in read ? [{ path, text: read.text }] : [];
-  });
+    if (!read) {
+      // The file's content is unknown in this preview.
+      reading.isUnknown = true;
+    } else if ('text' in read) {
+      texts.push({ path, text: read.text });
+    } else if (required || read.kind === undefined) {
+      // An optional file is skipped if it is missing, a folder or too large. Other failures have no `kind`.
+      const code = read.kind === 'missing' ? 'missing-env-file' : undefined;
+      reading.failAt(at, `${reading.nameOf(path)}: ${read.failure}`, code);
+    }
+  }
   if (texts.length === 0) return scope;
   const variables: Record<string, string> = Object.assign(Object.create(null) as object, scope.variables);
   const origins = new Map(scope.origins);
@@ -41,10 +48,10 @@ export function withVariableFiles(scope: Scope, files: readonly VariableFile[], 
       if ('problem' in entry || Object.hasOwn(scope.variables, entry.name)) continue;
       const { text: value, errors, names } = interpolate(entry.template, variables);
       if (errors.length > 0) reading.fail(source, NO_VALUE, line);
-      const from = new Set([envFileName(path), ...names.flatMap((name) => origins.get(name) ?? [name])]);
-      reading.budget.spend(at, from.size - 1, value.length);
+      const valueOrigins = new Set([envFileName(path), ...names.flatMap((name) => origins.get(name) ?? [name])]);
+      reading.budget.spend(at, valueOrigins.size - 1, value.length);
       variables[entry.name] = value;
-      origins.set(entry.name, [...from]);
+      origins.set(entry.name, [...valueOrigins]);
     }
   }
   return { ...scope, variables, origins };

@@ -23,13 +23,13 @@ export function expandPortRange(port: Tree): Tree[] {
   if (publisheds && targets.length > 1 && publisheds.length !== targets.length) return [port];
   const [only] = targets;
   return (publisheds ?? targets).map((_, index) => {
-    const parts = [address, publisheds?.[index], targets[index] ?? only];
-    const numbers = parts.filter((part) => part !== undefined).join(':');
+    const fields = [address, publisheds?.[index], targets[index] ?? only];
+    const numbers = fields.filter((field) => field !== undefined).join(':');
     return { from: port.from, value: protocol === undefined ? numbers : `${numbers}/${protocol}` };
   });
 }
 
-function partsOfPort(port: Tree): { published?: string; target?: string; protocol: string } {
+function fieldsOfPort(port: Tree): { published?: string; target?: string; protocol: string } {
   const long = textOf(port) === undefined ? entriesOf(port) : undefined;
   const [, , shortPublished, shortTarget, shortProtocol] = SHORT_PORT.exec(textOf(port) ?? '') ?? [];
   const published = textOf(long?.get('published')) ?? shortPublished;
@@ -40,15 +40,18 @@ function partsOfPort(port: Tree): { published?: string; target?: string; protoco
   };
 }
 
-/** Returns the key of a port by its published number, or undefined if it is invalid. */
+/**
+ * Returns the key of a port by its published number, such as `8080/tcp`. A port without one has the key of
+ * {@link mappedPortKey}.
+ */
 export function portKey(port: Tree): string | undefined {
-  const { published, protocol } = partsOfPort(port);
+  const { published, protocol } = fieldsOfPort(port);
   return published === undefined ? mappedPortKey(port) : `${published}/${protocol}`;
 }
 
-/** Returns the key of a port by both its numbers, or undefined if it is invalid. */
+/** Returns the key of a port by both its numbers, such as `8080:80/tcp` or `any:80/tcp`; undefined if it is invalid. */
 export function mappedPortKey(port: Tree): string | undefined {
-  const { published = 'any', target, protocol } = partsOfPort(port);
+  const { published = 'any', target, protocol } = fieldsOfPort(port);
   return target === undefined ? undefined : `${published}:${target}/${protocol}`;
 }
 

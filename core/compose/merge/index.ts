@@ -42,7 +42,10 @@ export function mergeLayers(layers: readonly Layer[]): Layer {
   );
 }
 
-/** Replaces single values of services. If a service gets an image, its `build` is removed. */
+/**
+ * Applies the overrides of the environment file, which replace single values of services. If a service gets an image,
+ * its `build` is removed.
+ */
 export function replaceIn(base: Layer, over: Tree): Layer {
   const replace: Rule = (below, above) =>
     replacingOtherForm(replacing)(entriesOf(above)?.has('image') ? without(below, [['build']]) : below, above);
@@ -59,6 +62,7 @@ export function layBeneath(base: Tree, file: Layer): Layer {
 
 const wholePairs = pairs(whole);
 
+/** The rule for each key of a service (see rules.ts). Other keys merge mappings, append lists, and replace the rest. */
 const service = replacingOtherForm(
   mapping({
     command: whole,
@@ -93,7 +97,10 @@ const file = mapping(
   whole,
 );
 
-/** Where a setting has two forms, the form in a later file replaces the other form in an earlier file. */
+/**
+ * Extends a rule for the settings that have two forms, such as `scale` and `deploy.replicas`: the form in a later file
+ * also removes the other form from the earlier file.
+ */
 function replacingOtherForm(rule: Rule): Rule {
   return (base, over) => {
     const has = (...keys: string[]): boolean =>

@@ -1,7 +1,7 @@
 /**
- * Merges as `extends` and `include` do, which only docker compose has. Its rules differ from those of docker stack deploy
- * in `index.ts`: what identifies a port, config or secret; that lists keep no duplicates; and that networks and volumes
- * are merged. Source: Compose specification, 13-merge.md, and `extends` in 05-services.md.
+ * Merges as `extends` and `include` do, which only docker compose has. Its rules differ from those of docker stack
+ * deploy in `index.ts`: what identifies a port, config or secret; that lists keep no duplicates; and that networks and
+ * volumes are merged. Source: Compose specification, 13-merge.md, and `extends` in 05-services.md.
  */
 import { fileIn } from '../yaml/source';
 import { expandPortRange, hostList, mappedPortKey, targetKey } from './entry-keys';
@@ -9,7 +9,10 @@ import { without } from './remove';
 import { append, building, later, logging, mapping, named, pairs, plain, type Rule } from './rules';
 import { entriesOf, isList, itemsOf, textOf, type Tree } from './tree';
 
-/** Joins two lists. Of entries with the same key, the last one takes the position of the first. */
+/**
+ * Joins two lists. Of the entries with the same key, only the last one stays, at the position of the first.
+ * @param unfold splits an entry before keys are compared, as for a range of ports
+ */
 function distinct(keyOf: (entry: Tree) => string | undefined, unfold = (entry: Tree): Tree[] => [entry]): Rule {
   return (base, over) => {
     const joined = append(base, over);
@@ -24,7 +27,7 @@ function textOrKey(entry: Tree, ...keys: string[]): string | undefined {
   return textOf(entry) ?? keys.map((key) => textOf(entriesOf(entry)?.get(key))).find((text) => text !== undefined);
 }
 
-/** Merges configs or secrets by their path in the container. */
+/** Merges configs or secrets by their path in the container. @param folder where relative targets start */
 function filesIn(folder: string): Rule {
   return distinct((entry) => textOrKey(entry, 'target', 'source')?.replace(/^(?!\/)/, folder));
 }

@@ -1,3 +1,7 @@
+/**
+ * After compose files are merged into one document, traces each value back to the file and path where it was written.
+ * So a problem is reported at the right line, and a value is read with the variables and folder of its own file.
+ */
 import {
   type ComposeProblem,
   keyOf,
@@ -8,14 +12,17 @@ import {
   type WrittenValue,
 } from '../yaml/source';
 
-/** The place in a compose file where a value of the merged document was written. */
+/** The file and path at which a value of the merged document was written. */
 export interface ValueOrigin {
   source: Source;
   path: Path;
 }
 
-/** The origin of a value, and whether the value is whole from there, or a mapping or list that the merge has made. */
-export type MergedPart = ValueOrigin & { kind: 'whole' | 'mapping' | 'list' };
+/**
+ * The origin of a value. `whole`: the value, with everything in it, comes from there. `mapping` and `list`: the merge
+ * has assembled it, and each of its entries has an origin of its own.
+ */
+export type MergedOrigin = ValueOrigin & { kind: 'whole' | 'mapping' | 'list' };
 
 /** A use of variables in a file, with the path that its value has in the merged document. */
 export interface UseIn {
@@ -23,7 +30,7 @@ export interface UseIn {
   use: VariableUse;
 }
 
-/** Lists the uses of files whose values keep their paths. */
+/** Lists the uses of variables in these files, under the paths that they have there. */
 export function usesIn(layers: readonly Source[]): UseIn[] {
   return layers.flatMap((source) => source.uses.map((use) => ({ source, use })));
 }
@@ -35,26 +42,30 @@ const MIXED = ['dns', 'dns_search', 'extra_hosts', 'tmpfs', 'env_file', 'logging
 
 /** Several files that are read as one document. Reports problems in the file where the value was written. */
 export class LayeredSource extends Source {
-  /** @param parts by the key of a path */
+  /** @param origins by the `keyOf` of a path in the merged document */
   constructor(
     private readonly layers: readonly Source[],
-    private readonly parts: ReadonlyMap<string, MergedPart>,
+    private readonly origins: ReadonlyMap<string, MergedOrigin>,
     private readonly root: Source,
     uses: readonly UseIn[],
   ) {
     super(root.file, root.scopeAt([]), root.unknown);
-    for (const one of uses) if (this.remains(one)) this.record(one.use);
+    for (const useInFile of uses) if (this.remains(useInFile)) this.record(useInFile.use);
   }
 
-  /** Returns false if another file replaces or removes the value. In doubt it remains, as it may be secret. */
+  /**
+   * True if a value that uses variables is still in the merged document; false if another file has replaced or removed
+   * it. In doubt it counts as still there, as the variable may be secret.
+   */
   private remains({ source, use: { path } }: UseIn): boolean {
-    // The merge changes the positions in lists.
+    // Only the path up to the first list is looked up, as the merge changes the positions in lists.
     const position = path.findIndex((key) => typeof key === 'number');
     const keys = position === -1 ? path : path.slice(0, position);
-    const { part, below } = this.partAt(keys);
-    if (part.kind === 'mapping') return below.length === 0;
-    const isMixed = part.kind === 'list' || position !== -1 || keys.some((key) => MIXED.includes(String(key)));
-    return isMixed || part.source === source;
+    const { origin, below } = this.nearestOrigin(keys);
+    // Each entry of an assembled mapping has its own origin, so a key without one has been removed.
+    if (origin.kind === 'mapping') return below.length === 0;
+    const isMixed = origin.kind === 'list' || position !== -1 || keys.some((key) => MIXED.includes(String(key)));
+    return isMixed || origin.source === source;
   }
 
   /** The problems found so far, file by file. */
@@ -107,16 +118,16 @@ export class LayeredSource extends Source {
   }
 
   private originOf(path: Path): ValueOrigin {
-    const { part, below } = this.partAt(path);
-    return { source: part.source, path: [...part.path, ...below] };
+    const { origin, below } = this.nearestOrigin(path);
+    return { source: origin.source, path: [...origin.path, ...below] };
   }
 
-  /** Returns the innermost part that contains a path, and the rest of the path. */
-  private partAt(path: Path): { part: MergedPart; below: Path } {
+  /** Returns the origin of the innermost recorded value that contains a path, and in `below` the rest of the path. */
+  private nearestOrigin(path: Path): { origin: MergedOrigin; below: Path } {
     for (let length = path.length; length >= 0; length -= 1) {
-      const part = this.parts.get(keyOf(path.slice(0, length)));
-      if (part) return { part, below: path.slice(length) };
+      const origin = this.origins.get(keyOf(path.slice(0, length)));
+      if (origin) return { origin, below: path.slice(length) };
     }
-    return { part: { source: this.root, path: [], kind: 'whole' }, below: path };
+    return { origin: { source: this.root, path: [], kind: 'whole' }, below: path };
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * Applies the `overrides` of a stack in the environment file, such as `web: { replicas: 3 }`, to its merged compose
+ * files. Schedules are only checked here; read/schedules.ts adds them to the model.
+ */
 import { isRecord } from '../../records';
 import { type ServiceOverride } from '../../settings/values';
 import { hintAt } from '../../text/suggest';
@@ -13,10 +17,10 @@ export type { ServiceOverride } from '../../settings/values';
 export type Overrides = Readonly<Record<string, ServiceOverride>>;
 
 /** Default path of the overrides in messages. */
-const PLACE = 'overrides';
+const DEFAULT_LOCATION = 'overrides';
 
 /** Paths of the overridden values in a service. */
-const PLACES: Readonly<Record<keyof ServiceOverride, readonly string[]>> = {
+const PATH_IN_SERVICE: Readonly<Record<keyof ServiceOverride, readonly string[]>> = {
   image: ['image'],
   replicas: ['deploy', 'replicas'],
   constraints: ['deploy', 'placement', 'constraints'],
@@ -24,7 +28,7 @@ const PLACES: Readonly<Record<keyof ServiceOverride, readonly string[]>> = {
   timeZone: ['timeZone'],
 };
 
-/** Returns the name that an override has among the variables. */
+/** Returns the name under which an override is tracked like a variable, as secret or unknown. */
 export function overrideName(service: string, key: keyof ServiceOverride): string {
   return `overrides.${service}.${key}`;
 }
@@ -32,24 +36,24 @@ export function overrideName(service: string, key: keyof ServiceOverride): strin
 /**
  * Applies overrides to the services of a compose file.
  * @param source gets the problems of the overrides
- * @param place path of the overrides in messages
+ * @param location path of the overrides in messages
  */
-export function applyOverrides(file: Layer, overrides: Overrides, source: Source, place = PLACE): Layer {
+export function applyOverrides(file: Layer, overrides: Overrides, source: Source, location = DEFAULT_LOCATION): Layer {
   const services = new Cursor(file.source, [], file.value).at('services');
   const known = isRecord(services.value) ? Object.keys(services.value) : [];
   const over = Object.entries(overrides).flatMap(([name, override]): [string, Tree][] => {
     if (services.at(name).value === undefined) {
-      source.report([place, name], `there is no service ${name} (${hintAt(name, known)})`);
+      source.report([location, name], `there is no service ${name} (${hintAt(name, known)})`);
       return [];
     }
     retractReplaced(services.at(name), override);
     for (const [key, problem] of scheduleProblems(override)) {
-      if (!source.unknown.has(overrideName(name, key))) source.report([place, name, key], problem);
+      if (!source.unknown.has(overrideName(name, key))) source.report([location, name, key], problem);
     }
-    for (const [key, inside] of Object.entries(PLACES) as [keyof ServiceOverride, string[]][]) {
+    for (const [key, inside] of Object.entries(PATH_IN_SERVICE) as [keyof ServiceOverride, string[]][]) {
       if (override[key] !== undefined) source.use(['services', name, ...inside], [overrideName(name, key)]);
     }
-    return [[name, serviceTree(source, [place, name], override)]];
+    return [[name, serviceTree(source, [location, name], override)]];
   });
   const root = { source, path: [] };
   return replaceIn(file, treeOf(root, { services: treeOf(root, over) }));
@@ -58,9 +62,11 @@ export function applyOverrides(file: Layer, overrides: Overrides, source: Source
 function scheduleProblems({ schedule, timeZone }: ServiceOverride): [keyof ServiceOverride, string][] {
   if (schedule === undefined) return timeZone === undefined ? [] : [['timeZone', 'has no effect without a schedule']];
   const times = parseCron(schedule);
-  const zone = timeZone === undefined ? undefined : timeZoneProblem(timeZone);
-  const problems: [keyof ServiceOverride, string][] = 'problem' in times ? [['schedule', times.problem]] : [];
-  return zone === undefined ? problems : [...problems, ['timeZone', zone]];
+  const zoneProblem = timeZone === undefined ? undefined : timeZoneProblem(timeZone);
+  const problems: [keyof ServiceOverride, string][] = [];
+  if ('problem' in times) problems.push(['schedule', times.problem]);
+  if (zoneProblem !== undefined) problems.push(['timeZone', zoneProblem]);
+  return problems;
 }
 
 /** Removes problems about missing variables in values that are replaced anyway. */
@@ -69,6 +75,7 @@ function retractReplaced(service: Cursor, { image, constraints }: ServiceOverrid
   if (constraints !== undefined) service.at('deploy').at('placement').at('constraints').retract();
 }
 
+/** Returns an override in the form of a compose service, with `replicas` and `constraints` under `deploy`. */
 function serviceTree(source: Source, at: readonly string[], override: ServiceOverride): Tree {
   const { image, replicas, constraints } = override;
   const from = { source, path: at };

@@ -2,7 +2,11 @@ import { grouped } from '../../records';
 import type { Path } from '../yaml/source';
 import { entriesOf, isList, itemsOf, textOf, type Tree } from './tree';
 
-/** Removes the values at the given paths. A key also matches `KEY`, `KEY=value` or `host:address` in a list. */
+/**
+ * Returns a value of a compose file without the values at the given paths, as for `!reset`. In a list, the last key of
+ * a path removes the entries `KEY`, `KEY=value` and `KEY:address`: so `['environment', 'DEBUG']` removes `DEBUG=1`. A
+ * path with a list index removes nothing.
+ */
 export function without(tree: Tree, paths: readonly Path[]): Tree {
   const byKey = grouped(
     paths.filter(([key]) => typeof key === 'string'),

@@ -1,6 +1,7 @@
 /**
- * Rules for merging two values. If one of them has the wrong type, the rule returns that one, so that the problem is
- * reported when the merged file is read.
+ * Rules for merging a value of an earlier compose file (`base`) with that of a later one (`over`). index.ts and
+ * inherit.ts choose a rule for each key. If one of the values has the wrong type, the rule returns that value, so that
+ * the problem is reported when the merged file is read. "Empty" means YAML's null.
  */
 import { ownValue } from '../../records';
 import type { YamlValue } from '../yaml/value';
@@ -29,11 +30,16 @@ export const plain: Rule = (base, over) => {
   return entriesOf(base) && entriesOf(over) ? mapping({})(base, over) : over;
 };
 
-/** Merges mappings by key and replaces everything else. A merged mapping keeps the position of the earlier file. */
+/** Merges mappings by key and replaces everything else. Messages locate a merged mapping in the earlier file. */
 export const replacing: Rule = (base, over) =>
   entriesOf(base) && entriesOf(over) ? { ...mapping({}, replacing)(base, over), from: base.from } : over;
 
-/** Merges mappings by key, with a rule for each key. */
+/**
+ * Merges mappings by key. A key that only one of them has is taken as it is.
+ * @param rules the rules for keys that both have
+ * @param other the rule for such a key if `rules` has none
+ * @param view reads a value as a mapping; it returns undefined for a value of the wrong type
+ */
 export function mapping(rules: Readonly<Record<string, Rule>>, other: Rule = plain, view = entriesOf): Rule {
   return (base, over) => {
     const [below, above] = [view(base), view(over)];
@@ -73,11 +79,11 @@ export function named(rule: Rule, value: YamlValue): Rule {
   return mapping({}, rule, listed(entryOf));
 }
 
-/** Merges logging options only if both files use the same driver. */
+/** Merges `logging` by key, unless the files name different drivers. Then the later value replaces the earlier one. */
 export const logging: Rule = (base, over) => {
   const [below, above] = [base, over].map((tree) => textOf(entriesOf(tree)?.get('driver')));
-  const isAnother = below !== undefined && above !== undefined && below !== above;
-  return isAnother ? over : mapping({ options: pairs(whole) })(base, over);
+  const isAnotherDriver = below !== undefined && above !== undefined && below !== above;
+  return isAnotherDriver ? over : mapping({ options: pairs(whole) })(base, over);
 };
 
 /** Accepts `build: folder` as `build: { context: folder }`. */

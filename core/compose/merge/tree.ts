@@ -1,18 +1,22 @@
+/**
+ * The form that values have while compose files are merged. Each remembers in `from` the file and path where it was
+ * written, so that problems in the merged document can name the right line.
+ */
 import type { YamlValue } from '../yaml/value';
 import { keyOf, type Path, type Source } from '../yaml/source';
-import { LayeredSource, type MergedPart, type UseIn, usesIn, type ValueOrigin } from './layered-source';
+import { LayeredSource, type MergedOrigin, type UseIn, usesIn, type ValueOrigin } from './layered-source';
 
 /** A value during the merge: taken from one file, or a mapping or list of such values. */
 export type Tree = { from: ValueOrigin } & (
   { value: YamlValue } | { entries: ReadonlyMap<string, Tree> } | { items: Tree[] }
 );
 
-/** Returns the value at a path in a file. */
+/** Wraps the value at a path in a file. It may be a whole mapping or list. */
 export function leaf(source: Source, path: Path, value: YamlValue): Tree {
   return { from: { source, path }, value };
 }
 
-/** Returns a mapping that counts as written at the given place. */
+/** Returns a mapping that counts as written at the given file and path. */
 export function treeOf({ source, path }: ValueOrigin, entries: [string, Tree][] | Record<string, Tree>): Tree {
   return { from: { source, path }, entries: new Map(Array.isArray(entries) ? entries : Object.entries(entries)) };
 }
@@ -61,15 +65,15 @@ export function textOf(tree: Tree | undefined): string | undefined {
 export function sizeOf(tree: Tree, size = { values: 0, characters: 0 }): typeof size {
   size.values += 1;
   size.characters += textOf(tree)?.length ?? 0;
-  for (const [key, part] of (isList(tree) ? itemsOf(tree).entries() : entriesOf(tree)) ?? []) {
+  for (const [key, child] of (isList(tree) ? itemsOf(tree).entries() : entriesOf(tree)) ?? []) {
     size.characters += String(key).length;
-    sizeOf(part, size);
+    sizeOf(child, size);
   }
   return size;
 }
 
 /**
- * Converts a tree to a plain value, and a source that knows where each part of it was written.
+ * Converts a tree to a plain value, and a source that knows where each value in it was written.
  * @param uses of variables; those of values that aren't in the tree are left out
  */
 export function toDocument(
@@ -77,13 +81,13 @@ export function toDocument(
   layers: readonly Source[],
   uses: readonly UseIn[] = usesIn(layers),
 ): { value: YamlValue; source: Source } {
-  const parts = new Map<string, MergedPart>();
-  const valueOf = (part: Tree, path: Path): YamlValue => {
-    const made = 'items' in part ? 'list' : 'mapping';
-    parts.set(keyOf(path), { ...part.from, kind: 'value' in part ? 'whole' : made });
-    if ('value' in part) return part.value;
-    if ('items' in part) return part.items.map((item, index) => valueOf(item, [...path, index]));
-    return Object.fromEntries([...part.entries].map(([key, entry]) => [key, valueOf(entry, [...path, key])]));
+  const origins = new Map<string, MergedOrigin>();
+  const valueOf = (subtree: Tree, path: Path): YamlValue => {
+    const assembledKind = 'items' in subtree ? 'list' : 'mapping';
+    origins.set(keyOf(path), { ...subtree.from, kind: 'value' in subtree ? 'whole' : assembledKind });
+    if ('value' in subtree) return subtree.value;
+    if ('items' in subtree) return subtree.items.map((item, index) => valueOf(item, [...path, index]));
+    return Object.fromEntries([...subtree.entries].map(([key, entry]) => [key, valueOf(entry, [...path, key])]));
   };
-  return { value: valueOf(tree, []), source: new LayeredSource(layers, parts, tree.from.source, uses) };
+  return { value: valueOf(tree, []), source: new LayeredSource(layers, origins, tree.from.source, uses) };
 }

@@ -1,4 +1,10 @@
-/** Replaces mounts of files and folders beside a compose file, which the nodes don't have. */
+/**
+ * Replaces mounts of files and folders beside a compose file, such as `./uploads:/uploads`, as the nodes don't have
+ * them. The stack's setting `mounts` gives each path a kind:
+ * - `data` becomes a volume;
+ * - `content` and `secret` are sent to the nodes, each file as a config or a secret;
+ * - `source` is left out, as the image has these files too.
+ */
 import { posix } from 'node:path';
 import { ownValue } from '../../records';
 import type { MountKind } from '../../settings/values';
@@ -29,10 +35,13 @@ export function normalPath(path: string): string {
   return posix.join(path, '.').replace(/(?<=.)\/$/, '');
 }
 
-/** Returns the key of the volume that stands for a folder with data. Its prefix keeps it apart from declared volumes. */
+/**
+ * Returns the key of the volume that stands for a folder with data: `folder-uploads` for `./uploads`. The prefix keeps
+ * it apart from declared volumes.
+ */
 export function dataVolumeKey(path: string): string {
-  const parts = normalPath(path).split(/[^\w.-]+/);
-  return ['folder', ...parts.filter((part) => part !== '' && part !== '.')].join('-');
+  const segments = normalPath(path).split(/[^\w.-]+/);
+  return ['folder', ...segments.filter((segment) => segment !== '' && segment !== '.')].join('-');
 }
 
 export function isAnonymous({ type, source }: MountModel): boolean {
@@ -56,12 +65,15 @@ export function pathMounts(services: Cursor): PathMount[] {
   );
 }
 
-/** Lists the paths such as `web:/uploads` that a service doesn't mount, and that can only be `VOLUME`s of its image. */
+/**
+ * Lists the paths of `kinds` in the form `web:/uploads` for which the service has no mount. They can only mean
+ * `VOLUME`s of its image.
+ */
 export function imageMounts(model: StackModel, services: Cursor, kinds: MountKinds): PathMount[] {
   return [...new Set(Object.keys(kinds).map(normalPath))].flatMap((path): PathMount[] => {
     const [, service = '', target = ''] = /^([^:/]+):(\/.+)$/.exec(path) ?? [];
-    const isFree = ownValue(model.services, service)?.volumes.every((mount) => mount.target !== target);
-    return isFree
+    const isUnmounted = ownValue(model.services, service)?.volumes.every((mount) => mount.target !== target);
+    return isUnmounted
       ? [{ service, path, mount: { type: 'volume', target, read_only: false }, at: services.at(service) }]
       : [];
   });
@@ -77,14 +89,14 @@ export function withMounts(model: StackModel, services: Cursor, kinds: MountKind
   const mounts = pathMounts(services).filter(
     ({ path, mount }) => kindOf.has(path) || (mount.type === 'bind' && !path.startsWith('/')),
   );
-  const ofImages = imageMounts(model, services, kinds).filter(({ path }) => kindOf.get(path) === 'data');
-  if (mounts.length + ofImages.length === 0) return model;
-  const stack = new Replacement(model);
-  for (const one of ofImages) stack.addVolume(one);
-  for (const one of mounts) {
-    const kind = kindOf.get(one.path);
-    if (kind === 'data') stack.addVolume(one);
-    else if (kind !== 'source') ship(one, kind, stack, reading);
+  const imageVolumes = imageMounts(model, services, kinds).filter(({ path }) => kindOf.get(path) === 'data');
+  if (mounts.length + imageVolumes.length === 0) return model;
+  const stack = new ModelWithReplacements(model);
+  for (const pathMount of imageVolumes) stack.addVolume(pathMount);
+  for (const pathMount of mounts) {
+    const kind = kindOf.get(pathMount.path);
+    if (kind === 'data') stack.addVolume(pathMount);
+    else if (kind !== 'source') sendToNodes(pathMount, kind, stack, reading);
   }
   checkNesting(mounts.filter(({ path, mount }) => mount.type === 'bind' && kindOf.get(path) === 'data'));
   return stack.without(mounts);
@@ -93,8 +105,17 @@ export function withMounts(model: StackModel, services: Cursor, kinds: MountKind
 const KINDS_HINT =
   'say under `mounts` of the stack whether it is data (kept in a volume), content (sent to the nodes) or source (left out)';
 
-function ship(one: PathMount, kind: 'content' | 'secret' | undefined, stack: Replacement, reading: Reading): void {
-  const { path, mount, at } = one;
+/**
+ * Replaces a mount by a config or secret for each of its files.
+ * @param kind undefined if `mounts` doesn't name the path. It must then be a file
+ */
+function sendToNodes(
+  pathMount: PathMount,
+  kind: 'content' | 'secret' | undefined,
+  stack: ModelWithReplacements,
+  reading: Reading,
+): void {
+  const { path, mount, at } = pathMount;
   if (path.startsWith('~')) {
     at.report(
       `${path} is in a home folder, which differs between computers; use another path, or declare it as data under \`mounts\``,
@@ -115,13 +136,13 @@ function ship(one: PathMount, kind: 'content' | 'secret' | undefined, stack: Rep
     at.warn(
       `${path} is read-only in a swarm; to accept that, add :ro, or declare it as content under \`mounts\` of the stack`,
     );
-  // Like a bind mount, the empty file system hides what the image has in the folder.
+  // A folder also gets an empty tmpfs. Like a bind mount, it hides the files that the image has there.
   if (!Object.hasOwn(listed.files, ITSELF))
-    stack.addMount(one.service, { type: 'tmpfs', target: mount.target, read_only: true, tmpfs: { mode: 0o755 } });
+    stack.addMount(pathMount.service, { type: 'tmpfs', target: mount.target, read_only: true, tmpfs: { mode: 0o755 } });
   for (const [file, fileKind] of Object.entries(listed.files)) {
     const isSecret = kind === 'secret' || fileKind === 'secret';
     const section = isSecret && fileKind !== 'empty' ? 'secrets' : 'configs';
-    stack.addFile(one.service, section, posix.join(path, file), posix.join(mount.target, file), fileKind);
+    stack.addFile(pathMount.service, section, posix.join(path, file), posix.join(mount.target, file), fileKind);
   }
 }
 
@@ -129,12 +150,11 @@ function ship(one: PathMount, kind: 'content' | 'secret' | undefined, stack: Rep
 function checkNesting(mounts: readonly PathMount[]): void {
   const paths = new Set(mounts.map(({ path }) => path));
   for (const { path, at } of mounts) {
-    const above = path
-      .split('/')
-      .map((_, length, parts) => parts.slice(0, length).join('/') || (path.startsWith('/') ? '/' : '.'));
-    const outer = above.find(
-      (folder) => folder !== path && paths.has(folder) && !(folder === '.' && path.startsWith('..')),
-    );
+    // For `data/db/wal`: `.`, `data` and `data/db`.
+    const top = path.startsWith('/') ? '/' : '.';
+    const ancestors = path.split('/').map((_, length, segments) => segments.slice(0, length).join('/') || top);
+    const containsPath = (folder: string): boolean => folder !== path && !(folder === '.' && path.startsWith('..'));
+    const outer = ancestors.find((folder) => containsPath(folder) && paths.has(folder));
     if (outer !== undefined)
       at.report(
         `${path} is inside ${outer}, but their volumes would share nothing; declare one volume, and mount a subpath of it`,
@@ -146,8 +166,9 @@ function checkNesting(mounts: readonly PathMount[]): void {
 const EMPTY_FILE = { content: '{{ "" }}', template_driver: 'golang' } as const;
 
 /** A copy of a model that gets the replacements of mounts. */
-class Replacement {
+class ModelWithReplacements {
   private readonly model: StackModel;
+  /** The mounted path of each added volume, by the volume's key. */
   private readonly folders = new Map<string, string>();
 
   constructor(private readonly declared: StackModel) {
@@ -160,7 +181,8 @@ class Replacement {
 
   addVolume({ service, path, mount: { target, read_only }, at }: PathMount): void {
     const key = dataVolumeKey(path);
-    if (Object.hasOwn(this.declared.volumes, key) || (this.folders.get(key) ?? path) !== path)
+    const isTakenByOtherPath = (this.folders.get(key) ?? path) !== path;
+    if (Object.hasOwn(this.declared.volumes, key) || isTakenByOtherPath)
       at.report(
         `the volume for ${path} would have the name ${key}, which another volume has already; rename one of the two`,
       );
@@ -170,6 +192,7 @@ class Replacement {
   }
 
   addFile(service: string, section: 'configs' | 'secrets', file: string, target: string, kind: FileKind): void {
+    // The file's path is its key, with `./` before it if that key is declared already, or unsafe in an object.
     const source = Object.hasOwn(this.declared[section], file) || file === '__proto__' ? `./${file}` : file;
     const object: FileObjectModel = { external: false, ...(kind === 'empty' ? EMPTY_FILE : { file }), labels: {} };
     this.model[section][source] = object;
@@ -181,17 +204,19 @@ class Replacement {
   without(mounts: readonly PathMount[]): StackModel {
     const gone = new Set(mounts.map(({ service, mount }) => `${service} ${mount.target}`));
     for (const [name, service] of Object.entries(this.model.services)) {
-      service.volumes = service.volumes.filter(
-        (mount) => (mount.type !== 'bind' && !isAnonymous(mount)) || !gone.has(`${name} ${mount.target}`),
-      );
-      tidy(service);
+      service.volumes = service.volumes.filter((mount) => {
+        // A replacement has the same target, but is a named volume or a tmpfs.
+        const isOriginal = mount.type === 'bind' || isAnonymous(mount);
+        return !(isOriginal && gone.has(`${name} ${mount.target}`));
+      });
+      sortMountsAndFiles(service);
     }
     const { volumes, configs, secrets } = this.model;
     return { ...this.model, volumes: sorted(volumes), configs: sorted(configs), secrets: sorted(secrets) };
   }
 }
 
-function tidy(service: ServiceModel): void {
+function sortMountsAndFiles(service: ServiceModel): void {
   service.volumes.sort((one, other) => byText(one.target, other.target));
   for (const files of [service.configs, service.secrets]) files.sort(bySourceAndTarget);
 }

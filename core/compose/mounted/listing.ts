@@ -1,4 +1,4 @@
-/** Lists the files that a mount sends to the nodes. */
+/** Lists the files behind a mount such as `./conf:/etc/app`, which are sent to the nodes as configs or secrets. */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { STATE_FOLDER } from '../../state-folder';
@@ -10,10 +10,12 @@ export type { FileKind };
 /** The files of a mounted path, by their paths from it. */
 export type Listing = { files: Readonly<Record<string, FileKind>> } | Unread;
 
-/** The only entry in the listing of a file. */
+/** If a single file is mounted, its listing has one entry with this path. */
 export const ITSELF = '.';
 
-/** Each file is a mount in the container, and every manager keeps its content in memory. */
+/**
+ * Limits for one mounted folder. Each file is a mount in the container, and every manager keeps its content in memory.
+ */
 const MAX_FILES = 200;
 const MAX_BYTES = 10_000_000;
 
@@ -24,12 +26,12 @@ const SKIPPED = ['.git', '.DS_Store', STATE_FOLDER];
  * Lists a mounted file, or the files in a mounted folder.
  * @param mayBeFolder if false, a folder results in a failure
  */
-export function listMounted(place: string, mayBeFolder: boolean): Listing {
-  const one = readKind(place);
-  if ('size' in one) return { files: { [ITSELF]: one.fileKind } };
-  if (one.kind !== 'folder' || !mayBeFolder) return one;
+export function listMounted(mountedPath: string, mayBeFolder: boolean): Listing {
+  const read = readKind(mountedPath);
+  if ('size' in read) return { files: { [ITSELF]: read.fileKind } };
+  if (read.kind !== 'folder' || !mayBeFolder) return read;
   try {
-    return listFolder(place);
+    return listFolder(mountedPath);
   } catch (error) {
     return { failure: (error as Error).message };
   }
@@ -37,20 +39,21 @@ export function listMounted(place: string, mayBeFolder: boolean): Listing {
 
 function listFolder(folder: string): Listing {
   const files: [string, FileKind][] = [];
-  const inside = `${fs.realpathSync(folder)}${path.sep}`;
-  const waiting = [''];
+  const folderPrefix = `${fs.realpathSync(folder)}${path.sep}`;
+  const subfolders = [''];
   let [entries, bytes] = [0, 0];
   // The loop also visits the folders that it adds.
-  for (const below of waiting) {
-    for (const entry of fs.readdirSync(path.join(folder, below), { withFileTypes: true })) {
-      const file = path.posix.join(below, entry.name);
+  for (const subfolder of subfolders) {
+    for (const entry of fs.readdirSync(path.join(folder, subfolder), { withFileTypes: true })) {
+      const file = path.posix.join(subfolder, entry.name);
       if (SKIPPED.includes(entry.name)) continue;
       entries += 1;
-      if (entry.isDirectory()) waiting.push(file);
+      if (entry.isDirectory()) subfolders.push(file);
       else {
-        const place = fs.realpathSync(path.join(folder, file));
-        if (!place.startsWith(inside)) return { failure: `${file} is a link out of the folder; replace it by a copy` };
-        const read = readKind(place);
+        const realPath = fs.realpathSync(path.join(folder, file));
+        if (!realPath.startsWith(folderPrefix))
+          return { failure: `${file} is a link out of the folder; replace it by a copy` };
+        const read = readKind(realPath);
         if ('failure' in read)
           return {
             failure: `${file}: ${read.kind === 'folder' ? 'a link to a folder; replace it by a copy' : read.failure}`,
@@ -72,9 +75,10 @@ function listFolder(folder: string): Listing {
 /** Such as `.env`, `.env.production` and `db.env`. */
 const VARIABLES_FILE = /^\.env(\.|$)|\.env$/;
 
+/** Classifies a file as empty, secret (a file with variables, or with a private key), executable or ordinary. */
 function readKind(file: string): { fileKind: FileKind; size: number } | Unread {
-  const found = fs.existsSync(file) ? fs.statSync(file) : undefined;
-  if (found && !found.isFile() && !found.isDirectory())
+  const stats = fs.existsSync(file) ? fs.statSync(file) : undefined;
+  if (stats && !stats.isFile() && !stats.isDirectory())
     return { failure: 'a socket, pipe or device, which cannot be sent' };
   const read = readBytes(file, MAX_BYTES);
   if ('failure' in read) return read;
@@ -82,6 +86,6 @@ function readKind(file: string): { fileKind: FileKind; size: number } | Unread {
   if (size === 0) return { fileKind: 'empty', size };
   if (VARIABLES_FILE.test(path.basename(file)) || read.bytes.includes('PRIVATE KEY-----'))
     return { fileKind: 'secret', size };
-  // Of a file's mode, git only keeps this bit.
-  return { fileKind: (found?.mode ?? 0) & 0o100 ? 'executable' : 'file', size };
+  // Only the owner's execute bit counts, as git keeps no other bit of a file's mode.
+  return { fileKind: (stats?.mode ?? 0) & 0o100 ? 'executable' : 'file', size };
 }

@@ -1,3 +1,4 @@
+/** Turns the configs and secrets of a stack into objects of the swarm, with names such as `shop_token-3f2a9c0b7d1e`. */
 import { createHash, createHmac } from 'node:crypto';
 import type { FileObjectModel, StackModel } from '../model';
 
@@ -51,8 +52,9 @@ export function missingContents(model: StackModel, contents: Contents): NeededCo
 }
 
 /**
- * Returns the configs and secrets of a stack. Their names end in a hash of their content: swarm can't change them (moby
- * issue 35048), so new content needs a new object, and services are updated to use it.
+ * Returns the configs and secrets of a stack, by keys such as `secrets.token`. Their names end in a hash of their
+ * content: swarm can't change them (moby issue 35048), so new content needs a new object, and services are updated to
+ * use it.
  *
  * Everybody who can list secrets sees their names. A plain hash would allow them to test guessed passwords, so a
  * secret's hash is an HMAC with `nameKey`, a random key that is created once per stack and stored as a secret. With
@@ -84,7 +86,10 @@ export function swarmObjects(
   );
 }
 
-/** Returns true if a name ends in a hash, as those of {@link swarmObjects} do. @param base the name without it; default: any */
+/**
+ * Returns true if a name ends in a hash, as the names from {@link swarmObjects} do.
+ * @param base the name without the hash. Default: any
+ */
 export function isVersionOf(name: string, base?: string): boolean {
   const hasHash = new RegExp(`-[0-9a-f]{${HASH_DIGITS}}$`).test(name);
   return hasHash && (base === undefined || name.slice(0, -HASH_DIGITS) === prefixOf(base));
@@ -95,7 +100,7 @@ export function withoutHash(name: string): string {
   return isVersionOf(name) ? name.slice(0, -HASH_DIGITS - 1) : name;
 }
 
-/** Returns the labels of an object without that of its stack. */
+/** Returns the labels of an object without the label that names its stack. */
 export function ownLabels(labels: Readonly<Record<string, string>> | null | undefined): Record<string, string> {
   return Object.fromEntries(Object.entries(labels ?? {}).filter(([key]) => key !== STACK_LABEL));
 }

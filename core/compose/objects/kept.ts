@@ -48,10 +48,10 @@ export function keptConfigs(
   return new Map(kept);
 }
 
-function isAsDeclared(found: ApiSwarmFile['Spec'], config: FileObjectModel, digest: string | undefined): boolean {
+function isAsDeclared(existing: ApiSwarmFile['Spec'], config: FileObjectModel, digest: string | undefined): boolean {
   return (
-    found.Templating?.Name === config.template_driver &&
-    isDeepStrictEqual(ownLabels(found.Labels), ownLabels(config.labels)) &&
-    (digest === undefined || digest === digestOf(Buffer.from(found.Data ?? '', 'base64')))
+    existing.Templating?.Name === config.template_driver &&
+    isDeepStrictEqual(ownLabels(existing.Labels), ownLabels(config.labels)) &&
+    (digest === undefined || digest === digestOf(Buffer.from(existing.Data ?? '', 'base64')))
   );
 }

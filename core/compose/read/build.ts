@@ -1,3 +1,4 @@
+/** Reads the `build` key of services. */
 import * as path from 'node:path';
 import { DOCKERFILE } from '../../docker/build/build-context';
 import { SECRET_ID, SECRET_ID_RULE } from '../../docker/build/image-source';
@@ -29,7 +30,7 @@ export interface BuildModel {
 /** A service to build. */
 export interface ServiceBuild {
   service: string;
-  /** Place of `build` in the file. */
+  /** The `build` key in the file, for problems. */
   at: Cursor;
   build: BuildModel;
   /** The `image` of the service; empty if it has none. */

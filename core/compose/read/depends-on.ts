@@ -1,3 +1,4 @@
+/** Reads and checks the `depends_on` of services. */
 import { ownValue } from '../../records';
 import type { Profiles } from '../load/profiles';
 import type { DependencyCondition, ServiceModel, StackModel } from '../model';
@@ -34,18 +35,22 @@ export function awaitedServices(services: Cursor): Set<string> {
   return new Set(awaited.map(([name]) => name));
 }
 
-/** Reports dependencies on services that don't exist or never complete, and cycles. */
+/**
+ * Reports dependencies on services that don't exist or never complete, and cycles.
+ * @param off the services that are left out because their profiles are off
+ */
 export function checkDependencies(services: Cursor, model: StackModel, off: Profiles['off']): void {
   for (const [name, { depends_on = {} }] of Object.entries(model.services)) {
     const at = services.at(name).at('depends_on');
     for (const [need, { condition, required = true }] of Object.entries(depends_on)) {
-      const place = Array.isArray(at.value) ? at : at.at(need);
+      const dependencyAt = Array.isArray(at.value) ? at : at.at(need);
       const needed = ownValue(model.services, need);
-      if (!needed && required) place.report(absence(need, off.get(need)));
+      if (!needed && required) dependencyAt.report(describeMissing(need, off.get(need)));
+      // Only a job can complete.
       if (!needed || condition !== 'service_completed_successfully') continue;
       if (services.source.dependsOnUnknown(services.at(need).at('deploy').at('mode').path)) continue;
       if (!needed.deploy.mode.endsWith('-job'))
-        place.report(
+        dependencyAt.report(
           `${need} never completes: set its deploy.mode to replicated-job, or use the condition service_healthy`,
         );
     }
@@ -54,11 +59,13 @@ export function checkDependencies(services: Cursor, model: StackModel, off: Prof
   const [first = '', second = ''] = cycle ?? [];
   if (!cycle) return;
   const at = services.at(first).at('depends_on');
-  const place = Array.isArray(at.value) ? at : at.at(second);
-  place.report(`the services depend on each other in a cycle: ${cycle.join(' → ')}; remove one of these dependencies`);
+  const dependencyAt = Array.isArray(at.value) ? at : at.at(second);
+  dependencyAt.report(
+    `the services depend on each other in a cycle: ${cycle.join(' → ')}; remove one of these dependencies`,
+  );
 }
 
-function absence(service: string, profiles: readonly string[] | undefined): string {
+function describeMissing(service: string, profiles: readonly string[] | undefined): string {
   if (!profiles) return `there is no service ${service} in this file`;
   return `${service} is off; add ${profiles.join(' or ')} to profiles of the stack, or set required: false`;
 }

@@ -10,7 +10,8 @@ const MODES = ['replicated', 'global', 'replicated-job', 'global-job'] as const;
 
 /**
  * Reads the `deploy` section of a service, and the older keys for its settings, such as `restart` and `scale`.
- * @param isAwaited true if another service waits until this one has completed. It is then a job by default
+ * @param isAwaited true if another service waits until this one has completed. It is then a job by default, unless it
+ * always restarts
  */
 export function readDeploy(service: Cursor, isAwaited: boolean, platform?: string): DeployModel {
   const deploy = service.at('deploy').support(DEPLOY_KEYS);
@@ -97,7 +98,10 @@ const CONDITIONS: Readonly<Record<string, RestartModel['condition']>> = {
   'on-failure': 'on-failure',
 };
 
-/** Translates `restart` to deploy.restart_policy, because docker stack deploy would read its value `no` as `any`. */
+/**
+ * Reads deploy.restart_policy, or else translates `restart` to such a policy. The translation differs from that of
+ * docker stack deploy, which would read the value `no` as `any`.
+ */
 function readRestart(service: Cursor): RestartModel | undefined {
   const [policy, restart] = [service.at('deploy').at('restart_policy'), service.at('restart')];
   if (policy.present && restart.present) restart.warn('has no effect, because deploy.restart_policy is set');

@@ -1,3 +1,7 @@
+/**
+ * Reads the `environment` of a service. Values that it takes from the stack's variables are escaped with `asTemplate`,
+ * as swarm would expand them as Go templates.
+ */
 import { ownValue } from '../../records';
 import { asTemplate } from '../../text/templates';
 import type { Cursor } from '../yaml/cursor';
@@ -16,7 +20,10 @@ export function readEnvironment(environment: Cursor): Record<string, string> {
   return Object.fromEntries(values) as Record<string, string>;
 }
 
-/** Docker compose leaves a name unset if no variable gives it a value. */
+/**
+ * Returns the value for a `KEY` without one: the stack's variable of that name. If there is none, the key is left out,
+ * as in docker compose; with `envFileFormat: raw`, it is a problem.
+ */
 function valueOfName(key: string, at: Cursor): string | undefined {
   const value = at.scope.envFileFormat === 'raw' ? valueOfVariable(key, at) : optionalVariable(key, at);
   return value === undefined ? undefined : asTemplate(value);
@@ -27,7 +34,10 @@ function optionalVariable(key: string, at: Cursor): string | undefined {
   return ownValue(at.scope.variables, key);
 }
 
-/** Returns the stack's variable for a `KEY` without a value. The environment of the deploying computer isn't used. */
+/**
+ * Returns the stack's variable for a `KEY` without a value, and reports a problem if there is none. The environment of
+ * the deploying computer isn't used.
+ */
 export function valueOfVariable(key: string, at: Cursor): string | undefined {
   return at.checked(
     optionalVariable(key, at),

@@ -1,13 +1,14 @@
 import type { Cursor } from '../yaml/cursor';
 
-/**
- * Common file modes. A decimal number such as 288 is accepted if it is one of them: docker stack config prints 0440 so.
- */
+/** Common file modes. Their decimal forms get no warning, as `docker stack config` prints modes so: 288 for 0440. */
 const USUAL_MODES = [
   0o400, 0o440, 0o444, 0o500, 0o550, 0o555, 0o600, 0o640, 0o644, 0o660, 0o664, 0o666, 0o755, 0o777, 0o1777,
 ];
 
-/** Reads a file mode: a number as YAML parses it (0440 is octal), or text with octal digits. */
+/**
+ * Reads a file mode: a number as YAML parses it (0440 is octal), or text with octal digits. Warns of a number that
+ * seems to lack its leading zero: 440 is decimal, and means the mode 0670.
+ */
 export function readMode(mode: Cursor): number | undefined {
   if (typeof mode.value !== 'string') {
     const number = mode.number({ most: 0o7777 });

@@ -1,3 +1,4 @@
+/** Reads and checks the `volumes` of a service, in the short and the long syntax. */
 import * as path from 'node:path';
 import type { MountModel } from '../model';
 import { BIND_KEYS, MOUNT_KEYS, TMPFS_KEYS, VOLUME_OPTION_KEYS } from '../support/parts';
@@ -6,9 +7,11 @@ import { readMode } from './file-mode';
 
 const PROPAGATIONS = ['private', 'rprivate', 'shared', 'rshared', 'slave', 'rslave'] as const;
 
-/** Returns the mounts of a service from `volumes`, together with `others`, in the long syntax, sorted by target. */
-export function readMounts(volumes: Cursor, others: readonly MountModel[]): MountModel[] {
-  const mounts = [...present(volumes.items().map(readMount)), ...others].sort((one, other) =>
+/**
+ * Returns the mounts of a service from `volumes`, together with `tmpfsMounts`, in the long syntax, sorted by target.
+ */
+export function readMounts(volumes: Cursor, tmpfsMounts: readonly MountModel[]): MountModel[] {
+  const mounts = [...present(volumes.items().map(readMount)), ...tmpfsMounts].sort((one, other) =>
     one.target < other.target ? -1 : 1,
   );
   mounts.forEach((mount, index) => {
@@ -63,12 +66,12 @@ function readLong(volume: Cursor): MountModel | undefined {
 
 /** Reads `[source:]target[:options]`. A source that isn't a path is the name of a volume. */
 function readShort(volume: Cursor): MountModel | undefined {
-  const parts = (volume.text() ?? '').split(':');
-  if (parts.some((part) => part === '') || parts.length > 3) {
+  const fields = (volume.text() ?? '').split(':');
+  if (fields.some((field) => field === '') || fields.length > 3) {
     volume.report('is not a mount such as data:/var/lib/data:ro');
     return undefined;
   }
-  const [first = '', target, options = ''] = parts;
+  const [first = '', target, options = ''] = fields;
   if (target === undefined) return { type: 'volume', target: trimTarget(first), read_only: false };
   const type = /^[./~]/.test(first) ? ('bind' as const) : ('volume' as const);
   const mount: MountModel = { type, source: first, target: trimTarget(target), read_only: false };

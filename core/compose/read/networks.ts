@@ -22,6 +22,7 @@ export function isOnHostNetwork(service: Cursor): boolean {
   return service.at('network_mode').value === HOST;
 }
 
+/** Returns the networks of a service by their keys. Its `container_name` becomes an alias on each of them. */
 export function readNetworks(service: Cursor): ServiceModel['networks'] {
   const [mode, listed] = [service.at('network_mode'), readListed(service.at('networks'))];
   if (isOnHostNetwork(service)) {
@@ -60,7 +61,7 @@ function modeProblem(mode: string): string {
   return 'only host is supported; remove the key, or use networks';
 }
 
-/** Returns undefined for the name of the service, which is an alias anyway. */
+/** Returns the `container_name`; undefined if it equals the name of the service, which is an alias anyway. */
 function readContainerName(service: Cursor): string | undefined {
   const at = service.at('container_name');
   const name = at.text();

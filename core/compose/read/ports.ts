@@ -1,3 +1,4 @@
+/** Reads and checks the `ports` of a service, in the short and the long syntax. */
 import { isIP } from 'node:net';
 import { MESH_HIDES_CLIENTS } from '../../hosts/published-ports';
 import { canonicalAddress } from '../../ip-addresses';
@@ -28,11 +29,16 @@ export function isMailPort({
   return protocol === 'tcp' && [target, published].some((number) => [25, 465, 587].includes(number));
 }
 
+/**
+ * Reads one entry of `ports`. A mail port is refused unless it has an explicit `mode` or a loopback address: behind the
+ * routing mesh, a mail server would take all clients for local ones, and relay their mail.
+ */
 function readPort(entry: Cursor): PortModel[] {
   const isLong = typeof entry.value === 'object';
   const ports = isLong ? readLong(entry) : readShort(entry);
   const mail = ports.find((port) => isMailPort(port) && !port.loopback);
-  if (mail && !(isLong && entry.at('mode').present)) {
+  const hasExplicitMode = isLong && entry.at('mode').present;
+  if (mail && !hasExplicitMode) {
     const numbers = `target: ${mail.target}${mail.published === undefined ? '' : `, published: ${mail.published}`}`;
     entry.report(
       `a mail port needs a \`mode\`: ${MESH_HIDES_CLIENTS}, and mail servers relay for their neighbours; write ` +
@@ -97,7 +103,10 @@ function readShort(port: Cursor): PortModel[] {
   return onAddress(ports, address, port);
 }
 
-/** Marks ports on a loopback address, and reports any other single address. */
+/**
+ * Applies the address of an entry, as in `127.0.0.1:3306:3306`. Ports for all addresses stay as they are. Those on a
+ * loopback address get `loopback`. Any other address is reported, as swarm can't publish on a single one.
+ */
 function onAddress(ports: PortModel[], address: string | undefined, at: Cursor): PortModel[] {
   const bare = canonicalAddress(address?.replace(/^\[(.*)\]$/, '$1') ?? '');
   if (['', '0.0.0.0', '::'].includes(bare)) return ports;

@@ -3,17 +3,20 @@ import type { Cursor } from '../yaml/cursor';
 
 const SELINUX_LABEL = /^(user|role|type|level)[:=](.+)$/;
 
-/** Reads `security_opt`; undefined if it asks for nothing but the defaults. Source: moby, daemon/daemon_unix.go, parseSecurityOpt. */
+/**
+ * Reads `security_opt`; undefined if it asks for nothing but the defaults. Source: moby, daemon/daemon_unix.go,
+ * parseSecurityOpt.
+ */
 export function readSecurity(options: Cursor): SecurityModel | undefined {
   const model: SecurityModel = {};
   for (const option of options.items()) {
     const [, name = '', value] = /^([^:=]*)(?:[:=](.*))?$/s.exec(option.text() ?? '') ?? [];
-    const [, part, label = ''] = SELINUX_LABEL.exec(value ?? '') ?? [];
+    const [, labelField, label = ''] = SELINUX_LABEL.exec(value ?? '') ?? [];
     if (name === 'no-new-privileges' && ['true', undefined].includes(value)) model.no_new_privileges = true;
     else if (name === 'no-new-privileges' && value === 'false') delete model.no_new_privileges;
     else if ((name === 'seccomp' || name === 'apparmor') && value === 'unconfined') model[name] = value;
     else if (name === 'label' && value === 'disable') model.label = { ...model.label, disable: true };
-    else if (name === 'label' && part !== undefined) model.label = { ...model.label, [part]: label };
+    else if (name === 'label' && labelField !== undefined) model.label = { ...model.label, [labelField]: label };
     else if (name === 'seccomp') option.report('only unconfined is supported; set seccomp-profile under engine.daemon');
     else if (name === 'apparmor' && value === 'docker-default') delete model.apparmor;
     else if (name === 'apparmor') option.report('swarm cannot choose a profile; remove the entry, or use unconfined');

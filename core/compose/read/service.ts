@@ -1,3 +1,4 @@
+/** Reads one service of a compose file into its model, and reports its problems through the cursor. */
 import { checkService } from '../check/service';
 import type { FileReferenceModel, HealthcheckModel, ServiceModel } from '../model';
 import { FILE_REFERENCE_KEYS, HEALTHCHECK_KEYS, LOGGING_KEYS, ULIMIT_KEYS } from '../support/parts';

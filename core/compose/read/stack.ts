@@ -17,9 +17,9 @@ import { readService } from './service';
 /** Reads the services of a compose file, and its networks, volumes, configs and secrets. */
 export function readModel(root: Cursor): StackModel {
   const awaited = awaitedServices(root.at('services'));
-  const services = section(root, 'services', (service, name) => readService(service, awaited.has(name)));
+  const services = readSection(root, 'services', (service, name) => readService(service, awaited.has(name)));
   const usesDefault = Object.values(services).some((service) => Object.hasOwn(service.networks, 'default'));
-  const declared = section(root, 'networks', readNetwork);
+  const declared = readSection(root, 'networks', readNetwork);
   const networks = usesDefault
     ? { default: readNetwork(new Cursor(root.source, ['networks', 'default'], null)), ...declared }
     : declared;
@@ -27,9 +27,9 @@ export function readModel(root: Cursor): StackModel {
   return {
     services,
     networks: sorted({ ...hostNetworkOf(root, declared), ...networks }),
-    volumes: section(root, 'volumes', (volume, key) => readVolume(volume, mounted.includes(key))),
-    configs: section(root, 'configs', (config) => readFileObject(config.support(CONFIG_KEYS))),
-    secrets: section(root, 'secrets', (secret) => readFileObject(secret.support(SECRET_KEYS))),
+    volumes: readSection(root, 'volumes', (volume, key) => readVolume(volume, mounted.includes(key))),
+    configs: readSection(root, 'configs', (config) => readFileObject(config.support(CONFIG_KEYS))),
+    secrets: readSection(root, 'secrets', (secret) => readFileObject(secret.support(SECRET_KEYS))),
   };
 }
 
@@ -43,16 +43,16 @@ function hostNetworkOf(root: Cursor, declared: Record<string, NetworkModel>): Re
   return { [HOST]: HOST_NETWORK };
 }
 
-/** Valid names of services (swarmkit controlapi), and of everything else in a compose file (docker). */
-const ENTRY_NAME = /^[a-z0-9](?:[\w-]*[a-z0-9])?$/i;
+/** Valid names of services (swarmkit controlapi), and of networks, volumes, configs and secrets (docker). */
+const SERVICE_NAME = /^[a-z0-9](?:[\w-]*[a-z0-9])?$/i;
 const OTHER_NAME = /^[a-z0-9._-]+$/i;
 
-function section<T>(
+function readSection<T>(
   root: Cursor,
   name: string,
   read: (entry: Cursor, key: string) => T | undefined,
 ): Record<string, T> {
-  const pattern = name === 'services' ? ENTRY_NAME : OTHER_NAME;
+  const pattern = name === 'services' ? SERVICE_NAME : OTHER_NAME;
   const entries = root
     .at(name)
     .entries()
@@ -72,7 +72,8 @@ function readNetwork(network: Cursor): NetworkModel {
     .items()
     .map((pool) => pool.support(IPAM_POOL_KEYS).at('subnet').text());
   const config = pools.filter((subnet): subnet is string => subnet !== undefined).map((subnet) => ({ subnet }));
-  // A bridge ends at its node, and services can't use it. Among nodes, an overlay network does the same.
+  // `driver: bridge` is dropped, so the network becomes an overlay. A bridge ends at its node, and services can't use
+  // it.
   const isBridge = network.at('driver').value === 'bridge';
   const options = network.at('driver_opts').textMap();
   if (isBridge && Object.keys(options).some((option) => option.startsWith('com.docker.network.bridge.')))
@@ -91,7 +92,8 @@ function readNetwork(network: Cursor): NetworkModel {
 function readVolume(volume: Cursor, isMounted: boolean): VolumeModel {
   volume.support(VOLUME_KEYS);
   const options = volume.at('driver_opts').textMap();
-  // docker compose makes such a path absolute. A node would take it as it is, and keep a volume that can't be mounted.
+  // A volume that binds a relative folder (`o: bind`, `device: ./data`) is refused. Docker compose makes such a path
+  // absolute, but a node would take it as it is, and keep a volume that can't be mounted.
   if (isMounted && /^[.~]/.test(options.device ?? '') && boundFolder({ Options: options }) !== undefined) {
     const fix =
       'in place of this volume, mount the folder in the service, as in `./data:/data`; or name an absolute path of the nodes';
@@ -118,19 +120,19 @@ function readFileObject(object: Cursor): FileObjectModel {
 }
 
 /**
- * Reads `external: true`, or the older `external: {name: ...}`. An external object exists outside the stack, so its
- * other keys can't be set. docker stack deploy ignores them for networks, and refuses them otherwise.
+ * Reads `name`, and `external: true` or the older `external: {name: ...}`. An external object exists outside the stack,
+ * so its other keys can't be set. docker stack deploy ignores them for networks, and refuses them otherwise.
  */
-function readNaming(entry: Cursor, own: readonly string[]): { name?: string; external: boolean } {
+function readNaming(entry: Cursor, forbiddenIfExternal: readonly string[]): { name?: string; external: boolean } {
   const external = entry.at('external');
-  const older = typeof external.value === 'object' && external.present;
-  const isExternal = older || (external.flag() ?? false);
-  for (const key of isExternal ? own : []) {
+  const isOlderForm = typeof external.value === 'object' && external.present;
+  const isExternal = isOlderForm || (external.flag() ?? false);
+  for (const key of isExternal ? forbiddenIfExternal : []) {
     const other = entry.at(key);
     if (!other.present) continue;
     if (entry.path[0] === 'networks') other.warn('has no effect, because the network is external');
     else other.report('not allowed together with external');
   }
-  const name = older ? external.support(EXTERNAL_KEYS).at('name').text() : undefined;
+  const name = isOlderForm ? external.support(EXTERNAL_KEYS).at('name').text() : undefined;
   return { name: name ?? entry.at('name').text(), external: isExternal };
 }

@@ -1,3 +1,7 @@
+/**
+ * The tables of this folder say what happens to each key of a compose file. The parser checks files against them, and
+ * the reference of compose files and the types for programs are derived from them. This file has the top-level keys.
+ */
 import type * as Compose from '../specification';
 
 /**
@@ -24,7 +28,10 @@ export type Typed<Value> = Support & { readonly value?: Value };
 export const honoured = <Value>(note?: string): Typed<Value> => (note === undefined ? 'honoured' : { honoured: note });
 export const translated = <Value>(into: string): Typed<Value> => ({ translated: into });
 export const warned = <Value>(why: string): Typed<Value> => ({ warned: why });
-/** @param why the cause and the fix; @param unless the value that says what swarm does anyway, which is accepted */
+/**
+ * @param why the cause and the fix
+ * @param unless a value that is accepted, as swarm behaves that way anyway: `false` for `privileged`
+ */
 export const refused = (why: string, unless?: string): Support => ({ refused: why, unless });
 
 export const TOP_KEYS = {

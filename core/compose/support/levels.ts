@@ -38,7 +38,10 @@ import {
 } from './parts';
 import { SERVICE_KEYS } from './service';
 
-/** All keys of the Compose specification, by place in the file, in the order of the reference. */
+/**
+ * All tables of compose keys, by the path in the file at which they apply. The reference of compose files is generated
+ * from them, in this order.
+ */
 export const SUPPORT: Readonly<Record<string, SupportTable>> = {
   '': TOP_KEYS,
   'include[]': INCLUDE_KEYS,

@@ -1,3 +1,7 @@
+/**
+ * Says for each key of a top-level network, volume, config or secret whether it is honoured, translated or refused. The
+ * notes are shown in messages and in the reference; see `Support` in index.ts.
+ */
 import type * as Compose from '../specification';
 import { honoured, refused, translated, type SupportTable } from '.';
 

@@ -1,8 +1,11 @@
+/**
+ * Says for each key of the mappings inside a service, such as `healthcheck` or an entry of `ports`, whether it is
+ * honoured, translated, ignored with a warning, or refused. The notes are shown in messages and in the reference; see
+ * `Support` in index.ts.
+ */
 import type { DependencyCondition } from '../model';
 import type * as Compose from '../specification';
 import { honoured, refused, translated, warned, type SupportTable } from '.';
-
-// The keys of lists and mappings in a service, by the key of the service.
 
 export const HEALTHCHECK_KEYS = {
   test: honoured<Compose.Texts>(),

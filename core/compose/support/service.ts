@@ -1,3 +1,7 @@
+/**
+ * Says for each key of a service whether it is honoured, translated, ignored with a warning, or refused. The notes are
+ * shown in messages and in the reference; see `Support` in index.ts.
+ */
 import type * as Compose from '../specification';
 import { honoured, refused, translated, warned, type SupportTable } from '.';
 

@@ -22,7 +22,7 @@ export const IMAGE_LABEL = 'com.docker.stack.image';
 /** The configs and secrets in the swarm, by the keys in the compose file. */
 export type FileIds = Record<'configs' | 'secrets', Readonly<Record<string, { id: string; name: string }>>>;
 
-/** The parts of the stack that a service's spec depends on. */
+/** What a service's spec needs from the rest of its stack. */
 export interface StackContext {
   stack: string;
   networks: { Target: string; Aliases?: string[]; DriverOpts?: Record<string, string> }[];
@@ -42,7 +42,10 @@ export function serviceSpec(name: string, service: ServiceModel, stack: StackCon
     Mode: modeOf(deploy),
     UpdateConfig: updateOf(deploy.update_config),
     RollbackConfig: updateOf(deploy.rollback_config),
-    EndpointSpec: { Mode: deploy.endpoint_mode, ...filled({ Ports: service.ports.map(portOf).sort(byPublished) }) },
+    EndpointSpec: {
+      Mode: deploy.endpoint_mode,
+      ...withoutEmptyLists({ Ports: service.ports.map(portOf).sort(byPublished) }),
+    },
   };
 }
 
@@ -57,7 +60,7 @@ function taskTemplate(service: ServiceModel, labels: Record<string, string>, sta
       Privileges: privilegesOf(service.security_opt),
       Healthcheck: healthcheckOf(service.healthcheck),
       DNSConfig: dnsConfig(service),
-      ...filled({
+      ...withoutEmptyLists({
         Command: service.entrypoint ?? [],
         Args: service.command ?? [],
         Env: pairs(service.environment),
@@ -78,7 +81,9 @@ function taskTemplate(service: ServiceModel, labels: Record<string, string>, sta
         ...capabilitiesOf(service),
       }),
     },
-    LogDriver: isLogged ? { Name: logging?.driver, ...filledRecord({ Options: logging?.options ?? {} }) } : undefined,
+    LogDriver: isLogged
+      ? { Name: logging?.driver, ...withoutEmptyRecords({ Options: logging?.options ?? {} }) }
+      : undefined,
     Resources: resourcesOf(deploy.resources),
     RestartPolicy: restartOf(deploy.restart_policy),
     Placement: placementOf(deploy.placement),
@@ -100,11 +105,14 @@ function processOf(service: ServiceModel): Record<string, unknown> {
     ReadOnly: service.read_only === true || undefined,
     Init: service.init,
     OomScoreAdj: service.oom_score_adj === 0 ? undefined : service.oom_score_adj,
-    ...filledRecord({ Sysctls: service.sysctls }),
+    ...withoutEmptyRecords({ Sysctls: service.sysctls }),
   };
 }
 
-/** Docker sends the defaults too. Without them, swarm would consider the tasks changed and restart them. */
+/**
+ * Converts `security_opt`, and spells out the defaults as docker stack deploy does. Without them, swarm would consider
+ * the tasks changed and restart them.
+ */
 function privilegesOf({ no_new_privileges, seccomp, apparmor, label }: SecurityModel = {}): object {
   const { disable = false, user = '', role = '', type = '', level = '' } = label ?? {};
   return {
@@ -127,9 +135,9 @@ export function updateOf(update: UpdateModel | undefined): UpdateConfig | undefi
   if (update === undefined || Object.keys(update).length === 0) return undefined;
   return {
     Parallelism: update.parallelism ?? 1,
-    Delay: positive(update.delay),
+    Delay: nanosecondsUnlessZero(update.delay),
     FailureAction: update.failure_action,
-    Monitor: positive(update.monitor),
+    Monitor: nanosecondsUnlessZero(update.monitor),
     MaxFailureRatio: update.max_failure_ratio ?? 0,
     Order: update.order ?? '',
   };
@@ -147,7 +155,7 @@ function restartOf(policy: DeployModel['restart_policy']): TaskSpec['RestartPoli
 }
 
 function resourcesOf({ limits, reservations }: DeployModel['resources']): TaskSpec['Resources'] {
-  const isSet = (part: ResourceModel): boolean => Object.values(part).some((value) => value !== undefined);
+  const isSet = (resources: ResourceModel): boolean => Object.values(resources).some((value) => value !== undefined);
   const amounts = ({ cpus, memory }: ResourceModel) => ({
     NanoCPUs: cpus === undefined ? undefined : Math.round(Number(cpus) * NANO) || undefined,
     MemoryBytes: memory === 0 ? undefined : memory,
@@ -165,7 +173,7 @@ function resourcesOf({ limits, reservations }: DeployModel['resources']): TaskSp
 function placementOf(placement: DeployModel['placement']): TaskSpec['Placement'] {
   const { constraints, preferences, max_replicas_per_node } = placement;
   return {
-    ...filled({
+    ...withoutEmptyLists({
       Constraints: constraints,
       Preferences: preferences.map(({ spread }) => ({ Spread: { SpreadDescriptor: spread } })),
     }),
@@ -186,17 +194,17 @@ function healthcheckOf(check: HealthcheckModel | undefined): object | undefined 
   if (check.disable) return { Test: ['NONE'] };
   return {
     Test: check.test,
-    Interval: positive(check.interval),
-    Timeout: positive(check.timeout),
+    Interval: nanosecondsUnlessZero(check.interval),
+    Timeout: nanosecondsUnlessZero(check.timeout),
     Retries: check.retries === 0 ? undefined : check.retries,
-    StartPeriod: positive(check.start_period),
-    StartInterval: positive(check.start_interval),
+    StartPeriod: nanosecondsUnlessZero(check.start_period),
+    StartInterval: nanosecondsUnlessZero(check.start_interval),
   };
 }
 
 function dnsConfig({ dns, dns_search, dns_opt = [] }: ServiceModel): object | undefined {
   if (dns.length + dns_search.length + dns_opt.length === 0) return undefined;
-  return filled({ Nameservers: dns, Search: dns_search, Options: dns_opt });
+  return withoutEmptyLists({ Nameservers: dns, Search: dns_search, Options: dns_opt });
 }
 
 /** Converts `name:address` to the format of hosts(5). */
@@ -237,12 +245,11 @@ function pairs(record: Readonly<Record<string, string>>): string[] {
     .sort();
 }
 
-/** Removes empty lists. */
-function filled<T extends Record<string, readonly unknown[]>>(lists: T): Partial<T> {
+function withoutEmptyLists<T extends Record<string, readonly unknown[]>>(lists: T): Partial<T> {
   return Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)) as Partial<T>;
 }
 
-function filledRecord(records: Record<string, object>): Record<string, object> {
+function withoutEmptyRecords(records: Record<string, object>): Record<string, object> {
   return Object.fromEntries(Object.entries(records).filter(([, record]) => Object.keys(record).length > 0));
 }
 
@@ -251,6 +258,6 @@ function nanoseconds(duration: string): number {
 }
 
 /** Returns undefined for zero, which means swarm's default and isn't sent. */
-function positive(duration: string | undefined): number | undefined {
+function nanosecondsUnlessZero(duration: string | undefined): number | undefined {
   return duration === undefined ? undefined : nanoseconds(duration) || undefined;
 }

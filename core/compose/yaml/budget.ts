@@ -1,3 +1,4 @@
+/** Limits the size to which the compose files of a stack may expand while they are read. */
 import { expansionProblem } from '../../input-limits';
 import { type ComposeProblem, formatProblem, type Path, type Source } from './source';
 
@@ -9,13 +10,13 @@ export class LimitError extends Error {
 }
 
 /**
- * Adds up what the files of a stack expand to. Each file is within the limits, but variables, ranges of ports, `env_file`,
- * `include` and `extends` multiply their content.
+ * Adds up what the files of a stack expand to. Each file is within the limits, but variables, ranges of ports,
+ * `env_file`, `include` and `extends` multiply their content.
  */
 export class Budget {
   private readonly spent = { values: 0, characters: 0 };
 
-  /** Counts values and their characters. @throws LimitError at the given place if the stack has too many */
+  /** Counts values and their characters. @throws LimitError at the given path if the stack has too many */
   spend({ source, path }: { source: Source; path: Path }, values: number, characters = 0): void {
     this.spent.values += values;
     this.spent.characters += characters;

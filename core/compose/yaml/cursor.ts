@@ -25,7 +25,7 @@ export class Cursor {
     return this.source.scopeAt(this.path);
   }
 
-  /** The text in the file, in quotes, for messages. */
+  /** The value in quotes, for messages. Its variables aren't replaced, as they may be secret. */
   get quoted(): string {
     const written = this.source.writtenAt(this.path);
     return written === undefined ? JSON.stringify(this.value) : JSON.stringify(written);
@@ -43,9 +43,8 @@ export class Cursor {
   /** Removes the problems and warnings of this value and everything in it. */
   retract(): void {
     this.source.retract(this.path);
-    const isList = Array.isArray(this.value);
-    const parts = isList ? this.items() : isRecord(this.value) ? this.entries().map(([, part]) => part) : [];
-    for (const part of parts) part.retract();
+    if (Array.isArray(this.value)) for (const item of this.items()) item.retract();
+    else if (isRecord(this.value)) for (const [, entry] of this.entries()) entry.retract();
   }
 
   /** Returns a problem at this path, for checks that run after parsing. */
@@ -59,6 +58,7 @@ export class Cursor {
     return result;
   }
 
+  /** Returns the cursor for a key of this mapping. Its value is undefined if there is no such key. */
   at(key: string | number): Cursor {
     const inside = this.value;
     const value = isRecord(inside) ? ownValue(inside, key) : undefined;
@@ -137,9 +137,10 @@ export class Cursor {
   flag(): boolean | undefined {
     const text = this.plain()?.toLowerCase();
     if (text === undefined) return undefined;
-    const flag =
-      ['true', 'yes', 'on', 'y'].includes(text) || (['false', 'no', 'off', 'n'].includes(text) ? false : undefined);
-    return this.checked(flag, 'must be true or false');
+    if (['true', 'yes', 'on', 'y'].includes(text)) return true;
+    if (['false', 'no', 'off', 'n'].includes(text)) return false;
+    this.report('must be true or false');
+    return undefined;
   }
 
   number(range: { least?: number; most?: number; whole?: boolean } = {}): number | undefined {

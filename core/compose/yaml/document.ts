@@ -1,3 +1,4 @@
+/** Turns the parsed YAML of one compose file into plain values, as docker reads them. */
 import { isAlias, isMap, isScalar, isSeq, type Node, type Pair, type Scalar, type YAMLMap } from 'yaml';
 import { asTemplate, swarmActions } from '../../text/templates';
 import type { ParsedYaml } from '../../yaml-documents';
@@ -8,8 +9,8 @@ import { OVERRIDE, RESET } from './text';
 import type { YamlValue } from './value';
 
 /**
- * Converts YAML to plain values. Resolves aliases and merge keys, replaces variables, and stores the line of each value in
- * `source`.
+ * Converts YAML to plain values. Resolves aliases and merge keys, replaces variables, and stores the line of each value
+ * in `source`.
  * @returns the content without the values that have `!reset`, and the paths of those and of values with `!override`
  * @throws LimitError
  */
@@ -104,8 +105,13 @@ class YamlReader {
     return new Map();
   }
 
+  /**
+   * Returns the value of a scalar. A number is parsed as docker does, and its spelling is stored in `source`. In a
+   * text, variables are replaced; where swarm expands templates, all braces but those of the file's own templates are
+   * escaped.
+   */
   private scalar({ value, source = '', type, tag }: Scalar, path: Path): YamlValue {
-    // With a tag of its own, the parser takes every scalar for text.
+    // The parser takes every scalar after `!override` for text, so null has to be recognized here.
     if (tag === OVERRIDE && type === 'PLAIN' && /^(?:|~|null)$/i.test(source)) return null;
     const number = type === 'PLAIN' ? readNumber(source) : undefined;
     const plain = number ?? (typeof value === 'boolean' || typeof value === 'number' ? value : undefined);
@@ -120,6 +126,7 @@ class YamlReader {
       if (text !== value) this.source.setWritten(path, value);
       if (errors.length > 0) return value;
       if (!isExpanded(path)) return text;
+      // Templates such as `{{.Task.Slot}}` that stand in the file itself, and not in the value of a variable.
       const spelledOut = swarmActions(value).map((action) => interpolate(action, variables).text);
       return asTemplate(text, spelledOut);
     }
@@ -142,7 +149,7 @@ function isExpanded([section, , key]: Path): boolean {
   return EXPANDED.get(section)?.includes(key) ?? false;
 }
 
-/** Returns how many more ports than one a text such as `8000-8009:80` stands for. */
+/** Returns the number of ports in a range, minus one: 9 for `8000-8009:80`. They count against the size limit. */
 function furtherPorts(text: string): number {
   const [, first = 0, last = 0] = /\b(\d{1,5})-(\d{1,5})\b/.exec(text) ?? [];
   return Math.max(0, Number(last) - Number(first));

@@ -1,3 +1,4 @@
+/** Replaces the variables in the values of compose files, such as `${TAG:-latest}`. */
 import { expansionProblem, MAX_LEVELS, TOO_DEEP } from '../../input-limits';
 import { ownValue } from '../../records';
 import { suggest } from '../../text/suggest';
@@ -40,37 +41,39 @@ function replace(template: string, variables: Readonly<Record<string, string>>, 
     const dollar = template.indexOf('$', position);
     if (dollar === -1) break;
     pieces.push(template.slice(position, dollar));
-    const found = readReference(template, dollar);
-    if (isDefault && isText(found, variables)) {
-      const near = 'reference' in found ? suggest(found.reference.name, Object.keys(variables)) : undefined;
+    const token = readReference(template, dollar);
+    if (isDefault && isLiteralInDefault(token, variables)) {
+      const near = 'reference' in token ? suggest(token.reference.name, Object.keys(variables)) : undefined;
       if (near !== undefined)
         warnings.push(`a default contains $ followed by an unknown variable; did you mean $${near}?`);
       pieces.push('$');
       position = dollar + 1;
       continue;
     }
-    if ('error' in found) return { text: template, errors: [found.error], warnings, names };
-    if (isDefault && template.startsWith('$$', dollar)) warnings.push(DOUBLED);
+    if ('error' in token) return { text: template, errors: [token.error], warnings, names };
+    if (isDefault && template.startsWith('$$', dollar)) warnings.push(DOUBLED_DOLLAR_WARNING);
     pieces.push(
-      'literal' in found ? found.literal : substitute(found.reference, variables, { errors, warnings, names }),
+      'literal' in token ? token.literal : substitute(token.reference, variables, { errors, warnings, names }),
     );
     characters += pieces.at(-1)?.length ?? 0;
     const excess = expansionProblem({ values: 0, characters });
     if (excess) return { text: template, errors: [`variables expand to ${excess}`], warnings, names };
-    position = found.end;
+    position = token.end;
   }
   pieces.push(template.slice(position));
   return { text: pieces.join(''), errors, warnings, names };
 }
 
-const DOUBLED = 'in a default, $$ means one dollar sign here, but two for docker stack deploy; write a single $';
+const DOUBLED_DOLLAR_WARNING =
+  'in a default, $$ means one dollar sign here, but two for docker stack deploy; write a single $';
 
 /**
- * Returns true for a dollar sign in a default that is literal: `$2y$05$…`, or `$apr1$…` if there is no such variable.
+ * True if a dollar sign inside a default is taken as text: if it begins an invalid reference, or a `$name` without
+ * braces for which there is no variable, as in the password hash `$apr1$…`.
  */
-function isText(found: Found, variables: Readonly<Record<string, string>>): boolean {
-  if ('error' in found) return true;
-  return 'reference' in found && !found.braced && ownValue(variables, found.reference.name) === undefined;
+function isLiteralInDefault(token: DollarToken, variables: Readonly<Record<string, string>>): boolean {
+  if ('error' in token) return true;
+  return 'reference' in token && !token.braced && ownValue(variables, token.reference.name) === undefined;
 }
 
 interface Reference {
@@ -79,14 +82,15 @@ interface Reference {
   operand: string;
 }
 
-type Found =
+/** What a dollar sign begins: literal text, a reference to a variable, or an error. `end` is the position after it. */
+type DollarToken =
   | { literal: string; end: number }
   | { reference: Reference; braced: boolean; end: number }
   | { error: InterpolationError };
 
 const NAME = /[_a-z][_a-z0-9]*/iy;
 
-function readReference(template: string, dollar: number): Found {
+function readReference(template: string, dollar: number): DollarToken {
   if (template[dollar + 1] === '$') return { literal: '$', end: dollar + 2 };
   const braced = template[dollar + 1] === '{';
   NAME.lastIndex = dollar + (braced ? 2 : 1);
@@ -100,10 +104,10 @@ function readReference(template: string, dollar: number): Found {
   const close = closingBrace(template, afterName);
   if (close === undefined) return { error: `variables are ${TOO_DEEP}` };
   if (close === -1) return { error: `${excerpt(template, dollar)} has no closing brace` };
-  const body = /^(|:-|-|:\?|\?|:\+|\+)$/;
+  const validOperator = /^(|:-|-|:\?|\?|:\+|\+)$/;
   const rest = template.slice(afterName, close);
   const operator = /^:?[-?+]/.exec(rest)?.[0] ?? rest;
-  if (!body.test(operator)) {
+  if (!validOperator.test(operator)) {
     return {
       error: `${template.slice(dollar, close + 1)} is not valid: only :-, -, :?, ?, :+ or + can follow the name`,
     };
@@ -166,7 +170,10 @@ function substitute(
   }
 }
 
-/** Returns the name of the variable that a problem asks a value for, here or as a bare key of `environment`. */
+/**
+ * Returns the name of the variable if a problem's message says that it has no value. Such messages come from this file,
+ * and from read/environment.ts for a key without a value.
+ */
 export function unsetVariableIn(message: string): string | undefined {
   return /^(?:variable )?(\w+) (?:has no value;|is required:)/.exec(message)?.[1];
 }

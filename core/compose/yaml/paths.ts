@@ -1,3 +1,5 @@
+/** Compares paths in a compose file or its model, such as `['services', 'web', 'image']`. */
+
 /** Returns true if `path` is `start` or below it. */
 export function startsWith<Key>(path: readonly Key[], start: readonly Key[]): boolean {
   return start.length <= path.length && start.every((key, index) => key === path[index]);
@@ -15,7 +17,7 @@ interface Branch {
   next: Map<string | number, Branch>;
 }
 
-/** Paths that can be searched by their beginnings, in a time that doesn't depend on their number. */
+/** A set of paths as a prefix tree, so that the time of a lookup doesn't depend on their number. */
 export class PathSet {
   private readonly root: Branch = { isEnd: false, next: new Map() };
 

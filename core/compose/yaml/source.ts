@@ -1,3 +1,7 @@
+/**
+ * The record that the parser keeps for each compose file: the line of each value, the values that use variables, and
+ * the problems and warnings. The uses tell later steps which values are secret, or unknown in a preview.
+ */
 import { posix } from 'node:path';
 import { type Problem } from '../../problem';
 import type { EnvFileFormat } from '../../settings/values';
@@ -30,13 +34,17 @@ export interface VariableUse {
  * and the line if the stack was passed as an object.
  */
 export function formatProblem({ file, line, path, message }: ComposeProblem): string {
-  const [, place = `${file}:${line}`] = /^<(.*)>$/.exec(file) ?? [];
-  return [...(file === '' ? [] : [place]), ...(path === '' ? [] : [path]), message].join(': ');
+  // For a compose object, `file` comes from `objectAt`, and is shown without its brackets and without a line.
+  const [, location = `${file}:${line}`] = /^<(.*)>$/.exec(file) ?? [];
+  return [...(file === '' ? [] : [location]), ...(path === '' ? [] : [path]), message].join(': ');
 }
 
-/** Returns what stands for the file of a compose object, so that its problems name its place among a program's arguments. */
-export function objectAt(place: string): string {
-  return `<${place}>`;
+/**
+ * Returns the `file` for a stack that was passed as an object, so that its problems name the argument that has it.
+ * @param argumentPath such as `stacks.shop.compose`
+ */
+export function objectAt(argumentPath: string): string {
+  return `<${argumentPath}>`;
 }
 
 /** A value, and its text in the file. */
@@ -45,14 +53,16 @@ export interface WrittenValue {
   text: string;
 }
 
-/** What the values of a compose file are read with. An included file has its own. */
+/** The variables and the folder with which the values of a compose file are read. An included file has its own. */
 export interface Scope {
   variables: Readonly<Record<string, string>>;
   /** For variables from files: the names of the files and of the other variables that their values come from. */
   origins: ReadonlyMap<string, readonly string[]>;
   /** Where relative paths start, from the folder of the first compose file; empty for that folder. */
   folder: string;
-  /** With `raw`, env files and empty values under `environment` are read as in docker stack deploy. Default: `compose`. */
+  /**
+   * With `raw`, env files and empty values under `environment` are read as in docker stack deploy. Default: `compose`.
+   */
   envFileFormat?: EnvFileFormat;
 }
 
@@ -73,9 +83,9 @@ class Findings {
 
   add(path: Path, problem: ComposeProblem): void {
     const text = formatProblem(problem);
-    const place = this.byPath.get(keyOf(path)) ?? { path, texts: [] };
-    place.texts.push(text);
-    this.byPath.set(keyOf(path), place);
+    const atPath = this.byPath.get(keyOf(path)) ?? { path, texts: [] };
+    atPath.texts.push(text);
+    this.byPath.set(keyOf(path), atPath);
     this.byText.set(text, problem);
   }
 
@@ -95,8 +105,8 @@ export class Source {
   private readonly written = new Map<string, string>();
   private readonly typed = new Map<string, WrittenValue>();
   private readonly unusable = new Set<string>();
-  private readonly found = new Findings();
-  private readonly ignored = new Findings();
+  private readonly problemList = new Findings();
+  private readonly warningList = new Findings();
   private readonly used: VariableUse[] = [];
   private readonly unknownValues = new PathSet();
 
@@ -119,12 +129,12 @@ export class Source {
 
   /** Records that a value contains variables. */
   use(path: Path, names: readonly string[], written?: string, { variables, origins } = this.scopeAt(path)): void {
-    const own = [...new Set(names)];
+    const distinctNames = [...new Set(names)];
     this.record({
       path,
-      names: own.flatMap((name) => [name, ...(origins.get(name) ?? [])]),
+      names: distinctNames.flatMap((name) => [name, ...(origins.get(name) ?? [])]),
       written,
-      fromFiles: own.flatMap((name) => (origins.has(name) ? (variables[name] ?? []) : [])),
+      fromFiles: distinctNames.flatMap((name) => (origins.has(name) ? (variables[name] ?? []) : [])),
     });
   }
 
@@ -134,8 +144,9 @@ export class Source {
   }
 
   /**
-   * Returns true if the value at a path depends on a variable that is still unknown. By default, unknown values inside a
-   * whole service don't count, as it is checked by its keys.
+   * Returns true if the value at a path, or a value that contains it, uses a variable that is still unknown.
+   * @param orInside if true, an unknown value inside it counts too. Default: true below a service, as for
+   * `services.web.ports`, but false for a whole service, whose other keys can still be checked
    */
   dependsOnUnknown(path: Path, { orInside = path.length > 2 } = {}): boolean {
     return this.unknownValues.hasStartOf(path) || (orInside && this.unknownValues.hasBelow(path));
@@ -143,12 +154,12 @@ export class Source {
 
   /** The problems so far, in the order of the file. */
   get problems(): ComposeProblem[] {
-    return this.found.all;
+    return this.problemList.all;
   }
 
   /** The warnings so far, in the order of the file. */
   get warnings(): ComposeProblem[] {
-    return this.ignored.all;
+    return this.warningList.all;
   }
 
   setLine(path: Path, line: number): void {
@@ -184,21 +195,21 @@ export class Source {
 
   report(path: Path, message: string, more: Pick<Partial<ComposeProblem>, 'line' | 'code'> = {}): void {
     if (this.unusable.has(keyOf(path))) return;
-    this.found.add(path, { ...this.problemAt(path, message, more.line), ...(more.code && { code: more.code }) });
+    this.problemList.add(path, { ...this.problemAt(path, message, more.line), ...(more.code && { code: more.code }) });
   }
 
   warn(path: Path, message: string): void {
-    this.ignored.add(path, this.problemAt(path, message));
+    this.warningList.add(path, this.problemAt(path, message));
   }
 
   /** Removes the problems and warnings at a path, because the value isn't used. */
   retract(path: Path): void {
-    for (const findings of [this.found, this.ignored]) findings.remove(path);
+    for (const findings of [this.problemList, this.warningList]) findings.remove(path);
   }
 
   /** Removes the problems and warnings of unused values, by their paths in the files where they were written. */
   retractWhere(isUnused: (path: Path) => boolean): void {
-    for (const findings of [this.found, this.ignored]) findings.removeWhere(isUnused);
+    for (const findings of [this.problemList, this.warningList]) findings.removeWhere(isUnused);
   }
 
   /** Returns a problem at a path, for checks that run after parsing. */
@@ -222,8 +233,8 @@ export function keyOf(path: Path): string {
 }
 
 function dotted(path: Path): string {
-  return path.reduce<string>((text, part) => {
-    if (typeof part === 'number') return `${text}[${part}]`;
-    return text === '' ? part : `${text}.${part}`;
+  return path.reduce<string>((text, key) => {
+    if (typeof key === 'number') return `${text}[${key}]`;
+    return text === '' ? key : `${text}.${key}`;
   }, '');
 }

@@ -2,9 +2,9 @@
 import type { Tags, YAMLError } from 'yaml';
 import { type ParsedYaml, parseYaml, YamlError } from '../../yaml-documents';
 
-/** Removes a value of the files below. Source: Compose specification, 13-merge.md. */
+/** Removes a value of earlier files. Source: Compose specification, 13-merge.md. */
 export const RESET = '!reset';
-/** Replaces a value of the files below instead of merging with it. */
+/** Replaces a value of earlier files instead of merging with it. */
 export const OVERRIDE = '!override';
 
 const TAGS: Tags = [RESET, OVERRIDE].flatMap((tag): Tags => [
