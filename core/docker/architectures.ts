@@ -11,7 +11,10 @@ export const ARCHITECTURES: Record<string, string> = {
   riscv64: 'riscv64',
 };
 
-/** Returns the architecture in Docker's spelling, if Docker supports it; `unknown` if it is. */
+/**
+ * Returns an architecture in Docker's spelling: `amd64` for `x86_64`. Any other name stays as it is, and a missing one
+ * becomes `unknown`.
+ */
 export function dockerArchitecture({ architecture = 'unknown' }: { architecture?: string }): string {
   return ARCHITECTURES[architecture] ?? architecture;
 }

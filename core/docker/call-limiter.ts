@@ -1,13 +1,14 @@
 import { Slots } from '../ssh/slots';
 
 /**
- * Limits how many calls run at once, so that they share few connections. A call may take minutes, as a pull does: while
- * none ends, one more is let in at each interval.
+ * Limits how many calls to an engine run at once, so that they share few connections. A call may take minutes, as a
+ * pull does, and must not block the others. So if calls are waiting and none has started for `intervalSeconds`, the
+ * oldest running call gives up its slot: it goes on, but doesn't count against the limit.
  */
 export class CallLimiter {
   private readonly slots: Slots;
-  /** Releases the slot of each running call that still holds one, the oldest first. */
-  private readonly held = new Set<() => void>();
+  /** Releases the slot of each running call that still has one, the oldest first. */
+  private readonly releasers = new Set<() => void>();
   private waiting = 0;
   private timer: NodeJS.Timeout | undefined;
 
@@ -22,7 +23,7 @@ export class CallLimiter {
   async run<T>(signal: AbortSignal, call: () => Promise<T>): Promise<T> {
     if (this.waiting++ === 0) this.restartTimer();
     const release = await this.slots.acquire(signal).finally(() => this.waiting--);
-    this.held.add(release);
+    this.releasers.add(release);
     this.restartTimer();
     try {
       return await call();
@@ -35,13 +36,13 @@ export class CallLimiter {
     clearTimeout(this.timer);
     if (this.waiting === 0) return;
     this.timer = setTimeout(() => {
-      const [oldest] = this.held;
+      const [oldest] = this.releasers;
       if (oldest) this.release(oldest);
     }, this.intervalSeconds * 1000).unref();
   }
 
   private release(release: () => void): void {
-    this.held.delete(release);
+    this.releasers.delete(release);
     release();
   }
 }

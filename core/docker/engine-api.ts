@@ -1,4 +1,7 @@
-/** The Engine API of a remote engine, one method per call. */
+/**
+ * The Engine API of a remote engine, one method per call. The calls for images and services are inherited from
+ * image-api.ts and workload-api.ts.
+ */
 import { type SshConnection } from '../ssh/session';
 import { type CallOptions, type ClientOptions, EngineClient } from './engine-client';
 import { jsonLines } from './engine-streams';
@@ -193,7 +196,10 @@ export class EngineApi extends ImageApi {
     return logLines(this.client.stream({ step: 'reading a log', path: `/containers/${id}/logs`, query }, signal));
   }
 
-  /** Creates a container that isn't meant to start. The engine creates and fills its volumes all the same. @returns its id */
+  /**
+   * Creates a container that isn't meant to start. The engine creates and fills its volumes all the same. @returns its
+   * id
+   */
   async containerCreate(
     Image: string,
     Mounts: readonly ApiMount[],

@@ -12,7 +12,7 @@ import { TimeLimitError, untilAborted, whenAborted, within } from '../time-limit
 import { socketAgents, type SocketAgents, type SocketOpener } from './socket-agent';
 import { type ApiFilter } from './types';
 
-/** Part of the answer of a manager that needs the unlock key (moby, daemon/cluster). */
+/** Text in the answer of a manager that needs the unlock key (moby, daemon/cluster). */
 const LOCKED = 'needs to be unlocked';
 
 const SOCKET = '/var/run/docker.sock';
@@ -135,7 +135,7 @@ export class EngineClient {
     return this.withReadableErrors(call.step, options.signal, () =>
       within({ signal: options.signal, seconds }, (signal) => {
         const answer = async (): Promise<Buffer> => readAll(await this.send(call, signal));
-        // The time limit of a call that nobody waits for any more mustn't keep a command from ending.
+        // The call also ends when the SSH connection closes, so that its time limit doesn't keep a command from ending.
         return untilAborted(this.ssh.closed, this.ssh.relaysSockets ? this.agents.turns.run(signal, answer) : answer());
       }),
     );
@@ -165,7 +165,9 @@ export class EngineClient {
 
   private async send(call: ApiRequest, signal: AbortSignal): Promise<IncomingMessage> {
     const { kept, single } = this.agents;
-    const response = await exchange(isRepeatable(call) || this.ssh.relaysSockets ? kept : single, call, signal);
+    // A call that can't be repeated gets a new connection, unless that is expensive; see socket-agent.ts.
+    const mayReuseConnection = isRepeatable(call) || this.ssh.relaysSockets;
+    const response = await exchange(mayReuseConnection ? kept : single, call, signal);
     this.apiVersion = String(response.headers['api-version'] ?? '') || this.apiVersion;
     if (response.statusCode !== undefined && response.statusCode < 300) return response;
     throw new ApiError(this.machine, call.step, response.statusCode ?? 0, errorMessage(await readAll(response)));
@@ -264,7 +266,10 @@ function errorMessage(body: Buffer): string {
   }
 }
 
-/** Swarm quotes a value that it can't expand, and garbles it on the way, so that no mask would know it. */
+/**
+ * Replaces swarm's message about an invalid template by one that only names the variable or field. Swarm quotes the
+ * value, which may be secret, and garbles it on the way, so that the masking of secrets wouldn't recognize it.
+ */
 function withoutValue(message: string): string {
   const [, field] = /expanding (env|mounts|hostname) failed/.exec(message) ?? [];
   if (field === undefined) return message;

@@ -16,30 +16,31 @@ export interface LogLine {
 export class IncompleteLog extends Error {}
 
 /**
- * @param chunks the answer to `GET /services/<id>/logs?details=true&timestamps=true`, split anywhere: frames, or plain text if the
- * service has a terminal
+ * @param chunks the answer to `GET /services/<id>/logs?details=true&timestamps=true`, split anywhere: frames, or plain
+ * text if the service has a terminal
  * @throws IncompleteLog after the last line if the engine reports that the log is incomplete
  */
 export async function* logLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<LogLine> {
   let rest: Buffer = Buffer.alloc(0);
-  // Output without a line break arrives in several frames.
-  const begun = new Map<string, LogLine>();
+  // By task, the line that has no line break yet: one line may arrive in several frames.
+  const unfinished = new Map<string, LogLine>();
   const errors: string[] = [];
   for await (const chunk of chunks) {
     rest = Buffer.concat([rest, chunk]);
     for (let piece = firstPiece(rest); piece; piece = firstPiece(rest)) {
       if (rest[0] === ERROR_STREAM) errors.push(piece.text.trim());
-      else yield* completed(parseLine(piece.text), begun);
+      else yield* joinFragments(parseLine(piece.text), unfinished);
       rest = rest.subarray(piece.end);
     }
   }
   if (rest.length > 0) yield parseLine(rest.toString('utf8').replace(/\r?\n$/, ''));
-  yield* begun.values();
-  if (!errors.every(lacksNoLines)) throw new IncompleteLog(`the log is incomplete: ${errors.join('; ')}`);
+  yield* unfinished.values();
+  if (!errors.every(isOnlyAboutUnscheduledTasks))
+    throw new IncompleteLog(`the log is incomplete: ${errors.join('; ')}`);
 }
 
 /** True if the engine only misses tasks that never had a node, such as that of a scheduled job between its runs. */
-function lacksNoLines(error: string): boolean {
+function isOnlyAboutUnscheduledTasks(error: string): boolean {
   return /for the following reasons: (?:task \w+ has not been scheduled(?:, |$))+$/.test(error);
 }
 
@@ -72,11 +73,12 @@ function parseDetails(text: string): LogLine {
   return { task, ...(node !== undefined && { node }), text: text.slice(end + 1) };
 }
 
-function* completed(line: LogLine, begun: Map<string, LogLine>): Generator<LogLine> {
+/** Appends a fragment to the unfinished line of its task, and yields the line once it has its line break. */
+function* joinFragments(line: LogLine, unfinished: Map<string, LogLine>): Generator<LogLine> {
   const key = line.task ?? '';
-  const before = begun.get(key);
+  const before = unfinished.get(key);
   const text = (before?.text ?? '') + line.text;
-  begun.delete(key);
+  unfinished.delete(key);
   if (text.endsWith('\n')) yield { ...(before ?? line), text: text.replace(/\r?\n$/, '') };
-  else begun.set(key, { ...(before ?? line), text });
+  else unfinished.set(key, { ...(before ?? line), text });
 }

@@ -1,4 +1,9 @@
-/** HTTP agents for the sockets of remote engines, with connections that are reused between calls. */
+/**
+ * HTTP agents for the sockets of remote engines, with connections that are reused between calls.
+ *
+ * A connection reaches the socket in one of two ways. It is "forwarded" by the SSH server itself. Or, if the login
+ * needs sudo or the server doesn't forward it, it is "relayed" by a process that is started on the machine.
+ */
 import { Agent } from 'node:http';
 import { type Duplex } from 'node:stream';
 import { type SshConnection } from '../ssh/session';
@@ -11,7 +16,7 @@ export type SocketOpener = Pick<SshConnection, 'openUnixSocket'> &
 
 /**
  * Connections to keep. A forwarded one takes a round trip to open, and a stack is read with five requests at once.
- * A relayed one starts sudo and a docker client, which takes a slow machine seconds, but it also holds their memory
+ * A relayed one starts sudo and a docker client, which takes a slow machine seconds, but it also takes their memory
  * and one of few SSH sessions.
  */
 const KEPT = { forwarded: 5, relayed: 3 };
@@ -62,7 +67,7 @@ export interface SocketAgents {
   kept: SocketAgent;
   /**
    * Opens a connection for each call. If a reused connection breaks, it is unknown whether the engine had read the
-   * call, so that a change can't be sent again. Not worth the price of a relayed connection.
+   * call, so a change couldn't be sent again. Not used for relayed connections, which are too slow to open.
    */
   single: SocketAgent;
   /** Makes calls wait for one of the relayed connections that are kept. */
@@ -71,12 +76,12 @@ export interface SocketAgents {
   reads: SharedReads;
 }
 
-const known = new WeakMap<SocketOpener, Map<string, SocketAgents>>();
+const agentsByConnection = new WeakMap<SocketOpener, Map<string, SocketAgents>>();
 
 /** Returns the agents for a socket of a machine: the same ones for every caller that uses the same SSH connection. */
 export function socketAgents(opener: SocketOpener, path: string): SocketAgents {
-  const ofMachine = known.get(opener) ?? new Map<string, SocketAgents>();
-  known.set(opener, ofMachine);
+  const ofMachine = agentsByConnection.get(opener) ?? new Map<string, SocketAgents>();
+  agentsByConnection.set(opener, ofMachine);
   const agents = ofMachine.get(path) ?? {
     kept: new SocketAgent(opener, path, true),
     single: new SocketAgent(opener, path, false),

@@ -1,4 +1,4 @@
-/** The part of the Engine API for workloads: services, tasks, networks, configs and secrets. */
+/** The calls of the Engine API for services, tasks, networks, configs and secrets. */
 import { type CallOptions, type EngineClient } from './engine-client';
 import { unpackLog } from './engine-streams';
 import { type LogRequestOptions, type NetworkRequest, type ServiceLogOptions, type ServiceUpdate } from './requests';

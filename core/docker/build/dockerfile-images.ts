@@ -21,7 +21,11 @@ export function basesOf(dockerfile: string, args: Variables = {}, target?: strin
   return [...new Set(imageUses(dockerfile, args, target).map(({ image }) => image))];
 }
 
-/** Replaces images of {@link basesOf} by others. Each instruction keeps the number of its line. */
+/**
+ * Replaces images in a Dockerfile. Line numbers stay the same: a changed instruction of several lines moves to its last
+ * line, and the lines before it only have the continuation character.
+ * @param replacements new images, by the names that {@link basesOf} returns
+ */
 export function withImages(dockerfile: string, args: Variables, replacements: Variables): string {
   const lines = dockerfile.split('\n');
   const changed = new Map<Instruction, string>();
@@ -35,7 +39,7 @@ export function withImages(dockerfile: string, args: Variables, replacements: Va
     );
   }
   for (const [{ first, last }, text] of changed) {
-    // Empty lines would become part of a heredoc that follows.
+    // The filler lines come first, as empty lines after the instruction would belong to its heredoc.
     lines.fill(escapeOf(dockerfile), first, last);
     lines[last] = text;
   }
@@ -48,15 +52,18 @@ interface Stage {
   sources: ImageUse[];
 }
 
+/**
+ * Lists the images that the needed stages name. Leaves out other stages, `scratch`, and names with an unset variable.
+ */
 function imageUses(dockerfile: string, args: Variables, target?: string): ImageUse[] {
   const stages = stagesOf(dockerfile, args);
   const stageFor = ({ image, instruction }: ImageUse, user: Stage): Stage | undefined => {
-    // `FROM base AS base` names an image.
-    const known = FROM.test(instruction.text) ? stages.slice(0, stages.indexOf(user)) : stages;
-    return known.find(({ name }, index) => name === image.toLowerCase() || image === String(index));
+    // FROM can only name an earlier stage, so `FROM base AS base` names an image.
+    const candidates = FROM.test(instruction.text) ? stages.slice(0, stages.indexOf(user)) : stages;
+    return candidates.find(({ name }, index) => name === image.toLowerCase() || image === String(index));
   };
-  const wanted = target ? stages.filter(({ name }) => name === target.toLowerCase()) : stages.slice(-1);
-  const needed = new Set(target === undefined ? stages : wanted);
+  const targetStages = target ? stages.filter(({ name }) => name === target.toLowerCase()) : stages.slice(-1);
+  const needed = new Set(target === undefined ? stages : targetStages);
   // The loop also visits the stages that it adds.
   for (const stage of needed) for (const source of stage.sources) needed.add(stageFor(source, stage) ?? stage);
   return [...needed]

@@ -10,8 +10,8 @@ const BUILDKIT_FLAG = /^--(mount|network|security|device|link|chmod|parents|excl
 const QUOTED = /"(?:[^"\\]|\\.)*"|'[^']*'/g;
 
 /**
- * Lists the features of a Dockerfile that need BuildKit, such as `RUN --mount`. The older builder refuses the flags, but
- * runs a heredoc without its text, and succeeds (moby/buildkit, issue 6395).
+ * Lists the features of a Dockerfile that need BuildKit, such as `RUN --mount`. The older builder refuses the flags,
+ * but runs a heredoc without its text, and succeeds (moby/buildkit, issue 6395).
  */
 export function buildKitFeatures(dockerfile: string): string[] {
   const features = instructionsOf(dockerfile).flatMap((line) => {
@@ -24,7 +24,10 @@ export function buildKitFeatures(dockerfile: string): string[] {
   return [...new Set(features)];
 }
 
-/** Lists the paths of the context that COPY and ADD name, each with its absolute destination. Variables stay as they are. */
+/**
+ * Lists the paths of the context that COPY and ADD name, each with its absolute destination. Variables stay as they
+ * are.
+ */
 export function copiesOf(dockerfile: string): { source: string; destination: string }[] {
   let folder = '/';
   return instructionsOf(dockerfile).flatMap((line) => {
@@ -44,34 +47,36 @@ function instructionsOf(dockerfile: string): string[] {
 export interface Instruction {
   /** On one line, without comments and the texts of heredocs. */
   text: string;
-  /** Indexes of its lines. */
+  /** Indexes of its first and last line. */
   first: number;
   last: number;
 }
 
+/** Splits a Dockerfile into instructions. `<<WORD` only starts a heredoc if some line consists of that word. */
 export function parseInstructions(dockerfile: string): Instruction[] {
   const escape = escapeOf(dockerfile);
   const lines = dockerfile.split('\n').map((line) => line.trimEnd());
-  const words = new Set(lines.map((line) => line.trimStart()));
+  const trimmedLines = new Set(lines.map((line) => line.trimStart()));
   const instructions: Instruction[] = [];
-  let continued: Instruction | undefined;
+  let unfinished: Instruction | undefined;
   let heredocEnds: string[] = [];
   for (const [index, line] of lines.entries()) {
     if (heredocEnds.length > 0) {
       if (line.trimStart() === heredocEnds[0]) heredocEnds.shift();
     } else if (!/^\s*(#|$)/.test(line)) {
-      const instruction = continued ?? { text: '', first: index, last: index };
-      if (!continued) instructions.push(instruction);
-      continued = line.endsWith(escape) ? instruction : undefined;
-      instruction.text += continued ? line.slice(0, -1) : line;
+      const instruction = unfinished ?? { text: '', first: index, last: index };
+      if (!unfinished) instructions.push(instruction);
+      unfinished = line.endsWith(escape) ? instruction : undefined;
+      instruction.text += unfinished ? line.slice(0, -1) : line;
       instruction.last = index;
-      const heredocs = continued ? [] : [...instruction.text.matchAll(/\s\d*<<-?\s*["']?([^\s"'<]+)/g)];
-      heredocEnds = heredocs.map(([, end = '']) => end).filter((end) => words.has(end));
+      const heredocs = unfinished ? [] : [...instruction.text.matchAll(/\s\d*<<-?\s*["']?([^\s"'<]+)/g)];
+      heredocEnds = heredocs.map(([, end = '']) => end).filter((end) => trimmedLines.has(end));
     }
   }
   return instructions.map((instruction) => ({ ...instruction, text: instruction.text.trim() }));
 }
 
+/** Returns the character that continues a line: a backslash, unless the `escape` directive sets a backtick. */
 export function escapeOf(dockerfile: string): string {
   return /^#\s*escape\s*=\s*`/im.test(dockerfile) ? '`' : '\\';
 }

@@ -1,4 +1,7 @@
-/** Hashes the files of a build context, and remembers the digests, so that a release only reads the files that have changed. */
+/**
+ * Hashes the files of a build context, and remembers the digests, so that a release only reads the files that have
+ * changed.
+ */
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import * as path from 'node:path';
@@ -10,7 +13,10 @@ import { chunksOf } from '../../read-text';
  */
 const SETTLED_MS = 2000;
 
-/** Reading less takes under 20 ms, and isn't worth a file in the cache. Opening a file costs about as much as 16 kB. */
+/**
+ * The cache is only written if the newly hashed files have this many bytes: less takes under 20 ms to read. Each file
+ * counts 16 kB more, which is about the cost of opening it.
+ */
 const WORTH_SAVING = { bytes: 10e6, bytesPerFile: 16e3 };
 
 const UNUSED_MS = 30 * 86_400_000;
@@ -23,6 +29,7 @@ export class FileDigests {
   private readonly file: string | undefined;
   /** By {@link stampOf}. */
   private readonly saved: ReadonlyMap<string, string>;
+  /** The digests that were asked for and may be cached. */
   private readonly current = new Map<string, string>();
   private readonly begun = Date.now();
   private unsavedBytes = 0;

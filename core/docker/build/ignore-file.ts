@@ -1,6 +1,6 @@
 /**
- * Reads .dockerignore as Docker does. Source: the behaviour of moby/patternmatcher 0.6, which makes a regular expression of
- * Go from each pattern. test/matrix/images/dockerignore.test.ts compares this file with the builder.
+ * Reads .dockerignore as Docker does. Source: the behaviour of moby/patternmatcher 0.6, which makes a regular
+ * expression of Go from each pattern. test/matrix/images/dockerignore.test.ts compares this file with the builder.
  */
 import { posix } from 'node:path';
 
@@ -9,13 +9,13 @@ interface Rule {
   isException: boolean;
   /** Matches a path, and everything below it. */
   expression: RegExp;
-  /** The last part of the pattern. */
+  /** The last path segment of the pattern. */
   name: string;
   /** The beginning of the pattern, up to its first wildcard. */
   start: string;
 }
 
-/** Paths are relative to the context, with `/`. */
+/** The rules of one ignore file. Its methods take paths relative to the context, with `/`. */
 export class IgnoreRules {
   private readonly rules: Rule[];
 
@@ -45,14 +45,14 @@ export class IgnoreRules {
    * BuildKit differs in one respect: after `a/b` and `!a`, it still drops a/b. The builder applies the rules again to
    * the files that it receives, so the image is the same.
    */
-  ignores(place: string): boolean {
-    return this.rules.findLast(({ expression }) => expression.test(place))?.isException === false;
+  ignores(path: string): boolean {
+    return this.rules.findLast(({ expression }) => expression.test(path))?.isException === false;
   }
 
   /** True if an exception names this very file, as `!.env` does, and not only its folder or a wildcard. */
-  asksFor(place: string): boolean {
+  asksFor(path: string): boolean {
     return this.rules.some(
-      ({ isException, expression, name }) => isException && name === posix.basename(place) && expression.test(place),
+      ({ isException, expression, name }) => isException && name === posix.basename(path) && expression.test(path),
     );
   }
 
@@ -74,8 +74,13 @@ function ruleOf(line: string): Rule {
   return { isException, expression, name: posix.basename(pattern), start: pattern.replace(/^.*\|.*|[*?[\\^].*/s, '') };
 }
 
+/**
+ * Translates a pattern to the source of a regular expression. A pattern without wildcards, apart from `**` at one end,
+ * is compared as text. Any other is first translated to Go's syntax as Docker does it, and from there to JavaScript's.
+ */
 function expressionOf(pattern: string): string {
-  // Docker compares plain text directly, also after `**` or before it. So `**.log` matches `a.log`, and `^` is no anchor.
+  // Docker compares plain text directly, also after `**` or before it. So `**.log` matches `a.log`, and `^` is no
+  // anchor.
   const [, before = '', text, after] = /^(\*\*\/?)?([^*?[\]\\]*)(\*\*)?$/.exec(pattern) ?? [];
   if (text !== undefined && !(before && after)) {
     const plain = text.replaceAll(/\W/gu, literal);
@@ -112,7 +117,7 @@ const ONLY_IN_GO: Partial<Record<string, string>> = {
   '[:xdigit:]': 'A-Fa-f0-9',
 };
 
-/** Go allows a backslash before any punctuation. */
+/** Translates an escape or a character class of Go to JavaScript. Go allows a backslash before any punctuation. */
 function fromGo(token: string): string {
   return ONLY_IN_GO[token] ?? (/^\\[\W_]/.test(token) ? literal(token.slice(1)) : token);
 }

@@ -15,6 +15,7 @@ export interface ImageSource {
   network?: string;
   extraHosts?: readonly string[];
   platform?: string;
+  /** Any text. A new one gives the image a new tag, and so a new build. */
   rebuild?: string;
   /** Built images, by the name that the Dockerfile has for them. */
   bases?: Readonly<Record<string, string>>;
@@ -39,7 +40,7 @@ export function buildOptionsOf(source: ImageSource, pushedFor: readonly string[]
 }
 
 /**
- * Returns the tag of an image.
+ * Returns the tag of an image: a hash of its context, Dockerfile and settings.
  * @param pushedFor the platforms of an image that is pushed to a registry. Default: it isn't pushed
  * @throws Error of the file system
  */
@@ -47,7 +48,8 @@ export function tagOfSource(source: ImageSource, pushedFor: readonly string[] = 
   const { context, dockerfile = DOCKERFILE, args = {}, target, network, extraHosts, platform, rebuild, bases } = source;
   const content = readContext(context, dockerfile);
   const secrets = source.secrets && Object.keys(source.secrets).sort();
-  // Earlier releases have built such a Dockerfile without its heredocs, so those images must not be used again.
+  // A Dockerfile with a heredoc gets a different tag if it is built on a node. Earlier releases of this project have
+  // built it there without its heredocs, so those images must not be used again.
   const hasHeredoc = pushedFor.length === 0 && buildKitFeatures(content.dockerfile).includes(HEREDOC);
   const all = { target, network, extraHosts, platform, rebuild, bases, secrets, ...(hasHeredoc && { hasHeredoc }) };
   const settings = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));

@@ -1,12 +1,12 @@
 /**
- * The names of promoted images, which an environment takes from another one: `shop-web:<hash of the sources>-from-staging`.
- * Two builds of the same sources give different images. With a tag of its own, a promoted image is never mistaken for one
- * that the environment has built itself.
+ * The names of promoted images, which an environment takes from another one:
+ * `shop-web:<hash of the sources>-from-staging`. Two builds of the same sources give different images. With a tag of
+ * its own, a promoted image is never mistaken for one that the environment has built itself.
  */
 
 const TAG = /^[^@]*:([0-9a-f]{16})(?:-from-([\w.-]+))?(?:@|$)/;
 
-/** Names of Pulumi stacks, which all fit into a tag. */
+/** Valid names of environments. Each of them fits into a tag. */
 export const ENVIRONMENT_NAME = /^[\w.-]{1,100}$/;
 
 /** @param image repository, and the tag that is made from the sources */

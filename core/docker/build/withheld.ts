@@ -10,10 +10,11 @@ import { hasStateFolder, STATE_FOLDER } from '../../state-folder';
 import { parseYaml, YamlError } from '../../yaml-documents';
 
 /**
- * Lists the project's settings, and what runs write outside of temporary folders. Program and provider both run in the
+ * Lists the project's files to withhold: the state, the environment files with the files that they extend, the cache,
+ * and Pulumi's home folder. Relative paths start at the working directory: the program and the provider both run in the
  * project's folder.
  */
-export function ownFiles(): string[] {
+export function withheldProjectFiles(): string[] {
   const { SWARM_CACHE = '', PULUMI_HOME = '' } = process.env;
   const environmentFiles = fs.readdirSync(process.cwd()).filter((name) => /^Pulumi\..+\.yaml$/.test(name));
   const settings = [...environmentFiles, ...environmentFiles.flatMap(sharedFilesOf)];
@@ -38,21 +39,28 @@ function sharedFilesOf(environmentFile: string): string[] {
   }
 }
 
-/** Lists the states of any project in a folder; `.pulumi` is that of a file backend. @param names the folder's entries */
-export function stateIn(folder: string, names: readonly string[]): string[] {
+/**
+ * Lists the state folders directly in a folder of the context, which may be that of another project: `.state`, even
+ * before it exists if there is a Pulumi.yaml, and `.pulumi`, the folder of Pulumi's file backend.
+ * @param names the folder's entries
+ */
+export function stateFoldersIn(folder: string, names: readonly string[]): string[] {
   const state = path.join(folder, STATE_FOLDER);
-  const isState = names.includes('Pulumi.yaml') || (names.includes(STATE_FOLDER) && hasStateFolder(folder));
-  return [...(isState ? [state] : []), ...(names.includes('.pulumi') ? [path.join(folder, '.pulumi')] : [])];
+  const isProject = names.includes('Pulumi.yaml') || (names.includes(STATE_FOLDER) && hasStateFolder(folder));
+  return [...(isProject ? [state] : []), ...(names.includes('.pulumi') ? [path.join(folder, '.pulumi')] : [])];
 }
 
 /**
- * Returns the paths that a file has inside a context: its own, and that of its target if it is a symbolic link.
- * @param root real path of the context, whose own place is the empty text
+ * Returns the paths that a file has inside a context: its own, and that of its target if it is a symbolic link. Paths
+ * outside the context are left out, and the context's folder itself has the empty path.
+ * @param root real path of the context
  */
-export function placesIn(root: string, file: string): string[] {
+export function pathsInContext(root: string, file: string): string[] {
   const absolute = path.resolve(process.cwd(), file);
-  const own = path.join(realPath(path.dirname(absolute)), path.basename(absolute));
-  return [own, realPath(own)].map((one) => path.relative(root, one)).filter((place) => !/^\.\.(\/|$)/.test(place));
+  const withRealParent = path.join(realPath(path.dirname(absolute)), path.basename(absolute));
+  return [withRealParent, realPath(withRealParent)]
+    .map((absolutePath) => path.relative(root, absolutePath))
+    .filter((relative) => !/^\.\.(\/|$)/.test(relative));
 }
 
 /** Resolves symbolic links. A file that doesn't exist keeps its path. */

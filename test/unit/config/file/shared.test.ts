@@ -6,7 +6,7 @@ import { changedSettings, settingsOf } from '../../../../command/review/settings
 import { changedAt, valueAt } from '../../../../config/file/edit';
 import { environmentIn, parseEnvironmentFile } from '../../../../config/file/environment-file';
 import { readEnvironment } from '../../../../config/read';
-import { ownFiles } from '../../../../core/docker/build/withheld';
+import { withheldProjectFiles } from '../../../../core/docker/build/withheld';
 import { messageOf } from '../../../../core/errors';
 import { importSource } from '../../../../environment/import-source';
 import { commandInFolder } from '../../../support/command/command';
@@ -85,7 +85,7 @@ describe('the program', () => {
 
   it('keeps shared files out of build contexts', () => {
     write('Pulumi.broken.yaml', fileText('extends: *none', folder()));
-    expect(ownFiles()).toContain('shared.yaml');
+    expect(withheldProjectFiles()).toContain('shared.yaml');
   });
 });
 
