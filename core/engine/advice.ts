@@ -11,8 +11,8 @@ export interface EngineOrigin {
 }
 
 /**
- * Systems for which Docker has stopped making packages, with the first version that they lack. Not checked against
- * Docker's repository.
+ * Systems for which Docker has stopped making packages, with the first version that they lack; 0.0 if they lack all.
+ * Not checked against Docker's repository.
  */
 const ENDED: readonly { system: RegExp; lacks: EngineRelease }[] = [
   { system: /^Amazon Linux/, lacks: [0, 0] },
@@ -20,18 +20,22 @@ const ENDED: readonly { system: RegExp; lacks: EngineRelease }[] = [
   { system: /^Raspbian GNU\/Linux 1[012]\b/, lacks: [29, 0] },
 ];
 
+/**
+ * Returns the fix for a message that asks for another release of Docker: the lines to write under `engine` in the
+ * environment file, or other advice if Docker has no packages of that release for the system.
+ */
 export function adviceFor(
   release: EngineRelease,
   { source, packages, operatingSystem = '' }: EngineOrigin = {},
 ): string {
   const version = release.join('.');
-  const pin = `\`version: '${version}'\``;
+  const versionLine = `\`version: '${version}'\``;
   if (source?.kind === 'apt' || source?.kind === 'rpm')
-    return `write ${pin} under engine, once the repository of engine.source has that version`;
+    return `write ${versionLine} under engine, once the repository of engine.source has that version`;
   if (lacksRelease(operatingSystem, release))
     return `Docker has no ${version} for ${operatingSystem}: keep all nodes on one version, or move to a current Debian or Ubuntu`;
-  // A distribution has only its own version.
-  const lines = source?.kind === 'docker' ? pin : `\`source: { kind: docker }\` and ${pin}`;
+  // A distribution has only one version, so the source has to become Docker's own repository.
+  const lines = source?.kind === 'docker' ? versionLine : `\`source: { kind: docker }\` and ${versionLine}`;
   const hasOtherPackages = packages !== undefined && !packages.includes('docker-ce');
   return `write ${lines} under engine${hasOtherPackages ? ', and remove engine.packages' : ''}`;
 }

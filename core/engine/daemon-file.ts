@@ -17,7 +17,10 @@ export interface UsedAddresses {
 /** Docker's default log driver. */
 export const JSON_FILE = 'json-file';
 
-/** For each container. Docker doesn't rotate its json-file logs by default. Source: Docker documentation, "JSON File logging driver". */
+/**
+ * The default limit for the logs of each container. Docker itself doesn't rotate its json-file logs. Source: Docker
+ * documentation, "JSON File logging driver".
+ */
 export const LOG_LIMIT = { files: 3, megabytes: 10 };
 
 const LOG_ROTATION = {
@@ -53,6 +56,7 @@ const each =
     });
   };
 
+/** Checks a text. Refuses any other value. */
 const text =
   (refusal: (value: string) => string | undefined): Check =>
   (value, problemAt) => {
@@ -70,7 +74,8 @@ const STORAGE_DRIVERS = ['overlay2', 'overlayfs', 'btrfs', 'zfs', 'fuse-overlayf
 const REMOVED_DRIVERS: Partial<Record<string, string>> = { devicemapper: '25', aufs: '24', overlay: '24' };
 
 /**
- * Includes what dockerd refuses on a swarm node (moby, IsSwarmCompatible), which `dockerd --validate` doesn't check.
+ * The check for each key; other keys aren't checked here. They include what dockerd refuses on a swarm node (moby,
+ * IsSwarmCompatible), which `dockerd --validate` doesn't check.
  * Sources: Docker documentation, dockerd, "Daemon configuration file"; moby 29, daemon/config and registry/config.go.
  */
 const CHECKS: Partial<Record<string, Check>> = {
@@ -146,6 +151,10 @@ function mirrorRefusal(mirror: string): string | undefined {
 /** Longest prefix of a container network: 8 addresses, of which 5 are left for containers. */
 const LONGEST_PREFIX = 29;
 
+/**
+ * Checks `default-address-pools`. Each IPv4 pool needs a valid base and size, and must not overlap an earlier pool, the
+ * pools of overlay networks, or the address of a node. IPv6 pools aren't checked.
+ */
 function poolProblems(
   value: unknown,
   problemAt: ReportProblem,
@@ -162,19 +171,19 @@ function poolProblems(
     if (typeof size !== 'number' || !Number.isInteger(size) || size < pool.prefix || size > LONGEST_PREFIX) {
       return problem(`must be the prefix length of each network, from ${pool.prefix} to ${LONGEST_PREFIX}`, '.size');
     }
-    const clashing = (others: readonly string[]): string | undefined =>
-      others.find((other) => {
+    const firstOverlapping = (networks: readonly string[]): string | undefined =>
+      networks.find((other) => {
         const parsed = parseNetwork(other);
         return parsed && overlap(pool, parsed);
       });
-    const twin = clashing(bases);
+    const earlierPool = firstOverlapping(bases);
     bases.push(base);
-    if (twin !== undefined) return problem(`${base} overlaps ${twin}`, '.base');
-    const overlay = clashing(overlayPools);
+    if (earlierPool !== undefined) return problem(`${base} overlaps ${earlierPool}`, '.base');
+    const overlay = firstOverlapping(overlayPools);
     if (overlay !== undefined) {
       return problem(`${base} overlaps ${overlay}, which overlay networks use (cluster.defaultAddressPools)`, '.base');
     }
-    const node = clashing(addresses.map((address) => `${address}/32`))?.replace(/\/32$/, '');
+    const node = firstOverlapping(addresses.map((address) => `${address}/32`))?.replace(/\/32$/, '');
     return node === undefined ? [] : problem(`${base} contains ${node}, the address of a node`, '.base');
   });
 }

@@ -9,32 +9,35 @@ interface Fault {
   /** First version without the bug. */
   until: EngineRelease;
   /** The version to advise, if not `until`. */
-  take?: EngineRelease;
+  advised?: EngineRelease;
   /** What happens in the swarm. */
   effect: string;
   /** Minimum number of nodes for the bug to appear. Default 1. */
   nodes?: number;
 }
 
-/** It fixes two more bugs of service discovery, whose first versions are unknown (moby pull requests 53688, 53663). */
+/**
+ * The release to recommend. Besides the faults below, it fixes two bugs of service discovery whose first versions are
+ * unknown (moby pull requests 53688, 53663).
+ */
 export const GOOD_RELEASE: EngineRelease = [29, 9];
 
 /** These versions number their IPsec flows differently from all others. Source: release notes of Docker 29.2.1. */
-const OWN_IPSEC: readonly Pick<Fault, 'since' | 'until' | 'take'>[] = [
-  { since: [25, 0, 13], until: [25, 0, 15], take: GOOD_RELEASE },
+const INCOMPATIBLE_IPSEC: readonly Pick<Fault, 'since' | 'until' | 'advised'>[] = [
+  { since: [25, 0, 13], until: [25, 0, 15], advised: GOOD_RELEASE },
   { since: [28, 2, 2], until: [28, 3] },
   { since: [29, 0], until: [29, 2, 1] },
 ];
 
 /**
- * Sources, in this order: moby issue 50129 and pull request 50169; pull request 51843; issue 51798 and pull request 51951; issue
- * 53141; swarmkit issue 3231 and pull request 3232. The last bug depends on the size of the swarm's state in bytes, which
- * can't be known in advance: 50 nodes with their services and networks can reach it.
+ * Sources, in this order: moby issue 50129 and pull request 50169; pull request 51843; issue 51798 and pull request
+ * 51951; issue 53141; swarmkit issue 3231 and pull request 3232. The last bug depends on the size of the swarm's state
+ * in bytes, which can't be known in advance: 50 nodes with their services and networks can reach it.
  */
 const FAULTS: readonly Fault[] = [
   { since: [28, 2], until: [28, 3], effect: 'DNS does not find some services of a swarm' },
   { since: [29, 0], until: [29, 1, 5], nodes: 2, effect: 'each release cuts the running requests from other nodes' },
-  ...OWN_IPSEC.map((versions) => ({
+  ...INCOMPATIBLE_IPSEC.map((versions) => ({
     ...versions,
     nodes: 2,
     effect: 'encrypted networks pass no traffic to nodes with most other versions, as in an upgrade',
@@ -42,7 +45,7 @@ const FAULTS: readonly Fault[] = [
   {
     since: [29, 0],
     until: [29, 8],
-    take: GOOD_RELEASE,
+    advised: GOOD_RELEASE,
     nodes: 2,
     effect: 'DNS can lose the services of a node that was cut off for some seconds, until they are restarted',
   },
@@ -51,24 +54,24 @@ const FAULTS: readonly Fault[] = [
 
 /**
  * Returns a warning if a version of Docker has known bugs in a swarm. Returns undefined if it has none, or if the
- * version has no minor number, which a pinned version may leave out. Without a patch number, it means the newest patch.
+ * version has no minor number, which `engine.version` may leave out. Without a patch number, it means the newest patch.
  * @param version of the engine or its package, such as `5:28.2.2-1~debian.12~bookworm`
  */
 export function faultOf(version: string, nodes: number, origin?: EngineOrigin): string | undefined {
   const release = newestRelease(version);
-  const found = Number.isFinite(release[1]) ? faultsOf(release, nodes) : [];
-  if (found.length === 0) return undefined;
+  const faults = Number.isFinite(release[1]) ? faultsOf(release, nodes) : [];
+  if (faults.length === 0) return undefined;
   return withFix(
-    [`Docker ${release[0]}.${release[1]} has known faults:`, ...found.map(({ effect }) => `- ${effect}`)],
+    [`Docker ${release[0]}.${release[1]} has known faults:`, ...faults.map(({ effect }) => `- ${effect}`)],
     adviceFor(nextGood(release, nodes), origin),
   );
 }
 
 /** Returns true if engines of two versions exchange traffic on encrypted networks. */
 export function canEncryptTogether(one: string, other: string): boolean {
-  const hasOwnIpsec = (version: string): boolean =>
-    OWN_IPSEC.some((versions) => isAmong(newestRelease(version), versions));
-  return hasOwnIpsec(one) === hasOwnIpsec(other);
+  const hasIncompatibleIpsec = (version: string): boolean =>
+    INCOMPATIBLE_IPSEC.some((versions) => isAmong(newestRelease(version), versions));
+  return hasIncompatibleIpsec(one) === hasIncompatibleIpsec(other);
 }
 
 /** True if a reload empties `dns` and the address of `host-gateway` (moby pull request 52060). */
@@ -76,7 +79,7 @@ export function losesDnsOnReload(version = ''): boolean {
   return isAmong(newestRelease(version), { since: [29, 0], until: [29, 3] });
 }
 
-/** A version that lacks numbers, as a pin may, stands for the newest that begins with it. */
+/** Parses a version. A missing number becomes Infinity, as `28.2` in `engine.version` stands for the newest 28.2.x. */
 function newestRelease(version: string): EngineRelease {
   const { major = Infinity, minor = Infinity, patch = Infinity } = releaseOf(version) ?? {};
   return [major, minor, patch];
@@ -92,17 +95,20 @@ function faultsOf(release: EngineRelease, nodes: number): Fault[] {
 
 /** Returns the first version to advise from this one on: the fix of one bug may be a version with another. */
 function nextGood(release: EngineRelease, nodes: number): EngineRelease {
-  const found = faultsOf(release, nodes);
-  return found.length === 0 ? release : nextGood(newestOf(found), nodes);
+  const faults = faultsOf(release, nodes);
+  return faults.length === 0 ? release : nextGood(newestOf(faults), nodes);
 }
 
+/** Returns the newest of the versions that these faults advise. */
 function newestOf(faults: readonly Fault[]): EngineRelease {
-  return faults.map(({ until, take = until }) => take).reduce((one, other) => (isBefore(one, other) ? other : one));
+  return faults
+    .map(({ until, advised = until }) => advised)
+    .reduce((one, other) => (isBefore(one, other) ? other : one));
 }
 
 /**
  * True if `docker info` fails after a reload of an engine that has `default-address-pools` (moby pull request 53812).
- * @param version undefined if it is unknown
+ * @param version undefined if it is unknown, which counts as affected
  */
 export function losesPoolsOnReload(version: string | undefined): boolean {
   const { major = 29, minor = 0, patch } = releaseOf(version ?? '') ?? {};

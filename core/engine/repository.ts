@@ -18,7 +18,8 @@ export interface Repository {
   };
 }
 
-interface Place {
+/** The operating system of the machine that gets the repository. */
+interface MachineSystem {
   manager: PackageManager;
   /** ID of /etc/os-release. */
   id: string;
@@ -40,24 +41,27 @@ export const REPOSITORY_PATHS: Record<PackageManager, { path: string; keyPath: s
 export const REPOSITORY_MARK = '# From engine.source of the environment file.';
 
 /** Returns the repository that a machine needs for a source. The distribution's own repository is always there. */
-export function repositoryOf(source: Exclude<EngineSource, { kind: 'distribution' }>, place: Place): Repository {
-  const { path, keyPath } = REPOSITORY_PATHS[place.manager];
+export function repositoryOf(
+  source: Exclude<EngineSource, { kind: 'distribution' }>,
+  system: MachineSystem,
+): Repository {
+  const { path, keyPath } = REPOSITORY_PATHS[system.manager];
   const { fingerprint, url, text, lines } =
-    source.kind === 'docker' ? dockerRepository(source, place) : customRepository(source, place, keyPath);
+    source.kind === 'docker' ? dockerRepository(source, system) : customRepository(source, system, keyPath);
   const key = { path: keyPath, fingerprint: canonicalFingerprint(fingerprint) ?? fingerprint, url, text };
   // The fingerprint in the file records which key was installed for it.
   return { path, text: [REPOSITORY_MARK, `# Key: ${key.fingerprint}`, ...lines, ''].join('\n'), key };
 }
 
-interface Described {
+interface KeyAndLines {
   fingerprint: string;
   url?: string;
   text?: string;
   lines: string[];
 }
 
-function dockerRepository(source: Extract<EngineSource, { kind: 'docker' }>, place: Place): Described {
-  const { manager, id, release, codename, packageArchitecture } = place;
+function dockerRepository(source: Extract<EngineSource, { kind: 'docker' }>, system: MachineSystem): KeyAndLines {
+  const { manager, id, release, codename, packageArchitecture } = system;
   const { keyPath } = REPOSITORY_PATHS[manager];
   const channel = source.channel ?? 'stable';
   const folder = `${(source.url ?? DOCKER_URL).replace(/\/+$/, '')}/${DISTRIBUTIONS[id]?.docker?.folder(release) ?? id}`;
@@ -70,15 +74,15 @@ function dockerRepository(source: Extract<EngineSource, { kind: 'docker' }>, pla
 
 function customRepository(
   source: Extract<EngineSource, { kind: 'apt' | 'rpm' }>,
-  { codename, packageArchitecture }: Place,
+  { codename, packageArchitecture }: MachineSystem,
   keyPath: string,
-): Described {
+): KeyAndLines {
   const { url, keyFingerprint, keyUrl, key } = source;
-  const described = { fingerprint: keyFingerprint, url: keyUrl, text: key };
-  if (source.kind === 'rpm') return { ...described, lines: rpmLines('docker-ce', url, keyPath) };
+  const signingKey = { fingerprint: keyFingerprint, url: keyUrl, text: key };
+  if (source.kind === 'rpm') return { ...signingKey, lines: rpmLines('docker-ce', url, keyPath) };
   const suite = source.suite ?? codename;
   const components = suite.endsWith('/') ? [] : (source.components ?? ['main']);
-  return { ...described, lines: aptLines({ url, suite, components, keyPath, packageArchitecture }) };
+  return { ...signingKey, lines: aptLines({ url, suite, components, keyPath, packageArchitecture }) };
 }
 
 /** Format: sources.list(5), deb822. */

@@ -39,7 +39,7 @@ export interface Software {
 /** Docker's own packages. Source: Docker documentation, "Install Docker Engine"; without the plugins of the client. */
 const DOCKER_PACKAGES = ['docker-ce', 'docker-ce-cli', 'containerd.io'];
 
-/** Packages that contain an engine, each with those that must be updated together with it. */
+/** Each list begins with a package that contains an engine, followed by those that must be updated together with it. */
 const ENGINES = [DOCKER_PACKAGES, ['docker.io', 'docker-cli'], ['moby-engine', 'docker-cli'], ['docker']];
 
 /**
@@ -89,10 +89,10 @@ export function chooseSoftware({ source, packages }: WantedSoftware, facts: Soft
   const { manager } = facts;
   if (!manager) return { cause: `${facts.distribution} has neither apt-get nor dnf`, fix: INSTALL_BY_HAND };
   if (!source) return chooseWithoutSource(manager, packages, facts);
-  const found = fromSource(source, manager, facts);
-  if ('cause' in found) return found;
-  const wanted = packages ?? found.packages;
-  return { manager, packages: wanted, conflicts: conflictsOf(wanted, facts), repository: found.repository };
+  const offer = fromSource(source, manager, facts);
+  if ('cause' in offer) return offer;
+  const wanted = packages ?? offer.packages;
+  return { manager, packages: wanted, conflicts: conflictsOf(wanted, facts), repository: offer.repository };
 }
 
 export function isRefusal(choice: Software | Cause): choice is Cause {
@@ -101,36 +101,39 @@ export function isRefusal(choice: Software | Cause): choice is Cause {
 
 const INSTALL_BY_HAND = 'install Docker yourself and remove engine.source and engine.version, to use it as it is';
 
-/** Without a configured source, keeps the Docker that is installed, wherever it came from. */
+/**
+ * Without a configured source, takes the configured packages; else the Docker that is installed, wherever it came from;
+ * else the distribution's.
+ */
 function chooseWithoutSource(
   manager: PackageManager,
   packages: string[] | undefined,
   facts: SoftwareFacts,
 ): Software | Cause {
-  const isThere = (name = ''): boolean => facts.packages[name] !== undefined;
-  const there = ENGINES.find(([engine]) => isThere(engine))?.filter(isThere);
-  const chosen = packages ?? there;
+  const isInstalled = (name = ''): boolean => facts.packages[name] !== undefined;
+  const installed = ENGINES.find(([engine]) => isInstalled(engine))?.filter(isInstalled);
+  const chosen = packages ?? installed;
   if (chosen) return { manager, packages: chosen, conflicts: [] };
-  const found = fromSource({ kind: 'distribution' }, manager, facts);
-  return 'cause' in found ? found : { manager, packages: found.packages, conflicts: [] };
+  const offer = fromSource({ kind: 'distribution' }, manager, facts);
+  return 'cause' in offer ? offer : { manager, packages: offer.packages, conflicts: [] };
 }
 
-type Found = { packages: string[]; repository?: Repository } | Cause;
+type SourceOffer = { packages: string[]; repository?: Repository } | Cause;
 
-function fromSource(source: EngineSource, manager: PackageManager, facts: SoftwareFacts): Found {
+function fromSource(source: EngineSource, manager: PackageManager, facts: SoftwareFacts): SourceOffer {
   const { id, release } = releaseOf(facts);
   const distribution = DISTRIBUTIONS[id];
   switch (source.kind) {
     case 'distribution': {
-      const own = distribution?.own?.(release);
+      const ownPackages = distribution?.own?.(release);
       const cause = `${facts.distribution} has no Docker package of its own that pulumi-swarm knows`;
       const fix = `set engine.source or engine.packages; known distributions: ${supportedByDistribution()}`;
-      return own ? { packages: own } : { cause, fix };
+      return ownPackages ? { packages: ownPackages } : { cause, fix };
     }
     case 'docker': {
       const docker = distribution?.docker;
-      const isThere = docker && release >= docker.since && docker.architectures.includes(facts.packageArchitecture);
-      if (!isThere) {
+      const isSupported = docker && release >= docker.since && docker.architectures.includes(facts.packageArchitecture);
+      if (!isSupported) {
         const cause = `Docker’s own repositories do not support ${facts.distribution} on ${facts.packageArchitecture}`;
         return { cause, fix: `set another engine.source; supported: ${supportedByDocker()}` };
       }

@@ -25,6 +25,7 @@ export const DOCKER_FINGERPRINTS = {
   dnf: '060A61C51B558A7F742B77AAC52FEB6B621E9F35',
 };
 
+/** True if a machine that already has Docker keeps it, instead of getting the packages of this source. */
 export function keepsInstalled(source: EngineSource | undefined): boolean {
   return source?.kind !== 'distribution' && source?.keepInstalled === true;
 }
@@ -61,13 +62,13 @@ function checkSuite({ suite, components }: Extract<EngineSource, { kind: 'apt' }
 
 function checkKey({ keyFingerprint, keyUrl, key }: SigningKey, problem: ProblemAt): Problem[] {
   const problems: Problem[] = [];
-  const known = canonicalFingerprint(keyFingerprint) !== undefined;
-  if (!known) problems.push(problem('keyFingerprint', 'must be a fingerprint, 40 hexadecimal digits'));
+  const isValidFingerprint = canonicalFingerprint(keyFingerprint) !== undefined;
+  if (!isValidFingerprint) problems.push(problem('keyFingerprint', 'must be a fingerprint, 40 hexadecimal digits'));
   if ((keyUrl === undefined) === (key === undefined)) {
     problems.push(problem('keyUrl', 'set either keyUrl or key, not both'));
   }
   if (keyUrl !== undefined && !isUrl(keyUrl)) problems.push(problem('keyUrl', NOT_A_URL));
-  const refusal = known && key !== undefined ? keyRefusal(Buffer.from(key), keyFingerprint) : undefined;
+  const refusal = isValidFingerprint && key !== undefined ? keyRefusal(Buffer.from(key), keyFingerprint) : undefined;
   if (refusal !== undefined) problems.push(problem('key', refusal));
   return problems;
 }
