@@ -5,7 +5,7 @@ import { folder, oneLine as anyLine, type TextRule } from './rules';
 
 const DAY = '(Mon|Tue|Wed|Thu|Fri|Sat|Sun)';
 
-/** The part of systemd.time(7) that needs no explanation. */
+/** Accepts only the simplest calendar events of systemd.time(7): `hourly`, or a time with optional days. */
 export const schedule: TextRule = {
   isGood: (text) => new RegExp(`^(hourly|(${DAY}(,${DAY})* )?([01]\\d|2[0-3]):[0-5]\\d)$`).test(text),
   error: 'must be hourly, or a time such as "03:00", optionally after days of the week: "Mon,Thu 03:00"',
@@ -28,10 +28,13 @@ const url: TextRule = {
   error: 'must be a URL with http or https',
 };
 
-/** Returns the broken rules. Values are not quoted, as most are secret. @param at path of the settings */
+/**
+ * Returns the problems of the settings. Values are not quoted, as most are secret.
+ * @param at prefix of the problems' paths, such as `backup.`
+ */
 export function checkBackup(settings: Partial<BackupInputs>, at: string): Problem[] {
   const { credentials = {}, volumes = {}, excludedVolumes = [], folders = {}, keep = {} } = settings;
-  const tried: [string, string | undefined, TextRule][] = [
+  const textChecks: [string, string | undefined, TextRule][] = [
     ['repository', settings.repository, oneLine],
     ['password', settings.password, oneLine],
     ['hostKey', settings.hostKey, oneLine],
@@ -43,15 +46,15 @@ export function checkBackup(settings: Partial<BackupInputs>, at: string): Proble
     ...excludedVolumes.map((name): [string, string, TextRule] => ['excludedVolumes', name, volumeName]),
     ...Object.keys(folders).map((path): [string, string, TextRule] => [`folders["${path}"]`, path, folder]),
   ];
-  const broken = tried.filter(([, value, rule]) => value !== undefined && !rule.isGood(value));
-  const counts = Object.entries(keep).filter(([, count]) => !Number.isInteger(count) || Number(count) < 0);
-  const limits = (['pauseSeconds', 'hookSeconds'] as const).filter((name) => {
+  const broken = textChecks.filter(([, value, rule]) => value !== undefined && !rule.isGood(value));
+  const invalidCounts = Object.entries(keep).filter(([, count]) => !Number.isInteger(count) || Number(count) < 0);
+  const invalidLimits = (['pauseSeconds', 'hookSeconds'] as const).filter((name) => {
     const seconds = settings[name] ?? 1;
     return !Number.isInteger(seconds) || seconds < 1;
   });
   return [
     ...broken.map(([path, , { error }]) => ({ path: `${at}${path}`, message: error })),
-    ...counts.map(([name]) => ({ path: `${at}keep.${name}`, message: 'must be a whole number, at least 0' })),
-    ...limits.map((name) => ({ path: `${at}${name}`, message: 'must be a whole number, at least 1' })),
+    ...invalidCounts.map(([name]) => ({ path: `${at}keep.${name}`, message: 'must be a whole number, at least 0' })),
+    ...invalidLimits.map((name) => ({ path: `${at}${name}`, message: 'must be a whole number, at least 1' })),
   ];
 }

@@ -1,4 +1,4 @@
-/** Reads the errors of apt and dnf. */
+/** Finds the cause of a failure in the output of apt or dnf, and chooses a fix for it. */
 import { type PackageManager } from '../engine/distributions';
 import { type Cause } from '../swarm/cause';
 
@@ -22,9 +22,10 @@ export interface OwnFixes {
   otherwise: string;
 }
 
-interface Dialect {
+interface OutputPatterns {
+  /** Matches the lines that are errors. */
   error: RegExp;
-  /** The first match counts. */
+  /** Patterns of known problems, each with the key of its fix. The first match counts. */
   problems: [keyof typeof FIXES | keyof OwnFixes, RegExp][];
 }
 
@@ -32,7 +33,7 @@ const NOT_OFFERED = /has version|in no repository|Unable to locate|no installati
 /** Root causes that may be printed after the errors that they led to. */
 const LATE_REASON = /repair would remove|No space left|enough free space|needs? .*space/;
 
-const DIALECTS: Record<PackageManager, Dialect> = {
+const PATTERNS: Record<PackageManager, OutputPatterns> = {
   apt: {
     error: /^E: |^dpkg: error|No space left|has version|in no repository/,
     problems: [
@@ -60,8 +61,8 @@ const DIALECTS: Record<PackageManager, Dialect> = {
 };
 
 /**
- * Returns the cause of a failure, and a fix. The cause has the first errors, as they cause the others; without any known
- * error, the last lines.
+ * Returns the cause of a failure, and a fix. The cause has the first three errors, as they cause the others, and the
+ * first {@link LATE_REASON}. If no line is recognized as an error, it has the last three lines.
  * @param manager default: apt if the output has messages in its form, else dnf
  */
 export function packageFailure(
@@ -69,19 +70,20 @@ export function packageFailure(
   ownFixes: OwnFixes,
   manager: PackageManager = /^(E|W|dpkg): /m.test(output) ? 'apt' : 'dnf',
 ): Cause {
-  const { error, problems } = DIALECTS[manager];
+  const { error, problems } = PATTERNS[manager];
   const fixes = { ...ownFixes, ...FIXES };
   const lines = output.split('\n').map((line) => line.trim());
   // dpkg prints the reason on the line after its error.
   const errors = lines.filter((line, at) => error.test(line) || /^dpkg: error .*:$/.test(lines[at - 1] ?? ''));
-  const reason = errors.filter((line) => LATE_REASON.test(line)).slice(0, 1);
-  // apt only warns of a mirror that it can't reach, and then misses its packages.
+  const lateReason = errors.filter((line) => LATE_REASON.test(line)).slice(0, 1);
+  // apt only warns of a mirror that it can't reach, and then fails as a package is missing. Both lines are shown.
   const mirror = lines.find((line) => line.startsWith('W: Failed to fetch'));
   const missing = errors.find((line) => NOT_OFFERED.test(line));
-  if (mirror && missing && reason.length === 0)
+  if (mirror && missing && lateReason.length === 0)
     return { cause: `${mirror}; ${missing}`, fix: `${fixes.unreachable}; or ${fixes.notOffered ?? fixes.otherwise}` };
-  const first = [...new Set(errors)].slice(0, 3);
-  const shown = first.length > 0 ? [...new Set([...first, ...reason])] : lines.filter(Boolean).slice(-3);
+  const firstErrors = [...new Set(errors)].slice(0, 3);
+  const shown =
+    firstErrors.length > 0 ? [...new Set([...firstErrors, ...lateReason])] : lines.filter(Boolean).slice(-3);
   const cause = shown.join('; ');
   const [problem = 'otherwise'] = problems.find(([, pattern]) => pattern.test(cause)) ?? [];
   return { cause, fix: fixes[problem] ?? fixes.otherwise };

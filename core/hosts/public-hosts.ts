@@ -4,7 +4,10 @@ import { isPublicAddress } from '../ip-addresses';
 /** Domains for private networks (RFC 6761, 6762 with its appendix G, 8375), and that of Tailscale. */
 const LOCAL_NAME = /(^localhost|\.(localhost|localdomain|local|lan|home|internal|home\.arpa|ts\.net))\.?$/i;
 
-/** False if an address or name plainly belongs to a private network. A name without dots may be an alias for any machine. */
+/**
+ * True if the internet may reach a host: a public address, or any name outside the domains for private networks. That
+ * includes a name without dots, other than `localhost`, as it may be an alias for any machine.
+ */
 export function mayBePublic(host: string): boolean {
   return isIP(host) === 0 ? !LOCAL_NAME.test(host) : isPublicAddress(host);
 }

@@ -1,4 +1,7 @@
-/** Decides who may reach a port that a service publishes. */
+/**
+ * Decides which other machines may reach a port that a service publishes, by the rules under `hosts.firewall`, and
+ * describes ports and rules in messages.
+ */
 import type { PortModel, StackModel } from '../compose/model';
 import type { ApiService } from '../docker/types';
 import type { AllowedTraffic } from '../settings/values';
@@ -26,7 +29,7 @@ export interface ServicePort extends PortModel {
   isSecret?: boolean;
 }
 
-/** Addresses, networks and `members`; none if only the nodes themselves get through. */
+/** Addresses, networks and `members` (the swarm's nodes). Empty if no other machine gets through. */
 export type Sources = 'anybody' | readonly string[];
 
 /** The file on a node with the earlier settings that are still in force in its filter. */
@@ -38,13 +41,21 @@ export const MESH_HIDES_CLIENTS = 'the routing mesh makes every client look like
 /** Docker's default: every published port is open to everybody. */
 export const NO_RULES: PortRules = { policy: 'open', allow: [] };
 
-/** Returns who may reach a port from another machine. All rules that match it add up. */
+/**
+ * Returns who may reach a port from another machine:
+ * - nobody, if the port is on a loopback address;
+ * - anybody, if the policy is `open` and no rule names the port;
+ * - otherwise the sources of the rules that name it, plus those of the rules without a port. A rule without `from`
+ *   admits anybody.
+ */
 export function sourcesOf(port: RuledPort, { policy, allow }: PortRules = NO_RULES): Sources {
   if (port.loopback) return [];
-  const naming = allow.filter((rule) => namesPort(rule, port));
-  if (policy === 'open' && naming.length === 0) return 'anybody';
-  const general = allow.filter((rule) => rule.port === undefined && (rule.protocol ?? port.protocol) === port.protocol);
-  const sources = [...naming, ...general].flatMap(({ from = ['0.0.0.0/0', '::/0'] }) => from);
+  const rulesOfPort = allow.filter((rule) => namesPort(rule, port));
+  if (policy === 'open' && rulesOfPort.length === 0) return 'anybody';
+  const rulesWithoutPort = allow.filter(
+    (rule) => rule.port === undefined && (rule.protocol ?? port.protocol) === port.protocol,
+  );
+  const sources = [...rulesOfPort, ...rulesWithoutPort].flatMap(({ from = ['0.0.0.0/0', '::/0'] }) => from);
   return sources.includes('0.0.0.0/0') && sources.includes('::/0') ? 'anybody' : [...new Set(sources)];
 }
 
@@ -112,11 +123,14 @@ export function ruleFor(
 /** The ports of web servers, which are meant for everybody. HTTP/3 takes 443 for UDP. */
 const WEB_PORTS: readonly PortRule[] = [{ port: 80 }, { port: 443 }, { port: 443, protocol: 'udp' }];
 
-/** Describes each port that nobody has decided about, on machines that the internet may reach, with its rule. */
+/**
+ * Returns a message for each port or range that no rule names, with the rule to add. Callers ask if the machines may be
+ * public. Web ports and ports on a loopback address need no rule.
+ */
 export function describeMissingRules(ports: readonly ServicePort[], allow: readonly PortRule[]): string[] {
   const rules = [...WEB_PORTS, ...allow];
-  const unnamed = ports.filter((port) => !port.loopback && !rules.some((rule) => namesPort(rule, port)));
-  return inRanges(unnamed, ({ service }) => service).map(({ first, numbers }) => {
+  const withoutRule = ports.filter((port) => !port.loopback && !rules.some((rule) => namesPort(rule, port)));
+  return inRanges(withoutRule, ({ service }) => service).map(({ first, numbers }) => {
     const cause = `${describeRange(first, numbers)} would be open to the internet, as the machines may be public`;
     if (first.published === undefined || first.protocol === 'sctp')
       return `${cause}; give it a number and tcp or udp, and a rule; or set hosts.firewall.publishedPorts to closed or open`;
@@ -147,7 +161,11 @@ export function identityOf(port: ServicePort): string {
   return port.published === undefined ? describePort(port) : portName(port);
 }
 
-/** Joins ports whose numbers follow each other and that have the same key, so that a range takes one line. */
+/**
+ * Joins ports whose numbers follow each other, so that a range takes one line. Each result has the range's first port,
+ * and in `numbers` a text such as `8000-8009`, `8080` or `any`.
+ * @param keyOf only ports with the same protocol and key are joined
+ */
 export function inRanges<Port extends RuledPort>(
   ports: readonly Port[],
   keyOf: (port: Port) => string = () => '',

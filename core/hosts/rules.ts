@@ -25,7 +25,7 @@ export const packageName = like(
 );
 
 /**
- * Parts separated by dots; a slash in a part stands for a dot, as in net.ipv4.conf.eth0/100.rp_filter (sysctl.d(5)).
+ * Names separated by dots; a slash in a name stands for a dot, as in net.ipv4.conf.eth0/100.rp_filter (sysctl.d(5)).
  */
 export const kernelParameter = like(
   /^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+(\/[A-Za-z0-9_-]+)*)+$/,

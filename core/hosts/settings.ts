@@ -1,4 +1,4 @@
-/** Types of what hosts are set up with. core/settings/host.ts defines the settings. */
+/** Types for the firewall, disk and NFS settings of hosts. core/settings/host.ts defines the settings. */
 import type { HostFirewall, HostFolders } from '../settings/values';
 
 export type { AllowedTraffic, DockerDisk, NfsExport, NfsMount, NfsService } from '../settings/values';

@@ -1,4 +1,4 @@
-/** How full and how busy a machine is. */
+/** Parses the output of usage.sh, which says how full and how busy a machine is, and formats the figures. */
 import { JSON_FILE } from '../engine/daemon-file';
 import { type LogDefault } from '../swarm/services/log-limit';
 import { sizeText } from '../text/sizes';
@@ -59,15 +59,21 @@ export function parseUsage(text: string, asked: { begin: number; end: number }):
     isDockerDisabled: /^boot=disabled$/m.test(text) || undefined,
     stoppedTimers: text.match(/(?<=^stopped=)[\w.-]+$/gm) ?? undefined,
     logDefault: logDefaultIn(text),
-    clockAheadSeconds:
-      clock === undefined ? undefined : clock - Math.min(Math.max(clock, seconds(asked.begin)), seconds(asked.end)),
+    clockAheadSeconds: clock === undefined ? undefined : secondsAhead(clock, asked),
   };
+}
+
+/** The machine read its clock at some time during the call, so only the distance from that interval counts. */
+function secondsAhead(clock: number, asked: { begin: number; end: number }): number {
+  const nearestTimeOfCall = Math.min(Math.max(clock, seconds(asked.begin)), seconds(asked.end));
+  return clock - nearestTimeOfCall;
 }
 
 function logDefaultIn(text: string): LogDefault | undefined {
   const settings = /^logs=(.*)$/m.exec(text)?.[1];
   if (settings === undefined || settings.includes('Permission denied')) return undefined;
-  // An engine in a container of the machine adds its flags.
+  // There may be several drivers, as the flags of engines in containers are printed too. Any other than the default
+  // wins.
   const drivers = [...settings.matchAll(/log-driver[" :=]+(\S+)/g)].map(([, name]) => name);
   return { driver: drivers.find((name) => name !== JSON_FILE) ?? JSON_FILE, hasMaxSize: settings.includes('max-size') };
 }
@@ -92,6 +98,7 @@ function usedShare({ used, free }: DiskUsage): number {
   return used === 0 ? 0 : used / (used + free);
 }
 
+/** Ranks disks: a nearly full one comes before all others, and otherwise the used share decides. */
 function fullnessOf(disk: DiskUsage): number {
   return usedShare(disk) + (isNearlyFull(disk) ? 1 : 0);
 }
@@ -111,7 +118,7 @@ export function freeSpaceText(disk: DiskUsage): string {
   return `${sizeText(free)} of ${sizeText(used + free)} free on ${path}${inodes}`;
 }
 
-/** Returns the cells for memory, disk and load. */
+/** Returns the table cells for memory, disk and load. The load is followed by the number of processors: `0.42/4`. */
 export function usageCells({ memory, disk, load, processors }: Usage = {}): [string, string, string] {
   return [
     memory ? `${percent(1 - memory.available / memory.total)} of ${sizeText(memory.total)}` : '-',
