@@ -1,6 +1,7 @@
 /**
- * Generates the templates of the proxies' configuration: the environment's settings, with slots for all sites (part.ts). routes.sh
- * fills in `{folder}` and `{authority}`. Works with Caddy 2.6 and later. Source: https://caddyserver.com/docs/json/
+ * Generates the template of the proxies' Caddy configuration from the environment's settings. Instead of the sites it
+ * has slots (`SLOTS`), into which each proxy inserts the parts of all stacks (part.ts). routes.sh fills in `{folder}`
+ * and `{authority}`. Works with Caddy 2.6 and later. Source: https://caddyserver.com/docs/json/
  */
 import { redirect, SLOTS } from './part';
 import { FILES, HTTP_PORT, HTTPS_PORT, HTTPS_STACK, PROXY_SERVICE, type Proxies } from './sites';
@@ -9,7 +10,7 @@ import { PROXY_STOP } from './stopping';
 
 type Settings = Omit<Proxies, 'sites'>;
 
-/** Port on which the proxies ask each other for the answer to a challenge. It isn't published. */
+/** Port on which the proxies ask each other for the answer to an ACME challenge. It isn't published. */
 const PEER_PORT = 8079;
 
 /** A token has at least 128 bits in base64url (RFC 8555, section 8.3). */
@@ -20,12 +21,15 @@ const NOT_FOUND = { handle: [{ handler: 'static_response', status_code: 404 }] }
 const STORAGE = { module: 'file_system', root: '/data/caddy' };
 
 /**
- * Tells serve.sh that a configuration has started. It numbers the socket, so a reload also closes an address, and only
- * then does Caddy apply `shutdown_delay`.
+ * A server whose socket tells serve.sh that a configuration has started. serve.sh gives the socket a new number for
+ * each reload. So every reload closes an address, and only then does Caddy apply `shutdown_delay`.
  */
 const STARTED = { listen: ['unix//dev/shm/started'] };
 
-/** Returns the template with which a new proxy waits for the others, see serve.sh. */
+/**
+ * Returns the template that a new proxy runs first, while the other proxies start (see serve.sh). It only serves port
+ * 80: it passes challenges on, and orders no certificates.
+ */
 export function relayTemplate(settings: Settings): string {
   return templateText({
     admin: { disabled: true, config: { persist: false } },
@@ -62,14 +66,15 @@ function httpsServer({ trustedProxies, hasAuthority }: Settings): object {
     protocols: ['h1', 'h2'],
     automatic_https: {
       disable_redirects: true,
-      // An application may still name an authority that is gone. Caddy would ask its default issuers instead.
+      // Without the internal authority, its names are skipped too. An application may still have such names, and Caddy
+      // would order their certificates from its default issuers.
       skip_certificates: hasAuthority ? [SLOTS.ownNames] : [SLOTS.ownNames, SLOTS.internalNames],
       ignore_loaded_certificates: true,
     },
     tls_connection_policies: [SLOTS.connectionPolicies, {}],
     // Strict: the last address in X-Forwarded-For that isn't trusted counts, as a client can write those before it.
     ...(isBehindProxy && { trusted_proxies: { source: 'static', ranges: trustedProxies }, trusted_proxies_strict: 1 }),
-    // The first match counts, and a wildcard must not take the name of another site.
+    // The first match counts. Exact names come before wildcards, so that a wildcard doesn't take another site's name.
     routes: [
       // A CDN may redirect challenges to HTTPS.
       ...(isBehindProxy ? [challengeRelay([SLOTS.acmeNames])] : []),
@@ -85,7 +90,8 @@ function httpServer({ areSeveral }: Settings): object {
     challengeRelay([SLOTS.acmeNames]),
     // Challenges for sites with other issuers are redirected: their services may answer them.
     redirect([SLOTS.names], '{http.request.host}'),
-    // The proxy that reloads first orders a new name while the others don't know it yet.
+    // Challenges for unknown names are passed on too: the proxy that reloads first orders a new name while the others
+    // don't know it yet.
     ...(areSeveral ? [challengeRelay()] : []),
     NOT_FOUND,
   ];
@@ -94,8 +100,8 @@ function httpServer({ areSeveral }: Settings): object {
 
 /**
  * Each proxy orders its own certificates, but the challenge may reach any of them. Caddy answers its own challenges
- * before any route, on every port. This route asks the other proxies, until one answers instead of hanging up: so a dead
- * proxy is passed over like one that doesn't know the token.
+ * before any route, on every port. This route asks the other proxies, until one answers instead of hanging up: so a
+ * dead proxy is passed over like one that doesn't know the token.
  *
  * @param host the names that it is for; by default, all
  */
@@ -112,6 +118,9 @@ function challengeRelay(host?: readonly Slot[]): object {
   return { match: [{ host, method: ['GET'], path_regexp: { pattern: CHALLENGE_PATH } }], handle: [handler] };
 }
 
+/**
+ * The server that other proxies ask. Caddy answers its own challenges, and this server hangs up on all other requests.
+ */
 function peerServer(): object {
   return { listen: [`:${PEER_PORT}`], routes: [{ handle: [{ handler: 'static_response', abort: true }] }] };
 }
@@ -132,12 +141,13 @@ function tls({ acme, hasAuthority }: Settings): object {
     },
     internal: { module: 'internal', ca: '{authority}' },
   };
-  // A policy without subjects would be for all names, so each has one that no site can have.
+  // A slot may be empty, and a policy without subjects would be for all names. So each has a dummy subject.
   const policies = [
     { subjects: ['_acme.invalid', SLOTS.acmeNames], issuers: [issuers.acme] },
     ...(hasAuthority ? [{ subjects: ['_internal.invalid', SLOTS.internalNames], issuers: [issuers.internal] }] : []),
   ];
-  // Since 2.10, Caddy would serve a name with the certificate of a wildcard that has another issuer.
+  // `automate` gives the covered names certificates of their own. Without it, Caddy 2.10 and later would serve them
+  // with the certificate of a wildcard that has another issuer.
   const certificates = { load_files: [SLOTS.ownCertificates], automate: [SLOTS.coveredNames] };
   // Looking for certificates to renew costs nothing. Caddy's ten minutes are too long for short-lived ones.
   return { certificates, automation: { policies, renew_interval: '20s' } };

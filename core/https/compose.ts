@@ -1,6 +1,9 @@
 /**
- * Generates the compose files of the stack `https`, and of the stacks with the routes of applications. Each of their services
- * has one task on each proxy's node.
+ * Generates the compose files of the stack `https`, and of the stacks with the routes of applications. They have three
+ * kinds of service, each with one task on each proxy's node:
+ * - the proxy, only in the stack `https`, which has the ports and the certificates;
+ * - a gateway for each network of the sites' services, which passes the proxy's requests on;
+ * - `routes`, which writes the stack's sites into a volume that the proxy reads (its "part").
  */
 import { mapValues } from '../records';
 import { caddyTemplate, relayTemplate } from './caddy';
@@ -32,7 +35,10 @@ import { STOP_GRACE_PERIOD, WITHDRAWAL_SECONDS } from './stopping';
  */
 const PAUSE_SECONDS = 10;
 
-/** Shared by the containers on a node. Keys and hashes of passwords are on no disk, and nothing outdated survives a reboot. */
+/**
+ * A volume in memory, shared by the containers on a node. So keys and hashes of passwords are on no disk, and nothing
+ * outdated survives a reboot.
+ */
 const IN_MEMORY = { driver_opts: { type: 'tmpfs', device: 'tmpfs', o: 'mode=0700' } };
 
 const MOUNTS = {
@@ -41,19 +47,21 @@ const MOUNTS = {
   gateways: `${PROXY_VOLUMES.gateways}:${SOCKETS_FOLDER}`,
 };
 
-/** Caddy writes there even if it gets no certificate. */
+/**
+ * A writable /data for the read-only containers beside the proxy. Caddy writes there even if it gets no certificate.
+ */
 const SCRATCH = { type: 'tmpfs', target: '/data' };
 
-/** The image's program has this capability in its file, and doesn't start without it. */
+/** Caddy's binary has this file capability in the image, and doesn't start if the container lacks it. */
 const NEEDED_BY_CADDY = 'NET_BIND_SERVICE';
 
 const HEALTHY = { condition: 'service_healthy' };
 
 type Routing = Pick<Proxies, 'image' | 'sites'>;
 
-/** What `routes` puts into the folder of its part. */
+/** The files that the service `routes` copies into the folder of its part. */
 interface Delivery {
-  /** Contents by name. */
+  /** Contents of configs, by name. */
   files: Record<string, string>;
   /** Names of secrets. */
   keys: string[];
@@ -160,8 +168,9 @@ function routesService(stack: string, { image, sites }: Routing, { files, keys }
   const inFolder = (source: string): object => ({ source, target: `/files/${source}`, mode: 0o400 });
   const gateways = gatewayNetworks(sites).map((network) => [gatewayName(stack, network), HEALTHY] as const);
   return {
-    // One proxy reloads at a time, so that clients with several addresses find another that takes connections. A container
-    // takes its sites with it, so its successor has to come first.
+    // One at a time: each new task makes its proxy reload, and clients with several addresses should find another proxy
+    // that takes connections. Start-first: a stopping container withdraws its sites, so its successor has to run
+    // before.
     ...serviceRunning(FILES.routes, image, { parallelism: 1, order: 'start-first' }),
     command: [stack, String(WITHDRAWAL_SECONDS)],
     depends_on: Object.fromEntries(gateways),
@@ -172,25 +181,27 @@ function routesService(stack: string, { image, sites }: Routing, { files, keys }
   };
 }
 
-/** Nothing here may depend on the sites. */
+/** Returns the proxies' service. It must not depend on the sites, or a change of a site would restart the proxies. */
 function proxyService(proxies: Proxies): object {
   const update = { parallelism: 1, order: 'stop-first', delay: `${PAUSE_SECONDS}s` };
   return {
     ...serviceRunning(FILES.serve, proxies.image, update),
-    // A proxy has to stop before its successor can have its ports. So a new image is pulled and tried there first.
+    // A proxy has to stop before its successor can have its ports. So `routes`, which has the same image, is updated
+    // first: it pulls and tries a new image while the old proxy still serves.
     depends_on: { [ROUTES_SERVICE]: HEALTHY },
-    // After a reload, Caddy would go on serving the certificates of the former server, such as a staging server.
+    // This variable makes a change of the ACME server restart the proxies. After a mere reload, Caddy would go on
+    // serving the certificates of the former server, such as a staging server.
     environment: { ACME_DIRECTORY: proxies.acme.directory },
-    // For a route in the container, see serve.sh. The image's documentation grants it too.
+    // NET_ADMIN lets serve.sh change the container's routing table. The image's documentation grants it too.
     cap_add: [NEEDED_BY_CADDY, 'NET_ADMIN'],
     configs: [FILES.serve, FILES.parts, FILES.ready],
-    // The routing mesh would replace the client's address.
+    // In mode host, as the routing mesh would replace the client's address.
     ports: publishedPorts(proxies).map((port) => ({ target: port, published: port, mode: 'host' })),
     volumes: [MOUNTS.certificates, MOUNTS.routes, MOUNTS.gateways],
   };
 }
 
-/** The prefix keeps it apart from `default`, the proxies' own network. */
+/** Returns a network's key in the compose file. The prefix keeps it apart from `default`, the proxies' own network. */
 function networkKey(name: string): string {
   return `to-${name}`;
 }

@@ -1,24 +1,30 @@
 /**
- * Decides what a stack keeps until the proxies serve its sites. They are deployed after the stack, and a run may fail in between.
+ * Decides which old ports and services a stack keeps until the proxies serve its new sites, so that clients can reach
+ * it all the time. The proxies are deployed after the stack, and a run may fail in between.
  *
- * For example, `web` gives up port 80 and gets a site. Its release keeps 80 as an interim port, which the release of the proxies
- * then takes. Or `web` is renamed, and stays beside its successor as an interim service while the site still leads to it.
+ * For example, `web` gives up port 80 and gets a site. Its release keeps 80 as an "interim port", which the release of
+ * the proxies then takes. Or `web` is renamed, and stays beside its successor as an "interim service" while the site
+ * still leads to it.
  */
 import type { StackModel } from '../compose/model';
 import type { ApiPort, ApiService, ServiceSpec } from '../docker/types';
 import { type LabelledRoute, targetOf } from './route-labels';
 import { HTTPS_STACK } from './sites';
 
-/** Its value is {@link WHOLE_SERVICE}, or the {@link DeclaredParts} as JSON. */
+/**
+ * On an interim service, this label has the value {@link WHOLE_SERVICE}. On a service with interim ports, it has the
+ * {@link DeclaredFields} as JSON, from which the declared spec is restored.
+ */
 const INTERIM_LABEL = 'pulumi-swarm.interim';
 const WHOLE_SERVICE = 'service';
 
-/** The parts of a spec that interim ports change. */
-type DeclaredParts = Pick<ServiceSpec, 'EndpointSpec' | 'UpdateConfig' | 'RollbackConfig'>;
+/** The fields of a spec that interim ports change. */
+type DeclaredFields = Pick<ServiceSpec, 'EndpointSpec' | 'UpdateConfig' | 'RollbackConfig'>;
 
 export interface SiteChange {
   /** The routes of the proxies that run. */
   served: readonly LabelledRoute[];
+  /** The routes that the proxies will have after this run. */
   declared: readonly LabelledRoute[];
   /** The declared stacks by name, including the proxies. */
   stacks: Readonly<Record<string, StackModel>>;
@@ -33,45 +39,60 @@ export interface InterimPlan {
   services: string[];
 }
 
-/** @param running the services of the stack before its release */
+/**
+ * Plans the interim ports and services of one stack's release.
+ * @param specs the declared services of the stack
+ * @param running the services of the stack before its release
+ */
 export function planInterim(
   specs: readonly ServiceSpec[],
   running: readonly ServiceSpec[],
   { served, declared, stacks, privatePorts }: SiteChange,
 ): InterimPlan {
-  const pending = declared.filter(
+  // Routes that are new, or get another target.
+  const pendingRoutes = declared.filter(
     (route) => !served.some((old) => isSameUrl(old, route) && targetOf(old) === targetOf(route)),
   );
-  const getsSite = ({ Name }: ServiceSpec): boolean => pending.some(({ service }) => service === Name);
+  const getsSite = ({ Name }: ServiceSpec): boolean => pendingRoutes.some(({ service }) => service === Name);
   const stackGetsSite = specs.some(getsSite);
-  const isKept = (port: ApiPort, isForSite: boolean): boolean => {
+  /**
+   * True if a running port stays. Only a TCP port that the stack gives up can stay.
+   * @param awaitsSite true if the port's service gets a site; for a removed service, if any service of the stack does
+   */
+  const keepsPort = (port: ApiPort, awaitsSite: boolean): boolean => {
     if (port.Protocol !== 'tcp' || specs.some((spec) => publishes(spec, port))) return false;
-    const [taker] = Object.entries(stacks).find(([, model]) => declares(model, port)) ?? [];
-    if (taker === undefined) return isForSite && port.PublishedPort !== undefined;
-    // The port already has the firewall rule of the stack that gets it.
-    const wasPrivate = privatePorts?.includes(`${port.PublishedPort}/tcp`);
-    if (wasPrivate) return false;
-    if (taker !== HTTPS_STACK) return isForSite && wasPrivate === false && port.PublishMode !== 'host';
-    // The proxies wait for the stacks of their sites, and for a stack that has their port in the routing mesh.
-    return pending.length > 0 && (stackGetsSite || port.PublishMode !== 'host');
+    const [nextStack] = Object.entries(stacks).find(([, model]) => declares(model, port)) ?? [];
+    // No stack takes the port: it stays until the site replaces it, unless swarm has chosen its number.
+    if (nextStack === undefined) return awaitsSite && port.PublishedPort !== undefined;
+    // A private port never stays, as it already has the firewall rule of the stack that takes it.
+    if (privatePorts?.includes(`${port.PublishedPort}/tcp`)) return false;
+    const isKnownPublic = privatePorts !== undefined;
+    const isInMesh = port.PublishMode !== 'host';
+    if (nextStack !== HTTPS_STACK) return awaitsSite && isKnownPublic && isInMesh;
+    // The proxies take the port. It only stays if they are deployed after this stack: they wait for the stacks of their
+    // sites, and for a stack that has their port in the routing mesh.
+    return pendingRoutes.length > 0 && (stackGetsSite || isInMesh);
   };
   const losesSite = ({ Name }: ServiceSpec): boolean =>
-    served.some((old) => old.service === Name && pending.some((route) => isSameUrl(old, route)));
+    served.some((old) => old.service === Name && pendingRoutes.some((route) => isSameUrl(old, route)));
   const dropped = running.filter(({ Name }) => !specs.some((spec) => spec.Name === Name));
   return {
     specs: specs.map((spec) => {
       const old = running.find(({ Name }) => Name === spec.Name);
       if (!old) return spec;
-      const ports = portsOf(old).filter((port) => isKept(port, getsSite(spec)) && canPublish(spec, old, port));
+      const ports = portsOf(old).filter((port) => keepsPort(port, getsSite(spec)) && canPublish(spec, old, port));
       return ports.length > 0 ? withInterimPorts(spec, ports) : spec;
     }),
     services: dropped
-      .filter((old) => losesSite(old) || portsOf(old).some((port) => isKept(port, stackGetsSite)))
+      .filter((old) => losesSite(old) || portsOf(old).some((port) => keepsPort(port, stackGetsSite)))
       .map(({ Name }) => Name),
   };
 }
 
-/** The routing mesh needs a virtual address. In mode host, further replicas might find no node. */
+/**
+ * True if the new spec can still publish an old port. The routing mesh needs a virtual address, which `dnsrr` lacks. In
+ * mode host, the service must not get more replicas, as they might find no node with a free port.
+ */
 function canPublish({ EndpointSpec, Mode }: ServiceSpec, old: ServiceSpec, { PublishMode }: ApiPort): boolean {
   if (PublishMode !== 'host') return EndpointSpec?.Mode !== 'dnsrr';
   return (Mode.Replicated?.Replicas ?? 1) <= (old.Mode.Replicated?.Replicas ?? 1);
@@ -79,7 +100,7 @@ function canPublish({ EndpointSpec, Mode }: ServiceSpec, old: ServiceSpec, { Pub
 
 function withInterimPorts(spec: ServiceSpec, ports: readonly ApiPort[]): ServiceSpec {
   const { EndpointSpec, UpdateConfig, RollbackConfig } = spec;
-  const declared: DeclaredParts = { EndpointSpec, UpdateConfig, RollbackConfig };
+  const declared: DeclaredFields = { EndpointSpec, UpdateConfig, RollbackConfig };
   return {
     ...spec,
     Labels: { ...spec.Labels, [INTERIM_LABEL]: JSON.stringify(declared) },
@@ -96,7 +117,7 @@ function withInterimPorts(spec: ServiceSpec, ports: readonly ApiPort[]): Service
 export function withoutInterimPorts(spec: ServiceSpec): ServiceSpec {
   const { [INTERIM_LABEL]: declared = WHOLE_SERVICE, ...Labels } = spec.Labels ?? {};
   if (declared === WHOLE_SERVICE) return spec;
-  const { EndpointSpec, UpdateConfig, RollbackConfig } = JSON.parse(declared) as DeclaredParts;
+  const { EndpointSpec, UpdateConfig, RollbackConfig } = JSON.parse(declared) as DeclaredFields;
   return { ...spec, Labels, EndpointSpec, UpdateConfig, RollbackConfig };
 }
 

@@ -4,7 +4,7 @@ const STYLE = 'max-width: 40em; margin: 20vh auto; padding: 0 1em; font: 1.2em s
 
 /** Returns Caddy's handler for all requests of the site. */
 export function maintenanceHandler(text: string): object {
-  // Besides those of HTML, the characters of Caddy's placeholders.
+  // Escapes the special characters of HTML, and those of Caddy's placeholders.
   const escaped = text.replaceAll(/[&<>{}\\]/g, (character) => `&#${character.charCodeAt(0)};`);
   const page = [
     '<!doctype html>',

@@ -1,7 +1,10 @@
 /**
- * Generates a part: all that the sites of one stack add to the proxies' template (caddy.ts). It has none of the environment's
- * settings, so it stays right when they change. Braces, which Caddy would read as placeholders, are refused by the schema or
- * escaped. routes.sh fills in `{folder}` and `{password-1}`.
+ * Generates a "part": the routes, names and certificates that the sites of one stack add to the template of the
+ * proxies' Caddy configuration (caddy.ts). Each goes into a slot, a named gap in a list of the template. A part has
+ * none of the environment's settings, so it stays right when they change.
+ *
+ * Braces in a user's text, which Caddy would read as placeholders, are refused by the schema or escaped. routes.sh
+ * fills in `{folder}` and `{password-1}`.
  */
 import { isIPv4 } from 'node:net';
 import { toGateway } from './gateway';
@@ -13,7 +16,7 @@ export const SLOTS = {
   exactRoutes: new Slot('exact-routes'),
   wildcardRoutes: new Slot('wildcard-routes'),
   names: new Slot('names'),
-  /** serve.sh looks for it too. */
+  /** serve.sh searches the parts for this slot's name. */
   acmeNames: new Slot('acme-names'),
   internalNames: new Slot('internal-names'),
   ownNames: new Slot('own-names'),
@@ -23,7 +26,10 @@ export const SLOTS = {
   connectionPolicies: new Slot('connection-policies'),
 };
 
-/** Caddy would hold back the headers of an event stream until its first event, and give a compressed part the plain file's range. */
+/**
+ * Matches all requests except those for event streams and ranges. With compression, Caddy would delay the headers of an
+ * event stream until its first event, and give a compressed piece of a file the range of the plain file.
+ */
 const COMPRESSIBLE = [{ not: [{ header: { Accept: ['*text/event-stream*'] } }, { header: { Range: ['*'] } }] }];
 
 /** Returns the text of the part. @param stack the generated stack that has the sites' gateways */
@@ -32,7 +38,7 @@ export function partOf(stack: string, sites: readonly Site[]): string {
   const ownCertificates = sites
     .filter(({ issuer }) => issuer === 'own')
     .map((site) => ({ certificate: `{folder}/${FILES.chain(site)}`, key: `{folder}/${FILES.key(site)}` }));
-  // A client that asks for an address sends no name.
+  // A site for an IP address becomes the default name of TLS, as a client that asks for an address sends no name (SNI).
   const connectionPolicies = names.filter((name) => isIPv4(name)).map((address) => ({ default_sni: address }));
   return partText([
     [SLOTS.exactRoutes, routesFor(stack, sites, (name) => !isWildcard(name))],
@@ -47,7 +53,11 @@ export function partOf(stack: string, sites: readonly Site[]): string {
   ]);
 }
 
-/** A name and its wildcard may be in different parts. So each name joins a slot for its wildcard, which that part brings in. */
+/**
+ * Fills the slot of names with the issuer `acme` that a wildcard with the issuer `internal` covers. The two may be in
+ * different parts, so this takes two steps: `shop.example.org` is added to a slot `below-*.example.org`, and the part
+ * with the wildcard `*.example.org` adds that whole slot to the covered names.
+ */
 function coveredNames(sites: readonly Site[]): Addition[] {
   const below = (wildcard: string): Slot => new Slot(`below-${wildcard}`);
   return [
@@ -56,6 +66,7 @@ function coveredNames(sites: readonly Site[]): Addition[] {
   ];
 }
 
+/** Returns a Caddy route for each site that has one of the wanted names. */
 function routesFor(stack: string, sites: readonly Site[], isWanted: (name: string) => boolean): object[] {
   const logins = loginsOf(sites);
   return sites.flatMap((site) => {
@@ -68,6 +79,10 @@ function routesFor(stack: string, sites: readonly Site[], isWanted: (name: strin
   });
 }
 
+/**
+ * Returns the steps for a request to a site, in this order: changes of the response, the check of the client's address,
+ * redirects to the main name, the login, and then the services or the maintenance page.
+ */
 function siteRoutes(stack: string, site: Site, accounts: readonly object[]): object[] {
   const { allow, routes, names, redirects, maintenance } = site;
   const refusal = {
@@ -90,9 +105,11 @@ function siteRoutes(stack: string, site: Site, accounts: readonly object[]): obj
 
 function responseChanges({ headers, compress }: Site): object[] {
   const given = Object.entries(headers);
-  const set = given.flatMap(([name, value]) => (value === '' ? [] : [[name, [value.replaceAll('{', '\\{')]] as const]));
-  const removed = given.flatMap(([name, value]) => (value === '' ? name : []));
-  // Deferred: after the service has set its own.
+  const set = given
+    .filter(([, value]) => value !== '')
+    .map(([name, value]) => [name, [value.replaceAll('{', '\\{')]] as const);
+  const removed = given.filter(([, value]) => value === '').map(([name]) => name);
+  // `deferred` changes the headers after the service has set its own.
   const response = { set: Object.fromEntries(set), delete: removed, deferred: true };
   const encode = { handler: 'encode', encodings: { zstd: {}, gzip: {} }, prefer: ['zstd', 'gzip'] };
   return [

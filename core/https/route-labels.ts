@@ -1,4 +1,10 @@
-/** The routes as labels of the service that delivers them, from which a preview names each one that changes, and `status` the sites. */
+/**
+ * Writes the routes of sites as labels of the service `routes`, and reads them back. From these labels, a preview names
+ * each route that changes, and `status` lists the sites. For example, the label `pulumi-swarm.route.shop.example.org/`
+ * may have the value `shop_web:80 (internal authority; compressed)`.
+ *
+ * A "generated stack" is the stack `https`, or one with an application's routes, such as `https--shop`.
+ */
 import type { ApiService } from '../docker/types';
 import { grouped, isRecord } from '../records';
 import { isHttpsStack, type Issuer, PROXY_SERVICE, type Route, ROUTES_SERVICE, type Site } from './sites';
@@ -11,7 +17,10 @@ const IN_MAINTENANCE = 'in maintenance';
 
 const CERTIFICATES = { internal: 'internal authority', own: 'own certificate' };
 
-/** Returns a label for each name and path. The settings of a site stand at its path `/`. */
+/**
+ * Returns a label for each name and path. The settings of a site stand at its path `/`. A name that redirects has only
+ * that path.
+ */
 export function routeLabels(sites: readonly Site[]): Record<string, string> {
   const labels = sites.flatMap((site) =>
     site.names.flatMap((name) =>
@@ -38,7 +47,10 @@ function describe(site: Site, name: string, { path, service, port }: Route): str
   return `${service}:${port}${path === '/' && settings.length > 0 ? ` (${settings.join('; ')})` : ''}`;
 }
 
-/** Reads the settings back, up to the first brace, after which any text may follow. */
+/**
+ * Returns the settings in the parentheses of a label's value. Stops at the first brace, where the JSON of headers or of
+ * the maintenance page begins, which may contain any text.
+ */
 function settingsIn(description: string): string[] {
   return /\(([^{]*)[{)]/.exec(description)?.[1]?.split('; ') ?? [];
 }
@@ -83,9 +95,9 @@ export interface LabelledRoute {
   service: string;
   port: number;
   hasLogin: boolean;
-  /** True if the proxies answer by themselves. */
+  /** True if the proxies answer with the maintenance page. */
   inMaintenance: boolean;
-  /** With the port, and the settings of the site. */
+  /** The whole value of the label. */
   description: string;
 }
 
@@ -103,7 +115,8 @@ export function routesIn(labels: Labels): LabelledRoute[] {
 }
 
 /**
- * Returns the labels with the routes. Up to 0.5.0, the proxies had them, and these serve their own until they are replaced.
+ * Returns the labels with the routes of a generated stack. Those of the proxies' service take precedence over those of
+ * `routes`: a proxy from version 0.5.0 or earlier has the labels itself, and serves these routes until it is replaced.
  * @param labelsOf returns the labels of a service of a generated stack, by its name in the compose file
  */
 function routeLabelsIn(labelsOf: (service: string) => Labels | undefined): Labels {
@@ -148,15 +161,19 @@ export function activeRoutes(labels: Labels): LabelledRoute[] {
 
 /** Returns the line for a change of a stack's model if it is the change of a route. */
 export function routeLine(change: { keys: readonly string[]; old?: unknown; new?: unknown }): string | undefined {
-  const [section, , part, label = ''] = change.keys;
-  if (section !== 'services' || part !== 'labels' || !label.startsWith(PREFIX)) return undefined;
+  const [section, , serviceKey, label = ''] = change.keys;
+  if (section !== 'services' || serviceKey !== 'labels' || !label.startsWith(PREFIX)) return undefined;
   const [old, next] = [change.old, change.new].map((value) => (typeof value === 'string' ? value : 'none'));
   return `route https://${label.slice(PREFIX.length)}: ${old} => ${next}`;
 }
 
-/** True for a change of a generated stack that only follows from its routes, and says nothing to a user. */
-export function followsFromRoutes({ keys: [section, name = '', part] }: { keys: readonly string[] }): boolean {
-  if (section === 'services') return name !== PROXY_SERVICE && part !== 'labels';
+/**
+ * True for a change of a generated stack that only follows from its routes, so that a preview leaves it out. These are
+ * the changes of networks, of configs other than certificates, and of the gateways and `routes` apart from their
+ * labels.
+ */
+export function followsFromRoutes({ keys: [section, name = '', serviceKey] }: { keys: readonly string[] }): boolean {
+  if (section === 'services') return name !== PROXY_SERVICE && serviceKey !== 'labels';
   return section === 'networks' || (section === 'configs' && !name.endsWith('.crt'));
 }
 

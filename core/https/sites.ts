@@ -9,7 +9,10 @@ const ROUTES_STACK_PREFIX = `${HTTPS_STACK}--`;
 /** Leaves room for the name of a gateway within the 63 characters of a service's name. */
 const MAX_ROUTES_STACK_LENGTH = 40;
 
-/** Returns the name of the generated stack with the routes of an application's sites, such as `https--shop-pr-12`. */
+/**
+ * Returns the name of the generated stack with the routes of an application's sites, such as `https--shop-pr-12`. A
+ * name that would be too long or empty ends in a hash.
+ */
 export function routesStackName(application: string): string {
   const words = application.toLowerCase().match(/[a-z\d]+/g) ?? [];
   const name = ROUTES_STACK_PREFIX + words.join('-');
@@ -33,7 +36,7 @@ export const ROUTES_SERVICE = 'routes';
 export const PROXY_VOLUMES = {
   /** A proxy's certificates and ACME account. */
   certificates: 'data',
-  /** See parts.sh. */
+  /** The sites of each stack, which the services `routes` write and the proxy reads; see parts.sh. */
   routes: 'routes',
   /** The sockets of the gateways. */
   gateways: 'gateways',
@@ -79,7 +82,7 @@ export interface Site {
   users: readonly string[];
   /** Addresses and networks of the clients that are let in; empty for all. */
   allow: readonly string[];
-  /** The text of the page that the proxies answer with, instead of asking the services. Default: they ask. */
+  /** The text of the page that the proxies answer with, instead of asking the services. Default: no maintenance. */
   maintenance?: string;
 }
 
@@ -93,7 +96,7 @@ export interface Proxies {
   areSeveral: boolean;
   /** False if port 80 is left to a stack. */
   http: boolean;
-  /** Networks of the proxies in front of these, whose word on the client's address counts. */
+  /** Networks of further proxies in front of these, such as a CDN. Their X-Forwarded-For header is trusted. */
   trustedProxies: readonly string[];
   acme: { directory: string; email?: string; certificateAuthority?: string };
 }
@@ -156,7 +159,7 @@ function fileNameOf({ names, key = names[0] }: Pick<Site, 'key' | 'names'>): str
   return key.replace('*', '_');
 }
 
-/** Lists the users of all sites. */
+/** Lists the users of all sites, numbered from 1. */
 export function loginsOf<Own extends Pick<Site, 'users'>>(
   sites: readonly Own[],
 ): { site: Own; user: string; number: number }[] {

@@ -1,7 +1,7 @@
 /**
- * The text formats that parts.sh joins into Caddy's configuration. A template is JSON in which a line like `@names` stands for
- * elements of a list. A part has a line like `@names ,"shop.example.org"` for each element that it adds. JSON has no line breaks
- * in its strings, so no text of a user can begin a line.
+ * The text formats that parts.sh joins into Caddy's configuration. A template is JSON in which a line like `@names`
+ * stands for elements of a list. A part has a line like `@names ,"shop.example.org"` for each element that it adds.
+ * JSON has no line breaks in its strings, so no text of a user can begin a line.
  */
 
 /** Stands in a list for the elements that all parts add under its name. */
@@ -13,6 +13,7 @@ export class Slot {
 /** A slot as `JSON.stringify` writes it. In a string, its quotes would be escaped. */
 const SLOT_IN_JSON = /,?\{"@slot":"([^"]+)"\}/g;
 
+/** Returns a configuration as JSON, with a line `@name` for each {@link Slot} in it. */
 export function templateText(configuration: object): string {
   const json = JSON.stringify(configuration, (_, value: unknown) =>
     value instanceof Slot ? { '@slot': value.name } : value,
@@ -27,6 +28,6 @@ export function partText(additions: readonly Addition[]): string {
   const textOf = (element: unknown): string =>
     element instanceof Slot ? `@${element.name}` : `,${JSON.stringify(element)}`;
   const lines = additions.flatMap(([slot, elements]) => elements.map((element) => `@${slot.name} ${textOf(element)}`));
-  // Swarm refuses an empty config.
+  // Even a part without lines has this line break, as swarm refuses an empty config.
   return `${lines.join('\n')}\n`;
 }
