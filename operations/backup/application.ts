@@ -1,4 +1,7 @@
-/** Judges the application on restored data. Its tasks may keep running although they can no longer log in to their database. */
+/**
+ * Checks that an application works after `restore` has replaced its data: its health checks, its sites, and its
+ * database logins. Running tasks prove nothing, as a task may keep running although it can't log in to its database.
+ */
 import { commandLine, page } from '../../core/command-line';
 import type { StackModel } from '../../core/compose/model';
 import type { ApiTask } from '../../core/docker/types';
@@ -23,8 +26,9 @@ import { serversBehind, tryServers } from '../services/servers';
 const RECONNECT_SECONDS = 60;
 
 /**
- * Waits for the next health check of each running task, as its state is still that from before the restore. Skips a check
- * that is too rare to wait for. The verdict judges the successor of a task that has ended.
+ * Waits until each running task of these services passes a new health check, as the health that Docker shows may
+ * still be from before the restore. If a task ends meanwhile, its replacement is left to the command's final health
+ * report (../health/verdict.ts).
  * @throws StepError if a check keeps failing
  */
 export async function requireHealthChecks(
@@ -39,10 +43,14 @@ export async function requireHealthChecks(
       .filter(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running')
       .map((task) => awaitCheck(Spec.Name, task, access, context)),
   );
-  const [failure] = (await Promise.all(waits)).flatMap((error) => error ?? []);
+  const [failure] = (await Promise.all(waits)).filter((error) => error !== undefined);
   if (failure) throw failure;
 }
 
+/**
+ * Returns an error if the task's new health checks still fail after DEFAULT_ANSWER_SECONDS. Doesn't wait for a task
+ * that has no health check, or whose check has a longer interval than that.
+ */
 async function awaitCheck(
   service: string,
   task: ApiTask,
@@ -52,7 +60,8 @@ async function awaitCheck(
   const first = await containerOf(task, access);
   if (!first) context.warn(`it is unknown whether ${service} passes its health check: its container can't be read`);
   if (!first?.State.Health || timesOf(first.Config?.Healthcheck).interval > DEFAULT_ANSWER_SECONDS) return undefined;
-  const [seen, deadline] = [first.State.Health.Log?.at(-1)?.Start, Date.now() + DEFAULT_ANSWER_SECONDS * 1000];
+  const earlierCheckStart = first.State.Health.Log?.at(-1)?.Start;
+  const deadline = Date.now() + DEFAULT_ANSWER_SECONDS * 1000;
   return pollUntilDone(
     { step: service, intervalMs: 1000 },
     context,
@@ -61,10 +70,10 @@ async function awaitCheck(
       const last = container?.State.Health?.Log?.at(-1);
       if (!container?.State.Running) {
         const { tasks } = await readSwarm(access.onManager, context);
-        const isCounted = tasks.some(({ ID, Status }) => ID === task.ID && Status.State === 'running');
-        return isCounted && Date.now() < deadline ? { pending: 'its next task' } : { done: undefined };
+        const isListedAsRunning = tasks.some(({ ID, Status }) => ID === task.ID && Status.State === 'running');
+        return isListedAsRunning && Date.now() < deadline ? { pending: 'its next task' } : { done: undefined };
       }
-      const isNew = last !== undefined && last.Start !== seen;
+      const isNew = last !== undefined && last.Start !== earlierCheckStart;
       if (isNew && last.ExitCode === 0) return { done: undefined };
       if (Date.now() < deadline) return { pending: isNew ? 'its health check fails' : 'its next health check' };
       const cause = failingHealthCheck(container, task)?.cause ?? 'its health check fails';
@@ -74,8 +83,11 @@ async function awaitCheck(
 }
 
 /**
- * Unlike a release, doesn't ask whether a site has worked before: a restore is for an application that is broken or gone.
- * Only 503 may be meant, as for maintenance. The verdict fails it if the site has worked at its release.
+ * Requests the sites of these services, and waits until none answers with a server error (status 500 or above). Unlike
+ * a release, it also fails for a site that was broken before, as a restore is meant to repair the application.
+ *
+ * Status 503 is only a warning here, as it may be intended, as for maintenance. The command's final health report
+ * still fails such a site if it worked when it was released.
  * @throws StepError if a site of these services keeps answering with a server error
  */
 export async function requireSites(
@@ -89,11 +101,10 @@ export async function requireSites(
     const routes = routesAmong(snapshot.services).filter(({ service }) => names.includes(service));
     const tried = await tryServers(serversBehind(routes, snapshot), routes, access);
     const errors = tried.flatMap(({ service, task, reading }) =>
-      [...(reading?.answers ?? [])].flatMap(([url, status]) =>
-        typeof status === 'number' && status >= 500
-          ? { service, task, status, cause: `${url} answers with status ${status}` }
-          : [],
-      ),
+      [...(reading?.answers ?? [])].flatMap(([url, status]) => {
+        const isServerError = typeof status === 'number' && status >= 500;
+        return isServerError ? { service, task, status, cause: `${url} answers with status ${status}` } : [];
+      }),
     );
     const failure = errors.find(({ status }) => status !== 503);
     if (failure && Date.now() < deadline) return { pending: failure.cause };
@@ -105,8 +116,9 @@ export async function requireSites(
 }
 
 /**
- * Restarts the clients of databases that have got older passwords back. A running client may hide a refused login, as
- * Miniflux does behind status 401, but most clients don't start without a login.
+ * Tests the logins to databases whose restored data has older passwords, by restarting the services that depend on
+ * them. A running client may hide a refused login, as Miniflux does behind status 401, but most clients don't start
+ * without a login.
  * @param databases names of services
  * @throws StepError if a client doesn't start
  */
@@ -121,7 +133,7 @@ export async function requireLogins(
   const specs = services.map(({ Spec }) => Spec);
   const restored = specs.filter(({ Name }) => databases.includes(Name));
   const dependents = dependentsOf(restored, specs, stacks);
-  // A service without a running task may be a finished migration, which would run again.
+  // Only services with a running task are restarted. Any other may be a finished migration, which would run again.
   const running = new Set(tasks.filter(({ Status }) => Status.State === 'running').map(({ ServiceID }) => ServiceID));
   const clients = services
     .filter(({ ID, Spec }) => running.has(ID) && dependents.includes(Spec))

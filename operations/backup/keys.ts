@@ -1,11 +1,13 @@
 /**
- * What `backup.password` opens. Nodes get only a key that is derived from it, which opens the repository. Two things in that
- * repository are encrypted once more: the swarm's state with a key of the managers, and the project, which has the state's
- * passphrase, with the password itself.
+ * Encrypts backups with the setting `backup.password`, on three levels:
+ * - The restic repository is encrypted with the nodes' key. Nodes get this derived key, never the password.
+ * - In the repository, the swarm's state is encrypted once more, with a second derived key that the managers have.
+ * - The archive of the user's project has the passphrase of Pulumi's state. So it is encrypted once more, with the
+ *   password itself.
  */
 import { createCipheriv, pbkdf2Sync, randomBytes, scrypt } from 'node:crypto';
 
-/** The costs here and below are those of OWASP's Password Storage Cheat Sheet. Other values would give another key. */
+/** The costs of scrypt and PBKDF2, from OWASP's Password Storage Cheat Sheet. Other values would give other keys. */
 const SCRYPT = { N: 2 ** 17, r: 8, p: 1, maxmem: 2 ** 28 };
 const PBKDF2_ITERATIONS = 600_000;
 
@@ -20,7 +22,10 @@ export function deriveKey(password: string, holders: 'nodes' | 'managers'): Prom
 
 export const ENCRYPTED_PROJECT = 'project.tar.gz.enc';
 
-/** Unpacks the project with programs that every computer has: the package itself may be inside. */
+/**
+ * The shell command with which a user unpacks the project. It needs only openssl and tar, as the user's only copy of
+ * pulumi-swarm may be inside the archive.
+ */
 export const DECRYPT_PROJECT =
   `openssl enc -d -aes-256-cbc -iter ${PBKDF2_ITERATIONS} -pass env:RESTIC_PASSWORD -in ${ENCRYPTED_PROJECT} | tar xz && ` +
   `rm ${ENCRYPTED_PROJECT}*`;

@@ -1,4 +1,4 @@
-/** Formats the list of backups, and of those that a restore has used. */
+/** Formats two texts for the user: the table of all backups, and the summary after the restore of an environment. */
 import { commandLine } from '../../core/command-line';
 import { type ServiceSpec } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
@@ -11,7 +11,7 @@ import { liveBackupsOf } from './live-copies';
 import { formatAge, formatTime, isRetirement, oldestFirst, restorationOf, type Snapshot, tagValues } from './snapshots';
 
 /**
- * Returns a table by name and time. It marks the backups of volumes that a restore would use.
+ * Returns a table of the backups, sorted by name and time. It marks the backups of volumes that a restore would use.
  * @param declared `volume <name>` and `folder <path>` of everything that should have a backup
  */
 export function backupList(snapshots: readonly Snapshot[], declared: readonly string[], now: Date): string {
@@ -23,8 +23,9 @@ export function backupList(snapshots: readonly Snapshot[], declared: readonly st
     const { id, hostname, tags, bytes } = snapshot;
     const time = new Date(snapshot.time);
     const item = restorationOf(snapshot);
+    // A snapshot of neither a volume nor a folder has its kind as a tag without a value, such as `swarm` or `project`.
     const kind = tags.findLast((tag) => !tag.includes(':')) ?? '';
-    const other = kind === 'swarm' ? 'state of the swarm' : kind;
+    const kindText = kind === 'swarm' ? 'state of the swarm' : kind;
     const notes = [
       item?.usage === 'not in use' && item.usage,
       tagValues(snapshot, 'follows').length > 0 && 'volume was created again',
@@ -32,8 +33,8 @@ export function backupList(snapshots: readonly Snapshot[], declared: readonly st
       chosen.has(id) && 'restore uses this',
     ];
     return [
-      item ? `${item.kind} ${item.name}` : other,
-      other === 'project' ? '' : hostname,
+      item ? `${item.kind} ${item.name}` : kindText,
+      kindText === 'project' ? '' : hostname,
       formatTime(time),
       formatAge((now.getTime() - time.getTime()) / 1000),
       bytes === undefined ? 'unknown' : sizeText(bytes),
@@ -50,7 +51,7 @@ export function backupList(snapshots: readonly Snapshot[], declared: readonly st
 
 /**
  * Returns a line for each restored backup, a warning for each volume that has started empty, and a line
- * about the volumes that wait for their services.
+ * about the restored volumes that no service mounts yet.
  * @param surviving names of the volumes that the machines still had
  */
 export function restoreResult(
@@ -76,8 +77,12 @@ export function restoreResult(
   return [...restored.sort(), ...empty.sort(), ...waitingLines(backups, specs)];
 }
 
-/** The records of guests were lost with the swarm, so it is unknown whose volumes these are. */
+/**
+ * Returns a line that names the restored volumes that no service mounts; none if all are mounted. They may be a
+ * guest's. That can't be checked, as the records of guests were lost with the swarm.
+ */
 function waitingLines(backups: RestoredData['backups'], specs: readonly ServiceSpec[]): string[] {
+  // A name with a template, such as `data-{{.Task.Slot}}`, matches all volumes that start with `data-`.
   const mounted = specs.flatMap(volumeMounts).map(({ volume }) => volume.split('{{'));
   const isMounted = (name: string): boolean =>
     mounted.some(([start = '', ...template]) => (template.length > 0 ? name.startsWith(start) : name === start));

@@ -49,8 +49,8 @@ interface Copy {
  *
  * Returns several backups, oldest first, if several copies were live at once, or if the backups don't say
  * which one was (see `Restoration.usage`).
- * @param before later backups don't count. Without it, those of a volume that has lost its data don't (`recreated` in
- * program/tags.sh)
+ * @param before ignores the backups after this time. Without it, ignores the backups with the tag `recreated`, which
+ * were made after the volume had lost its data (program/tags.sh)
  */
 export function liveBackupsOf(snapshots: readonly Snapshot[], volume: string, before?: Date): Restoration[] {
   const history = oldestFirst(
@@ -66,7 +66,8 @@ export function liveBackupsOf(snapshots: readonly Snapshot[], volume: string, be
 }
 
 /**
- * Returns the backup that a restore on a node takes. Of several live copies, a node gets its own.
+ * Returns the backup that a restore on a node takes. A single backup is taken on any node. Of several backups, the
+ * node gets the one that it has made, unless that backup doesn't say whether the volume was in use.
  * @param backups see {@link liveBackupsOf}
  * @returns undefined if the user has to choose
  */
@@ -74,7 +75,10 @@ export function backupFor(node: string | undefined, backups: readonly Restoratio
   return backups.find(({ machine, usage }) => backups.length === 1 || (machine === node && usage !== 'unknown'));
 }
 
-/** Returns what the user has to know about a chosen backup if its volume was removed and created again. */
+/**
+ * Returns a warning if the volume was removed and created again just before or after the chosen backup, so that the
+ * user may want the data from the other side of that event. The warning has the `--before` option that selects it.
+ */
 export function recreationWarning(
   { name, machine, snapshot }: Restoration,
   snapshots: readonly Snapshot[],
@@ -94,8 +98,9 @@ export function recreationWarning(
 }
 
 /**
- * Among the last backups of the machines, prefers that of a machine that ran a container: only that machine paused the
- * container and ran the hooks.
+ * Chooses the backup of a volume whose files are on a server, which several machines back up. Takes the last backup of
+ * a machine that ran a container on the volume, as only that machine paused the container and ran the hooks. If the
+ * latest backup run has no such backup, takes the newest.
  */
 function sharedBackup(history: readonly Snapshot[], newest: Snapshot): Snapshot {
   const live = oldestFirst([...newestOfEach(history).values()]).findLast(isLive);
@@ -108,19 +113,25 @@ function newestOfEach(history: readonly Snapshot[]): Map<string, Snapshot> {
 }
 
 function copiesOf(history: readonly Snapshot[]): Copy[] {
-  const holders = new Map(history.flatMap((one) => tagValues(one, 'live').map((slot) => [slot, one.hostname])));
+  const lastMachineOfSlot = new Map(
+    history.flatMap((one) => tagValues(one, 'live').map((slot) => [slot, one.hostname])),
+  );
   return [...newestOfEach(history)].map(([machine, newest]) => {
     const live = history.findLast((one) => one.hostname === machine && isLive(one));
     const liveAt = live ? Date.parse(live.time) : 0;
     return {
       newest,
-      slots: live ? tagValues(live, 'live').filter((slot) => holders.get(slot) === machine) : [],
+      slots: live ? tagValues(live, 'live').filter((slot) => lastMachineOfSlot.get(slot) === machine) : [],
       liveAt,
       usedAt: Math.max(liveAt, 1000 * (Number(tagValues(newest, 'written')[0]) || 0)),
     };
   });
 }
 
+/**
+ * Returns the copy that was used last, and the copies of other replicas. A copy whose backup doesn't record its usage
+ * counts as live too, unless the last used copy is known to have run a container of a replicated service.
+ */
 function liveCopies(copies: readonly Copy[]): Copy[] {
   const isUnknown = ({ newest }: Copy): boolean => restorationOf(newest)?.usage === 'unknown';
   const last = copies
@@ -141,6 +152,7 @@ function liveCopies(copies: readonly Copy[]): Copy[] {
  */
 function isLiveBeside(copy: Copy, last: Copy): boolean {
   if (copy.slots.length === 0) return false;
+  // Each node of a global service has its own data.
   if (isGlobal(copy) && (isGlobal(last) || last.slots.length === 0)) return true;
   // The service has moved to `last` and stopped between two backups.
   if (last.slots.length === 0) return false;

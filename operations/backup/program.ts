@@ -1,4 +1,7 @@
-/** The program on each machine that makes and restores its backups. */
+/**
+ * Joins the shell scripts in program/ into the program that makes and restores a machine's backups with restic, and
+ * runs that program's commands over SSH.
+ */
 import { StepError } from '../../core/errors';
 import { scriptCall } from '../../core/ssh/script';
 import { type SshConnection } from '../../core/ssh/session';
@@ -103,6 +106,7 @@ async function runProgram(
     return (await ssh.run(step, command, { stdin, timeoutSeconds, signal })).trim();
   } catch (error) {
     if (!(error instanceof StepError)) throw error;
+    // The program fails with a line `<cause>; fix: <fix>`, which becomes two fields of the error.
     const [, cause, fix] = /^(.*); fix: (.*) \(exit code 1\)$/.exec(error.parts.cause) ?? [];
     throw cause === undefined ? error : new StepError({ ...error.parts, cause, fix });
   }

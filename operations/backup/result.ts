@@ -1,4 +1,7 @@
-/** Result of a machine's last backup, as operations/backup/program/run.sh stores it. */
+/**
+ * Parses the result of a machine's last backup, as operations/backup/program/run.sh stores it: a line with the time, a
+ * line with the number of failures, and then lines such as `volume shop_data: failed: <cause>`.
+ */
 import { type Cause } from '../../core/swarm/cause';
 
 export interface BackupResult {
@@ -16,7 +19,10 @@ export function parseResult(text: string): BackupResult | undefined {
   return { finished, succeeded: failures === '0', lines };
 }
 
-/** Returns the volumes that no result mentions. Machines can't find that out if each has a repository of its own. */
+/**
+ * Returns the volumes that no machine's result mentions. The machines can't notice such a gap themselves if each has a
+ * repository of its own.
+ */
 export function unmentionedVolumes(volumes: readonly string[], results: readonly BackupResult[]): string[] {
   return volumes.filter((name) => !results.some((result) => mentions(result, `volume ${name}`)));
 }

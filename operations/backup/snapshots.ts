@@ -1,4 +1,7 @@
-/** Reads the list of snapshots. */
+/**
+ * Parses restic's list of snapshots, and finds the backups of volumes and folders in it. The backup program (program/)
+ * describes each snapshot by tags of the form `<key>:<value>`, such as `volume:shop_data` or `live:shop_db.1`.
+ */
 import { isRecord } from '../../core/records';
 import { UNRECORDED, upgradeTags } from './old-formats/snapshots';
 
@@ -11,7 +14,7 @@ export interface Snapshot {
   hostname: string;
   tags: readonly string[];
   paths: readonly string[];
-  /** Size of its files. Absent if neither a tag nor restic tells it, which does from 0.17 on. */
+  /** Size of its files. Comes from the tag `size`, or else from restic 0.17 and later. Absent without either. */
   bytes?: number;
 }
 
@@ -47,7 +50,8 @@ export function parseSnapshots(json: string): Snapshot[] {
     paths: Array.isArray(entry.paths) ? entry.paths.map(String) : [],
     bytes: bytesOf(entry),
   }));
-  // See `reject_incomplete` in program/save.sh. Older versions of restic give only the start of an id.
+  // After a failed backup, a note with the tags `unfinished` and `rejects:<id>` names the incomplete snapshots
+  // (`reject_incomplete` in program/save.sh). Older versions of restic give only the start of an id.
   const rejected = all.flatMap((snapshot) => tagValues(snapshot, 'rejects'));
   return all.filter(({ id, tags }) => !tags.includes('unfinished') && !rejected.some((start) => id.startsWith(start)));
 }
@@ -60,7 +64,10 @@ function bytesOf({ tags, summary }: Record<string, unknown>): number | undefined
 
 /** Returns the values of a snapshot's tags of the form `<key>:<value>`. */
 export function tagValues({ tags }: Snapshot, key: string): string[] {
-  return tags.flatMap((tag) => (tag.startsWith(`${key}:`) && tag.slice(key.length + 1)) || []);
+  return tags
+    .filter((tag) => tag.startsWith(`${key}:`))
+    .map((tag) => tag.slice(key.length + 1))
+    .filter((value) => value !== '');
 }
 
 export function oldestFirst(snapshots: readonly Snapshot[]): Snapshot[] {
@@ -87,8 +94,8 @@ export function restorationOf(snapshot: Snapshot): Restoration | undefined {
   const [name] = tagValues(snapshot, kind);
   const source = snapshot.paths.find((path) => !path.startsWith(DEFINITIONS));
   if (name === undefined || source === undefined) return undefined;
-  const withoutContainer = kind === 'folder' || snapshot.tags.includes(UNRECORDED) ? 'unknown' : 'not in use';
-  const usage = has('live') ? 'in use' : withoutContainer;
+  const usageWithoutLiveTag = kind === 'folder' || snapshot.tags.includes(UNRECORDED) ? 'unknown' : 'not in use';
+  const usage = has('live') ? 'in use' : usageWithoutLiveTag;
   return {
     kind,
     name,
@@ -124,7 +131,10 @@ export function currentVolumes(snapshots: readonly Snapshot[]): string[] {
   return [...current].sort();
 }
 
-/** Returns the image of each service that had last written the files of a backup, which may have been made while none ran. */
+/**
+ * Returns the images that had last written the files of a backup, by the name of their service. A backup with the tag
+ * `written` was made while no container ran, so the images come from the machine's last backup without that tag.
+ */
 export function writersOf(
   { kind, name, time, machine }: Restoration,
   snapshots: readonly Snapshot[],

@@ -1,4 +1,4 @@
-/** Restores one volume on a node of a running swarm: list the snapshots, choose one, fetch it, place it. */
+/** Restores one volume on a node of a running swarm: list the snapshots, choose one, download it, swap it in. */
 import { type BackupMachine, restoreStep } from './program';
 import { type Restoration } from './snapshots';
 
@@ -23,8 +23,8 @@ export async function fetchVolume(
 
 /**
  * Replaces the files of a volume by those that `fetchVolume` has downloaded. A missing volume is created with the driver,
- * options and labels of the backup. With the same `restoreId`, it goes on after an interruption, and leaves a restored volume
- * alone. After a failure, the volume may be incomplete until then.
+ * options and labels of the backup. After a failure or an interruption, the volume may be incomplete: a call with the
+ * same `restoreId` finishes the work, and leaves a volume alone that is already restored.
  * @returns the folder of the machine that has the replaced files; undefined if there were none
  * @throws StepError if a running container of this machine uses the volume, or it can't be mounted
  */

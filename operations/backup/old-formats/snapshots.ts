@@ -1,4 +1,7 @@
-/** Turns the snapshots of earlier releases into today's. A snapshot has its number as a tag, such as `format:8`. */
+/**
+ * Converts the tags of backups that earlier versions of pulumi-swarm have made to today's format. A restic snapshot has
+ * the number of its format as a tag, such as `format:8`.
+ */
 import { isOldFormat } from '../../../core/old-formats/format';
 
 /** Tag of a volume's snapshot that says neither whether the volume was in use, nor how it was defined. */
@@ -9,11 +12,14 @@ export function upgradeTags(id: string, tags: readonly string[]): readonly strin
   const has = (key: string): boolean => tags.some((tag) => tag.startsWith(`${key}:`));
   const format = tags.find((tag) => /^format:\d+$/.test(tag))?.slice('format:'.length);
   if (!isOldFormat(`the backup ${id.slice(0, 8)}`, format && Number(format))) return tags;
-  // Format 2 had no such tags.
+  // The snapshot of a volume has `live:` if a container ran on it, or else `written:`. Format 2 had neither tag.
   return has('volume') && !has('live') && !has('written') ? [...tags, UNRECORDED] : tags;
 }
 
-/** Returns what a restore says about such a snapshot. @param owners the machines that have a backup of the volume */
+/**
+ * Returns what a restore tells the user about a snapshot with the tag {@link UNRECORDED}.
+ * @param owners the machines that have a backup of the volume
+ */
 export function describeUnrecorded(owners: readonly string[]): string {
   const copies = owners.length > 1 ? `, nor which of the copies on ${owners.join(', ')} was live` : '';
   return `its backup was made by an earlier version of pulumi-swarm, which didn't record the volume's driver and options${copies}`;
