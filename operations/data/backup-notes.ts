@@ -1,4 +1,7 @@
-/** Leaves the notes on the nodes that say which volumes they back up (core/swarm/data/backup-notes.ts). */
+/**
+ * Writes the backup notes to the nodes. A worker can't ask the swarm at night, so each node has a file for each stack
+ * that says which of the stack's volumes to back up. core/swarm/data/backup-notes.ts has the format of such a note.
+ */
 import type { SshConnection } from '../../core/ssh/session';
 import { backupNote, digestOfNote } from '../../core/swarm/data/backup-notes';
 import type { DataRecord } from '../../core/swarm/data/record';
@@ -12,10 +15,10 @@ const FOLDER = '/var/lib/pulumi-swarm/stack-volumes';
 const WRITE_SECONDS = 60;
 
 /**
- * Writes a stack's note to the nodes that have another one, also without backups, which may be set up later. A node
- * that doesn't answer gets its note from the next call.
- * @param written {@link DataRecord.backupNotes} as the swarm has it
- * @returns its new value
+ * Writes a stack's note to each node whose note is outdated. Does so even if the environment has no backups, as they
+ * may be set up later. A node that doesn't answer gets its note from the next call.
+ * @param written the digest of the note that each node has, by node id ({@link DataRecord.backupNotes})
+ * @returns those digests after the update; undefined if there are none
  */
 export async function updateBackupNotes(
   record: DataRecord,
@@ -40,9 +43,11 @@ export async function updateBackupNotes(
 }
 
 /**
- * Gives each node that answers the notes of all stacks, and removes those of other stacks, whatever it has missed. Notes
- * from before the node has joined stay: a new swarm knows nothing of a guest until its next `up`, and without its note
- * the next backup would retire the guest's volumes.
+ * Writes the notes of all stacks to each node that answers, and removes the node's notes of stacks without a record.
+ * This makes up for any update that the node has missed.
+ *
+ * Notes that were written before the node joined this swarm are not removed. A new swarm knows nothing of a guest until
+ * the guest's next `up`, and without its note the next backup would treat the guest's volumes as given up.
  */
 export async function replaceBackupNotes(
   records: readonly DataRecord[],
@@ -58,7 +63,10 @@ export async function replaceBackupNotes(
   await Promise.all(updates);
 }
 
-/** Also removes the notes that no record knows of, as those that a node has kept while it was down. */
+/**
+ * Removes the notes of these stacks from one machine. It needs no record of data, so it also removes the notes that a
+ * node has kept because it was down when their record was removed.
+ */
 export async function removeBackupNotes(
   ssh: SshConnection,
   stacks: readonly string[],

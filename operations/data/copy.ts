@@ -48,7 +48,8 @@ const PROGRESS_MILLISECONDS = 10_000;
 
 /**
  * The first pass: copies a folder that is in use to a new one, which is incomplete until {@link finishCopy}. Copies
- * nothing if the second pass couldn't keep any file.
+ * nothing if `list_settled` finds no file whose next change would show in its inode or ctime, as the second pass would
+ * then send all files again.
  * @throws StepError
  */
 export async function startCopy(from: Folder, to: Folder, context: Context): Promise<void> {
@@ -86,7 +87,7 @@ function copying(from: Folder, to: Folder): { subject: string; step: string } {
   return { subject: to.ssh.machine, step: `copying the files from ${from.ssh.machine}` };
 }
 
-/** Returns {@link runPipeline} with errors that name the two machines. */
+/** Returns a function that calls {@link runPipeline}, and turns its errors into ones that name the two machines. */
 function pipeBetween(from: Folder, to: Folder, context: Context): (...calls: Calls) => Promise<string> {
   return (...calls) =>
     runPipeline(calls, context).catch((error: unknown) => {
@@ -94,7 +95,7 @@ function pipeBetween(from: Folder, to: Folder, context: Context): (...calls: Cal
     });
 }
 
-/** Gives each call the output of the one before. @returns the output of the last one */
+/** Connects the calls like a shell pipeline, though they run on different machines. @returns the last call's output */
 async function runPipeline([first, ...others]: Calls, { signal, status }: Context): Promise<string> {
   const streams = await Promise.all([start(first, signal), ...others.map((call) => start(call, signal))]);
   const earlyFailure = streams.find(({ errored }) => errored)?.errored;

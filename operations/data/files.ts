@@ -27,7 +27,11 @@ const STEPS = {
   give: 'giving a new volume to the user of its service',
 };
 
-/** Beside a volume's files; or apart, if those are on another file system. Source: backup/program/restore.sh. */
+/**
+ * Matches a folder, below Docker's root, in which a restore or move has kept the replaced files of a volume. It is in
+ * `volumes/<name>/`, beside the volume's files, or in `restore/` if those are on another file system. Both groups
+ * capture the volume's name. Source: backup/program/restore.sh.
+ */
 const KEPT = /^volumes\/([\w.-]+)\/_data\.before-\w+-\d[\w.-]*$|^restore\/([\w.-]+)\.before-restore-[\w-]+$/;
 
 /** An inspection ends at the first file of each folder. */
@@ -55,7 +59,11 @@ export async function sizesOf(
   return paths.map((_, index) => wholeNumber(lines[index]));
 }
 
-/** @param paths each with the file since which its files count as written; with an empty text, all files count */
+/**
+ * Returns the content of each path, such as `missing`, `empty` or `files`, and the type of its file system.
+ * @param paths each path with a reference file, or with '' for none. The content is `unchanged` in place of `files` if
+ * no file has changed since the reference file was written
+ */
 export async function inspectPaths(
   ssh: Machine,
   paths: ReadonlyMap<string, string>,

@@ -1,6 +1,13 @@
 /**
- * Keeps a service from starting without its data. Whatever starts, replaces or removes tasks goes through these steps:
- * check, secure, make its change, record.
+ * Keeps a service from starting without its data. Code that starts, replaces or removes tasks, such as a release or a
+ * drain, gets a `DataGuard` for each stack, and takes these steps:
+ * 1. `check` reads where the data is, and refuses if a service would no longer find it.
+ * 2. `secure` moves files out of the unnamed volumes that swarm would delete with their tasks.
+ * 3. The caller makes its change.
+ * 4. `record` writes the stack's new record of data.
+ *
+ * In step 2, files that no new task gets are saved in a named volume. That is a "rescue" (./unnamed.ts). It is undone
+ * if the task keeps running after all.
  */
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
 import { changeRefusal, messageOf } from '../../core/errors';
@@ -43,23 +50,25 @@ export function enforce({ refusal, notices }: Ruling, context: Pick<StepContext,
 
 export interface GuardedChange extends TaskChanges {
   record: DataRecord;
-  /** The whole swarm, if any service starts. */
+  /** Has to show the whole swarm if any service starts. Otherwise the stack's own services are enough. */
   snapshot: SwarmSnapshot;
   /** Default: none. */
   logins?: Logins;
   /** The key of each volume in the compose file, by its name on the swarm. Default: unknown. */
   keys?: ReadonlyMap<string, string>;
-  /** Absent for work that must go on in any case, as a shutdown or a restore. */
+  /** How a refusal names the change. Absent for work that must go on in any case, as a shutdown or a restore. */
   attempted?: AttemptedChange;
 }
 
 export class DataGuard implements StackData {
   /** The stack with its new record, once that is written. */
   recorded?: Inventory;
+  /** The kept mounts that would hide files of a new image. Filled by {@link compareImages}. */
   readonly hiddenFiles: InheritedVolume[] = [];
   private readonly rescues: Rescue[] = [];
+  /** The guards of other stacks whose services this change removes. */
   private readonly predecessors: DataGuard[] = [];
-  /** Names of the volumes that were given to the user of their service. */
+  /** Names of the volumes whose owner was set to the user that their service runs as (./owners.ts). */
   private readonly given: Set<string>;
 
   private constructor(
@@ -105,7 +114,10 @@ export class DataGuard implements StackData {
     return guard;
   }
 
-  /** Gives a digest to the services with data that lack one. Only for tasks that start anyway, as it replaces them. */
+  /**
+   * Adds a digest to the image of each touched service that has data and only a tag, as swarm would pull that tag again
+   * at each start of a task. Untouched services are left alone, because a changed image would replace their tasks.
+   */
   async addDigests(): Promise<void> {
     const { plan, inventory, context } = this;
     const { touched, logins = {} } = this.change;
@@ -154,7 +166,7 @@ export class DataGuard implements StackData {
     return plan.ending.some(({ carries }) => carries.length > 0);
   }
 
-  /** Prepares the nodes on which a service is about to start. */
+  /** Before a touched service starts on these nodes, sets the owners of its new volumes, and creates its subfolders. */
   async prepare(service: string, nodes: readonly ApiNode[]): Promise<void> {
     const { touched, logins = {} } = this.change;
     const spec = this.plan.specs.find(({ Name }) => Name === service);
@@ -179,7 +191,7 @@ export class DataGuard implements StackData {
     return this.recorded;
   }
 
-  /** Gives the tasks that haven't ended after all their files back. */
+  /** Moves rescued files back to the tasks that are still running, as after a failed change. */
   async undoRescues(): Promise<void> {
     const { access, context } = this;
     for (const guard of this.predecessors) await guard.undoRescues();
@@ -197,6 +209,7 @@ export class DataGuard implements StackData {
     if (await this.isWithoutData()) return undefined;
     const { change, inventory, access, context } = this;
     const { record, specs, touched, attempted } = change;
+    // A touched service's volumes replace the recorded ones if the user has agreed, or if the check has passed them.
     const isAccepted = (service: string, now: Inventory): boolean =>
       attempted !== undefined &&
       touched.has(service) &&
@@ -211,16 +224,17 @@ export class DataGuard implements StackData {
 
   private async rescue(ending: DataPlan['ending'][number]): Promise<void> {
     const { change, inventory, access, context } = this;
-    // New mounts replace the tasks on all nodes.
-    const only = ending.carries.length > 0 ? undefined : change.nodeId;
-    const nodes = inventory.nodes.filter(({ ID }) => inventory.disks.has(ID) && ID === (only ?? ID));
+    // A drain ends only the tasks of one node. But a carry adds a mount, which replaces the tasks on all nodes.
+    const onlyNodeId = ending.carries.length > 0 ? undefined : change.nodeId;
+    const losesTasks = ({ ID }: ApiNode): boolean => onlyNodeId === undefined || ID === onlyNodeId;
+    const nodes = inventory.nodes.filter((node) => inventory.disks.has(node.ID) && losesTasks(node));
     const rescues = await Promise.all(
       nodes.map((node) => rescueUnnamed(ending, node, inventory, access.reader, context)),
     );
     for (const rescue of rescues.flat()) {
       const { node, from, to } = rescue;
       this.rescues.push(rescue);
-      // A service that stays has a warning among the findings, with the line that decides.
+      // Warns only for a removed service. A service that stays gets its warning, with the fix, in the health report.
       const severity = change.specs.some(({ Name }) => Name === from.service) ? 'info' : 'warn';
       context[severity](
         `no new task of ${from.service} gets its files at ${from.path}; they are saved in the volume ${to.Name} on ${nameOf(node)}`,
@@ -228,7 +242,11 @@ export class DataGuard implements StackData {
     }
   }
 
-  /** Spares the release of a stack without data a further look at the swarm. Its new tasks are mostly on their old nodes. */
+  /**
+   * True if the stack has no recorded data, no volumes, and no image with a `VOLUME` to keep. Its release then writes
+   * no record, which saves another reading of the swarm. Images are looked for only on the nodes of the old tasks,
+   * where the new tasks mostly are too; if an image is missing there, the answer is false.
+   */
   private async isWithoutData(): Promise<boolean> {
     const { inventory, plan, access } = this;
     if (inventory.record.entries.length > 0) return false;
@@ -245,7 +263,10 @@ export class DataGuard implements StackData {
     return (await Promise.all(answers)).every(Boolean);
   }
 
-  /** A version that doesn't run must not block the change that repairs it, so the result doesn't count. */
+  /**
+   * Starts a service again that was stopped to be secured, and waits for it. It is no error if the service doesn't
+   * come up: a broken version must not block the change that repairs it.
+   */
   private async restart({ ID, Spec }: ApiService): Promise<void> {
     const { onManager } = this.access;
     await endUpdateStop(onManager, ID, this.context);
@@ -265,7 +286,7 @@ type Selection = (service: ApiService, snapshot: SwarmSnapshot) => boolean;
 
 /**
  * Checks running services whose tasks end or start without a change of their specs.
- * @param nodeId of the only node whose tasks do. Default: any node's
+ * @param nodeId of the only node whose tasks end or start. Default: the tasks of all nodes do
  * @returns a guard for each stack
  */
 export async function checkServices(
@@ -303,10 +324,13 @@ async function secureAll(guards: readonly DataGuard[], attempted: AttemptedChang
   let hasChanged = false;
   for (const guard of guards) {
     const isSecured = await guard.secure();
-    const isAgreed = attempted !== undefined && guard.plan.losses.length > 0;
-    for (const service of isAgreed ? guard.inventory.services : [])
-      await guard.prepare(service.Spec.Name, homesOf(service, guard.inventory));
-    if (isSecured || isAgreed) await guard.writeRecord();
+    // The check has passed, so the user has agreed to any loss in the plan.
+    const hasAgreedLoss = attempted !== undefined && guard.plan.losses.length > 0;
+    if (hasAgreedLoss) {
+      for (const service of guard.inventory.services)
+        await guard.prepare(service.Spec.Name, homesOf(service, guard.inventory));
+    }
+    if (isSecured || hasAgreedLoss) await guard.writeRecord();
     hasChanged ||= isSecured;
   }
   return hasChanged;
@@ -333,7 +357,10 @@ export async function secureAndStop(names: readonly string[], access: DataAccess
   for (const guard of secured) await guard.record();
 }
 
-/** Guards the services of a node while `work` drains it, or lets it take tasks again. A dead node's tasks have ended already. */
+/**
+ * Checks and secures the services with data on a node, and then runs `work`, which drains the node or lets it take
+ * tasks again. Nothing is guarded on a node that is down, as its tasks have ended already.
+ */
 export async function guardNode<Result>(
   { nodeId, attempted }: { nodeId: string; attempted?: AttemptedChange },
   access: DataAccess,

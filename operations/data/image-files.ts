@@ -1,4 +1,7 @@
-/** Compares the files that two images bring in a `VOLUME` (core/swarm/data/undecided.ts). */
+/**
+ * Compares the files that a service's running image and its next image have in a `VOLUME`. If they differ, the kept
+ * mount would hide the next image's files, and the user has to decide (core/swarm/data/undecided.ts).
+ */
 import { homesOf, type Inventory } from '../../core/swarm/data/inventory';
 import type { InheritedVolume } from '../../core/swarm/data/undecided';
 import { imageOf } from '../../core/swarm/specs';
@@ -18,14 +21,18 @@ export async function bringsOtherFiles(
   context: StepContext,
 ): Promise<boolean> {
   const node = homesOf(running, inventory).find(({ ID }) => inventory.disks.has(ID));
-  const [image, before] = [imageOf(next), imageOf(running.Spec)];
-  if (!node || !inventory.images.has(image) || !inventory.images.has(before)) return false;
+  const image = imageOf(next);
+  const runningImage = imageOf(running.Spec);
+  if (!node || !inventory.images.has(image) || !inventory.images.has(runningImage)) return false;
   const machine = await reader.connect(node);
   const files = await hashOfFiles(machine, image, path, logins, context);
-  return files !== '' && files !== (await hashOfFiles(machine, before, path, logins, context));
+  return files !== '' && files !== (await hashOfFiles(machine, runningImage, path, logins, context));
 }
 
-/** Returns an empty text if the image has no files at the path. Docker copies them into the volume of a new container. */
+/**
+ * Returns a hash of the files that an image has at a path; '' if it has none. It creates a container with a new volume
+ * at the path, as Docker then copies the image's files into that volume.
+ */
 async function hashOfFiles(
   machine: ConnectedMachine,
   image: string,

@@ -1,4 +1,7 @@
-/** Reads the image that a service is about to get. A registry tells an engine no `VOLUME`, so the image has to be pulled. */
+/**
+ * Reads the image that a service is about to get, so that the data guard (./guard.ts) knows its `VOLUME`s and its user
+ * before the change. An engine can't ask a registry for these, so the image has to be pulled.
+ */
 import { type ApiNode, type ServiceSpec } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { explainPullFailure, isBuiltOnNodes, registryOf } from '../../core/registries';
@@ -19,9 +22,10 @@ import { pullImage } from '../images/supply';
 import { type NodeReader } from './reader';
 
 /**
- * Pulls on the node that is likely to run the service. For several replicas without data, the image is only read after
- * their tasks have started, as no `VOLUME` of theirs is kept.
- * @returns why the pull has failed, if the service has data
+ * Adds the image of `spec` to `reader.images`. If the nodes that are likely to run the service lack it, pulls it on one
+ * of them. Skips a service with several replicas and no data: none of its `VOLUME`s is kept, so it is enough to read
+ * its image after its tasks have started.
+ * @returns why the pull has failed, but only for a service that has data and changes its image
  */
 export async function readNextImage(
   spec: ServiceSpec,
@@ -40,19 +44,21 @@ export async function readNextImage(
     return undefined;
   }
   const hasData = dataOf(spec.Name, inventory).length > 0;
-  const before = running ? imageOf(running.Spec) : '';
+  const runningImage = running ? imageOf(running.Spec) : '';
   const hasMounts = mountedData({ spec }, inventory.record.policies).length > 0;
   if (!hasData && !hasMounts && replicasOf(spec) > 1) return undefined;
 
   const nodes = homes.length > 0 ? homes : likelyNodes(spec, swarm);
-  // An image without a digest may have been built by hand, on any node.
-  const [node] = await reader.readImage(image, image.includes('@') ? nodes.slice(0, 2) : nodes);
+  // An image without a digest is looked for on all these nodes, as it may have been built by hand on any of them.
+  const searched = image.includes('@') ? nodes.slice(0, 2) : nodes;
+  // The first node that lacks the image pulls it.
+  const [node] = await reader.readImage(image, searched);
   if (!node || reader.images.has(image)) return undefined;
   try {
     await pullImage(await reader.connect(node), image, logins, context);
   } catch (error) {
     context.signal.throwIfAborted();
-    if (!hasData || before === image) return undefined;
+    if (!hasData || runningImage === image) return undefined;
     const message = error instanceof StepError ? error.parts.cause : messageOf(error);
     return explainPullFailure(image, message, registryOf(image) in logins);
   }
@@ -61,7 +67,8 @@ export async function readNextImage(
 }
 
 /**
- * Finds digests for the services with data whose tags couldn't be looked up, on the nodes that have pulled these tags.
+ * Finds a digest for each service with data whose image has only a tag, as the tag couldn't be looked up in its
+ * registry. The digest comes from a node that has pulled the tag.
  * @returns the image with its digest, by tag
  */
 export async function findPulledDigests(
@@ -70,24 +77,25 @@ export async function findPulledDigests(
   { reader, logins }: { reader: NodeReader; logins: Logins },
   context: StepContext,
 ): Promise<Map<string, string>> {
-  const found = new Map<string, string>();
+  const imagesByTag = new Map<string, string>();
   for (const spec of specs) {
     const tag = imageOf(spec);
     const image = imageToHold(workloadOf(spec, inventory));
     const node = reader.imageNodes.get(tag);
-    if (image === undefined || !node || found.has(tag)) continue;
+    if (image === undefined || !node || imagesByTag.has(tag)) continue;
     try {
-      // With containerd's image store, an image that was built by hand has a digest too, which no other node can pull.
+      // The pull proves that the registry has this digest. With containerd's image store, an image that was built by
+      // hand has a digest too, which no other node can pull.
       await pullImage(await reader.connect(node), image, logins, context);
     } catch {
-      // The findings at the end of the run name the service.
+      // The service keeps its tag, and the findings at the end of the run name it.
       context.signal.throwIfAborted();
       continue;
     }
     await reader.readImage(image, [node]);
-    found.set(tag, image);
+    imagesByTag.set(tag, image);
   }
-  return found;
+  return imagesByTag;
 }
 
 function likelyNodes(spec: ServiceSpec, snapshot: SwarmSnapshot): ApiNode[] {

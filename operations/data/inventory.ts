@@ -1,4 +1,7 @@
-/** Reads from the nodes what is needed to say where a stack's data is. For a service without data, that is only its image. */
+/**
+ * Takes the inventory of a stack: reads the images of its services from the nodes, and inspects the places that may
+ * have their data. For a service without data, only the image is read.
+ */
 import { type ApiNode, type ApiService, type ServiceSpec } from '../../core/docker/types';
 import {
   dataPaths,
@@ -44,7 +47,7 @@ export async function takeInventory(
       ...recordedFor(service.Spec.Name, inventory).flatMap((entry) => nodesOf(entry, inventory)),
     ],
   }));
-  await read(needs, inventory, reader);
+  await inspectPlaces(needs, inventory, reader);
   return inventory;
 }
 
@@ -53,7 +56,10 @@ function nodesWithTasksOf(service: ApiService, { tasks, nodes }: SwarmSnapshot):
   return nodes.filter(({ ID }) => ids.has(ID));
 }
 
-/** Reads the places that services are about to get. A new place may be on any node. */
+/**
+ * Inspects the places that services are about to get. A service that keeps its places is only inspected on its homes.
+ * Any other is inspected on all nodes, as a new place may be on any of them.
+ */
 export async function readNextPlaces(
   specs: readonly ServiceSpec[],
   inventory: Inventory,
@@ -63,13 +69,14 @@ export async function readNextPlaces(
   const needs = specs.map((spec) => {
     const running = serviceNamed(spec.Name, inventory);
     const homes = running ? homesOf(running, inventory) : [];
-    const kept = keepImageVolumes(workloadOf(spec, inventory), running?.Spec, { ...record, nodes, disks, specs });
-    const isSettled = running && homes.length > 0 && keepsItsPlaces(running.Spec, kept, record);
-    return { places: placesOf([kept, running?.Spec ?? spec], inventory), nodes: isSettled ? homes : nodes };
+    const next = keepImageVolumes(workloadOf(spec, inventory), running?.Spec, { ...record, nodes, disks, specs });
+    const staysOnItsHomes = running && homes.length > 0 && keepsItsPlaces(running.Spec, next, record);
+    return { places: placesOf([next, running?.Spec ?? spec], inventory), nodes: staysOnItsHomes ? homes : nodes };
   });
-  await read(needs, inventory, reader);
+  await inspectPlaces(needs, inventory, reader);
 }
 
+/** True if `spec` mounts only data that `running` mounts too, and no folder while the service may change its node. */
 function keepsItsPlaces(running: ServiceSpec, spec: ServiceSpec, { policies }: DataRecord): boolean {
   const old = mountedData({ spec: running }, policies);
   const isFolder = ({ kind, device }: Place): boolean => kind === 'folder' || device !== undefined;
@@ -103,8 +110,11 @@ function placesOf(versions: readonly [ServiceSpec, ...ServiceSpec[]], inventory:
   return [...entries, ...mounted, ...unnamed.map((path) => rescuePlace(versions[0], path))];
 }
 
-/** Inspects all places on each node that was read, so that no answer depends on which service has led there. */
-async function read(
+/**
+ * Inspects the places of all `needs`, and those in the record, on all nodes of these needs and on the nodes that were
+ * read earlier. So what is known of a node doesn't depend on the service for which it was read.
+ */
+async function inspectPlaces(
   needs: readonly { places: Place[]; nodes: readonly ApiNode[] }[],
   { services, record, disks, nodes: all }: Inventory,
   reader: NodeReader,

@@ -7,7 +7,11 @@ import { type StepContext } from '../context';
 /** Key of the mutex for reading where volumes are and labelling the nodes accordingly. */
 export const VOLUME_LABELS = 'volume labels';
 
-/** Removes labels first: after an interruption, a service may wait, but can't alternate between two copies. */
+/**
+ * Gives each label in `wanted` to exactly the nodes that are listed for it. The nodes that lose labels are changed
+ * first. After an interruption, a pinned service may then have no node and wait, but it can't alternate between two
+ * copies of its volume.
+ */
 export async function labelNodes(
   onManager: RunOnManager,
   wanted: LabelledNodes,
@@ -18,9 +22,9 @@ export async function labelNodes(
   const changes = nodes.map((node) => {
     const { ID, Spec } = node;
     const keys = keysOf(node, wanted);
-    const found = Object.keys(Spec.Labels ?? {});
-    const added = keys.filter((key) => !found.includes(key));
-    return { ID, added, removed: found.filter((key) => wanted.has(key) && !keys.includes(key)) };
+    const presentKeys = Object.keys(Spec.Labels ?? {});
+    const added = keys.filter((key) => !presentKeys.includes(key));
+    return { ID, added, removed: presentKeys.filter((key) => wanted.has(key) && !keys.includes(key)) };
   });
   for (const { ID, added, removed } of changes.sort((one, other) => other.removed.length - one.removed.length)) {
     if (added.length + removed.length === 0) continue;

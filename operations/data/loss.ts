@@ -1,4 +1,7 @@
-/** Looks at the machines of a swarm that has no working manager (core/swarm/data/restore/loss.ts). Changes nothing. */
+/**
+ * Finds out whether a swarm is lost, as when its managers were replaced by empty machines. This file asks the machines,
+ * and changes nothing. core/swarm/data/restore/loss.ts decides from their answers.
+ */
 import { StepError } from '../../core/errors';
 import { HostKeyError } from '../../core/ssh/errors/dial-errors';
 import { formatHostKey, parseHostKey } from '../../core/ssh/keys/host-key';
@@ -17,6 +20,7 @@ import { inspectPaths } from './files';
 /** Prints something if the machine has, or has had, Docker. */
 const FIND_DOCKER = 'ls -d /var/lib/docker 2>/dev/null; command -v docker; command -v dockerd; true';
 
+/** Returns undefined if the swarm may still have a manager. */
 export async function findLoss(
   access: Access,
   machines: readonly (MachineEndpoint & { role: string })[],
@@ -31,7 +35,10 @@ export async function findLoss(
   return judgeLoss(managers, isSwarmGone ? await probeAll('worker') : [], stored);
 }
 
-/** Never fails for a machine: whatever can't be told apart from a living swarm is `unknown`. */
+/**
+ * Finds out whether a machine is certainly no manager, and which data it has. Throws only if the run is cancelled. The
+ * result is `unknown` whenever the machine may still be a manager, also after an error.
+ */
 export async function probeMachine(
   access: Access,
   { name, connection }: MachineEndpoint,
@@ -73,13 +80,13 @@ async function readMachine(
   signal: AbortSignal,
 ): Promise<MachineProbe> {
   const swarm = (await api.info({ signal }).catch(() => undefined))?.Swarm;
-  // An engine that is locked, still joining, in error or silent may be a manager too.
+  // An engine that is locked, still joining, in error or not answering may be a manager too.
   const mayManage = swarm
     ? swarm.ControlAvailable || !['inactive', 'active'].includes(swarm.LocalNodeState)
     : (await ssh.run('looking for Docker', FIND_DOCKER, { signal, timeoutSeconds: 60 })) !== '';
   if (mayManage) return { name, kind: 'unknown' };
   const volumes = swarm ? await api.volumes({ signal }) : [];
-  // With the empty text, files of any age count.
+  // Without a reference file (''), files of any age count.
   const paths = await inspectPaths(ssh, new Map(folders.map((folder) => [folder, ''])), signal);
   const filled = [...paths].filter(([, { content }]) => !['missing', 'empty'].includes(content));
   return { name, kind: 'no manager', data: [...volumes.map(({ Name }) => Name), ...filled.map(([path]) => path)] };

@@ -1,4 +1,8 @@
-/** Gives the new volumes that stand for mounted folders to the user of their service (core/swarm/data/volumes/owners.ts). */
+/**
+ * Sets the owner of the volumes that replace a compose file's mounted folders, such as `./data`. Under docker compose,
+ * such a folder is the user's own. A new volume belongs to root, or to the owner of the image's folder, so a service
+ * with `user: 1000` couldn't write to it (core/swarm/data/volumes/owners.ts).
+ */
 import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { contentOf, placeIn } from '../../core/swarm/data/places';
 import { withoutKeptMounts } from '../../core/swarm/data/volumes/kept-mounts';
@@ -18,11 +22,14 @@ interface Surroundings {
   logins: Logins;
   /** All services of the stack. */
   specs: readonly ServiceSpec[];
-  /** Names of the volumes that have got their owner already; is extended. */
+  /** Names of the volumes that have got their owner already. {@link giveVolumesToUser} adds to it. */
   given: Set<string>;
 }
 
-/** A volume with files stays as it is. */
+/**
+ * Before a service starts, creates these volumes on the candidates that may run it, with the service's user as their
+ * owner. A volume with files stays as it is.
+ */
 export async function giveVolumesToUser(
   spec: ServiceSpec,
   candidates: readonly ApiNode[],
@@ -35,17 +42,20 @@ export async function giveVolumesToUser(
   const nodes = candidates.filter((node) => takesTasks(node) && matchesConstraints(node, ownConstraints(spec)));
   for (const mount of folderMounts(withoutKeptMounts(spec))) {
     const place = placeIn(mount);
-    if (!place || mount.VolumeOptions?.DriverConfig || ownerOf(place.source, workloads) !== user) continue;
+    if (!place || mount.VolumeOptions?.DriverConfig) continue;
+    // Of the services that share a volume, only one that runs as its rightful owner sets it.
+    if (ownerOf(place.source, workloads) !== user) continue;
     await reader.readDisks(nodes, [place]);
     const contentOn = ({ ID }: ApiNode): string => contentOf(place, reader.disks.get(ID));
-    // Swarm will start the service where its files are.
+    // If a node has files already, the service will start there, and needs no new volume elsewhere.
     if (!given.has(place.source) && nodes.some((node) => contentOn(node) === 'files')) continue;
-    const due = given.has(place.source) ? ['missing'] : ['missing', 'empty'];
-    for (const node of nodes.filter((one) => due.includes(contentOn(one)))) {
+    const contentsNeedingOwner = given.has(place.source) ? ['missing'] : ['missing', 'empty'];
+    for (const node of nodes.filter((one) => contentsNeedingOwner.includes(contentOn(one)))) {
       const machine = await reader.connect(node);
       const owner = await withIdleContainer(machine, { image, mount, logins }, mount.Target, context, (folder, id) =>
         runOnFiles(machine.ssh, 'give', [folder, id, user], context.signal),
       );
+      // No owner is printed if the volume is the user's already, or if the image doesn't know the user.
       if (!owner) break;
       given.add(place.source);
       context.info(`the volume ${place.source} on ${machine.name} belongs to ${owner}, the user of ${spec.Name}`);

@@ -12,7 +12,10 @@ import { inspectPaths } from './files';
 
 export type DataAccess = Pick<Investigation, 'environment' | 'agreements' | 'onManager' | 'machineOf'>;
 
-/** A node that is down, or doesn't answer, is left out. The functions that judge treat it as unknown. */
+/**
+ * Collects its answers in `disks`, by node id, and in `images`, by image name. A node that is down, or doesn't answer,
+ * has no entry in `disks`, and the rules in core/swarm/data/ treat its data as unknown.
+ */
 export class NodeReader {
   readonly disks = new Map<string, Disk & { paths: Map<string, PathState> }>();
   readonly images = new Map<string, ImageFacts>();
@@ -26,7 +29,7 @@ export class NodeReader {
     readonly signal: AbortSignal,
   ) {}
 
-  /** For changes. @throws Error if the node can't be reached */
+  /** Connects for work that must not be skipped, unlike {@link ask}. @throws Error if the node can't be reached */
   async connect(node: ApiNode): Promise<ConnectedMachine> {
     const machine = await this.machineOf(node);
     if (!machine) throw new Error(`${nameOf(node)} is not in the environment, so there is no login for it`);
@@ -51,7 +54,10 @@ export class NodeReader {
     return lacking;
   }
 
-  /** @param services names of the services whose unnamed volumes are inspected too */
+  /**
+   * Lists the volumes and containers of these nodes, and looks for files in the places.
+   * @param services names of the services whose unnamed volumes are inspected too
+   */
   async readDisks(
     nodes: readonly ApiNode[],
     places: readonly Place[],
@@ -93,7 +99,11 @@ export class NodeReader {
     return listing;
   }
 
-  /** After another failure than that of the connection, as without root's rights, only this answer is missing. */
+  /**
+   * Runs `read` on a node, unless the node is down, and swallows its errors. If the connection fails, the node's disk
+   * is forgotten, and the node isn't asked again. After any other error, as without root's rights, only this answer is
+   * missing.
+   */
   async ask(node: ApiNode, read: (machine: ConnectedMachine) => Promise<void>): Promise<void> {
     if (!isReady(node) || this.unreachable.has(node.ID)) return;
     try {

@@ -37,7 +37,10 @@ export function blankRecord(stack: string, { services }: SwarmSnapshot): DataRec
   return { stack, policies: Object.fromEntries(disposable.map((name) => [name, 'disposable'])), entries: [] };
 }
 
-/** Returns the record of a stack; undefined for one that was deployed by hand. */
+/**
+ * Returns the record of a stack, or a blank record if the stack has releases but no record. Returns undefined for a
+ * stack with neither, which was deployed by hand.
+ */
 export function ownRecord(
   stack: string,
   swarm: SwarmSnapshot,
@@ -49,7 +52,7 @@ export function ownRecord(
   return own.some(isOfHistory) ? blankRecord(stack, swarm) : undefined;
 }
 
-/** Writes the records that the swarm has lost again, as the state has them. @returns the names of their stacks */
+/** Restores the records that the swarm has lost from their copies in Pulumi's state. @returns their stacks' names */
 export async function restoreRecords(
   copies: RecordCopies,
   onManager: RunOnManager,
@@ -90,23 +93,25 @@ export async function recordData(
   const inventory = await takeInventory(old, snapshot, reader);
   const { services } = inventory;
   const accepted = new Set(services.map(({ Spec }) => Spec.Name).filter((name) => isAccepted?.(name, inventory)));
-  const current = (): DataEntry[] =>
+  const currentEntries = (): DataEntry[] =>
     services.flatMap((service) => entriesToRecord(service, inventory, accepted.has(service.Spec.Name)));
-  const missingOf = (areAccepted: boolean): string[] =>
+  const missingSourcesOf = (areAccepted: boolean): string[] =>
     services
       .flatMap(({ Spec }) => (accepted.has(Spec.Name) === areAccepted ? missingData(Spec.Name, inventory) : []))
       .map(({ entry }) => entry.source);
-  // Services may share a volume, and the agreement for one of them holds for the volume.
-  const [missing, agreed] = [missingOf(false), missingOf(true)];
-  await mark(
-    current().filter(({ source }) => !missing.includes(source) || agreed.includes(source)),
+  // A volume that has lost its data gets no new marker, unless the loss is accepted. Services may share a volume, and
+  // it is enough that the loss is accepted for one of them.
+  const missing = missingSourcesOf(false);
+  const agreed = missingSourcesOf(true);
+  await writeMarkers(
+    currentEntries().filter(({ source }) => !missing.includes(source) || agreed.includes(source)),
     inventory,
     reader,
   );
   const absent = old.entries.filter(({ service }) => !serviceNamed(service, inventory) && !isRemoved?.(service));
-  const record = { ...old, entries: [...current(), ...absent] };
+  const record = { ...old, entries: [...currentEntries(), ...absent] };
   await anchorUnnamed({ ...inventory, record }, reader);
-  // Commands learn from the record which unnamed volumes the user calls disposable.
+  // A stack with unnamed volumes needs a record even without entries: it tells commands which ones are disposable.
   const hasUnnamed = services.some(({ Spec }) => hasLastingVolumes(workloadOf(Spec, inventory)));
   const backupNotes = await updateBackupNotes(record, records.get(old.stack)?.backupNotes, inventory, reader);
   const isNeeded = record.entries.length > 0 || hasUnnamed || backupNotes !== undefined;
@@ -114,7 +119,10 @@ export async function recordData(
   return { ...inventory, record };
 }
 
-/** Tells the nodes which copies to back up after pins have changed. A volume may have users in several stacks. */
+/**
+ * After pins have changed, tells the nodes which copies of volumes to back up. Does so for all stacks, as services of
+ * several stacks may use one volume.
+ */
 export async function renewBackupNotes(
   snapshot: SwarmSnapshot,
   onManager: RunOnManager,
@@ -140,7 +148,7 @@ export async function removeRecord(
   await storeRecord(stack, undefined, onManager, reader.signal);
 }
 
-async function mark(entries: readonly DataEntry[], inventory: Inventory, reader: NodeReader): Promise<void> {
+async function writeMarkers(entries: readonly DataEntry[], inventory: Inventory, reader: NodeReader): Promise<void> {
   const marking = inventory.nodes.map(async (node) => {
     const disk = reader.disks.get(node.ID);
     const unmarked = entries.filter(
@@ -154,7 +162,10 @@ async function mark(entries: readonly DataEntry[], inventory: Inventory, reader:
   await Promise.all(marking);
 }
 
-/** @param record undefined to remove it */
+/**
+ * Creates a config with the record, unless an equal one exists, and then removes the stack's other record configs.
+ * @param record undefined to remove the stack's record
+ */
 export function storeRecord(
   stack: string,
   record: DataRecord | undefined,

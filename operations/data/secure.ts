@@ -23,8 +23,10 @@ import { pin } from './temporary-pins';
 import { createVolume, removeEmptied } from './unnamed';
 
 /**
- * Stops a service, moves its rescued files into place, and adds the mounts and a pin to the version that ran. So a failed
- * release returns to a version with the data. The service stays stopped, also after an interruption.
+ * The data guard calls this after `rescueUnnamed` (./unnamed.ts) has moved the files of each unnamed volume to a named
+ * volume, the "rescue volume". It stops the service, moves the files on to the places of their mounts, and adds those
+ * mounts and a pin to the spec that was running. So a failed release returns to a spec that finds the data. The service
+ * stays stopped, also after an interruption.
  */
 export async function secureService(
   { service, carries }: { service: ApiService; carries: readonly Carry[] },
@@ -42,13 +44,14 @@ export async function secureService(
   }
   const securing = planSecuring(service, carries, inventory);
   const added = new Map(carries.map(({ mount }) => [mount.Target, mount]));
+  // Warns if the new mount is the rescue volume, and nodes outside the pin have files in their copies of it.
   for (const { Target, Source } of added.values()) {
     const saved = rescuePlace(Spec, Target);
-    const others = inventory.nodes.filter(
+    const otherNodesWithFiles = inventory.nodes.filter(
       (node) => !securing.nodes.includes(node) && contentOf(saved, inventory.disks.get(node.ID)) === 'files',
     );
-    if (others.length === 0 || saved.source !== Source) continue;
-    const problem = `${Spec.Name} doesn’t get the files that its earlier tasks wrote to ${Target}, which are in ${placeText(saved)} on ${nodesText(others)}`;
+    if (otherNodesWithFiles.length === 0 || saved.source !== Source) continue;
+    const problem = `${Spec.Name} doesn’t get the files that its earlier tasks wrote to ${Target}, which are in ${placeText(saved)} on ${nodesText(otherNodesWithFiles)}`;
     context.warn(
       withFix(problem, `copy what you need, or return to them: ${useCopyCommand(environment, saved.source)}`),
     );
@@ -56,6 +59,7 @@ export async function secureService(
   await pin(onManager, service, securing, context);
 }
 
+/** Moves the files from the rescue volume to the carry's place, unless that volume is the place itself. */
 async function moveIntoPlace(
   spec: ServiceSpec,
   { mount, place }: Carry,
@@ -67,7 +71,8 @@ async function moveIntoPlace(
   if (place.source !== Name) {
     const isEmpty =
       (await inspectPaths(machine.ssh, new Map([[Mountpoint, '']]), signal)).get(Mountpoint)?.content === 'empty';
-    // An empty folder must not replace the files that an interrupted run has moved.
+    // `take` replaces the files in the place, and `seed` doesn't. An empty rescue volume must not replace the files
+    // that an interrupted run has moved there already.
     const kept = await runOnFiles(
       machine.ssh,
       isEmpty ? 'seed' : 'take',
@@ -80,6 +85,7 @@ async function moveIntoPlace(
   context.info(`moved the files of ${spec.Name} at ${mount.Target} to ${placeText(place)} on ${machine.name}`);
 }
 
+/** Returns the node's folder for a place, without its subfolder. Creates the volume if it is missing. */
 async function rootOf(place: Place, mount: ApiMount, machine: ConnectedMachine, signal: AbortSignal): Promise<string> {
   if (place.kind === 'folder') return place.source;
   const volume = await createVolume(machine, mount, signal);
@@ -87,8 +93,10 @@ async function rootOf(place: Place, mount: ApiMount, machine: ConnectedMachine, 
 }
 
 /**
- * Creates the subfolders that a service's added mounts need on these nodes, as Docker doesn't. A container that never
- * starts lets Docker fill the volume above, and a folder for the `VOLUME`, with the image's files and owners.
+ * Creates the subfolders that a service's kept mounts need on these nodes, as Docker doesn't. For example, a service
+ * mounts a volume at `/app`, its image has `VOLUME /app/data`, and the kept mount is the subfolder `data` of that
+ * volume. A container that never starts lets Docker fill both volumes with the image's files and owners. The folder of
+ * the unnamed volume then becomes the subfolder.
  */
 export async function createSubfolders(
   spec: ServiceSpec,
@@ -100,7 +108,8 @@ export async function createSubfolders(
   const { signal } = context;
   const image = imageOf(spec);
   for (const mount of keptMounts(spec)) {
-    const [place, above] = [placeOfMount(spec, mount), mountAbove(withoutKeptMounts(spec), mount.Target)];
+    const place = placeOfMount(spec, mount);
+    const above = mountAbove(withoutKeptMounts(spec), mount.Target);
     if (place?.subpath === undefined || !above) continue;
     await reader.readDisks(nodes, [place]);
     for (const node of nodes.filter(({ ID }) => needsSubfolder(place, reader.disks.get(ID)))) {
@@ -117,7 +126,11 @@ export async function createSubfolders(
   }
 }
 
-/** Runs `work` with a container that never starts, and with the node's folder for its volume at `path`, if it has one. */
+/**
+ * Creates a container that never starts, and calls `work` with the node's folder for the container's volume at `path`.
+ * Removes the container afterwards.
+ * @returns the result of `work`; undefined if the container has no volume at `path`
+ */
 export async function withIdleContainer(
   machine: ConnectedMachine,
   { image, mount, logins }: { image: string; mount: ApiMount; logins: Logins },

@@ -72,9 +72,10 @@ export async function pin(
 }
 
 /**
- * Unpins the services that run on their nodes again. The others stay pinned, which loses nothing.
+ * Removes the temporary pin and the temporary limit of replicas from the selected services that run on their nodes
+ * again. A service that doesn't run yet stays pinned, which loses nothing.
  * @param waitSeconds time for services to start. Default: none
- * @param awaited ids of services that stay pinned, but get that time too. Default: none
+ * @param awaited ids of services that keep their pin, but are waited for too. Default: none
  */
 export async function removeTemporaryPins(
   onManager: RunOnManager,
@@ -87,14 +88,15 @@ export async function removeTemporaryPins(
   const wait = { step: 'services to run with their volumes', intervalMs: 500 };
   const running = await pollUntilDone(wait, context, async (): Promise<Observation<StatefulService[]>> => {
     const snapshot = await readSwarm(onManager, context);
-    const due = servicesNeedingPins(snapshot).filter(isSelected).filter(mayBeUnpinned);
+    const toUnpin = servicesNeedingPins(snapshot).filter(isSelected).filter(mayBeUnpinned);
     const pinned = statefulServices(snapshot).filter(
       ({ service, nodes }) => awaited.includes(service.ID) && nodes.every(takesTasks),
     );
-    const starting = [...due, ...pinned].filter(
+    const starting = [...toUnpin, ...pinned].filter(
       ({ service }) => !judgeConvergence([service], snapshot.tasks, snapshot.nodes).converged,
     );
-    if (starting.length === 0 || Date.now() >= deadline) return { done: due.filter((one) => !starting.includes(one)) };
+    if (starting.length === 0 || Date.now() >= deadline)
+      return { done: toUnpin.filter((one) => !starting.includes(one)) };
     return { pending: starting.map(({ service }) => service.Spec.Name).join(', ') };
   });
   for (const { service } of running) {
@@ -112,7 +114,10 @@ function hasTemporaryPin(spec: ServiceSpec): boolean {
   return pinOf(spec)?.kind === 'held';
 }
 
-/** A service without replicas has no tasks, so only its pin tells where its data is. */
+/**
+ * True if a service has a temporary pin or limit, and all its nodes take tasks again. A service with 0 replicas keeps
+ * its pin: it has no tasks, so only the pin tells where its data is.
+ */
 function mayBeUnpinned({ service: { Spec }, nodes }: StatefulService): boolean {
   if (!hasTemporaryPin(Spec) && !hasReplicaLimit(Spec)) return false;
   return Spec.Mode.Replicated?.Replicas !== 0 && nodes.every(takesTasks);

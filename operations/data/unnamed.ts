@@ -1,4 +1,9 @@
-/** Keeps swarm from deleting the files in unnamed volumes: it removes them with their task, and when Docker restarts. */
+/**
+ * Keeps swarm from deleting the files in unnamed volumes, which it removes with their task, and when Docker restarts.
+ * There are two means:
+ * - An anchor is a second container that mounts the volume and never starts. Docker deletes no volume of a container.
+ * - A rescue moves the files to a named volume. The data guard (./guard.ts) does that before a task is ended.
+ */
 import {
   type ApiListedContainer,
   type ApiMount,
@@ -19,7 +24,7 @@ import { type StepContext } from '../context';
 import { inspectPaths, keptFolders, runOnFiles } from './files';
 import { type NodeReader } from './reader';
 
-/** Gives each unnamed volume in the record a second container, as Docker deletes no volume that a container has. */
+/** Gives each unnamed volume in the record an anchor, and removes the stack's other anchors with their volumes. */
 export async function anchorUnnamed({ record, nodes, disks }: Inventory, reader: NodeReader): Promise<void> {
   const { signal } = reader;
   for (const node of nodes) {
@@ -52,8 +57,11 @@ export interface Rescue {
 }
 
 /**
- * Moves the files that a service has written to unnamed volumes on a node into a named volume, and those of its older
- * tasks beside it. Running tasks go on writing to the moved folders.
+ * Rescues the files that a service has written to unnamed volumes on a node. For each path, one unnamed volume's files
+ * move into a named volume: those that a carry names, or else those of the running task, provided that no service of
+ * the stack mounts the named volume. The files of all other tasks are kept in folders beside the named volume. Running
+ * tasks go on writing to the moved folders.
+ * @returns the rescues that have no carry, which {@link undoRescue} can take back
  */
 export async function rescueUnnamed(
   { service, carries }: { service: ApiService; carries: readonly Carry[] },
@@ -76,23 +84,25 @@ export async function rescueUnnamed(
     const machine = await reader.connect(node);
     const place = rescuePlace(Spec, path);
     const to = await createVolume(machine, ownMount(Spec, path), signal);
-    const here = written.filter((one) => one.path === path);
+    const writtenAtPath = written.filter((one) => one.path === path);
     const carry = carried.find(({ mount }) => mount.Target === path);
     const isInUse = inventory.services.some((other) => mounts(other.Spec, place.source));
-    const ofRunningTask = isInUse ? undefined : here.find(({ container }) => isUp(container));
-    // Empty if no copy takes the place of the volume's files.
+    const ofRunningTask = isInUse ? undefined : writtenAtPath.find(({ container }) => isUp(container));
+    // The unnamed volume whose files move into the named volume; '' if there is none.
     const source = (carry ?? ofRunningTask)?.source ?? '';
     const tell = (folder: string): void => {
       if (folder) context.info(`earlier files of ${Spec.Name} at ${path} are kept in ${folder} on ${machine.name}`);
     };
-    for (const { folder } of here.filter((one) => one.source !== source))
+    for (const { folder } of writtenAtPath.filter((one) => one.source !== source))
       tell(await runOnFiles(machine.ssh, 'set_aside', [folder, to.Mountpoint], signal));
     const [current] = copiesOf(source, disk);
-    // An interrupted run has left an empty folder in place of the one that it has moved.
-    if (!current || (!mayHaveFiles({ kind: 'unnamed', source }, disk) && mayHaveFiles(place, disk))) continue;
+    if (!current) continue;
+    // An interrupted run has moved the files already, and has left an empty folder in the unnamed volume.
+    const isMovedAlready = !mayHaveFiles({ kind: 'unnamed', source }, disk) && mayHaveFiles(place, disk);
+    if (isMovedAlready) continue;
     const kept = await runOnFiles(machine.ssh, 'take', [current.Mountpoint, to.Mountpoint, ''], signal);
     tell(kept);
-    const from = here.find((one) => one.source === source);
+    const from = writtenAtPath.find((one) => one.source === source);
     if (from && !carry) rescues.push({ node, from, to, kept });
   }
   return rescues;
