@@ -1,4 +1,8 @@
-/** Puts the questions of an examination to one machine. Each has its own time limit, and partial answers are kept. */
+/**
+ * Examines one machine for ./index.ts. A "question" is the shell script of one check in core/swarm/examination/checks,
+ * and prints lines such as `docker=running`. The scripts and each call of the Engine API have a time limit, and partial
+ * answers are kept.
+ */
 import { EngineApi } from '../../core/docker/engine-api';
 import dataRootScript from '../../core/engine/data-root.sh';
 import { type Explanation, Failure, messageOf } from '../../core/errors';
@@ -23,7 +27,7 @@ export const QUESTIONS_SCRIPT: string =
   dataRootScript + inParallel(QUESTIONS.map(({ script }, index) => `trap 'echo answered=${index}' EXIT\n${script}`));
 
 /**
- * Asks the first questions of all checks.
+ * The first round: runs the questions of all checks, and asks the engine as soon as they report that Docker runs.
  * @param onEngine is called as soon as it is known whether the engine answers
  */
 export async function askFirst(
@@ -40,10 +44,10 @@ export async function askFirst(
     if (line === 'docker=running') engine ??= askEngine(new EngineApi(ssh), limit, onEngine);
   });
   if (failure && lines.length === 0) return noAnswers(failure, limit.seconds);
-  const open = failure ? QUESTIONS.filter((_, index) => !lines.includes(`answered=${index}`)) : [];
+  const unfinished = failure ? QUESTIONS.filter((_, index) => !lines.includes(`answered=${index}`)) : [];
   return {
     lines,
-    unanswered: open.map(({ about }) => about),
+    unanswered: unfinished.map(({ about }) => about),
     limitSeconds: limit.seconds,
     usage: parseUsage(lines.join('\n'), { begin, end: clockReadAt }),
     engine: await engine,
@@ -51,7 +55,8 @@ export async function askFirst(
 }
 
 /**
- * Looks closer at a machine. What isn't answered in time is left out, as it only adds to a fault that is known.
+ * The second round: runs follow-up scripts, and adds their lines to the first answers. An answer that comes too late is
+ * left out, as it only adds detail to a known fault.
  * @param isInDoubt true to ask the engine for its membership, which takes a second on a small board
  */
 export async function askAgain(
@@ -67,7 +72,7 @@ export async function askAgain(
   ]);
   const answers = { ...first, lines: [...first.lines, ...(printed?.lines ?? [])] };
   if (!first.engine || first.engine.failure !== undefined) return answers;
-  // A task that has ended meanwhile mustn't count as one without processes.
+  // Drops the tasks that have ended since the first round, as a check would report them as tasks without processes.
   const running = await within({ ...limit, seconds: 1 }, (signal) => runningTasks(api, signal)).catch(() => undefined);
   const tasks = first.engine.tasks.filter(({ id }) => running?.some((task) => task.id === id) ?? true);
   const swarm = info && { LocalNodeState: info.Swarm.LocalNodeState, Error: info.Swarm.Error };
@@ -120,7 +125,7 @@ async function askEngine(
   limit: Limit,
   onEngine: (doesAnswer: boolean) => void,
 ): Promise<EngineAnswers> {
-  // The engine asks containerd for its version.
+  // The call for the version tests containerd, as the engine has to ask containerd to answer it.
   const runtimeFailure = within(limit, (signal) => api.version({ signal })).then(
     () => undefined,
     (error: unknown) => explanationOf(error).cause,

@@ -1,6 +1,7 @@
 /**
- * Examines machines over SSH, whatever swarm says of them, and without a leader. All machines get the questions of the
- * checks in core/swarm/examination/checks. A second round looks closer at those that give a reason.
+ * Examines machines over SSH. This needs no leader, and doesn't rely on the state that swarm lists for a node. In the
+ * first round, all machines run the scripts of the checks in core/swarm/examination/checks. In the second round, the
+ * machines with suspicious answers run follow-up scripts. Time limits are multiplied by the caller's "patience".
  */
 import type { ApiNode } from '../../core/docker/types';
 import { StepError } from '../../core/errors';
@@ -25,7 +26,7 @@ const FOLLOW_UP_SECONDS = 3;
 /** The patience of all callers but `status`. With a load of 24 on one processor, a login took 10 s. */
 export const PATIENT = 2;
 
-/** A node that is down is usually off, and its login would only wait. */
+/** The shorter limit for the login to a node that swarm lists as down. Such a machine is usually off. */
 const DOWN_SECONDS = 3;
 
 export interface ExaminedNode extends NodeEndpoint {
@@ -62,7 +63,10 @@ export class Examination {
     this.machines.catch(() => undefined);
   }
 
-  /** Fails at once for a machine that has been found silent, so that other questions don't wait for it again. */
+  /**
+   * Throws if the first round has found that the machine, or its engine, doesn't answer. Other code calls this before
+   * it connects, so that it doesn't wait for the same machine again.
+   */
   async require(name: string, wanted: 'machine' | 'engine'): Promise<void> {
     const reach = await this.reaches.get(name);
     if (reach === undefined || reach === 'engine' || reach === wanted) return;
@@ -93,6 +97,7 @@ export class Examination {
       },
       (error: unknown) => noAnswers(explanationOf(error), limit.seconds),
     );
+    // Has no effect if the callback above has resolved the promise already.
     setReach(answers.loginFailure ? 'nothing' : 'machine');
     this.awaited.delete(node.name);
     return answers;
@@ -105,6 +110,7 @@ export class Examination {
     const giveUpIfDown = async (signal: AbortSignal): Promise<never> => {
       await pause(DOWN_SECONDS, signal);
       if (swarmViewOf(entryOf(node, (await this.entries) ?? [])) === 'down') throw new TimeLimitError(DOWN_SECONDS);
+      // Never ends, so that the login decides.
       return new Promise(() => undefined);
     };
     return firstToEnd(this.access.signal, [logIn, giveUpIfDown]);

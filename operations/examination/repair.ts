@@ -1,4 +1,7 @@
-/** Takes a step of the ladder of repairs (core/swarm/examination/ladder.ts) on one machine. No step touches a volume. */
+/**
+ * Runs one repair step on one machine. The steps grow in severity, from starting Docker to forming the swarm again
+ * (core/swarm/examination/ladder.ts). No step touches a volume.
+ */
 import dataRootScript from '../../core/engine/data-root.sh';
 import leftoverInterfacesScript from '../../core/engine/leftover-interfaces.sh';
 import { scriptCall } from '../../core/ssh/script';
@@ -9,7 +12,10 @@ import repairScript from './repair.sh';
 /** Needs the variable STEP. */
 export const REPAIR_SCRIPT: string = dataRootScript + leftoverInterfacesScript + repairScript;
 
-/** After `rejoin` and `reform`, a run of Pulumi has to do the rest. */
+/**
+ * For each step, the script's variable STEP and the text for messages. `rejoin` and `reform` only discard the machine's
+ * swarm state here; a run of Pulumi then has to join the node, or form the swarm.
+ */
 export const MACHINE_STEPS: Record<RepairStep, { STEP: string; doing: string }> = {
   start: { STEP: 'start', doing: 'starting Docker' },
   restart: { STEP: 'restart', doing: 'killing and restarting Docker' },

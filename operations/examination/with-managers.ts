@@ -11,14 +11,17 @@ import { Examination, type ExaminationAccess, type ExaminedNode } from '.';
 /** Leaves time for the second round of the examination, which has to know what the managers say. */
 const MANAGER_SECONDS = 7;
 
+/** See {@link patienceFor}. */
 const MACHINES_PER_LIMIT = 20;
 
 /** The managers' answer, or the error of the search for one. */
 export type ManagersAnswer<T> = { answer: T } | { error: unknown };
 
 /**
+ * Starts the examination, and the request for the managers' list of nodes.
  * @param patience a factor for all time limits
- * @returns in `managers`, their list of nodes. It only fails if a manager has answered, as with the error of a foreign swarm
+ * @returns `managers` resolves to the list, or to the error if there is no leader. It rejects for any other error, as
+ * when a manager of a foreign swarm answers
  */
 export function examineWithManagers(
   nodes: readonly ExaminedNode[],
@@ -51,8 +54,8 @@ export async function unlessLeaderless<T>(work: Promise<T>, signal: AbortSignal)
 }
 
 /**
- * Returns a factor for time limits, after the logins that may wait for the user. One process makes all logins, so each
- * 20 machines get the time limits once more.
+ * Returns the factor for time limits: 1 for up to 20 machines, 2 for up to 40, and so on, as one process makes all
+ * logins. First makes the logins that use OpenSSH, outside those limits, as they may wait for the user's input.
  */
 export async function patienceFor(nodes: readonly MachineEndpoint[], access: ExaminationAccess): Promise<number> {
   await Promise.allSettled(nodes.filter(({ connection }) => usesOpenSsh(connection)).map((node) => access.logIn(node)));
