@@ -24,7 +24,11 @@ import { deleteImages, deleteVolumes } from './temporary';
 /** Docker takes minutes to delete a volume with millions of files. */
 const NODE_SECONDS = 1800;
 
-/** The record goes last. If a node can't be cleaned up, the record stays, so that the removal can be repeated. */
+/**
+ * Removes the swarm's objects of the application's stacks, and their backup notes and timers on the nodes. A temporary
+ * guest also loses its volumes and images. The guest's record is removed last, and stays if a node can't be cleaned up,
+ * so that the removal can be repeated.
+ */
 export async function removeLeftovers(record: GuestRecord, access: DataAccess, context: StepContext): Promise<void> {
   const { guest } = record;
   const { signal } = context;
@@ -64,8 +68,9 @@ export async function removeLeftovers(record: GuestRecord, access: DataAccess, c
   await Promise.all(nodes.filter(isReady).map(cleanUp));
   for (const node of nodes.filter((one) => !isReady(one))) failures.push(`${nameOf(node)} (it is down)`);
 
-  const isLast = guests.every((other) => other.guest !== guest || isSameApplication(other, record));
-  if (isLast) await changeUnfinishedDeployment({ onManager, signal, guest }, () => undefined);
+  const isLastApplication = guests.every((other) => other.guest !== guest || isSameApplication(other, record));
+  // With its last application, the guest also loses the note of an unfinished deployment.
+  if (isLastApplication) await changeUnfinishedDeployment({ onManager, signal, guest }, () => undefined);
   if (failures.length === 0) return storeGuestRecord(record, undefined, { onManager, signal });
   context.warn(
     withFix(
@@ -90,7 +95,7 @@ async function removeFromSwarm({ stacks }: Leftovers, { onManager }: DataAccess,
     };
     await waitUntil(wait, context, async (): Promise<Observation<true>> => {
       const { left, held, mayWaitForNode } = await onManager((manager) => removeNetworks(manager, stack, context));
-      // The record stays for a node that is down, so a later removal finishes this.
+      // Doesn't wait for a node that is down. The guest's record stays then, so a later removal finishes the work.
       if (left.length > 0 && !mayWaitForNode) return { pending: left.join(', ') };
       for (const one of held) context.warn(describeHeld(one));
       return { done: true };

@@ -18,7 +18,10 @@ export async function readGuestRecords({ onManager, signal }: RecordAccess): Pro
   return guestRecordsAmong(await onManager(({ api }) => api.configs({ label: [GUEST_RECORD_LABEL] }, { signal })));
 }
 
-/** @param record undefined to remove the application's record */
+/**
+ * Creates a config with the record, unless an equal one exists, and then removes the application's other configs.
+ * @param record undefined to remove the application's record
+ */
 export function storeGuestRecord(
   application: Pick<GuestRecord, 'guest' | 'application'>,
   record: GuestRecord | undefined,

@@ -1,4 +1,7 @@
-/** Removes a guest from its owner's swarm, without the guest's state. */
+/**
+ * Removes a guest from its owner's swarm. This needs no Pulumi state of the guest: it finds the guest's stacks by the
+ * labels of their services, and by the guest's records in the swarm.
+ */
 import { isHttpsStack } from '../../core/https/sites';
 import { stacksEverOf } from '../../core/swarm/data/guest-leftovers';
 import { guestOf, type GuestRecord } from '../../core/swarm/guests';
@@ -18,16 +21,17 @@ export async function removeGuest(guest: string, access: DataAccess, context: St
   const recordAccess = { onManager: access.onManager, signal: context.signal };
   const [{ services }, all] = await Promise.all([readSwarm(access.onManager, context), readGuestRecords(recordAccess)]);
   const records = all.filter((record) => record.guest === guest);
-  const stacks = [...new Set(services.flatMap(({ Spec }) => (guestOf(Spec) === guest ? (stackOf(Spec) ?? []) : [])))];
+  const guestServices = services.filter(({ Spec }) => guestOf(Spec) === guest);
+  const stacks = [...new Set(guestServices.flatMap(({ Spec }) => stackOf(Spec) ?? []))];
   const unlisted = stacks.filter((stack) => !records.flatMap(stacksEverOf).includes(stack));
   if (unlisted.length > 0) {
-    // Once their services are gone, only a record tells a repeated removal of these stacks.
+    // Stacks that no record lists get a record first. Once their services are gone, a repeated removal needs it.
     const record = recordOfUnlisted(guest, unlisted);
     await storeGuestRecord(record, record, recordAccess);
     records.push(record);
   }
   const temporary = records.filter(({ isTemporary }) => isTemporary).flatMap(stacksEverOf);
-  // The routes go first, so that the proxies don't answer with errors for the guest's sites.
+  // The HTTPS stacks go first, so that the proxies don't answer with errors for the guest's sites.
   for (const stack of [...stacks.filter(isHttpsStack), ...stacks.filter((name) => !isHttpsStack(name))]) {
     context.status(`removing the stack ${stack}`);
     if (!temporary.includes(stack) && !isHttpsStack(stack)) await keepData(guest, stack, access, context);
@@ -36,7 +40,7 @@ export async function removeGuest(guest: string, access: DataAccess, context: St
   for (const record of records) await removeLeftovers(record, access, context);
 }
 
-/** Isn't temporary, as nothing says that the volumes may be deleted. */
+/** Returns a record for stacks that have none. It isn't temporary, as nothing says that the volumes may be deleted. */
 function recordOfUnlisted(guest: string, stacks: readonly string[]): GuestRecord {
   return {
     guest,

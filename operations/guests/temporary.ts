@@ -20,15 +20,16 @@ import { removeContexts } from '../images/context';
 import { ignoreGoneOrInUse } from '../release/clean-up';
 import { endHandovers } from '../release/data-images';
 
-interface Site {
+interface NodeToClean {
   node: ApiNode;
   machine: ConnectedMachine;
-  /** All that the swarm still has. */
+  /** All services that the swarm still has. */
   services: readonly ApiService[];
 }
 
+/** Deletes the guest's volumes, with their node labels and kept copies. A volume that a container mounts stays. */
 export async function deleteVolumes(
-  { node, machine, services }: Site,
+  { node, machine, services }: NodeToClean,
   leftovers: Leftovers,
   onManager: RunOnManager,
   context: StepContext,
@@ -44,7 +45,7 @@ export async function deleteVolumes(
     else deleted.push(Name);
   }
 
-  // The volumes go last, as a repeated removal finds the rest by them.
+  // The volumes go last, as a repeated removal needs them to find the records and folders that belong to them.
   const storage = deleted.map((name) => `volume ${name}`);
   await onManager((manager) => endHandovers(manager.api, storage, signal));
   const kept = volumes.map(({ Name }) => Name).filter((name) => !deleted.includes(name));
@@ -58,7 +59,11 @@ export async function deleteVolumes(
   }
 }
 
-/** A container may still be stopping when the managers have forgotten its task. @returns the containers that stay */
+/**
+ * Waits until the containers of the removed stacks have stopped, and removes them. A container may still be stopping
+ * when the managers have forgotten its task.
+ * @returns the node's other containers
+ */
 function removeContainers(
   { name, api }: ConnectedMachine,
   leftovers: Leftovers,
@@ -108,6 +113,6 @@ export async function deleteImages(
   for (const image of leftImages(await api.images({}, { signal }), leftovers, needed))
     await api.imageRemove(image, { signal }).catch(ignoreGoneOrInUse);
   const shared = needed.map(repositoryOf);
-  const own = leftovers.repositories.filter((repository) => !shared.includes(repository));
-  await removeContexts(ssh, own, signal);
+  const unshared = leftovers.repositories.filter((repository) => !shared.includes(repository));
+  await removeContexts(ssh, unshared, signal);
 }
