@@ -15,7 +15,10 @@ import { type Finding } from './findings';
 /** The variables that give the visualizer a receiver: stacks/visualizer/alarms. */
 const RECEIVER = /^VISUALIZER_(NTFY_URL|WEBHOOK_URL|MAIL_TO)(_FILE)?=./;
 
-/** @param specs of the declared services, as they run @param logDefaults of the engines that have answered */
+/**
+ * @param specs the declared services, as they run
+ * @param logDefaults the default log settings of each engine that has answered
+ */
 export function adviceOn(
   {
     name: environment,
@@ -26,13 +29,16 @@ export function adviceOn(
   logDefaults: readonly LogDefault[],
 ): Finding[] {
   const findings: Finding[] = [];
-  const onNodes = specs.flatMap((spec) => dataVolumes(spec, specs));
-  // A volume may stand for a folder of its node.
-  const bound = specs.flatMap((spec) => mountedData({ spec })).filter(({ device = '' }) => onNodes.includes(device));
-  // With backups, a volume lacks one only if the user has left it out.
+  // Names of volumes, and paths of folders.
+  const storage = specs.flatMap((spec) => dataVolumes(spec, specs));
+  // A volume may be bound to a folder of its node. `storage` then has the folder, which is the volume's `device`.
+  const bound = specs.flatMap((spec) => mountedData({ spec })).filter(({ device = '' }) => storage.includes(device));
+  // A folder has a backup if backup.folders covers it. A volume counts as saved whenever backups are set up, as it then
+  // lacks a backup only if the user has left it out.
   const hasBackup = (name: string): boolean =>
     isFolder(name) ? backedUpFolders.some((saved) => isWithin(name, normalPath(saved))) : backupNodes.length > 0;
-  const unsaved = onNodes.flatMap((name) => {
+  const unsaved = storage.flatMap((name) => {
+    // A bound folder is reported under the name of its volume. A backup of either is enough.
     const { source = name } = bound.find(({ device }) => device === name) ?? {};
     return [name, source].some(hasBackup) ? [] : source;
   });
@@ -48,7 +54,7 @@ export function adviceOn(
       fix,
     });
   }
-  // The log of a job ends with its run.
+  // Jobs are left out, as the log of a job ends with its run.
   const growing = specs.filter((spec) => !isAnyJob(spec) && logDefaults.some((one) => hasUnlimitedLog(spec, one)));
   if (growing.length > 0) {
     const cause = `logs without a limit: ${growing

@@ -1,4 +1,10 @@
-/** Runs the scripts of a verdict on the machines. They take seconds, so `up` starts them while Pulumi still runs. */
+/**
+ * Runs the health checks that need the machines themselves: their own state, paused containers, published ports, port
+ * filters, backups, certificates and sites. `Questions` is the input of these checks, and `Answers` is their result.
+ *
+ * The checks take seconds, so `up` starts them while Pulumi still runs (command/deploy/head-start.ts). It uses those
+ * early answers if they are all good, and if the questions are still the same at the end of the run.
+ */
 import { HTTPS_STACK, PROXY_SERVICE } from '../../core/https/sites';
 import { ANSWER_SECONDS } from '../../core/swarm/causes/route';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
@@ -13,8 +19,8 @@ import { Examination, PATIENT } from '../examination';
 import { patienceFor } from '../examination/with-managers';
 import { Deadline } from './deadline';
 import type { DeclaredEnvironment, ExpectedNode } from './declared';
-import { heldBy } from './guests';
-import { sparingSilent, withMachines } from './machines';
+import { ownedBy } from './guests';
+import { skippingUnreachable, withMachines } from './machines';
 import { type FilterProblem, undeclaredNodeProblems } from './network/ports';
 import { readReachability } from './network/reachability';
 import { proxiesAmong, readCertificates } from './network/read-certificates';
@@ -47,7 +53,10 @@ export type Answers = Required<
 
 export type AskMachines = (questions: Questions, access: HealthAccess) => Promise<Answers>;
 
-/** Asks all machines at the same time. @param begun an examination of them that is under way. Default: none is */
+/**
+ * Runs all checks at the same time. For a guest they cover only its services, and for the owner only the owner's.
+ * @param begun an examination of the machines that has already started. Default: a new one is started
+ */
 export async function askMachines(
   { declared, histories, snapshot: whole }: Questions,
   given: HealthAccess,
@@ -55,7 +64,7 @@ export async function askMachines(
   deadline = new Deadline(),
 ): Promise<Answers> {
   const { guest } = declared;
-  const snapshot = heldBy(whole, guest);
+  const snapshot = ownedBy(whole, guest);
   // The sites of a guest are served by the owner's proxies.
   const withProxies = partOf(
     whole,
@@ -68,7 +77,7 @@ export async function askMachines(
   const listed = judgeNodes(snapshot.nodes, declared.nodes);
   const isDown = (name: string): boolean => listed.some((node) => node.name === name && node.state !== 'ready');
   const examination = begun ?? (await beginExamination(declared.nodes, snapshot, given));
-  const access = sparingSilent(given, declared.nodes, examination);
+  const access = skippingUnreachable(given, declared.nodes, examination);
   const answerSeconds = deadline.fit(ANSWER_SECONDS);
   const unusedPorts = [...histories.values()].flatMap((history) => currentRelease(history)?.unusedPorts ?? []);
   const filtering = declared.filteringNodes.filter(({ name }) => !isDown(name));
@@ -121,6 +130,7 @@ export function areSameQuestions(one: Questions, other: Questions): boolean {
   return describe(one) === describe(other);
 }
 
+/** Returns a text that is equal for equal questions, whatever the order of their lists. */
 function describe({ declared, histories, snapshot: { nodes, services, tasks } }: Questions): string {
   const releases = [...histories.values()].map(currentRelease);
   const running = tasks.filter((task) => isWanted(task) && task.Status.State === 'running');

@@ -41,7 +41,12 @@ export function unknownBackup(node: string, reason: string): BackupHealth {
   return { node, state: 'unknown', problems: [reason] };
 }
 
-/** Compares only times of the machine's own clock. @param output of ../backup/state.sh */
+/**
+ * Compares only times of the machine's own clock.
+ * @param output of ../backup/state.sh. It has one line each for the time now, the time at which a backup is due (both
+ * in seconds since 1970), the state of the timer, the backup's activity, and whether the installed program is current.
+ * The stored result of the last backup follows.
+ */
 export function backupHealthOf(node: string, output: string): BackupHealth {
   const [, now, due, timer, activity, program, stored = ''] =
     /^(\d{1,11})\n(\d{0,11})\n(.*)\n(.*)\n(.*)\n([^]*)$/.exec(withoutWarnings(output)) ?? [];
@@ -65,7 +70,8 @@ export function backupHealthOf(node: string, output: string): BackupHealth {
   if (result && !result.succeeded) return health('failed', ...failuresOf(result));
   if (timer !== 'active') return health('stopped', 'swarm-backup.timer does not run');
   if (!due) return health('unknown', 'the time of the next backup is unknown');
-  if (Number(now) - Number(due) > (isRunning ? RUN_SECONDS : START_SECONDS)) {
+  const allowedDelay = isRunning ? RUN_SECONDS : START_SECONDS;
+  if (Number(now) - Number(due) > allowedDelay) {
     return health('overdue', `it was due at ${formatTime(new Date(Number(due) * 1000))}`);
   }
   if (program !== 'current') {

@@ -1,14 +1,18 @@
-/** Lets `status` answer in time. A question that is still open then is left out, and becomes a finding. */
+/**
+ * A common time limit for the health checks of `status`, which run at the same time. A check that hasn't finished by
+ * then is left out of the result, and a finding names it.
+ */
 import { TimeLimitError, within } from '../../core/time-limit';
 import type { Finding } from './findings';
 
-/** A connection survives a lost packet in this time. */
+/** The shortest limit that {@link Deadline.fit} sets. A connection survives a lost packet in this time. */
 const SHORTEST_SECONDS = 2;
 
+/** Time that is reserved to look for the cause after a test connection has timed out. */
 const CAUSE_SECONDS = 3.5;
 
 export class Deadline {
-  /** The subjects of the open questions, such as `the published ports`. */
+  /** The subjects of the checks that still run, such as `the published ports`. */
   readonly awaited = new Set<string>();
   private readonly missed: string[] = [];
   private readonly end: number;
@@ -18,7 +22,7 @@ export class Deadline {
     this.end = Date.now() + seconds * 1000;
   }
 
-  /** Shortens a time limit, so that there is time left to look for the cause if it runs out. */
+  /** Shortens the timeout of a test, so that it ends CAUSE_SECONDS before the deadline. */
   fit(seconds: number): number {
     return Math.min(seconds, Math.max(SHORTEST_SECONDS, Math.floor(this.secondsLeft - CAUSE_SECONDS)));
   }

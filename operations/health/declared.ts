@@ -1,6 +1,7 @@
 /**
- * The environment as it was last deployed, according to the state. The swarm doesn't store this declaration, and the
- * files may have changed since.
+ * Describes the environment as it was last deployed, according to Pulumi's state, and lists the services that it should
+ * have. The health checks compare the swarm with this. The swarm doesn't store this declaration, and the user's files
+ * may have changed since.
  */
 import type { PortModel, StackModel } from '../../core/compose/model';
 import type { Exposure } from '../../core/hosts/published-ports';
@@ -27,7 +28,10 @@ export interface DeclaredStack extends StackLimits {
   model?: StackModel;
   /** True if its last deployment has failed. */
   hasFailed: boolean;
-  /** Returns the fingerprints of its last deployment, by the names in the compose file. May have to decrypt the state. Default: unknown. */
+  /**
+   * Returns the fingerprints of its last deployment, by the services' names in the compose file. May have to decrypt
+   * the state. Default: unknown.
+   */
   readDeployed?: () => Readonly<Record<string, Fingerprint>>;
 }
 
@@ -35,7 +39,7 @@ export interface DeclaredStack extends StackLimits {
 export interface BackupPauses {
   /** The longest pause. */
   seconds: number;
-  /** Names of the volumes that are saved even if no stack has data there. */
+  /** Names of the volumes that are saved even if no stack has data in them. */
   listed: readonly string[];
   /** Names of the volumes that are saved without a pause, or not at all. */
   exempt: readonly string[];
@@ -101,12 +105,13 @@ export interface DeclaredService {
   ports?: readonly PortModel[];
   /** Default: unknown. */
   released?: ReleasedService;
-  /** Ids of tasks whose crashes a release has excused. Default: none. */
+  /** Ids of tasks that have crashed while a release was starting another service. They don't count. Default: none. */
   excusedTasks?: readonly string[];
 }
 
 /**
- * Lists the services that a stack should have: after a rollback or a failed deployment, those of the release that runs.
+ * Lists the services that a stack should have. Normally these are the services of its compose file in the state. After
+ * a rollback or a failed deployment, they are the services of the release that runs.
  * @param all the histories of all stacks, as the release of one stack may end the tasks of another
  * @param networkNames the name of each network by its id
  */
@@ -118,7 +123,7 @@ export function declaredServices(
 ): DeclaredService[] {
   const { name: stack, model, hasFailed } = declared;
   const released = releasedServices(declared, history, networkNames);
-  // Neither a rollback nor the undoing of a deployment brings a job back.
+  // The release's jobs aren't expected, as neither a rollback nor the undoing of a deployment brings a job back.
   const specs = currentRelease(history)?.services.filter(({ Mode }) => !isJob(Mode));
   const excused = all.flatMap(({ releases }) => releases).flatMap((release) => release.excusedTasks ?? []);
   const excusedTasks = excused.length > 0 ? excused : undefined;
@@ -140,13 +145,17 @@ export function declaredServices(
   });
 }
 
-/** Returns the services of the release that should run, by their names in the swarm. */
+/**
+ * Returns the settings that each service should have, by its name in the swarm, so that changes by hand can be found.
+ * They come from the current release, or else from the fingerprints in the state. A service without an entry isn't
+ * compared.
+ */
 function releasedServices(
   { name: stack, model, hasFailed, readDeployed }: Omit<DeclaredStack, 'urn'>,
   history: History,
   networkNames: Readonly<Record<string, string>>,
 ): Map<string, ReleasedService> {
-  // After a failure, some services may have kept their new version.
+  // Nothing is compared after a failure, as some services may have kept their new version.
   if (hasFailed) return new Map();
   const release = currentRelease(history);
   if (release) {
@@ -154,7 +163,8 @@ function releasedServices(
     const specs = release.services.filter((spec) => !mayHaveStayed(spec, history));
     return new Map(specs.map((spec) => [spec.Name, releasedFromSpec(spec, isRolledBack, networkNames)]));
   }
-  // A job of an earlier version lacks today's default restart policy, which its fingerprint can't be given.
+  // Jobs aren't compared with their fingerprints. A job that an earlier version of pulumi-swarm has deployed lacks
+  // today's default restart policy, and its fingerprint can't be adjusted for that.
   const isLasting = (key: string): boolean => model?.services[key]?.deploy.mode.endsWith('-job') === false;
   const deployed = Object.entries(readDeployed?.() ?? {}).filter(([key]) => isLasting(key));
   return new Map(deployed.map(([key, print]) => [`${stack}_${key}`, releasedFromState(print, networkNames)]));

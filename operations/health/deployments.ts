@@ -1,4 +1,7 @@
-/** Finds stacks that don't run what their files say, and whatever else the last deployment has left unfinished. */
+/**
+ * Reports the stacks that are rolled back or whose last deployment has failed, and the other resources that the last
+ * deployment has left unfinished.
+ */
 import { commandLine } from '../../core/command-line';
 import { type FailureCode } from '../../core/errors';
 import { describeResource } from '../../core/state/subject';
@@ -20,11 +23,15 @@ export interface ReleaseNotice {
   code?: FailureCode;
 }
 
-/** More would hide the other findings. */
+/** Maximum number of resources, or of errors, in one finding. More would hide the other findings. */
 const MAX_NAMED = 8;
 
 const NO_CAUSE = 'no cause is recorded, as after an interrupted run';
 
+/**
+ * Returns a notice for each stack that has failed or is rolled back. A failure is known from Pulumi's state
+ * (`hasFailed`), or from the swarm's record of the last deployment (`unfinishedSteps`).
+ */
 export function releaseNotices(
   stacks: readonly DeclaredStack[],
   histories: ReadonlyMap<string, History>,
@@ -34,10 +41,10 @@ export function releaseNotices(
     const history = histories.get(stack) ?? { releases: [] };
     const isRolledBack = history.rolledBackTo !== undefined;
     const { error, code } = unfinishedSteps.find((step) => step.urn === urn) ?? {};
-    // After a rollback, the state still records the failure that led to it.
+    // A failure in the state doesn't count after a rollback, as the state still has the failure that led to it.
     const isFailed = error !== undefined || (hasFailed && !isRolledBack);
     if (!isFailed && !isRolledBack) return [];
-    // If the state records neither a failure nor a rollback, the current release may be the failed release itself.
+    // Names no good release if only the swarm knows of the failure: the current release may then be the failed one.
     const release = hasFailed || isRolledBack ? currentRelease(history) : undefined;
     return [
       {
@@ -72,16 +79,18 @@ export function deploymentFindings(
       return { severity: 'intended', code: 'rolled-back', cause };
     }
     const good = release === undefined ? '' : `; the last good deployment is ${name}`;
-    const own = code === 'left-running' ? `if it only needs time, change nothing, and run: ${up}` : fix;
-    const failed = problem('deployment-failed', `its last deployment has failed${good}`, own, [error ?? NO_CAUSE]);
+    const stackFix = code === 'left-running' ? `if it only needs time, change nothing, and run: ${up}` : fix;
+    const failed = problem('deployment-failed', `its last deployment has failed${good}`, stackFix, [error ?? NO_CAUSE]);
     return { ...failed, subject: `stack ${stack}` };
   });
   const failedStacks = stacks.filter(({ name }) => notices.some((one) => one.stack === name && one.state === 'failed'));
-  const others = unfinished?.steps.filter(({ urn }) => !failedStacks.some((stack) => stack.urn === urn)) ?? [];
-  const errors = others.filter(({ code }) => code !== 'repeated').flatMap(({ error }) => error ?? []);
-  if (others.length > 0) {
+  // The unfinished resources that have no finding above share one finding.
+  const otherSteps = unfinished?.steps.filter(({ urn }) => !failedStacks.some((stack) => stack.urn === urn)) ?? [];
+  // An error with the code `repeated` only refers to the error of another resource.
+  const errors = otherSteps.filter(({ code }) => code !== 'repeated').flatMap(({ error }) => error ?? []);
+  if (otherSteps.length > 0) {
     const code = errors.length > 0 ? 'deployment-failed' : 'deployment-unfinished';
-    findings.push(problem(code, `the last deployment has left undone: ${listOf(others)}`, fix, errors));
+    findings.push(problem(code, `the last deployment has left undone: ${listOf(otherSteps)}`, fix, errors));
   }
   if (unfinished?.steps.length === 0)
     findings.push(problem('deployment-unfinished', 'the last deployment was interrupted', up));

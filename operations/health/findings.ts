@@ -1,4 +1,4 @@
-/** The findings that make up the verdict on an environment. */
+/** Defines the findings of the health report that `status` prints: their codes, kinds, severities and texts. */
 import { headline, type Report, reportText } from '../../core/errors';
 import { type RepairStep } from '../../core/swarm/examination/ladder';
 
@@ -62,7 +62,10 @@ export interface Finding extends Report<FindingCode> {
    * - `advice`: a risk, such as a volume without a backup.
    */
   severity: 'problem' | 'warning' | 'intended' | 'advice';
-  /** Names of the affected services. Absent if the cause is the user's own maintenance. */
+  /**
+   * Names of the affected services. A problem fails a command that is responsible for one of them (settle.ts). So this
+   * is absent if the cause is the user's own maintenance.
+   */
   services?: string[];
   fix?: string;
   /** The step that `repair` would take. */

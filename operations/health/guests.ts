@@ -1,4 +1,7 @@
-/** Shares the verdict between the owner of a swarm and its guests: each is healthy if its own services are. */
+/**
+ * Divides the health report between the owner of a swarm and its guests. A guest's failing service is only a warning
+ * for the owner. A node's problem is only a warning for a guest, unless it harms the guest's services.
+ */
 import { commandLine } from '../../core/command-line';
 import { grouped } from '../../core/records';
 import { guestOf, type GuestRecord } from '../../core/swarm/guests';
@@ -24,11 +27,14 @@ export interface ListedGuest {
   releasedAt?: string;
 }
 
-/** A guest's state doesn't say how the owner has set these up. */
+/** The findings that a guest never gets. They depend on the owner's settings, which a guest's state doesn't have. */
 const OWNER_SETTINGS: readonly FindingCode[] = ['node-drained', 'port-unfiltered', 'no-backup', 'no-alarms'];
 
-/** Returns the services that a verdict is about, with their tasks, and all nodes. @param guest undefined for the owner */
-export function heldBy(snapshot: SwarmSnapshot, guest: string | undefined): SwarmSnapshot {
+/**
+ * Reduces a snapshot to the services of one guest, or of the owner, with their tasks. All nodes stay.
+ * @param guest undefined for the owner
+ */
+export function ownedBy(snapshot: SwarmSnapshot, guest: string | undefined): SwarmSnapshot {
   return partOf(snapshot, (spec) => guestOf(spec) === guest);
 }
 
@@ -64,7 +70,7 @@ export function guestsTable(guests: readonly ListedGuest[], now = Date.now()): s
 export function guestFindings(environment: string, snapshot: SwarmSnapshot, nodes: readonly NodeHealth[]): Finding[] {
   const guests = new Set(snapshot.services.flatMap(({ Spec }) => guestOf(Spec) ?? []));
   return [...guests].sort(compareNames).flatMap((guest) => {
-    const services = judgeServices([], { snapshot: heldBy(snapshot, guest), nodes, now: Date.now() });
+    const services = judgeServices([], { snapshot: ownedBy(snapshot, guest), nodes, now: Date.now() });
     const unhealthy = services.filter(({ problems }) => problems.length > 0);
     return unhealthy.map(({ name, problems: [cause = '', ...details] }): Finding => ({
       severity: 'warning',
@@ -77,7 +83,10 @@ export function guestFindings(environment: string, snapshot: SwarmSnapshot, node
   });
 }
 
-/** Returns the findings of a guest. Only the owner can repair a node; a service that suffers has a finding of its own. */
+/**
+ * Adapts findings for a guest. Only the owner can repair a node, so a finding about a node refers to the owner, and
+ * becomes a warning unless it names affected services. A service that suffers has a finding of its own.
+ */
 export function findingsOfGuest(
   findings: readonly Finding[],
   owner: string,

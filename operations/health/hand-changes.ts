@@ -10,10 +10,16 @@ import { type DeclaredService } from './declared';
 interface HandChanges {
   problems: string[];
   state?: 'stopped' | 'unpublished';
+  /** The declared number of replicas, if the service has another number. */
   declared?: number;
+  /** The other settings that differ from its release, by their keys in a compose file. */
   changed?: string[];
 }
 
+/**
+ * Three changes are problems: fewer replicas than declared, a stop by a constraint that no node meets, and a declared
+ * port that isn't published. Any other difference is only listed, in `declared` or `changed`.
+ */
 export function handChanges(declared: DeclaredService, { Spec }: ApiService): HandChanges {
   // A stop for a move or restore of volumes is no change by hand. workloads/services.ts reports it.
   if (replicasBeforeStop(Spec) !== undefined) return { problems: [] };

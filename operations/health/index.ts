@@ -1,4 +1,8 @@
-/** Reads everything that the verdict on an environment needs. Each file beside this one judges one part. */
+/**
+ * Reads the health of an environment, as `status` prints it and `up` checks it at its end. `askManagers` reads the
+ * swarm. `examine` then runs the checks on the machines, and lets verdict.ts turn all results into findings. Each other
+ * file of this folder has one subject, such as nodes or backups.
+ */
 import { STACK_LABEL } from '../../core/compose/objects';
 import { historiesAmong, type History } from '../../core/swarm/releases/history';
 import { type UnfinishedDeployment, stillUnfinished } from '../../core/swarm/releases/unfinished';
@@ -14,7 +18,7 @@ import { currentReleasesOf } from './current-releases';
 import { Deadline } from './deadline';
 import { type DeclaredEnvironment, type DeclaredService, declaredServices, type RunningChange } from './declared';
 import { type ReleaseNotice, releaseNotices } from './deployments';
-import { guestFindings, heldBy, type ListedGuest, listGuests } from './guests';
+import { guestFindings, ownedBy, type ListedGuest, listGuests } from './guests';
 import { maintenanceFindings } from './network/maintenance';
 import { portStatuses } from './network/ports';
 import { readSplitFindings } from './network/split-encryption';
@@ -36,9 +40,12 @@ export interface Deployments {
   /** By stack. */
   histories: ReadonlyMap<string, History>;
   unfinished?: UnfinishedDeployment;
-  /** Default: none. A guest isn't told of the others. */
+  /** The swarm's guests; empty for a guest, which isn't told of the other guests. Default: none. */
   guests?: ListedGuest[];
-  /** Absent in the verdict on a command's own work, which must excuse nothing. */
+  /**
+   * The change that is running now. Problems of the services that it changes are only warnings. So it is absent when a
+   * command checks its own work.
+   */
   running?: RunningChange;
 }
 
@@ -48,7 +55,7 @@ export interface SwarmReading {
   deployments: Deployments;
 }
 
-/** Gives each machine all the time it needs. For `status`, see status.ts. @throws NoManager */
+/** Reads the health without an overall time limit. status.ts does the same with a limit. @throws NoManager */
 export async function readHealth(declared: DeclaredEnvironment, access: HealthAccess): Promise<Health> {
   const { snapshot, deployments } = await askManagers(declared, access);
   return examine(declared, deployments, snapshot, access);
@@ -57,8 +64,8 @@ export async function readHealth(declared: DeclaredEnvironment, access: HealthAc
 /** @throws NoManager */
 export async function askManagers(declared: DeclaredEnvironment, access: HealthAccess): Promise<SwarmReading> {
   const [snapshot, deployments] = await Promise.all([readSnapshot(access), readDeployments(declared, access)]);
-  const own = heldBy(snapshot, declared.guest);
-  const running = (await readRunningChange(own, deployments.services, access)) ?? declared.runningHere;
+  const owned = ownedBy(snapshot, declared.guest);
+  const running = (await readRunningChange(owned, deployments.services, access)) ?? declared.runningHere;
   return {
     snapshot,
     deployments: { ...deployments, services: declaredDuring(running, deployments.services), running },
@@ -111,7 +118,7 @@ export async function examine(
   ask: AskMachines = askMachines,
   deadline = new Deadline(),
 ): Promise<Health> {
-  const snapshot = heldBy(whole, declared.guest);
+  const snapshot = ownedBy(whole, declared.guest);
   const swarm = judgeSnapshot(snapshot, { nodes: declared.nodes, services: wanted });
   const names = new Set(wanted.map(({ name }) => name));
   const [{ nodes, ...answers }, services, missingImages, jobs, data, pauses, splits] = await Promise.all([
@@ -127,7 +134,7 @@ export async function examine(
     deadline.meet('the backups', readPauseFindings(declared, snapshot, access), []),
     deadline.meet('the encrypted networks', readSplitFindings(snapshot, access), []),
   ]);
-  const parts = {
+  const lists = {
     currentReleases: currentReleasesOf(declared.stacks, histories),
     releases,
     pending: pendingChanges(snapshot, declared.nodes, declared.pending),
@@ -143,11 +150,11 @@ export async function examine(
     siteErrors: answers.siteErrors,
     guests,
   } satisfies Partial<Observations>;
-  const present = Object.fromEntries(Object.entries(parts).filter(([, list]) => list.length > 0));
+  const nonEmptyLists = Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));
   const specs = snapshot.services.map(({ Spec }) => Spec).filter(({ Name }) => names.has(Name));
   const logDefaults = nodes.flatMap(({ usage }) => usage?.logDefault ?? []);
   const advice = adviceOn(declared, specs, logDefaults);
-  return verdictOn(declared, { ...swarm, nodes, services, unfinished, running, splits, ...present }, [
+  return verdictOn(declared, { ...swarm, nodes, services, unfinished, running, splits, ...nonEmptyLists }, [
     ...(declared.isRestoring ? [restoreFinding(declared.name)] : []),
     ...data,
     ...pauses,

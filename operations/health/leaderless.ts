@@ -1,4 +1,7 @@
-/** The verdict on a swarm whose managers don't answer. It has only what the machines themselves say. */
+/**
+ * Builds and formats the report of `status` for a swarm whose managers don't answer. It has only the results of the
+ * examination of each machine.
+ */
 import { type Usage, usageCells } from '../../core/hosts/usage';
 import { hasWorkingEngine } from '../../core/swarm/examination/evidence';
 import type { ExaminedMachine } from '../../core/swarm/examination/judge';
@@ -28,7 +31,7 @@ interface MachineRow {
   tasks?: string[];
 }
 
-/** @param services names of those that should always run */
+/** @param services names of the services that should always run */
 export function leaderlessHealth(
   environment: string,
   machines: readonly ExaminedMachine[],
@@ -48,6 +51,7 @@ export function leaderlessHealth(
   };
 }
 
+/** Reports the services that have no container on any machine that answers. */
 function unseenFindings(services: readonly string[], machines: readonly ExaminedMachine[]): Finding[] {
   const running = new Set(machines.flatMap(({ answers }) => answers.engine?.tasks.map(({ service }) => service) ?? []));
   const unseen = services.filter((name) => !running.has(name));
@@ -68,9 +72,13 @@ function rowOf(machine: ExaminedMachine): MachineRow {
   };
 }
 
-/** @param isFormedAgain true if there is no swarm left that a node could join */
+/**
+ * Reports the first fault of a machine, with its other faults as details.
+ * @param isFormedAgain true if no swarm is left, so that the fix for the quorum is to form it again
+ */
 function findingOf({ name, answers, faults: [fault, ...others] }: ExaminedMachine, isFormedAgain: boolean): Finding[] {
   if (!fault) return [];
+  // Forming the swarm again also makes this node join, so the node needs no fix of its own.
   const isCovered = isFormedAgain && (fault.step === 'rejoin' || fault.isOutside);
   return [
     {

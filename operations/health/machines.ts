@@ -19,7 +19,7 @@ export function withMachines(nodes: readonly NodeHealth[], machines: readonly Ex
 }
 
 function withMachine(node: NodeHealth, machine: ExaminedMachine): NodeHealth {
-  const [fault, ...others] = machine.faults;
+  const [fault, ...otherFaults] = machine.faults;
   const { answers, unknownPeers } = machine;
   const seen = {
     ...node,
@@ -28,20 +28,21 @@ function withMachine(node: NodeHealth, machine: ExaminedMachine): NodeHealth {
     ...(unknownPeers.length > 0 && { unknownPeers }),
   };
   if (!fault) return seen;
+  // If the engine is in no swarm, that fault replaces the problem that the managers report. Any other is added to it.
   const problems = fault.isOutside ? [fault.cause] : [node.problem ?? [], fault.cause].flat();
   return {
     ...seen,
     problem: problems.join('; '),
     fix: fault.fix,
     ...(fault.step && { step: fault.step }),
-    ...(others.length > 0 && { details: others.map(({ cause }) => `also: ${cause}`) }),
+    ...(otherFaults.length > 0 && { details: otherFaults.map(({ cause }) => `also: ${cause}`) }),
     ...(fault.isOutside && { isMissing: true }),
     ...(machine.faults.some(({ isMild }) => !isMild) && { isBroken: true }),
   };
 }
 
-/** Returns an access that doesn't wait for a machine or an engine that the examination has found silent. */
-export function sparingSilent(
+/** Wraps `access` so that it fails at once for a machine or an engine that hasn't answered in the examination. */
+export function skippingUnreachable(
   access: SwarmAccess & Investigation,
   nodes: readonly ExpectedNode[],
   examination: Examination,

@@ -11,7 +11,7 @@ import { isDrainedByProvider } from '../update/drain';
 import type { ExpectedNode } from './declared';
 import type { Finding, FindingCode } from './findings';
 
-/** For a node that wasn't examined, as the environment has no login for it. */
+/** The fix for a node that wasn't examined, as the environment has no login for it. */
 const START_FIX = 'start the machine, or remove the node from the swarm';
 
 type Declared = Omit<ExpectedNode, 'connection'>;
@@ -49,7 +49,7 @@ export interface NodeHealth {
   isBroken?: true;
   /** Names of some nodes that it doesn't know by gossip. */
   unknownPeers?: string[];
-  /** True if its machine answers. Absent if it wasn't asked. */
+  /** True if its machine answers. Absent if the machine wasn't examined. */
   isMachineThere?: boolean;
   /** Absent if the machine wasn't asked, or didn't answer. */
   usage?: Usage;
@@ -68,20 +68,21 @@ export function quorumAmong(nodes: readonly ApiNode[]): Quorum {
   return { total: members.length, reachable, spare: Math.max(0, reachable - quorumOf(members.length)) };
 }
 
-/** Returns a row for each entry of the swarm, and for each declared node that has none. */
+/** Returns a row for each entry in the swarm's list of nodes, and for each declared node that has no entry there. */
 export function judgeNodes(entries: readonly ApiNode[], declared: readonly Declared[]): NodeHealth[] {
-  const found = new Map(declared.map((node) => [node, entryOf(node, entries)]));
-  const owners = new Map([...found].map(([node, entry]) => [entry, node]));
+  const entryByDeclared = new Map(declared.map((node) => [node, entryOf(node, entries)]));
+  const declaredByEntry = new Map([...entryByDeclared].map(([node, entry]) => [entry, node]));
   return [
-    ...entries.map((entry) => nodeHealth(entry, owners.get(entry))),
-    ...declared.filter((node) => !found.get(node)).map(missingNode),
+    ...entries.map((entry) => nodeHealth(entry, declaredByEntry.get(entry))),
+    ...declared.filter((node) => !entryByDeclared.get(node)).map(missingNode),
   ].sort((one, other) => compareNames(one.name, other.name));
 }
 
 function nodeHealth(node: ApiNode, declared: Declared | undefined): NodeHealth {
   const { ID, ManagerStatus, Spec, Status, Description } = node;
   const problem = problemOf(node);
-  // Swarm knows host names, which a boot may have reset. An entry that is down may be that of an earlier machine.
+  // Swarm lists a node by its host name, which a boot may have reset. The row then gets the declared name. That is only
+  // done for a ready node, as an entry that is down may be that of an earlier machine.
   const isRenamed = declared !== undefined && isReady(node) && !isNamed(node, declared);
   return {
     id: ID,
@@ -164,7 +165,8 @@ function codeOf({ isMissing, isUndeclared, state, isUnreachable, usage, isMachin
   if (isMissing) return 'node-missing';
   if (isUndeclared) return 'machine-problem';
   if (state !== 'ready' || isUnreachable) return 'node-down';
-  return usage || isMachineThere === undefined ? 'machine-problem' : 'machine-unknown';
+  const isExaminedWithoutUsage = isMachineThere !== undefined && !usage;
+  return isExaminedWithoutUsage ? 'machine-unknown' : 'machine-problem';
 }
 
 function maintenanceFinding(

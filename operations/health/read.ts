@@ -1,4 +1,7 @@
-/** Reads the data that the other files of this folder judge. For certificates, see network/read-certificates.ts. */
+/**
+ * Reads from the swarm and the machines what the health checks of this folder judge: tasks, scheduled jobs, backups,
+ * the causes of failing services, and the firewall rules for ports. For certificates, see network/read-certificates.ts.
+ */
 import { type ApiService, type ApiTask } from '../../core/docker/types';
 import { firstLineOf } from '../../core/errors';
 import { EARLIER_RULES_FILE } from '../../core/hosts/published-ports';
@@ -23,7 +26,7 @@ import { failingService, type ServiceHealth } from './workloads/services';
 
 /**
  * Reads the swarm, and finds out which tasks of its services were stopped as unhealthy.
- * @param cache for callers that poll
+ * @param cache the statuses that earlier calls have found, by task id; for callers that poll
  */
 export async function readSnapshot(
   investigation: Investigation,
@@ -81,7 +84,10 @@ export async function readBackupHealth(node: MachineEndpoint, { logIn, signal }:
   }
 }
 
-/** Looks for the causes of the services' problems and restarts. @returns the services, with a diagnosis where their tasks allow one */
+/**
+ * Looks for the causes of the services' problems and restarts.
+ * @returns the services, each with a diagnosis if its tasks allow one
+ */
 export function withDiagnoses(
   services: readonly ServiceHealth[],
   snapshot: SwarmSnapshot,
@@ -97,7 +103,8 @@ export function withDiagnoses(
 
 /**
  * Asks a node whether its rules for published ports are in force.
- * @param isReplacing returns true if a run still has to end the earlier rules
+ * After a change, a node also has its earlier rules until the run removes them. They are only a problem after that.
+ * @param isReplacing returns true if a run still has to remove the earlier rules
  * @returns its problem, if it has one
  */
 export async function readFilterProblems(

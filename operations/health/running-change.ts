@@ -1,4 +1,7 @@
-/** Finds the change that is running now, whose unfinished work is no problem of the environment. */
+/**
+ * Lets `status` recognize that a change, such as a colleague's deployment, is running now: that run has the swarm's
+ * lock. The services that it is changing may be incomplete, which doesn't make the environment unhealthy.
+ */
 import { headline } from '../../core/errors';
 import { describeHolder, describeTime, LEASE_SECONDS, mayRemoveServices } from '../../core/swarm/lock';
 import type { SwarmSnapshot } from '../../core/swarm/snapshot';
@@ -9,9 +12,13 @@ import { type DeclaredService, type RunningChange } from './declared';
 import { type Finding, type FindingKind, isProblem, kindOf } from './findings';
 
 /** The findings that a service has while its tasks are replaced. */
-const PASSING: readonly FindingKind[] = ['service', 'port', 'site'];
+const TRANSIENT_KINDS: readonly FindingKind[] = ['service', 'port', 'site'];
 
-/** Returns undefined if the swarm has no lock, or that of a killed run. Compares only times of the swarm's own clocks. */
+/**
+ * Returns undefined if the swarm has no lock, or only the lock of a killed run. Where the run's process can't be
+ * checked, as on another computer, it counts as killed once its lease has expired. Compares only times of the swarm's
+ * own clocks.
+ */
 export function readRunningChange(
   { services }: SwarmSnapshot,
   declared: readonly DeclaredService[],
@@ -33,7 +40,10 @@ export function readRunningChange(
   });
 }
 
-/** Leaves out what the state declares for the services being changed, or their new version would look like a change by hand. */
+/**
+ * Reduces the declaration of each service that is being changed to its name and stack. The state still has the old
+ * settings, so the new ones would look like a change by hand.
+ */
 export function declaredDuring(
   running: RunningChange | undefined,
   declared: readonly DeclaredService[],
@@ -43,17 +53,17 @@ export function declaredDuring(
   );
 }
 
-/** Adds a finding for the running change, which takes the problems of its services as details. */
+/** Adds a finding for the running change. Transient problems of its services become mere details of that finding. */
 export function findingsDuring(running: RunningChange | undefined, findings: Finding[]): Finding[] {
   if (!running) return findings;
-  const passing = findings
+  const transient = findings
     .filter(isProblem)
-    .filter((finding) => PASSING.includes(kindOf(finding)))
+    .filter((finding) => TRANSIENT_KINDS.includes(kindOf(finding)))
     .filter(({ services = [] }) => services.length > 0 && services.every((name) => running.services.includes(name)));
   const cause = `${running.what} is running, by ${running.by} since ${describeTime(running.since)}`;
-  const details = passing.map(headline);
+  const details = transient.map(headline);
   return [
-    { severity: passing.length > 0 ? 'warning' : 'intended', code: 'change-running', cause, details },
-    ...findings.filter((finding) => !passing.includes(finding)),
+    { severity: transient.length > 0 ? 'warning' : 'intended', code: 'change-running', cause, details },
+    ...findings.filter((finding) => !transient.includes(finding)),
   ];
 }

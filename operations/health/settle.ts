@@ -1,4 +1,7 @@
-/** Waits for the verdict after a change: tasks, ports and certificates take a while to come. */
+/**
+ * Checks the health of an environment at the end of a command such as `up`. Tasks, ports and certificates take a while
+ * to work after a change, so each kind of problem gets some time to go away before it is reported.
+ */
 import { type ApiTask } from '../../core/docker/types';
 import { type CrashVerdict, describeTrial } from '../../core/swarm/services/rollout/crashes';
 import { reasonOf } from '../../core/swarm/services/tasks';
@@ -58,7 +61,12 @@ export interface Settled extends Pick<Deployments, 'histories'> {
   failures: Finding[];
 }
 
-/** @throws NoManager */
+/**
+ * Polls until no problem is left that is still worth waiting for. All time limits count from the start of this call.
+ * Each round first judges the managers' snapshot, and only asks the machines if the snapshot gives no reason to wait. A
+ * service that crashes repeatedly ends the wait at once.
+ * @throws NoManager
+ */
 export async function awaitHealth(
   declared: DeclaredEnvironment,
   access: HealthAccess,
@@ -71,21 +79,22 @@ export async function awaitHealth(
   const watch = new CrashWatch((name) => stackOf.has(name));
   const begin = Date.now();
   const isWithin = (seconds: number): boolean => Date.now() - begin < seconds * 1000;
+  // True if the service is in the scope, and its time isn't up: its stack's own limit, or else `seconds`.
   const mayWaitFor = (service: string, seconds: number, limitOf = answerSecondsOf): boolean => {
     const stack = declared.stacks.find(({ name }) => name === stackOf.get(service));
     return stack !== undefined && isWithin(limitOf(stack, seconds));
   };
 
-  const awaitedInSwarm = (
+  const reasonToWaitInSwarm = (
     { nodes, services }: Observations,
     crashes: Map<string, CrashVerdict>,
   ): string | undefined => {
-    const service = services.find(
-      ({ name, waitsFor }) =>
-        (waitsFor === 'tasks' || (waitsFor === 'node' && scope.nodes === 'ready')) &&
-        mayWaitFor(name, RECOVERY_SECONDS, startSecondsOf),
-    );
+    const service = services.find(({ name, waitsFor }) => {
+      const mayRecover = waitsFor === 'tasks' || (waitsFor === 'node' && scope.nodes === 'ready');
+      return mayRecover && mayWaitFor(name, RECOVERY_SECONDS, startSecondsOf);
+    });
     if (service) return `${service.name}: ${service.problems.join('; ')}`;
+    // After a crash, the service's new task is watched for a while, to see whether it crashes too.
     for (const { name, waitsFor } of services) {
       const verdict = crashes.get(name);
       if (!waitsFor && verdict?.kind === 'waiting' && isWithin(CRASH_WATCH_SECONDS))
@@ -96,7 +105,7 @@ export async function awaitHealth(
     return `${node.name}: ${node.problem}`;
   };
 
-  const awaitedOnMachines = ({
+  const reasonToWaitOnMachines = ({
     routes = [],
     reachability = [],
     certificates = [],
@@ -122,15 +131,16 @@ export async function awaitHealth(
   return pollUntilDone({ step: 'the swarm', intervalMs: 1000 }, context, async (): Promise<Observation<Settled>> => {
     const snapshot = await readSnapshot(access, statuses);
     const crashes = watch.judge(snapshot, Date.now());
+    // The services that keep crashing.
     const repeated = [...crashes].flatMap(([name, one]) => (one.kind === 'repeated' ? { name, ...one } : []));
     const swarm = judgeSnapshot(snapshot, { nodes: declared.nodes, services: deployments.services });
-    const early = repeated.length > 0 ? undefined : awaitedInSwarm(swarm, crashes);
-    if (early !== undefined) return { pending: early };
+    const swarmReason = repeated.length > 0 ? undefined : reasonToWaitInSwarm(swarm, crashes);
+    if (swarmReason !== undefined) return { pending: swarmReason };
     const examined = await examine(declared, deployments, snapshot, access, ask);
-    const late = repeated.length > 0 ? undefined : awaitedOnMachines(examined);
-    if (late !== undefined) return { pending: late };
-    const found = await Promise.all(repeated.map((one) => crashFinding(one, access)));
-    const health = withCrashes(examined, found);
+    const machineReason = repeated.length > 0 ? undefined : reasonToWaitOnMachines(examined);
+    if (machineReason !== undefined) return { pending: machineReason };
+    const crashFindings = await Promise.all(repeated.map((one) => crashFinding(one, access)));
+    const health = withCrashes(examined, crashFindings);
     const failures = health.findings.filter((finding) => isInScope(finding, scope, (name) => stackOf.has(name)));
     return { done: { health, failures, histories: deployments.histories } };
   });

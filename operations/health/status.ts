@@ -1,4 +1,7 @@
-/** Reads the verdict for `status`: within 15 s, and also without a leader. */
+/**
+ * Reads the health of an environment for `status`, within 15 s. It asks the managers and examines the machines at the
+ * same time. If the swarm has no leader, the report is made from the machines' answers alone (leaderless.ts).
+ */
 import { StepError } from '../../core/errors';
 import { CONNECTING } from '../../core/ssh/errors/dial-errors';
 import type { ExaminedMachine } from '../../core/swarm/examination/judge';
@@ -11,19 +14,19 @@ import { type AskMachines, askMachines, type HealthAccess } from './answers';
 import { Deadline } from './deadline';
 import type { DeclaredEnvironment, DeclaredStack } from './declared';
 import { type LeaderlessHealth, leaderlessHealth } from './leaderless';
-import { sparingSilent } from './machines';
+import { skippingUnreachable } from './machines';
 import type { Health } from './verdict';
 
 /** Leaves a second of 15 for printing, and for closing the connections. */
 const STATUS_SECONDS = 14;
 
-/** The questions to the machines get this time however long the managers took to list a large swarm. */
+/** The checks on the machines get at least this time, however long the managers took to list a large swarm. */
 const SHORTEST_SECONDS = 6;
 
 export interface StatusReading {
   /** @throws NoManager if no machine answers, or if the swarm may be gone */
   health: Promise<Health | LeaderlessHealth>;
-  /** Returns the names of the machines, or else the subjects, that the reading waits for now. */
+  /** Returns what the reading waits for now: names of machines, or else subjects such as `the published ports`. */
   awaited: () => string[];
 }
 
@@ -33,15 +36,16 @@ export async function beginStatus(
   given: HealthAccess,
   spentSeconds = 0,
 ): Promise<StatusReading> {
+  // A factor for all time limits, above 1 for large swarms.
   const patience = await patienceFor(declared.nodes, given);
   const end = Date.now() + (patience * STATUS_SECONDS - spentSeconds) * 1000;
   const { examination, managers } = examineWithManagers(declared.nodes, given, patience);
-  const access = sparingSilent(given, declared.nodes, examination);
-  // A leader that is just losing its quorum still lists the nodes, and then stops answering.
+  const access = skippingUnreachable(given, declared.nodes, examination);
+  // This needs its own limit: a leader that is just losing its quorum still lists the nodes, and then stops answering.
   const reading = within({ seconds: (end - Date.now()) / 1000, signal: given.signal }, () =>
     askManagers(declared, access),
   );
-  // Without a leader, nobody waits for it.
+  // Prevents an unhandled rejection: without a leader, `reading` is never awaited.
   reading.catch(() => undefined);
   let deadline: Deadline | undefined;
   const readAll = async (): Promise<Health> => {
@@ -61,6 +65,7 @@ export async function beginStatus(
   return { health, awaited };
 }
 
+/** Returns the report without a leader. @throws NoManager if no machine answers, or if the swarm may be gone */
 function withoutLeader(
   { name, nodes, stacks }: DeclaredEnvironment,
   machines: readonly ExaminedMachine[],
@@ -77,6 +82,7 @@ function withoutLeader(
   );
 }
 
+/** Lists the services that should always run: no jobs, no scheduled services, and none with 0 replicas. */
 function lastingServices({ name, model }: DeclaredStack): string[] {
   return Object.entries(model?.services ?? {})
     .filter(([, { deploy, schedule }]) => !deploy.mode.endsWith('-job') && deploy.replicas !== 0 && !schedule)

@@ -1,4 +1,4 @@
-/** Formats a verdict as `status` prints it. */
+/** Formats the health of an environment as `status` prints it. */
 import { backupsTable } from './backups';
 import { guestsTable } from './guests';
 import { certificatesTable } from './network/certificates';
@@ -13,10 +13,10 @@ import { type Health } from './verdict';
 /** Returns the tables, and below them the findings. @param moreTables default: none */
 export function healthText(environment: string, health: Health, moreTables: readonly string[] = []): string {
   const { isHealthy, managers, nodes, services, ports, reachability, jobs, backups, certificates, findings } = health;
-  // The services that a running change has touched aren't judged yet.
-  const good = health.running?.services.length ? 'being changed, see below' : 'healthy';
+  // While a running change has touched services, they aren't judged yet, so the heading doesn't say "healthy".
+  const stateWithoutProblems = health.running?.services.length ? 'being changed, see below' : 'healthy';
   const sections = [
-    `${environment}: ${isHealthy ? good : 'unhealthy, see below'}; ${quorumText(managers)}`,
+    `${environment}: ${isHealthy ? stateWithoutProblems : 'unhealthy, see below'}; ${quorumText(managers)}`,
     nodesTable(nodes),
     health.currentReleases && releasesTable(health.currentReleases),
     services.length > 0 && servicesTable(services),
@@ -27,7 +27,11 @@ export function healthText(environment: string, health: Health, moreTables: read
     health.guests && guestsTable(health.guests),
     ...moreTables,
     ...findings.filter(({ severity }) => severity !== 'advice').map(findingText),
-    findings.flatMap((finding) => (finding.severity === 'advice' ? findingText(finding) : [])).join('\n'),
+    // The advice comes last, with no blank lines between its findings.
+    findings
+      .filter(({ severity }) => severity === 'advice')
+      .map(findingText)
+      .join('\n'),
   ];
   return sections.filter(Boolean).join('\n\n');
 }

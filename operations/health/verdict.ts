@@ -1,4 +1,7 @@
-/** The one verdict on an environment: compares what was read from its swarm and machines with what was declared. */
+/**
+ * Turns the results of all health checks (index.ts runs them) into the verdict on an environment: a list of findings,
+ * and whether it is healthy. `status` and the commands that check their own work all use this verdict.
+ */
 import { commandLine } from '../../core/command-line';
 import type { UnfinishedDeployment } from '../../core/swarm/releases/unfinished';
 import { backupFindings, type BackupHealth } from './backups';
@@ -23,7 +26,7 @@ import { deadEndFindings, routeFindings, type RouteHealth } from './network/rout
 import { serviceFindings } from './workloads/service-findings';
 import type { ServiceHealth } from './workloads/services';
 
-/** Parts that an environment doesn't have are left out. */
+/** The results of the checks. An optional list is absent if it would be empty, as `backups` without backups. */
 export interface Observations {
   managers: Quorum;
   nodes: NodeHealth[];
@@ -55,7 +58,11 @@ export interface Health extends Observations {
   findings: Finding[];
 }
 
-/** @param more findings from elsewhere, such as advice @param now milliseconds since 1970 */
+/**
+ * The second parameter's `splits` are findings about versions of Docker that can't share encrypted networks.
+ * @param more findings that the caller has made itself, such as advice
+ * @param now milliseconds since 1970
+ */
 export function verdictOn(
   declared: Pick<
     DeclaredEnvironment,
@@ -69,12 +76,14 @@ export function verdictOn(
   const { nodes, services, releases = [], unfinished, pending = [], missingImages = [], reachability = [] } = observed;
   const { paused = [], filterProblems = [], jobs = [], backups = [], certificates = [], routes = [] } = observed;
   const rolledBack = releases.filter(({ state }) => state === 'rolled back').map(({ stack }) => stack);
-  // The finding of a node explains why its rules, its backup and its certificates are unknown.
+  // Port rules, backups and certificates get no finding on a node that is down, nor on a broken node if they are only
+  // unknown. The node's own finding explains those.
   const down = new Set(nodes.filter(({ state }) => state !== 'ready').map((node) => node.name));
   const broken = new Set(nodes.filter(({ isBroken }) => isBroken).map((node) => node.name));
   const needsFinding = ({ node, state, isUnknown }: { node: string; state?: string; isUnknown?: true }): boolean =>
     !down.has(node) && !(broken.has(node) && (state === 'unknown' || isUnknown));
   const drained = nodes.filter(({ inactiveBy }) => inactiveBy === 'file').map((node) => node.name);
+  // A run that is known to be running gets a finding of its own, from `findingsDuring`.
   const hasPendingRun = declared.hasPendingRun && !observed.running;
   const all = [
     ...nodeFindings(name, nodes),
@@ -97,9 +106,10 @@ export function verdictOn(
     ...backupFindings(name, backups.filter(needsFinding)),
     ...more,
   ];
-  const found = findingsDuring(observed.running, withSplit(all, splits));
-  const findings = bySeverity(guestOf === undefined ? found : findingsOfGuest(found, guestOf, services)).map(
-    (finding) => withRollbackCaution(finding, commandLine('up', name), rolledBack),
+  const merged = findingsDuring(observed.running, withSplit(all, splits));
+  const forReader = guestOf === undefined ? merged : findingsOfGuest(merged, guestOf, services);
+  const findings = bySeverity(forReader).map((finding) =>
+    withRollbackCaution(finding, commandLine('up', name), rolledBack),
   );
   return { isHealthy: !findings.some(isProblem), ...observed, findings };
 }

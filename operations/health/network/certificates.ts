@@ -4,7 +4,10 @@ import type { Issuer } from '../../../core/https/sites';
 import { grouped, isRecord } from '../../../core/records';
 import { type Finding } from '../findings';
 
-/** What a proxy does when a client asks for a name. Times are Unix times in ms. */
+/**
+ * The result of a TLS handshake with a proxy for a host name: the period in which its certificate is valid, in ms since
+ * 1970; or that it has no certificate; or why the handshake couldn't be made.
+ */
 export type Served = { begin: number; end: number } | { missing: true } | { unknown: string };
 
 export interface CertificateHealth {
@@ -20,8 +23,8 @@ export interface CertificateHealth {
 }
 
 /**
- * Caddy renews a certificate when a third of its lifetime is left. The renewal counts as failed when only a sixth is
- * left, but not before the last two weeks. The visualizer's sites.go has the same rule.
+ * Caddy renews a certificate when a third of its lifetime is left. The renewal counts as failed when less than a
+ * sixth is left, and less than two weeks. The visualizer's sites.go has the same rule.
  */
 const ENDING = { share: 1 / 6, mostMs: 14 * 24 * 3600 * 1000 };
 
@@ -32,13 +35,11 @@ const NO_PROXY = 'no proxy answers there, as the environment file drains or paus
 export function judgeCertificate(served: Served, now: number): Pick<CertificateHealth, 'state' | 'end' | 'reason'> {
   if ('unknown' in served) return { state: 'unknown', reason: served.unknown };
   if ('missing' in served) return { state: 'missing' };
-  const left = served.end - now;
+  const remainingMs = served.end - now;
   const end = new Date(served.end).toISOString().replace('.000', '');
-  if (left <= 0) return { state: 'expired', end };
-  return {
-    state: left < Math.min((served.end - served.begin) * ENDING.share, ENDING.mostMs) ? 'ending' : 'valid',
-    end,
-  };
+  if (remainingMs <= 0) return { state: 'expired', end };
+  const endingMs = Math.min((served.end - served.begin) * ENDING.share, ENDING.mostMs);
+  return { state: remainingMs < endingMs ? 'ending' : 'valid', end };
 }
 
 /** Returns why the last order of a certificate has failed, from a proxy's log; undefined if none has. */

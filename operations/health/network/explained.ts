@@ -1,4 +1,7 @@
-/** Keeps the findings on ports and sites from guessing, where the examination of the machines has found the cause. */
+/**
+ * Corrects the results of test connections to ports and sites by the examination of the machines. A failed connection
+ * can only guess at its cause, such as a firewall. If a node at one end has a known fault, that fault is the cause.
+ */
 import { page } from '../../../core/command-line';
 import type { Cause } from '../../../core/swarm/cause';
 import type { NodeHealth } from '../nodes';
@@ -11,7 +14,10 @@ interface Attempt extends Partial<Cause> {
   state: string;
 }
 
-/** Leaves out what is unknown for a broken node at one end, and gives what has failed the measured cause. */
+/**
+ * If a node at either end is broken, drops an `unknown` attempt, and blames that node for a `broken` attempt. Otherwise
+ * a `broken` attempt is blamed on gossip, if one end doesn't know the other. All other attempts stay as they are.
+ */
 export function explainedByNodes<One extends Attempt>(attempts: readonly One[], nodes: readonly NodeHealth[]): One[] {
   const byHostname = new Map(nodes.map((node) => [node.hostname ?? node.name, node]));
   return attempts.flatMap((attempt) => {
@@ -24,11 +30,15 @@ export function explainedByNodes<One extends Attempt>(attempts: readonly One[], 
   });
 }
 
+/** Returns a fix that refers to the node's own finding. */
 export function nodeFirst(name: string): string {
   return `see the fix for ${name}`;
 }
 
-/** Nodes learn by gossip where the tasks are, so an overlay network passes nothing between strangers. */
+/**
+ * Returns a cause if one of these nodes doesn't know another by gossip. Nodes learn by gossip where the tasks are, so
+ * an overlay network passes nothing between those two.
+ */
 function lostGossip(ends: readonly NodeHealth[]): Cause | undefined {
   for (const { name, unknownPeers = [] } of ends) {
     const stranger = ends.find((other) => unknownPeers.includes(other.name));

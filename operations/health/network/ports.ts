@@ -21,7 +21,10 @@ import { type Finding } from '../findings';
 import { type NodeHealth } from '../nodes';
 import { type PortReach } from './reachability';
 
-/** From this release, a program of the node also takes IPv6 connections for the routing mesh (moby pull request 53118). */
+/**
+ * From this release of Docker, a program of the node also takes IPv6 connections for the routing mesh (moby pull
+ * request 53118).
+ */
 const MESH_OVER_IPV6: EngineRelease = [29, 8];
 
 /** A published port or a range of them, as `status --json` shows it. */
@@ -50,19 +53,21 @@ export function portStatuses(
     return !isBefore([major, minor], MESH_OVER_IPV6);
   });
   const rules = declared.find((stack) => stack.rules)?.rules;
-  const known = new Map(declared.flatMap(({ ports }) => ports).map((port) => [portName(port), port]));
+  const declaredPorts = new Map(declared.flatMap(({ ports }) => ports).map((port) => [portName(port), port]));
+  // The ports that a service still publishes although its stack no longer declares them.
   const interim = snapshot.services.flatMap(({ Spec }) => interimPorts(Spec));
   const reachedBy = (port: ServicePort): string => {
-    const own = known.get(portName(port));
-    // Its old rule is still in force, but no stack in the state has that rule any more.
-    if (!own && interim.some(({ PublishedPort }) => PublishedPort === port.published))
+    const declaredPort = declaredPorts.get(portName(port));
+    // Such a port's old rule is still in force, but is unknown here: no stack in the state has that rule any more.
+    if (!declaredPort && interim.some(({ PublishedPort }) => PublishedPort === port.published))
       return 'as before, until the proxies are deployed';
     const local = port.protocol === 'tcp' ? localPorts.get(port.published ?? 0) : undefined;
-    if (local !== undefined && sourcesOf({ ...port, loopback: own?.loopback }, rules) === 'anybody')
+    if (local !== undefined && sourcesOf({ ...port, loopback: declaredPort?.loopback }, rules) === 'anybody')
       return `this computer, at 127.0.0.1:${local}`;
-    const sources = describeSources({ ...port, loopback: own?.loopback }, rules);
-    const lacksRule = port.mode === 'host' ? own?.mode !== 'host' : hasMeshOverIPv6 && !own;
-    const isOpenForIPv6 = lacksRule && sourcesOf(port, rules) !== 'anybody';
+    const sources = describeSources({ ...port, loopback: declaredPort?.loopback }, rules);
+    // Only declared ports have a rule for IPv6. A port in host mode needs one, and from Docker 29.8 any port.
+    const lacksIPv6Rule = port.mode === 'host' ? declaredPort?.mode !== 'host' : hasMeshOverIPv6 && !declaredPort;
+    const isOpenForIPv6 = lacksIPv6Rule && sourcesOf(port, rules) !== 'anybody';
     return isOpenForIPv6 ? `${sources}; over IPv6 maybe anybody` : sources;
   };
   return inRanges(running, (port) => `${port.service} ${port.mode} ${reachedBy(port)}`).map(({ first, numbers }) => ({
@@ -116,7 +121,7 @@ function resultOnNodes(tried: readonly PortReach[]): string {
   return counts.map(([result, { length }]) => `${result} on ${length}`).join(', ');
 }
 
-/** A node on which closed ports may be open. */
+/** A node whose firewall rules for published ports may not be in force, so that closed ports may be open. */
 export interface FilterProblem {
   node: string;
   problem: string;
@@ -163,18 +168,18 @@ export function reachabilityFindings(results: readonly PortReach[]): Finding[] {
   const unused = results.filter(({ warning }) => warning !== undefined);
   const causes = [...grouped(failed, ({ cause, fix }) => `${cause} ${fix}`).values()].map((all): Finding => {
     const { state, cause, fix, node: first } = all[0];
-    const place = `on ${[...new Set(all.map(({ node }) => node))].join(', ')}: ${cause}`;
+    const whereAndWhy = `on ${[...new Set(all.map(({ node }) => node))].join(', ')}: ${cause}`;
     if (state === 'unknown')
       return {
         severity: 'warning',
         code: 'port-unknown',
-        cause: `it is unknown whether ${listOf(all)} can be reached ${place}`,
+        cause: `it is unknown whether ${listOf(all)} can be reached ${whereAndWhy}`,
       };
     return {
       severity: 'problem',
       code: 'port-unreachable',
       services: [...new Set(all.map(({ service }) => service))],
-      cause: `${listOf(all)} can’t be reached ${place}`,
+      cause: `${listOf(all)} can’t be reached ${whereAndWhy}`,
       fix: fix?.replace(NODE_IN_FIX, first),
     };
   });

@@ -1,4 +1,10 @@
-/** Chooses the connections that show whether the published ports can be reached. */
+/**
+ * Chooses the test connections that show whether the published ports can be reached; reachability.ts makes them. For
+ * each node there are three kinds, each written as a "target" for reachability.sh:
+ * - `own/8080`: the node connects to its own published port.
+ * - `task/8080/<address>`: the node connects directly to a task behind that port.
+ * - `node/8080/<address>`: another node, its neighbour, connects to the node's port.
+ */
 import { isIPv4 } from 'node:net';
 import type { ApiNode, ApiService } from '../../../core/docker/types';
 import {
@@ -33,7 +39,7 @@ export interface Port extends ServicePort, PortTarget {
 }
 
 export interface PortTask extends RunningTask {
-  /** In the ingress network. */
+  /** The task's address in the ingress network. */
   address?: string;
 }
 
@@ -42,6 +48,7 @@ export interface ReachabilityPlan {
   node: ApiNode;
   /** All ports that the node publishes. */
   ports: Port[];
+  /** The ports to test: at most MAX_PORTS of those that can be tried. */
   tried: Port[];
   /** The node that tests this node from outside, as a node's connection to itself bypasses its filters. */
   neighbour?: ApiNode;
@@ -74,14 +81,15 @@ export function plansOf(
   });
 }
 
+/** Lists the published ports of a service; none for a job, or without declared ports or running tasks. */
 function portsOf(
   service: ApiService,
   snapshot: SwarmSnapshot,
   declared: readonly Exposure[],
   unusedPorts: readonly string[],
 ): Port[] {
-  const own = declared.flatMap(({ ports }) => ports.filter((port) => port.service === service.Spec.Name));
-  if (own.length === 0 || isJob(service.Spec.Mode)) return [];
+  const declaredPorts = declared.flatMap(({ ports }) => ports.filter((port) => port.service === service.Spec.Name));
+  if (declaredPorts.length === 0 || isJob(service.Spec.Mode)) return [];
   const tasks = snapshot.tasks.flatMap((task): PortTask[] => {
     if (task.ServiceID !== service.ID || task.Status.State !== 'running' || task.DesiredState !== 'running') return [];
     const address = meshAddressOf(task);
@@ -97,11 +105,13 @@ function portsOf(
     const [first = 0, last = first] = numbers.split('-').map(Number);
     return [first, Math.min(first + 1, last), last];
   });
-  const onLoopback = new Set(own.filter(({ loopback }) => loopback).map(portName));
+  const onLoopback = new Set(declaredPorts.filter(({ loopback }) => loopback).map(portName));
   return all.map((port): Port => {
     const sources = sourcesOf({ ...port, loopback: onLoopback.has(portName(port)) }, rules);
     const isPublic = sources === 'anybody' || sources.includes('0.0.0.0/0');
-    const openTo = isPublic ? 'anybody' : sources.includes('members') ? 'members' : undefined;
+    let openTo: Port['openTo'];
+    if (isPublic) openTo = 'anybody';
+    else if (sources.includes('members')) openTo = 'members';
     return {
       ...port,
       all,
@@ -113,9 +123,9 @@ function portsOf(
   });
 }
 
-/** Gives each node another part of a long list. */
-function sample<Item>(items: readonly Item[], part: number, size: number): Item[] {
-  const start = items.length > size ? (part * size) % items.length : 0;
+/** Returns at most `size` items. Of a longer list, each node gets another slice, so that together they cover more. */
+function sample<Item>(items: readonly Item[], nodeIndex: number, size: number): Item[] {
+  const start = items.length > size ? (nodeIndex * size) % items.length : 0;
   return [...items.slice(start), ...items.slice(0, start)].slice(0, size);
 }
 

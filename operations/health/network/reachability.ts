@@ -1,6 +1,8 @@
 /**
- * Finds out whether the published ports take connections on each node. One quick call for each node tries them all. Only
- * the ports that fail there are tried again, and their causes are looked up.
+ * Finds out whether the published ports take connections on each node. reachability-plan.ts chooses the connections:
+ * each node connects to its own ports, directly to tasks behind them, and to the ports of one other node, whose
+ * "neighbour" it is. One quick call for each node tries all of these. Only the ports that fail are tried again, and the
+ * node's packet counters and the tasks' sockets then show the cause.
  */
 import { type ApiNode } from '../../../core/docker/types';
 import { firstLineOf } from '../../../core/errors';
@@ -83,11 +85,11 @@ export async function readReachability(
   const probing = { ...access, deadline, listenersOf: sharedListeners(access) };
   const calls = new Map(
     plans.map(({ node, tried, direct }) => {
-      const other = plans.find(({ neighbour }) => neighbour === node);
+      const checkedFromHere = plans.find(({ neighbour }) => neighbour === node);
       const targets = [
         ...tried.map(ownTarget),
         ...direct.map(({ port, task }) => taskTarget(port, task)),
-        ...(other?.tried.flatMap((port) => outsideTarget(other, port) ?? []) ?? []),
+        ...(checkedFromHere?.tried.flatMap((port) => outsideTarget(checkedFromHere, port) ?? []) ?? []),
       ];
       return [node, connect(node, targets, FIRST_SECONDS, access).catch((error: unknown) => new ProbeFailure(error))];
     }),
@@ -106,6 +108,7 @@ export async function readReachability(
       const target = outsideTarget(plan, port);
       return target && fromOutside && fromOutside(target) !== 'ok';
     });
+    // A port that works on the node itself, but not from the neighbour, may be blocked by a filter.
     const blockedFromOutside = unreached.filter((port) => verdicts.get(port)?.state === 'ok');
     for (const port of unreached)
       if (verdicts.get(port)?.needsNeighbour) verdicts.set(port, closedToAll(access.environment));
@@ -133,16 +136,20 @@ function sharedListeners(access: NodeAccess): ProbeAccess['listenersOf'] {
   };
 }
 
-/** Judges the way from a node to the tasks behind its ports. */
+/**
+ * Judges a node's ports by the results of its quick call. A port is settled if the connection was refused and a task
+ * doesn't listen on the port, or if it worked and no direct connection to a task went unanswered. All other ports are
+ * suspects, and are tried again.
+ */
 async function judgeFromNode(plan: ReachabilityPlan, quick: ResultLookup, probing: ProbeAccess): Promise<Verdicts> {
   const decided: Verdicts = [];
   const suspects = new Map<Port, PortTask[]>();
   const classified = plan.tried.map(async (port) => {
     const result = quick(ownTarget(port));
     const tasks = tasksBehind(port, plan.node);
-    const cutOff = plan.direct.flatMap(({ port: other, task }) =>
-      other === port && quick(taskTarget(port, task)) === 'silent' ? task : [],
-    );
+    const cutOff = plan.direct
+      .filter((probe) => probe.port === port && quick(taskTarget(port, probe.task)) === 'silent')
+      .map(({ task }) => task);
     const seen = result === 'refused' ? await Promise.all(tasks.map((task) => probing.listenersOf(task, 0))) : [];
     const [unused] = seen.flatMap((listeners) => (listeners && unusedPort(port, listeners)) ?? []);
     if (unused && port.isOptional) decided.push([port, { state: 'unknown', isUnused: true }]);
@@ -186,8 +193,9 @@ async function tryAgain(node: ApiNode, suspects: Map<Port, PortTask[]>, probing:
 }
 
 /**
- * Retries ports from the neighbour. The packet counters show a drop at once, so a short timeout is enough. A drop has
- * to be seen twice, as the counters may have included a packet of a banned client.
+ * Finds out whether the node's filters drop the neighbour's packets, by connecting again while the node counts them.
+ * The counters show a drop at once, so a short timeout is enough. A dropped port is tested a second time, as the
+ * counters may have included a packet of a banned client. Its second verdict comes later in the result, and wins.
  */
 async function judgeFilter(
   plan: ReachabilityPlan,
@@ -208,7 +216,11 @@ async function judgeFilter(
   return isRepeated ? verdicts : [...verdicts, ...(await judgeFilter(plan, dropped, access, true))];
 }
 
-/** Reads the node's counters for some ports. Returns a function that reads them again. */
+/**
+ * Reads the node's packet counters for some ports (port-counters.sh). `translated` counts the packets that match
+ * Docker's NAT rule, before the node's filters. `entered` counts those that have passed the filters.
+ * @returns a function that reads the counters again, and then tells for each port how far they have risen
+ */
 async function startCounting(
   node: ApiNode,
   ports: readonly Port[],
@@ -249,7 +261,10 @@ async function startCounting(
   };
 }
 
-/** Of several results for a target, the first of these counts. */
+/**
+ * Of several results for a target, the first in this list counts. `held`: the connection has reached the socket with
+ * which dockerd reserves the port, instead of a task. `silent`: it got no answer.
+ */
 const PRECEDENCE: PortResult[] = ['held', 'ok', 'refused', 'silent'];
 
 async function connect(

@@ -1,4 +1,7 @@
-/** Asks the proxies of an environment for their certificates, as a client would, but through SSH: DNS plays no part. */
+/**
+ * Reads the certificate of each site from each proxy, by a TLS handshake as a client would make it. The connection is
+ * forwarded through SSH to the proxy's node, so the result doesn't depend on DNS.
+ */
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
@@ -50,6 +53,7 @@ async function readProxy(
   access: SwarmAccess,
 ): Promise<CertificateHealth[]> {
   const ssh = access.logIn(node);
+  // The proxy's task and log are only read to explain a failure, and at most once for all sites.
   let task: Promise<ApiTask | undefined> | undefined;
   let log: Promise<string> | undefined;
   const findTask = (): Promise<ApiTask | undefined> => (task ??= proxyTask(node, access));
@@ -57,7 +61,7 @@ async function readProxy(
     if (error instanceof TimeLimitError) return { unknown: NO_ANSWER };
     if (isProhibited(error)) return { unknown: 'the node’s sshd forbids forwarding (AllowTcpForwarding)' };
     if (!isConnectFailure(error)) return { unknown: firstLineOf(error) };
-    // A proxy that has just started doesn't listen yet.
+    // A proxy that has just started doesn't listen yet. So if its task runs, the certificate only counts as missing.
     const isRunning = (await findTask().catch(() => undefined))?.Status.State === 'running';
     return isRunning ? { missing: true } : { unknown: `nothing listens on port ${HTTPS_PORT}` };
   };
@@ -65,7 +69,9 @@ async function readProxy(
     const served = await ssh.then((connection) => ask(connection, node, name, access.signal)).catch(explain);
     const health = { name, node: node.name, issuer, ...judgeCertificate(served, Date.now()) };
     if (health.state === 'valid' || health.state === 'unknown' || issuer === 'own') return health;
-    const reason = await (log ??= findTask().then((found) => logOf(found, access))).then(
+    // The proxy orders this certificate itself, so its log may say why the order has failed.
+    log ??= findTask().then((found) => logOf(found, access));
+    const reason = await log.then(
       (text) => lastOrderError(text, name),
       (error: unknown) => `the proxy’s log can’t be read: ${firstLineOf(error)}`,
     );

@@ -1,4 +1,8 @@
-/** Finds out whether each proxy gets an answer from each service behind a site, by way of its gateway. */
+/**
+ * Finds out whether each proxy gets an answer from each service behind a site. A proxy reaches a service through the
+ * gateway on its own node that shares a network with the service. So the test requests are sent from the network of
+ * that gateway's container (routes.sh).
+ */
 import { commandLine } from '../../../core/command-line';
 import type { ApiTask, ServiceSpec } from '../../../core/docker/types';
 import { firstLineOf } from '../../../core/errors';
@@ -47,10 +51,10 @@ export async function readRoutes(
   const tasksOf = (name: string): RunningTask[] => {
     const id = serviceNamed(name, snapshot)?.ID;
     // A task that isn't healthy yet, or that is being stopped, has no entry in swarm's DNS.
-    const own = snapshot.tasks.filter(
+    const serving = snapshot.tasks.filter(
       (task) => task.ServiceID === id && task.Status.State === 'running' && isWanted(task),
     );
-    return runningTasks(own, snapshot.nodes);
+    return runningTasks(serving, snapshot.nodes);
   };
   const all = [...labelsByStack(snapshot.services)].flatMap(([stack, labels]) =>
     activeRoutes(labels).map((route) => ({ ...route, stack })),
@@ -61,9 +65,12 @@ export async function readRoutes(
   const byGateway = grouped(running, ({ service, stack }) => gatewayTo(service, stack, snapshot) ?? '');
   const sockets = new Map<string, Promise<TaskSockets | undefined>>();
 
-  const tryRoutes = async (from: RunningTask, own: readonly LabelledRoute[]): Promise<RouteHealth[]> => {
+  const tryRoutes = async (from: RunningTask, gatewayRoutes: readonly LabelledRoute[]): Promise<RouteHealth[]> => {
     const node = nameOf(from.node);
-    const probed = own.map((route) => ({ route, probes: probesOf(route, tasksOf(route.service), from, snapshot) }));
+    const probed = gatewayRoutes.map((route) => ({
+      route,
+      probes: probesOf(route, tasksOf(route.service), from, snapshot),
+    }));
     const results = await connectFrom(
       from,
       probed.flatMap(({ route, probes }) => probes.map(({ to }) => `${to}/${route.name}${route.path}`)),
@@ -87,10 +94,15 @@ export async function readRoutes(
 
   const proxies = tasksOf(`${HTTPS_STACK}_${PROXY_SERVICE}`).map(({ node }) => nameOf(node));
   const byProxy = proxies.sort(compareNames).map(async (node): Promise<RouteHealth[]> => {
-    const tried = [...byGateway].map(async ([gateway, own]): Promise<RouteHealth[]> => {
+    const tried = [...byGateway].map(async ([gateway, gatewayRoutes]): Promise<RouteHealth[]> => {
       const from = tasksOf(gateway).find((task) => nameOf(task.node) === node);
-      if (from) return tryRoutes(from, own);
-      return own.map((route) => ({ target: targetOf(route), node, state: 'broken', ...missingGateway(gateway) }));
+      if (from) return tryRoutes(from, gatewayRoutes);
+      return gatewayRoutes.map((route) => ({
+        target: targetOf(route),
+        node,
+        state: 'broken',
+        ...missingGateway(gateway),
+      }));
     });
     const idle = stopped.map((route): RouteHealth => ({ target: targetOf(route), node, state: 'stopped' }));
     return [...(await Promise.all(tried)).flat(), ...idle];
@@ -98,7 +110,10 @@ export async function readRoutes(
   return (await Promise.all(byProxy)).flat();
 }
 
-/** Returns the name of the gateway that shares a network with a site's service. @param stack the one with the site's route */
+/**
+ * Returns the name of the gateway that shares a network with a site's service.
+ * @param stack the HTTPS stack that has the site's route, such as `https--shop`
+ */
 function gatewayTo(service: string, stack: string, snapshot: SwarmSnapshot): string | undefined {
   const networksOf = (spec?: ServiceSpec): string[] => spec?.TaskTemplate.Networks?.map(({ Target }) => Target) ?? [];
   const networks = networksOf(serviceNamed(service, snapshot)?.Spec);
@@ -205,7 +220,7 @@ export function routeFindings(routes: readonly RouteHealth[]): Finding[] {
 
 /**
  * Finds sites that lead to no service at all, as after a rollback, or a rename that was interrupted.
- * @param services names of those that are declared or in the swarm, which have findings of their own
+ * @param services names of the services that are declared or in the swarm. These have findings of their own
  */
 export function deadEndFindings(
   environment: string,

@@ -1,4 +1,7 @@
-/** Reports encrypted networks that the nodes' versions of Docker have split. All nodes and tasks look healthy then. */
+/**
+ * Reports a "split": two nodes run versions of Docker that can't exchange traffic over encrypted overlay networks. It
+ * needs a check of its own, as all nodes and tasks look healthy then.
+ */
 import { commandLine } from '../../../core/command-line';
 import type { ApiNode } from '../../../core/docker/types';
 import { OVERLAY_FIX } from '../../../core/swarm/causes/route';
@@ -27,7 +30,7 @@ export async function readSplitFindings(
   return [{ severity: 'problem', code: 'split-encryption', services, cause, fix }];
 }
 
-/** Puts a split first, in place of the findings that would blame a firewall for it. */
+/** Puts the findings of a split first, and drops the findings that blame a firewall for the services it cuts off. */
 export function withSplit(findings: readonly Finding[], splits: readonly Finding[]): Finding[] {
   const cutOff = splits.flatMap(({ services = [] }) => services);
   const isExplained = ({ fix, services = [] }: Finding): boolean =>

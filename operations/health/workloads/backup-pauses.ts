@@ -1,4 +1,8 @@
-/** Finds the services that swarm may restart during a backup. Docker suspends only the health check of a paused container. */
+/**
+ * Finds the services that swarm may restart during a backup. A backup pauses the containers of a volume, and Docker
+ * suspends their health checks, but not those of their clients. For example, shop_db is paused, the health check of
+ * shop_web queries it, and swarm replaces shop_web as unhealthy.
+ */
 import { page } from '../../../core/command-line';
 import { dependentsOf, failureInPause } from '../../../core/swarm/data/restore/dependents';
 import { mounts } from '../../../core/swarm/data/volumes/local';
@@ -19,7 +23,8 @@ export async function readPauseFindings(
   const { seconds, listed, exempt } = pauses;
   const specs = services.map(({ Spec }) => Spec);
   const records = await readRecords(access.onManager, access.signal);
-  // An empty volume is saved without a pause. The record doesn't know what is on a share.
+  // Only volumes with files count, as an empty volume is saved without a pause. A volume on a network share is assumed
+  // to have files, as the record doesn't know.
   const withFiles = [...records.values()]
     .flatMap(({ entries }) => entries)
     .filter(({ kind, hadFiles, isRemote }) => kind === 'volume' && (hadFiles ?? isRemote));
@@ -32,7 +37,7 @@ export async function readPauseFindings(
     const risk = risks.find(({ spec }) => spec === Spec);
     const task = tasks.find(({ ServiceID, Status }) => ServiceID === ID && Status.State === 'running');
     if (!risk || !task) return [];
-    // The container also has the settings of its image.
+    // The container's health check is preferred to the spec's, as it includes the settings of the image.
     const check =
       (await containerOf(task, access))?.Config?.Healthcheck ?? Spec.TaskTemplate.ContainerSpec?.Healthcheck;
     const failure = failureInPause(check, seconds);

@@ -1,4 +1,8 @@
-/** Follows the crashes that a command sees while it waits for its verdict. */
+/**
+ * Follows the crashes of tasks while a command waits for the environment to be healthy (../settle.ts). The command
+ * calls `judge` with each new snapshot of the swarm. For each service it learns whether the service keeps crashing, or
+ * whether the new task after a crash has to be watched for longer.
+ */
 import { type ApiTask } from '../../../core/docker/types';
 import { isAnyJob } from '../../../core/swarm/services/mode';
 import { judgeConvergence } from '../../../core/swarm/services/rollout/convergence';
@@ -11,10 +15,13 @@ export class CrashWatch {
   private readonly history = new TaskHistory();
   /** The tasks of the first snapshot, by id. */
   private first?: ReadonlyMap<string, ApiTask>;
-  /** When each task that has started during the watch was first seen running, by id. The nodes' clocks may differ. */
+  /**
+   * When each task that has started during the watch was first seen running, by id. This is this computer's time, as
+   * the nodes' clocks may differ.
+   */
   private readonly runningSince = new Map<string, number>();
 
-  /** @param isWanted by the name of a service */
+  /** @param isWanted returns true for the name of a service to watch */
   constructor(private readonly isWanted: (service: string) => boolean) {}
 
   /** @param now milliseconds since 1970 @returns the verdict for each service, by its name */
@@ -26,24 +33,22 @@ export class CrashWatch {
       ({ ID, Status }) => Status.State === 'running' && first.get(ID)?.Status.State !== 'running',
     );
     for (const { ID } of started) if (!runningSince.has(ID)) runningSince.set(ID, now);
-    const unwatched = new Set([...first.values()].filter(isCrash).map(({ ID }) => ID));
+    const earlierCrashes = new Set([...first.values()].filter(isCrash).map(({ ID }) => ID));
     const watched = snapshot.services.filter(({ Spec }) => this.isWanted(Spec.Name) && !isAnyJob(Spec));
-    const verdicts = judgeConvergence(watched, tasks, snapshot.nodes).services.map(({ name, places }) => {
-      const counted = [...places].map(([place, own]) => [place, withoutOldCrashes(own, unwatched)] as const);
-      return [
-        name,
-        judgeCrashes(new Map(counted), now, { tasks: snapshot.tasks, runningSince, excused: unwatched }),
-      ] as const;
+    const verdicts = judgeConvergence(watched, tasks, snapshot.nodes).services.map(({ name, places: slots }) => {
+      const counted = [...slots].map(([slot, ofSlot]) => [slot, withoutOldCrashes(ofSlot, earlierCrashes)] as const);
+      const circumstances = { tasks: snapshot.tasks, runningSince, excused: earlierCrashes };
+      return [name, judgeCrashes(new Map(counted), now, circumstances)] as const;
     });
     return new Map(verdicts);
   }
 }
 
 /**
- * Drops the crashes from before the watch, unless such a crash is the latest of all: the new task still gets a trial.
+ * Drops a slot's crashes from before the watch, except the slot's latest crash, so that its new task is still watched.
  * Old and new crashes aren't added up, as the user may have fixed the cause while the next task was already running.
  */
-function withoutOldCrashes(tasks: readonly ApiTask[], unwatched: ReadonlySet<string>): ApiTask[] {
+function withoutOldCrashes(tasks: readonly ApiTask[], earlierCrashes: ReadonlySet<string>): ApiTask[] {
   const last = lastOf(tasks.filter(isCrash));
-  return tasks.filter((task) => task === last || !unwatched.has(task.ID));
+  return tasks.filter((task) => task === last || !earlierCrashes.has(task.ID));
 }

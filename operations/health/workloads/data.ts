@@ -65,24 +65,34 @@ function missingRecord(stack: string, environment: string): Finding {
   };
 }
 
-type Part = Omit<Finding, 'services'>;
+/** A finding to which {@link dataFindings} still adds the name of its service. */
+type ServiceFinding = Omit<Finding, 'services'>;
 
 export function dataFindings(agreements: Agreements, inventory: Inventory): Finding[] {
   const sorted = inventory.services.toSorted((one, other) => compareNames(one.Spec.Name, other.Spec.Name));
   return sorted.flatMap((service) => {
     const restart = commandLine('restart', agreements.environment, service.Spec.Name);
     const lost = lostData(service, inventory, agreements, restart);
-    const parts = [
+    const findings = [
       ...(lost.length > 0 ? lost : dataAtRisk(service, inventory, restart)),
       ...unclearPaths(service, inventory),
       ...riskySettings(service, inventory),
       ...movingTag(service, inventory),
     ];
-    return parts.map((part): Finding => ({ ...part, services: [service.Spec.Name] }));
+    return findings.map((finding): Finding => ({ ...finding, services: [service.Spec.Name] }));
   });
 }
 
-function lostData(service: ApiService, inventory: Inventory, agreements: Agreements, restart: string): Part[] {
+/**
+ * Reports the recorded data that the disks no longer have. That is only a warning if the data is simply missing, and
+ * the service is a job or has 0 replicas.
+ */
+function lostData(
+  service: ApiService,
+  inventory: Inventory,
+  agreements: Agreements,
+  restart: string,
+): ServiceFinding[] {
   const { environment } = agreements;
   const { Spec } = service;
   const losses = oncePerSource(missingData(Spec.Name, inventory));
@@ -90,7 +100,8 @@ function lostData(service: ApiService, inventory: Inventory, agreements: Agreeme
   return losses.map((missing) => {
     const { cause, fix } = describeMissing(missing, inventory, environment);
     const hasTasks = Spec.Mode.Replicated?.Replicas !== 0 && !isAnyJob(Spec);
-    // The refresh finds a service that was scaled to 0, or a node that was drained, by hand.
+    // The command to start empty is `restart` if the service can run. Otherwise it is `up --refresh`, which finds a
+    // service that was scaled to 0, or a node that was drained, by hand.
     const up = commandLine('up', environment, '--refresh');
     const start = homesOf(service, inventory).every(takesTasks) ? restart : `${up} (with its node active)`;
     const agreement = agreements.commandWith('SWARM_ALLOW_EMPTY_VOLUMES', hasTasks ? start : up, sources);
@@ -104,14 +115,19 @@ function lostData(service: ApiService, inventory: Inventory, agreements: Agreeme
   });
 }
 
-function dataAtRisk(service: ApiService, inventory: Inventory, restart: string): Part[] {
+/**
+ * Reports the data that a service has in unnamed volumes. It is a problem if the running task has another unnamed
+ * volume than the one with the data, and a warning otherwise.
+ */
+function dataAtRisk(service: ApiService, inventory: Inventory, restart: string): ServiceFinding[] {
   const mounted = inventory.nodes
     .flatMap((node) => unnamedOf(service, node, inventory))
     .filter(({ container }) => isUp(container));
   return unnamedData(service, inventory).map((entry) => {
     const { service: name, path, source, nodes } = entry;
     const place = `${placeText(entry)} on ${nodes.map((node) => node.name).join(', ')}`;
-    if (source !== '' && mounted.length > 0 && !mounted.some((volume) => volume.source === source)) {
+    const runsWithoutIt = source !== '' && mounted.length > 0 && !mounted.some((volume) => volume.source === source);
+    if (runsWithoutIt) {
       const cause = `has started again without its data at ${path}, which is still in ${place}`;
       return {
         severity: 'problem',
@@ -132,12 +148,16 @@ function dataAtRisk(service: ApiService, inventory: Inventory, restart: string):
   });
 }
 
-/** A volume that has only the files of its image is most likely code. */
-function unclearPaths(service: ApiService, inventory: Inventory): Part[] {
+/**
+ * Reports the unnamed volumes that count neither as data nor as disposable, as with several replicas. It is a warning
+ * if the service has written files there, and advice if the volume is empty and its use is `unclear`. A volume with
+ * only the files of its image isn't reported, as those are most likely code.
+ */
+function unclearPaths(service: ApiService, inventory: Inventory): ServiceFinding[] {
   const { Spec } = service;
   const { record, disks } = inventory;
   const workload = workloadOf(Spec, inventory);
-  return unnamedPaths(workload).flatMap((path): Part[] => {
+  return unnamedPaths(workload).flatMap((path): ServiceFinding[] => {
     const use = useOf(workload, path, record.policies);
     if (use === 'data' || use === 'disposable') return [];
     const fix = `under stacks.${record.stack}.mounts, keep the files with ${mountLine(Spec, path, 'data')}, or give them up with ${mountLine(Spec, path, 'source')}`;
@@ -160,7 +180,7 @@ function unclearPaths(service: ApiService, inventory: Inventory): Part[] {
   });
 }
 
-function riskySettings({ Spec }: ApiService, inventory: Inventory): Part[] {
+function riskySettings({ Spec }: ApiService, inventory: Inventory): ServiceFinding[] {
   const workload = workloadOf(Spec, inventory);
   const risks = [
     describeSecondWriter(workload, inventory.record.policies),
@@ -172,7 +192,8 @@ function riskySettings({ Spec }: ApiService, inventory: Inventory): Part[] {
     .map(({ cause, fix }) => ({ severity: 'warning', code: 'data-at-risk', cause, fix }));
 }
 
-function movingTag({ Spec }: ApiService, inventory: Inventory): Part[] {
+/** Reports a service with data whose image has only a tag, which swarm pulls again at each start of a task. */
+function movingTag({ Spec }: ApiService, inventory: Inventory): ServiceFinding[] {
   const image = imageToHold(workloadOf(Spec, inventory));
   if (image === undefined) return [];
   const cause = 'has data, but its image has no digest, so a crash or reboot may upgrade it';

@@ -1,4 +1,7 @@
-/** Finds built images that nodes have lost, as by `docker system prune`. No node can pull them again. */
+/**
+ * Finds the images that were built on the nodes and that a node has lost, as by `docker system prune`. No registry has
+ * them, so the node can't pull them again.
+ */
 import { commandLine } from '../../../core/command-line';
 import { isNotFound } from '../../../core/docker/engine-api';
 import { type ApiNode, type ServiceSpec } from '../../../core/docker/types';
@@ -22,14 +25,17 @@ export interface MissingImage {
   isNowhere: boolean;
 }
 
-/** A node that doesn't answer isn't listed: it has a finding of its own. @param isWanted by the name of a service */
+/**
+ * A node that doesn't answer isn't listed, as it has a finding of its own.
+ * @param isWanted returns true for the name of a service to check
+ */
 export async function readMissingImages(
   snapshot: SwarmSnapshot,
   { machineOf, signal }: NodeAccess,
   isWanted: (service: string) => boolean,
 ): Promise<MissingImage[]> {
   const answers = new Map<string, Promise<boolean>>();
-  const ask = async (node: ApiNode, image: string): Promise<boolean> => {
+  const isMissingOn = async (node: ApiNode, image: string): Promise<boolean> => {
     try {
       await (await machineOf(node))?.api.image(image, { signal });
       return false;
@@ -39,7 +45,7 @@ export async function readMissingImages(
   };
   const lacks = (node: ApiNode, image: string): Promise<boolean> => {
     const key = `${node.ID} ${image}`;
-    const answer = answers.get(key) ?? ask(node, image);
+    const answer = answers.get(key) ?? isMissingOn(node, image);
     answers.set(key, answer);
     return answer;
   };
@@ -48,7 +54,7 @@ export async function readMissingImages(
     .filter((spec) => isWanted(spec.Name) && needsBuiltImage(spec));
   const results = specs.map(async (spec): Promise<MissingImage[]> => {
     const image = imageOf(spec);
-    // Tasks are kept off a node that has missed the image while it was down.
+    // Skips a node that has missed the image while it was down: a label keeps the service's tasks off that node.
     const candidates = fittingNodes(spec, snapshot.nodes).filter(
       (node) => takesTasks(node) && !lacksImageOf(node, spec),
     );
@@ -60,7 +66,7 @@ export async function readMissingImages(
   return (await Promise.all(results)).flat();
 }
 
-/** A job without a schedule only runs in a deployment. */
+/** False for a service with 0 replicas, and for a job without a schedule, which only runs in a deployment. */
 function needsBuiltImage(spec: ServiceSpec): boolean {
   return isBuiltOnNodes(imageOf(spec)) && !isJob(spec.Mode) && spec.Mode.Replicated?.Replicas !== 0;
 }

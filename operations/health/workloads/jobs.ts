@@ -1,4 +1,7 @@
-/** Judges the reports of scheduled jobs, for `status`. */
+/**
+ * Judges scheduled jobs, for `status`. A timer on the managers starts each run, and reports its time and result in
+ * labels of the job's service. This file judges those labels.
+ */
 import { commandLine } from '../../../core/command-line';
 import type { ApiService, ApiTask } from '../../../core/docker/types';
 import { jobStateOf, tasksOfLastRun } from '../../../core/swarm/schedules/marks';
@@ -31,7 +34,8 @@ export interface JobHealth {
 const LATE_SECONDS = 600;
 
 /**
- * @param due the next time, which a job's report lacks in the first minute of its schedule; undefined if it is unknown
+ * @param due the time of the next run; undefined if it is unknown. The caller passes it, as a job's labels lack it in
+ * the first minute of its schedule
  * @param now seconds since 1970, like `due`
  */
 export function jobHealthOf(
@@ -102,7 +106,7 @@ export function jobFindings(environment: string, jobs: readonly JobHealth[]): Fi
     .map((job) => ({
       severity: 'problem',
       code: 'job-problem',
-      // A run that has failed is no reason for a deployment to fail.
+      // A problem that names its service can fail a deployment. A suspended job should do so, but a failed run not.
       ...(job.state === 'suspended' && { services: [job.name] }),
       subject: job.name,
       cause: job.state,

@@ -16,7 +16,11 @@ export interface PendingChange {
   lacks: string;
 }
 
-/** @param stored the pending changes in the state. Only the swarm knows the images that a node has missed in a rollback. */
+/**
+ * Joins the pending changes in the state with the missed images that the nodes' labels show. Only those labels know the
+ * images that a node has missed in a rollback.
+ * @param stored the pending changes in the state
+ */
 export function pendingChanges(
   { nodes, services }: Pick<SwarmSnapshot, 'nodes' | 'services'>,
   machines: readonly Pick<NodeEndpoint, 'name' | 'address'>[],
@@ -24,7 +28,7 @@ export function pendingChanges(
 ): PendingChange[] {
   const images = nodes.flatMap((node) => {
     const name = machines.find(({ address }) => canonicalAddress(address) === addressOf(node))?.name ?? nameOf(node);
-    // No run brings an image to a node outside the environment.
+    // Skips a node outside the environment, as no run brings an image to it.
     if (!machines.some((machine) => machine.name === name)) return [];
     const missed = services.filter(({ Spec }) => lacksImageOf(node, Spec));
     return missed.map(({ Spec }) => ({ node: name, lacks: describeImage(imageOf(Spec)) }));
@@ -38,10 +42,10 @@ export function describeImage(image: string): string {
 }
 
 export function pendingFindings(environment: string, changes: readonly PendingChange[]): Finding[] {
-  return [...grouped(changes, ({ node }) => node)].map(([node, own]) => ({
+  return [...grouped(changes, ({ node }) => node)].map(([node, ofNode]) => ({
     severity: 'problem',
     code: 'change-pending',
-    cause: `${node} was down, and lacks ${own.map(({ lacks }) => lacks).join(', ')}`,
+    cause: `${node} was down, and lacks ${ofNode.map(({ lacks }) => lacks).join(', ')}`,
     fix: `once the node is back: ${commandLine('up', environment)}`,
   }));
 }

@@ -4,7 +4,7 @@ import { isCrash } from '../../../core/swarm/services/rollout/crashes';
 import { type TasksBySlot } from '../../../core/swarm/services/rollout/failure-signs';
 import { changedAt, reasonOf } from '../../../core/swarm/services/tasks';
 
-/** A nightly `status` sees every restart. */
+/** A crash counts for 24 hours, so that a `status` each night sees every restart. */
 const RECENT_MS = 24 * 3600_000;
 
 export interface Restarts {
@@ -24,8 +24,8 @@ export function isRecent(task: ApiTask, now: number): boolean {
 }
 
 /** @param now milliseconds since 1970 @returns undefined if there are none */
-export function recentRestarts(places: TasksBySlot, now: number): Restarts | undefined {
-  const crashes = [...places.values()]
+export function recentRestarts(tasksBySlot: TasksBySlot, now: number): Restarts | undefined {
+  const crashes = [...tasksBySlot.values()]
     .flat()
     .filter((task) => isCrash(task) && isRecent(task, now))
     .sort((one, other) => changedAt(other) - changedAt(one));

@@ -14,7 +14,11 @@ import { type ServiceHealth } from './services';
 
 type Environment = Pick<DeclaredEnvironment, 'name' | 'isOff'>;
 
-/** @param now milliseconds since 1970 */
+/**
+ * A stack with several services, all of them missing, gets a single finding. Any other service gets one finding for all
+ * its problems. Only a service without problems gets remarks, as on its restarts.
+ * @param now milliseconds since 1970
+ */
 export function serviceFindings(
   environment: Environment,
   services: readonly ServiceHealth[],
@@ -22,11 +26,13 @@ export function serviceFindings(
   nodes: readonly NodeHealth[] = [],
 ): Finding[] {
   const stacks = [...grouped(services, ({ stack = '' }) => stack)];
-  const missing = stacks.filter(([, own]) => own.length > 1 && own.every(({ state }) => state === 'missing'));
-  const others = services.filter(({ stack }) => !missing.some(([name]) => name === stack));
+  const missingStacks = stacks.filter(
+    ([, ofStack]) => ofStack.length > 1 && ofStack.every(({ state }) => state === 'missing'),
+  );
+  const otherServices = services.filter(({ stack }) => !missingStacks.some(([name]) => name === stack));
   return [
-    ...missing.map(([stack, own]) => missingStack(environment.name, stack, own)),
-    ...others.flatMap((service) =>
+    ...missingStacks.map(([stack, ofStack]) => missingStack(environment.name, stack, ofStack)),
+    ...otherServices.flatMap((service) =>
       service.problems.length > 0 ? problemOf(environment, service, nodes) : remarksOn(environment.name, service, now),
     ),
   ];
@@ -47,7 +53,7 @@ function problemOf(environment: Environment, service: ServiceHealth, nodes: read
   const { name, state, problems, changed } = service;
   const [cause = '', ...details] =
     state === 'stopped' && environment.isOff ? ['was stopped by the command `off`'] : problems;
-  // What a task's end suggests is no cause where the node is broken.
+  // If the last task has failed on a broken node, the fix refers to that node, in place of the task's own diagnosis.
   const broken = nodes.find(({ id, isBroken }) => isBroken && id !== undefined && id === service.failedOn);
   const judged = broken ? { ...service, diagnosis: { fix: nodeFirst(broken.name), log: [] } } : service;
   return {
@@ -69,7 +75,7 @@ function codeOf({ state, running }: ServiceHealth): FindingCode {
   return 'service-failing';
 }
 
-/** If all its tasks run again, the cause of the pause is gone. */
+/** True if the paused update is the service's only problem. All its tasks run then, so the pause's cause is gone. */
 function isOnlyPaused({ problems, isUpdatePaused }: ServiceHealth): boolean {
   return isUpdatePaused === true && problems.length === 1;
 }
@@ -92,7 +98,7 @@ function fixOf(
   if (drained !== undefined) return `after the maintenance: ${activateCommand(environment, drained)}`;
   if (state === 'drained') return 'bring back or add such a node, or change the service’s constraints';
   if (missingVolume) {
-    // While a machine answers, nothing offers to give its data up.
+    // If the volume's machine still answers, the fix is to repair that node, and never to give the data up.
     const holder = nodes.find(({ id = '', isMachineThere }) => isMachineThere && service.volumeNodeIds?.includes(id));
     if (holder) return `${nodeFirst(holder.name)}; its machine answers`;
     const fix = lostVolumeFix(environment, missingVolume);

@@ -78,6 +78,7 @@ export interface ServiceHealth {
   volumeNodeIds?: string[];
 }
 
+/** A task that has existed for this long before it ended without an error counts as a server: see `wasStopped`. */
 const SERVED_MS = 30_000;
 
 const STOPPED_FIX = 'wait for its new task; the last one has ended without an error, as at a restart of Docker';
@@ -97,22 +98,23 @@ export function judgeServices(declared: readonly DeclaredService[], surroundings
   const byName = new Map(declared.map((service) => [service.name, service]));
   const stateful = new Map(statefulServices(snapshot).map((one) => [one.service, one]));
   const tasks = Map.groupBy(snapshot.tasks, ({ ServiceID }) => ServiceID);
-  const found = snapshot.services.flatMap((service) => {
-    const own = byName.get(service.Spec.Name);
-    if (isScheduled(service.Spec)) return changedSchedule(service, own);
-    const counted = tasks.get(service.ID)?.filter(({ ID }) => !own?.excusedTasks?.includes(ID)) ?? [];
+  const existing = snapshot.services.flatMap((service) => {
+    const declaration = byName.get(service.Spec.Name);
+    if (isScheduled(service.Spec)) return changedSchedule(service, declaration);
+    const counted = tasks.get(service.ID)?.filter(({ ID }) => !declaration?.excusedTasks?.includes(ID)) ?? [];
     const health = judgeTasks(service, counted, stateful.get(service), surroundings);
-    return own ? comparedWith(own, service, health) : health;
+    return declaration ? comparedWith(declaration, service, health) : health;
   });
   const present = new Set(snapshot.services.map(({ Spec }) => Spec.Name));
   const missing = declared.filter(({ name }) => !present.has(name)).map(missingService);
-  return [...found, ...missing].sort((one, other) => (one.name < other.name ? -1 : 1));
+  return [...existing, ...missing].sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
 function missingService({ name, stack, replicas = 0 }: DeclaredService): ServiceHealth {
   return { name, stack, running: 0, desired: replicas, state: 'missing', nodes: [], problems: ['is not in the swarm'] };
 }
 
+/** Returns a row for a scheduled job only if it was stopped or changed by hand. jobs.ts judges its runs. */
 function changedSchedule(service: ApiService, declared: DeclaredService | undefined): ServiceHealth[] {
   if (!declared) return [];
   const health = comparedWith(declared, service, {
@@ -131,6 +133,14 @@ function comparedWith(declared: DeclaredService, service: ApiService, health: Se
   return { ...health, stack: declared.stack, ...changes, problems: [...changes.problems, ...health.problems] };
 }
 
+/**
+ * Judges a service by its tasks. The first case that applies decides:
+ * 1. It is stopped for a move or restore, or is a job that a failed deployment has stopped.
+ * 2. It has done its work, as a completed job has.
+ * 3. It is a global service, and no node can run it.
+ * 4. It has all its tasks. Then only a crash loop or a paused update is a problem.
+ * 5. It lacks tasks, or its update doesn't get on. The cause may be its volume, a drained node, or a node that is down.
+ */
 function judgeTasks(
   service: ApiService,
   tasks: readonly ApiTask[],
@@ -140,8 +150,8 @@ function judgeTasks(
   const { Spec, UpdateStatus } = service;
   const paused = UpdateStatus?.State.endsWith('paused') ? [`${PAUSED}: ${UpdateStatus.Message ?? ''}`.trim()] : [];
   const judged = convergenceOf(service, paused.length > 0 ? asIfRestarted(service, tasks) : tasks, snapshot);
-  const { name, running, desired, line, errors, suspect, places, states } = judged;
-  const restarts = recentRestarts(places, now);
+  const { name, running, desired, line, errors, suspect, places: slots, states } = judged;
+  const restarts = recentRestarts(slots, now);
   const base = { name, running, desired, nodes: nodeNames(judged, nodes), ...(restarts && { restarts }) };
   if (replicasBeforeStop(Spec) !== undefined) return { ...base, problems: [stoppedForVolumes(service)] };
   if (isStoppedJob(Spec)) return { ...base, ...stoppedJobProblem(tasks) };
@@ -165,16 +175,16 @@ function judgeTasks(
   const isStillFailing = paused.length > 0 && Object.keys(states).length > 0;
   const isUpdateUnplaced = updateOf(service).inProgress && states.pending !== undefined;
   if (running >= desired && !isStillFailing && !isUpdateUnplaced) {
-    const loops = recentCrashLoops(places, now);
+    const loops = recentCrashLoops(slots, now);
     if (loops.length === 0) return withProblems([]);
-    return failing([...loops, ...errors.filter((error) => !crashLoops(service, places).includes(error))]);
+    return failing([...loops, ...errors.filter((error) => !crashLoops(service, slots).includes(error))]);
   }
   const health = { ...failing([line.replace(`${name} `, ''), ...errors]), ...volumeProblem(judged, stateful) };
   const drained = inMaintenance(health, service, snapshot, nodes);
   return drained ?? (needsDownNode(Spec, snapshot.nodes) ? { ...health, waitsFor: 'node' } : health);
 }
 
-/** The swarm doesn't record which command has stopped the service. */
+/** Names both a move and a restore, as the swarm doesn't record which of the two has stopped the service. */
 function stoppedForVolumes({ Spec }: ApiService): string {
   const volumes = volumeMounts(Spec).map(({ volume }) => volume);
   return (
@@ -189,7 +199,10 @@ function noNodeText({ Spec }: ApiService): string {
   return `no node can run it: there is no ready and active node${matching}`;
 }
 
-/** The running tasks that a restart hasn't reached serve the current version too, and so count as running. */
+/**
+ * For a paused update: gives the current spec to the running tasks of the same version, so that they count as running.
+ * After a paused `restart`, the tasks that it hasn't replaced yet have an older spec, but serve the same version.
+ */
 function asIfRestarted({ Spec }: ApiService, tasks: readonly ApiTask[]): ApiTask[] {
   const servesSameVersion = (task: ApiTask): boolean =>
     task.Status.State === 'running' && isSameVersion({ ...Spec, TaskTemplate: task.Spec }, Spec);
@@ -269,7 +282,10 @@ export function failingService(health: ServiceHealth, snapshot: SwarmSnapshot): 
   return wasStopped(judged.suspect) && !judged.ended ? { ...judged, fix: STOPPED_FIX } : judged;
 }
 
-/** A server ends with status 0 when Docker restarts. What is meant to run once ends again and again, and soon. */
+/**
+ * True if a task has ended with status 0 after more than SERVED_MS, as a server does when Docker restarts. A program
+ * that is meant to run once also ends with status 0, but much sooner.
+ */
 function wasStopped(task: ApiTask): boolean {
   return isComplete(task) && changedAt(task) - Date.parse(task.CreatedAt) > SERVED_MS;
 }
