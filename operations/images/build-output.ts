@@ -1,11 +1,17 @@
-/** Reads the output of `docker build`, with BuildKit and without. */
+/**
+ * Parses the output of `docker build`: the step that is running, and after a failure its cause. The output is that of
+ * BuildKit (`#7 [2/5] RUN make`), or of the legacy builder (`Step 2/5 : RUN make`).
+ */
 import { stripVTControlCharacters } from 'node:util';
 import { type Instruction, parseInstructions } from '../../core/docker/build/dockerfile';
 import { explainPullFailure, registryOf } from '../../core/registries';
 
 export const DISK_FULL = /no space left on device/i;
 
-/** The kernel sends SIGKILL. Go, gcc, npm and cargo report that for a child, and then end with a status of their own. */
+/**
+ * Signs that a step has run out of memory, so that the kernel has sent SIGKILL. If that hits a child of Go, gcc, npm or
+ * cargo, they print so, and end with a status of their own instead of 137.
+ */
 const OUT_OF_MEMORY =
   /^exit code 137$|signal: killed|\bSIGKILL\b|\bKilled( signal|$)|out of memory|[Cc]annot allocate memory/;
 
@@ -39,16 +45,20 @@ export function explainBuildFailure(
   const output = stripVTControlCharacters(printed).trim().split('\n').map(asOnTerminal).join('\n');
   const { title, logged, error } = failedStepOf(output);
   const instruction = failedInstruction(output, title, text);
-  const place = instruction ? `${file}:${instruction.first + 1}: ` : '';
+  const location = instruction ? `${file}:${instruction.first + 1}: ` : '';
   const cause = shortened(error) || 'docker build printed nothing';
   const [, base] = PULLING.exec(title) ?? [];
   if (base !== undefined && !DISK_FULL.test(error)) {
     const { fix } = explainPullFailure(base, error, hosts.includes(registryOf(base)));
-    return { cause: `${place}cannot pull ${base}: ${cause}`, details: [], fix: fix.replace('the compose file', file) };
+    return {
+      cause: `${location}cannot pull ${base}: ${cause}`,
+      details: [],
+      fix: fix.replace('the compose file', file),
+    };
   }
   const lines = [squeezed(instruction?.text ?? title), ...logged.slice(-SHOWN_LINES).map((line) => `| ${line}`)];
   const details = lines.filter((line) => line !== '').map(shortened);
-  return { cause: place + cause, details, fix: fixFor(error, details, failed) };
+  return { cause: location + cause, details, fix: fixFor(error, details, failed) };
 }
 
 function fixFor(error: string, details: readonly string[], { machine, file }: FailedBuild): string {
@@ -74,23 +84,25 @@ interface FailedStep {
 
 function failedStepOf(output: string): FailedStep {
   const lines = output.split('\n').filter((line) => !/^\s*$|^ ---> |^Removing intermediate /.test(line));
-  const verdict = lines.findLast((line) => /^(ERROR: )?failed to (build|solve)/.test(line)) ?? lines.at(-1) ?? '';
-  const error = withoutRepetitions(verdict);
-  // BuildKit names the step below a rule. Its lines begin with the step's number, and are mixed with those of other stages.
+  const errorLine = lines.findLast((line) => /^(ERROR: )?failed to (build|solve)/.test(line)) ?? lines.at(-1) ?? '';
+  const error = withoutRepetitions(errorLine);
+  // BuildKit names the failed step below a line of dashes. The step's output lines begin with its number, such as `#7`,
+  // and are mixed with the lines of other stages.
   const [, title] = /^------\n > (.*):$/m.exec(output) ?? [];
   if (title !== undefined) {
     const number = lines.find((line) => line.replace(/^#\d+ /, '') === title)?.split(' ')[0];
-    const own = lines.filter((line) => line.startsWith(`${number ?? ''} `));
-    return { title, logged: own.flatMap((line) => /^#\d+ \d+\.\d+ (.*\S)/.exec(line)?.[1] ?? []), error };
+    const linesOfStep = lines.filter((line) => line.startsWith(`${number ?? ''} `));
+    return { title, logged: linesOfStep.flatMap((line) => /^#\d+ \d+\.\d+ (.*\S)/.exec(line)?.[1] ?? []), error };
   }
+  // Otherwise the legacy builder's last step has failed. Its output is shown only if the error can't stand alone.
   const start = lines.findLastIndex((line) => /^Step \d/.test(line));
-  const isExplained = PARSE_ERROR.test(verdict) || verdict !== lines.at(-1) || verdict.startsWith('ERROR: ');
+  const isExplained = PARSE_ERROR.test(errorLine) || errorLine !== lines.at(-1) || errorLine.startsWith('ERROR: ');
   return { title: lines[start] ?? '', logged: isExplained ? [] : lines.slice(start + 1, -1), error };
 }
 
 const PARSE_ERROR = /^.*parse error (?:on )?line (\d+): /m;
 
-/** Leaves out the command, which the instruction shows, and the builder's own layers of errors. */
+/** Leaves out the command, which the instruction shows, and the builder's prefixes, as `failed to solve:`. */
 function withoutRepetitions(error: string): string {
   const [, code] = /(?:exit code|returned a non-zero code): (\d+)$/.exec(error) ?? [];
   if (code !== undefined) return `exit code ${code}`;
@@ -114,7 +126,10 @@ function failedInstruction(output: string, title: string, dockerfile: string): I
   return alike.length === 1 ? alike[0] : undefined;
 }
 
-/** A progress bar overwrites its line after a carriage return. BuildKit's number and time stay in front. */
+/**
+ * Returns a line as a terminal would show it: only the text after the last carriage return, as a progress bar
+ * overwrites its line. BuildKit's number and time stay in front.
+ */
 function asOnTerminal(line: string): string {
   const [prefix = ''] = /^#\d+ \d+\.\d+ /.exec(line) ?? [];
   return (

@@ -61,8 +61,11 @@ export async function provideBuildKit(
 }
 
 /**
- * Builds an image.
- * @param provide calls {@link provideBuildKit}. It is only called if BuildKit is missing, as asking first would take a second
+ * Sends the build context to a machine, and builds the image there.
+ *
+ * The first try assumes BuildKit, as asking for it would take a second. If BuildKit is missing, it is installed; if
+ * that fails, the legacy builder builds.
+ * @param provide calls {@link provideBuildKit}
  * @throws StepError with the end of the builder's output
  */
 export async function buildImage(
@@ -105,17 +108,17 @@ export async function buildImage(
     return ssh.exec(call.command, { stdin: call.stdin, step, signal, timeoutSeconds: seconds, onStdout });
   };
   let result = await run('1');
-  let withoutBuildKit: string | undefined;
+  let whyNoBuildKit: string | undefined;
   if (result.code !== 0 && result.stdout.includes(NO_BUILDKIT)) {
-    withoutBuildKit = await provide();
-    if (withoutBuildKit !== undefined) assertNeedsNoBuildKit(machine, build, withoutBuildKit);
-    result = await run(withoutBuildKit === undefined ? '1' : '0');
+    whyNoBuildKit = await provide();
+    if (whyNoBuildKit !== undefined) assertNeedsNoBuildKit(machine, build, whyNoBuildKit);
+    result = await run(whyNoBuildKit === undefined ? '1' : '0');
   }
   if (result.code !== 0) {
     const failed = { machine, file, text, hosts: Object.keys(build.registries ?? {}) };
     throw new StepError({ subject: machine, step, ...explainBuildFailure(result.stdout + result.stderr, failed) });
   }
-  const builder = withoutBuildKit === undefined ? machine : `${machine} without BuildKit`;
+  const builder = whyNoBuildKit === undefined ? machine : `${machine} without BuildKit`;
   operation.info(`built on ${builder}; sent ${sizeText(bytes)} of ${context}`);
 }
 
@@ -127,14 +130,18 @@ export function buildStep({ context, image }: Pick<Build, 'context' | 'image'>):
 /** Source: docker/cli, cmd/docker/builder.go. */
 const NO_BUILDKIT = 'BuildKit is enabled but the buildx component is missing';
 
-/** Decides whether the engine pulls the base images, or the builder. */
+/**
+ * Decides how the base images are pulled. Normally `docker build` pulls them itself. In two cases the script pulls them
+ * through the engine beforehand (variable BASES):
+ * - With Docker 19 and 20, whose BuildKit can't pull from a registry without TLS.
+ * - If the newest bases are wanted, and some bases are images that this project builds, which --pull would try to pull.
+ */
 function pullsOf(
   { args, target = '', bases = {}, pull, rebuild }: Build,
   dockerfile: string,
   version: string,
 ): { variables: Record<'BASES' | 'PULL', string>; options: string[] } {
   const wantsNewest = pull === true || rebuild !== undefined;
-  // The BuildKit of Docker 20.10 can't pull from a registry without TLS. And with --pull, it would pull built bases too.
   const byEngine = /^(19|20)\./.test(version) || (wantsNewest && Object.keys(bases).length > 0);
   const pulled = byEngine ? basesOf(dockerfile, args, target).filter((base) => !Object.hasOwn(bases, base)) : [];
   return {
@@ -143,7 +150,10 @@ function pullsOf(
   };
 }
 
-/** An image that only builds on other built images inherits their label. */
+/**
+ * Returns the option for a label that lists the base images from registries. An image whose bases are all built by this
+ * project gets no such option, so that it inherits their label.
+ */
 function basesLabel({ args, target = '', bases = {} }: Build, dockerfile: string): string[] {
   const all = basesOf(dockerfile, args, target);
   const pulled = all.filter((base) => !Object.hasOwn(bases, base));
@@ -183,14 +193,14 @@ export function assertUnchanged(build: ImageSource & Pick<Build, 'image'>): void
   const { image, context, dockerfile = DOCKERFILE } = build;
   if (!isBuiltOnNodes(image) || image.endsWith(`:${tagOfSource(build)}`)) return;
   const [newest] = contextPaths(context, dockerfile)
-    .map((place) => ({ place, status: lstatSync(join(context, place), { throwIfNoEntry: false }) }))
+    .map((path) => ({ path, status: lstatSync(join(context, path), { throwIfNoEntry: false }) }))
     .filter(({ status }) => !status?.isDirectory())
-    .map(({ place, status }) => ({ place, time: status?.ctimeMs ?? Date.now() }))
+    .map(({ path, status }) => ({ path, time: status?.ctimeMs ?? Date.now() }))
     .sort((one, other) => other.time - one.time);
   throw new StepError({
     subject: image,
     step: `packing ${context}`,
-    cause: `its files have changed during this run${newest ? `; the newest is ${newest.place}` : ''}`,
+    cause: `its files have changed during this run${newest ? `; the newest is ${newest.path}` : ''}`,
     fix: 'run it again; list files that keep changing in .dockerignore',
   });
 }
@@ -202,8 +212,8 @@ async function clientConfiguration(
   signal: AbortSignal,
 ): Promise<string> {
   if (Object.keys(registries).length === 0) return '';
-  const own = await ssh.run("reading the user's logins to registries", READ_CLIENT_CONFIGURATION, { signal });
-  return withLogins(own, registries);
+  const ofUser = await ssh.run("reading the user's logins to registries", READ_CLIENT_CONFIGURATION, { signal });
+  return withLogins(ofUser, registries);
 }
 
 /** Shrinks the build cache to its limit. A failure is a warning. */

@@ -1,4 +1,7 @@
-/** Keeps a copy of a build context on its builder, so that only changed files travel. */
+/**
+ * Sends a build context to the machine that builds it. The machine keeps its copy between builds, with a list of the
+ * files' digests, so only changed files are sent.
+ */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -20,14 +23,14 @@ import { pipe } from './streams';
 const LIST_BYTES = 256 * 2 ** 20;
 
 /**
- * Number of outdated digests that the builder may keep, so that a small context with large files is seldom hashed
- * again.
+ * The builder's list of digests is discarded once it has this many more than twice the number of entries. The margin
+ * keeps a small context with large files from being hashed again often.
  */
 const SPARE_DIGESTS = 1000;
 
 /**
- * With `-m`, a file gets the time of its arrival: BuildKit takes a file for unchanged if its size and time are, and an
- * archive has times in whole seconds.
+ * With `-m`, a file gets the time of its arrival. BuildKit takes a file for unchanged if its size and time are the
+ * same, and the times in an archive have only whole seconds.
  */
 const UNPACK = 'tar -xzmpf - --no-same-owner';
 
@@ -53,7 +56,7 @@ export async function sendContext(
     await ssh.run(step, command, { ...options, stdin, outputLimit: LIST_BYTES }),
   );
   const { remove, send } = contextChanges(readWanted(context, dockerfile), entries);
-  // The builder's list keeps the digests of removed files, such as assets with a hash in their name.
+  // The list of digests keeps growing, as it keeps those of removed files, such as assets with a hash in their name.
   if (digestCount > 2 * entries.size + SPARE_DIGESTS) remove.push(`../${NAME}.digests`);
   const inFolder = `cd ${quote(folder)} &&`;
   if (remove.length > 0) await ssh.run(step, `${inFolder} xargs -0 rm -rf`, { ...options, stdin: listOf(remove) });
@@ -99,7 +102,11 @@ const KINDS = new Map<string, Entry['kind']>([
   ['d', 'folder'],
 ]);
 
-/** Parses the output of list-context.sh. A file without a digest gets an empty one, and so is sent again. */
+/**
+ * Parses the output of list-context.sh, whose records end with NUL: the copy's folder; `<sha256>  ./<path>` for the
+ * files; then two records for each entry, `<type> <mode> <path>` and the target of a link. A file without a digest gets
+ * an empty one, and so is sent again.
+ */
 export function parseCopy(output: string): { folder: string; entries: Entries; digestCount: number } {
   const [folder = '', ...records] = output.split('\0');
   const digests = new Map<string, string>();
@@ -108,19 +115,19 @@ export function parseCopy(output: string): { folder: string; entries: Entries; d
     const record = records[index] ?? '';
     const [, digest, file] = /^([0-9a-f]{64}) [ *]\.\/(.+)$/s.exec(record) ?? [];
     if (digest !== undefined && file !== undefined) digests.set(file, digest);
-    const [, type = '', mode = '', place] = /^(\w) ([0-7]+) (.+)$/s.exec(record) ?? [];
-    if (place === undefined) continue;
+    const [, type = '', mode = '', path] = /^(\w) ([0-7]+) (.+)$/s.exec(record) ?? [];
+    if (path === undefined) continue;
     const kind = KINDS.get(type) ?? 'other';
     const target = records[++index] ?? '';
-    const content = kind === 'file' ? (digests.get(place) ?? '') : target;
-    entries.set(place, { kind, mode: kind === 'link' ? 0 : parseInt(mode, 8), content });
+    const content = kind === 'file' ? (digests.get(path) ?? '') : target;
+    entries.set(path, { kind, mode: kind === 'link' ? 0 : parseInt(mode, 8), content });
   }
   return { folder, entries, digestCount: digests.size };
 }
 
 /** Returns paths of a folder as a compressed tar archive. Of a folder among them, only the folder itself is packed. */
-export async function* pack(folder: string, places: readonly string[]): AsyncGenerator<Buffer> {
-  const { args, env, input } = tarCall(places, '--gzip', '--no-recursion');
+export async function* pack(folder: string, paths: readonly string[]): AsyncGenerator<Buffer> {
+  const { args, env, input } = tarCall(paths, '--gzip', '--no-recursion');
   const tar = spawn('tar', args, { cwd: folder, env });
   const ending = Promise.all([once(tar, 'close'), text(tar.stderr)]);
   ending.catch(() => undefined);

@@ -1,4 +1,7 @@
-/** Writes the node labels that say which images a node lacks (core/swarm/missing-images.ts). */
+/**
+ * Writes the node labels that say which built images a node lacks. The services of such an image have a constraint
+ * against that label, so their tasks avoid the node (core/swarm/missing-images.ts).
+ */
 import { type ApiNode } from '../../core/docker/types';
 import { missingImageLabel } from '../../core/swarm/missing-images';
 import { type RunOnManager } from '../access/access';

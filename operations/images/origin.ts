@@ -1,4 +1,8 @@
-/** Asks the swarm of another environment for the images that it has released. It takes no lock, and changes no service. */
+/**
+ * Finds promoted images. With `build.from: staging`, an environment builds nothing, and takes the image that staging
+ * has released from the same files. That other environment is the "origin", and an image counts as "tested" once it has
+ * passed a release there. This file takes no lock on the origin's swarm, and changes no service.
+ */
 import { commandLine } from '../../core/command-line';
 import { dockerArchitecture } from '../../core/docker/architectures';
 import { type ApiNode } from '../../core/docker/types';
@@ -33,14 +37,18 @@ interface OriginStock extends MachineStock {
   architecture: string;
 }
 
-/** For a swarm that is off, or lost together with the environment that asks. */
+/** The fix if the origin's swarm is off, or was lost together with the environment that asks. */
 const BUILD_HERE = 'to build an untested image here instead, remove build.from';
 
 export function promotionRefusal({ image, from }: WantedPromotion, cause: Cause): StepError {
   return new StepError({ subject: `image ${shortName(image)}`, step: `taking it from ${from}`, ...cause });
 }
 
-/** What a preview on the same swarm has released is not tested. @param guest undefined for the releases of the swarm's owner */
+/**
+ * Lists the images in the releases of one guest of a swarm, or of its owner. The releases of the swarm's other
+ * environments, such as the preview of a pull request, don't count as tested.
+ * @param guest undefined for the releases of the swarm's owner
+ */
 export async function readReleasedImages(
   { api }: ConnectedMachine,
   guest: string | undefined,
@@ -51,7 +59,7 @@ export async function readReleasedImages(
 }
 
 export class Origin {
-  /** The run's own connections would refuse the swarm of another environment. */
+  /** Separate connections, as the run's own would refuse the swarm of another environment. */
   private readonly access = new Access();
   private swarm?: Promise<OriginSwarm>;
   /** By image. */
@@ -120,7 +128,7 @@ export class Origin {
     }
   }
 
-  /** Leaves out the nodes that don't answer. */
+  /** Returns each node's platform, and whether it has the image. Leaves out the nodes that don't answer. */
   private stocksOf(image: string, nodes: readonly ApiNode[], context: StepContext): Promise<OriginStock[]> {
     const ask = async (node: ApiNode): Promise<OriginStock[]> => {
       const endpoint = this.stored.nodes.find((one) => isAt(node, one));
@@ -140,7 +148,10 @@ export class Origin {
   }
 }
 
-/** A pushed image is only on the nodes that have run it. One node of each other platform gets it from the registry. */
+/**
+ * For each platform on which no node has the image, lets one node pull it. An image from a registry is only on the
+ * nodes that have run it.
+ */
 async function pullWhereLacking(image: string, stocks: readonly OriginStock[], context: StepContext): Promise<void> {
   for (const alike of grouped(stocks, ({ platform }) => platform).values()) {
     if (alike.some(({ hasImage }) => hasImage)) continue;

@@ -14,14 +14,16 @@ export interface Stock {
 export interface BuilderCandidate extends Stock {
   name: string;
   isManager: boolean;
-  /** Only asked if the platform has no manager. */
+  /** True if it has another tag of the image. Only looked up if no machine of the platform is a manager. */
   hasEarlierVersion?: boolean;
 }
 
 /**
- * Returns the machine that builds for `asker` if the user has chosen none. The choice stays the same from run to run, as
- * only a builder's cache keeps unchanged layers identical: the first manager by name, else the first machine with an
- * earlier version. Other machines are passed over, as this run may still be setting up their engines.
+ * Returns the machine that builds for `asker`, the machine that needs the image, if the user has chosen none. Of the
+ * machines with the asker's platform, it is the first manager by name; else the first with an earlier version of the
+ * image; else the asker. No other machine is chosen, as this run may still be setting up its engine.
+ *
+ * The choice should be the same from run to run, as only a builder's cache keeps unchanged layers identical.
  */
 export function defaultBuilder(asker: BuilderCandidate, others: readonly BuilderCandidate[]): BuilderCandidate {
   const alike = [asker, ...others]
@@ -73,11 +75,12 @@ export function closestImage<Image extends { layers: readonly string[] }>(
 export function contextChanges(wanted: Entries, copy: Entries): { remove: string[]; send: string[] } {
   const isSame = (one?: Entry, other?: Entry): boolean =>
     one?.kind === other?.kind && one?.mode === other?.mode && one?.content === other?.content;
-  // A folder with other permissions keeps its files, and tar replaces a file by itself.
-  const stays = (place: string, entry: Entry): boolean =>
-    isSame(entry, wanted.get(place)) || (entry.kind !== 'link' && entry.kind === wanted.get(place)?.kind);
+  // A changed entry needs no removal if it keeps its kind and is no link: a folder with other permissions keeps its
+  // files, and tar overwrites a file.
+  const stays = (path: string, entry: Entry): boolean =>
+    isSame(entry, wanted.get(path)) || (entry.kind !== 'link' && entry.kind === wanted.get(path)?.kind);
   return {
-    remove: [...copy].filter(([place, entry]) => !stays(place, entry)).map(([place]) => place),
-    send: [...wanted].filter(([place, entry]) => !isSame(entry, copy.get(place))).map(([place]) => place),
+    remove: [...copy].filter(([path, entry]) => !stays(path, entry)).map(([path]) => path),
+    send: [...wanted].filter(([path, entry]) => !isSame(entry, copy.get(path))).map(([path]) => path),
   };
 }

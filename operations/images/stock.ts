@@ -10,6 +10,7 @@ import { ImageStore } from './transfer/store';
 
 const LIST_SECONDS = 60;
 
+/** Returns a machine's platform, and whether the machine has the image. */
 export async function stockOf(ssh: SshConnection, image: string, signal: AbortSignal): Promise<Stock> {
   const store = ImageStore.of(ssh);
   const [platform, found] = await Promise.all([
@@ -27,14 +28,20 @@ export async function versionsOf(ssh: SshConnection, image: string, signal: Abor
   return names.map((name) => repositoryOf(image) + name.slice(listed.length));
 }
 
-/** The engine's architecture counts, as a 64-bit kernel may run a 32-bit system. Only the kernel tells ARMv6 from ARMv7. */
+/**
+ * Uses the engine's architecture, as a 64-bit kernel may run a 32-bit system. For 32-bit ARM, adds the variant from the
+ * kernel's architecture, as only that tells ARMv6 from ARMv7.
+ */
 async function platformOf(store: ImageStore, signal: AbortSignal): Promise<string> {
   const { Arch } = await store.version(signal);
   if (Arch !== 'arm') return `linux/${Arch}`;
   return `linux/arm/v${/^armv([56])/.exec((await store.api.info({ signal })).Architecture)?.[1] ?? 7}`;
 }
 
-/** Removes old versions of an image. @param previous the version that services still run */
+/**
+ * Removes the old tags of an image. Keeps KEPT_RELEASES of them: `image`, `previous`, and then the newest.
+ * @param previous the version that services still run
+ */
 export async function removeOldVersions(
   ssh: SshConnection,
   image: string,

@@ -1,10 +1,11 @@
-/** Runs commands whose input is too large to keep in memory. */
+/** Runs a command over SSH, and streams its input to it. This is for input that is too large to keep in memory. */
 import { Readable, Writable } from 'node:stream';
 import { messageOf, StepError } from '../../core/errors';
 import { Output } from '../../core/ssh/output';
 import { type SshConnection } from '../../core/ssh/session';
 import { TimeLimitError, within } from '../../core/time-limit';
 
+/** How much of the end of the command's output is kept. */
 const KEPT_BYTES = 64 * 1024;
 
 export interface Piping {

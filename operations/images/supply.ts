@@ -1,6 +1,10 @@
 /**
- * Brings images to machines: every pull, copy and build starts here. A built image is built once for a platform, and only
- * if no machine has it. A promoted image is copied from another environment instead.
+ * Brings images to machines: every pull, copy and build starts here. A built image is built once for a platform, and
+ * only if no machine has it. A promoted image (`build.from`) is copied from another environment instead.
+ *
+ * Each machine that needs an image calls `provide`, and these calls run at the same time. The first machine of a
+ * platform that lacks the image is the "asker": its call finds or builds the image, and the other calls wait for that.
+ * A machine's `Stock` is its platform, and whether it has the image.
  */
 import { isSamePlatform } from '../../core/docker/platform';
 import { isConnectionFailure, messageOf, StepError } from '../../core/errors';
@@ -111,7 +115,8 @@ export class ImageSupply {
 
   /** Builds or promotes an image of the program that all machines have lost. Does nothing for any other image. */
   async rebuild(name: string, image: string, context: StepContext): Promise<void> {
-    const [machine, wanted] = [this.machines.get(name), this.declared.get(image)];
+    const machine = this.machines.get(name);
+    const wanted = this.declared.get(image);
     if (machine && wanted) await this.provide(machine, wanted, context);
   }
 
@@ -121,20 +126,25 @@ export class ImageSupply {
 
   private async findOrBuild(asker: BuilderCandidate, wanted: WantedImage, context: StepContext): Promise<Source> {
     const { image, seconds, builders = {} } = wanted;
-    // Only a tag that is made from the content is known to stand for the same image on another machine.
+    // Other machines are only searched for a tag that is made from the content. Any other tag may stand for a different
+    // image there.
     const others = isBuiltOnNodes(image) ? await this.survey(asker, image, context) : [];
     const holder = others.find(({ hasImage }) => hasImage);
     if (holder) return { original: new Original(await this.logIn(holder.name, context), image, seconds) };
     if (wanted.findOriginal) return { original: await wanted.findOriginal(asker.platform, context) };
     const chosen = Object.entries(builders).find(([platform]) => isSamePlatform(platform, asker.platform))?.[1];
-    const own = chosen === undefined ? undefined : await this.logInToBuilder(chosen, context);
-    if (own) assertBuildsFor(own.machine, await stockOf(own, image, context.signal), asker.platform);
-    const ssh = own ?? (await this.logInToDefaultBuilder([asker, ...others], image, context));
+    const userBuilder = chosen === undefined ? undefined : await this.logInToBuilder(chosen, context);
+    if (userBuilder)
+      assertBuildsFor(userBuilder.machine, await stockOf(userBuilder, image, context.signal), asker.platform);
+    const ssh = userBuilder ?? (await this.logInToDefaultBuilder([asker, ...others], image, context));
     await this.provideBases(ssh, wanted, context);
     return this.build(ssh, wanted, context);
   }
 
-  /** A builder lacks a built base if its copy is still on the way, or after a prune: no task uses a base. */
+  /**
+   * Brings the base images that this project builds to the builder. It may lack one because the copy is still on the
+   * way, or after a prune, as no task uses a base.
+   */
   private async provideBases(builder: SshConnection, { bases = {} }: WantedImage, context: StepContext): Promise<void> {
     const machine = this.machines.get(builder.machine);
     for (const [name, image] of Object.entries(bases)) {
@@ -152,7 +162,8 @@ export class ImageSupply {
       return buildKit;
     };
     const name = `${wanted.image} on ${ssh.machine}`;
-    // A later pass of the run comes here for the nodes whose resources hadn't begun.
+    // A build that has failed in this run isn't repeated. A later pass of the run would try it again, for the nodes
+    // whose resources hadn't begun.
     if (this.failures.names('build').includes(name))
       throw new StepError({ subject: ssh.machine, step: buildStep(wanted), code: 'repeated', cause: SEE_OTHER_NODE });
     const build = (): Promise<void> =>
@@ -160,15 +171,15 @@ export class ImageSupply {
         if (!isConnectionFailure(error)) this.failures.record('build', name);
         throw error;
       });
-    // Builds at the same time could exhaust a small machine, and each would prune the cache of the others.
-    const turns = this.access.mutexes.get(`builds on ${ssh.machine}`);
+    // A machine runs one build at a time. Several could exhaust a small machine, and would prune each other's cache.
+    const mutex = this.access.mutexes.get(`builds on ${ssh.machine}`);
     return {
       original: new Original(ssh, wanted.image, wanted.seconds),
-      built: turns.run(context.signal, () =>
+      built: mutex.run(context.signal, () =>
         asPart(context, `build ${shortName(wanted.image)} on`, ssh.machine, build),
       ),
-      // Only a cancellation fails it, which the build or the copy reports.
-      pruned: turns.run(context.signal, () => limitCache(ssh, wanted, context)).catch(() => undefined),
+      // The pruning only fails if the run is cancelled, which the build or the copy reports.
+      pruned: mutex.run(context.signal, () => limitCache(ssh, wanted, context)).catch(() => undefined),
     };
   }
 
@@ -214,10 +225,11 @@ export class ImageSupply {
       const answers = waiting
         .splice(0, ASKED_AT_ONCE)
         .map((machine) => ask(machine).catch((): BuilderCandidate[] => []));
-      const first = answers.map(async (answer) =>
+      // Takes the first answer with the image, without waiting for the others. If none has the image, takes all.
+      const withImage = answers.map(async (answer) =>
         (await answer).some(hasImage) ? answer : Promise.reject(new Error('not there')),
       );
-      found.push(...(await Promise.any(first).catch(async () => (await Promise.all(answers)).flat())));
+      found.push(...(await Promise.any(withImage).catch(async () => (await Promise.all(answers)).flat())));
       context.signal.throwIfAborted();
     }
     return found;
@@ -235,7 +247,10 @@ export class ImageSupply {
   }
 }
 
-/** Runs during the build, to save time. Errors are ignored, as the copy makes the same request again. */
+/**
+ * Opens the source's port for the copy, and reads the layers that the target has. Runs during the build, to save time.
+ * Errors are ignored, as the copy makes the same requests again.
+ */
 async function prepareCopy(
   source: SshConnection,
   target: SshConnection,

@@ -1,6 +1,7 @@
 /**
- * Writes an archive for `docker load` that lacks the layers which the engine has. containerd reads index.json (OCI Image
- * Layout 1.0), and the older image store manifest.json.
+ * Writes an image as an archive for `docker load`, without the layers that the receiving engine already has. The
+ * archive suits both of Docker's image stores: containerd reads index.json (OCI Image Layout 1.0), and the older store
+ * reads manifest.json.
  */
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
@@ -58,7 +59,7 @@ function pathOf({ digest }: Pick<Descriptor, 'digest'>): string {
   return `blobs/${digest.replace(':', '/')}`;
 }
 
-/** containerd doesn't complete the names of Docker Hub. */
+/** Returns `docker.io/library/nginx:1` for `nginx:1`, as containerd doesn't complete the names of Docker Hub. */
 function fullName(image: string): string {
   const name = normalImage(image);
   return hasRegistry(name) ? name : `docker.io/${name.includes('/') ? '' : 'library/'}${name}`;

@@ -1,4 +1,7 @@
-/** Keeps the layers, configurations and manifests that an engine has pushed, in temporary files of this computer. */
+/**
+ * Stores the blobs of an image (layers, configurations and manifests) in temporary files of this computer, while the
+ * image is copied between machines. The source's engine pushes them to ./registry.ts, and ./copy.ts sends them on.
+ */
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -46,7 +49,7 @@ export class Blobs {
     return this.files.reduce((sum, { size }) => sum + size, 0);
   }
 
-  /** The file has no name: nobody else can read it, and it is gone however the process ends. */
+  /** Opens a file, and deletes its name at once. Nobody else can read it, and it is gone however the process ends. */
   async create(): Promise<BlobFile> {
     const folder = await fs.mkdtemp(join(tmpdir(), 'pulumi-swarm-image-'));
     try {

@@ -49,7 +49,7 @@ export class Original {
         const isFull =
           error instanceof StepError && error.parts.subject === ssh.machine && DISK_FULL.test(error.message);
         if (context.signal.aborted || isConnectionFailure(error) || isFull) throw error;
-        // A slow release is better than none.
+        // After any other failure, falls back to `docker save` and `docker load`: a slow release is better than none.
         context.warn(`${ssh.machine} gets the whole image, which takes longer: ${messageOf(error)}`);
         await this.copyWhole(target, limits);
       });
@@ -84,14 +84,17 @@ export class Original {
     context: StepContext,
   ): Promise<void> {
     const { closest, shared } = await target.closestTo({ ...stored, name: this.image }, limits.signal);
-    const partAbove = (count: number): string =>
+    const describeLayersAbove = (count: number): string =>
       `${stored.layers.length - count} of ${stored.layers.length} layers from ${this.ssh.machine}`;
-    context.status(`copying ${partAbove(shared)}`);
-    const [own, { layers }] = await Promise.all([
+    context.status(`copying ${describeLayersAbove(shared)}`);
+    // The target's manifest has to name the shared layers in the compressed form in which the target stores them. With
+    // the older image store there is no such form, and the source's is used. If the target's image turns out to be
+    // incomplete, `kept` is empty, and the second download fetches the remaining layers.
+    const [targetLayers, { layers }] = await Promise.all([
       closest && target.compressedLayers(closest, limits),
       this.download(stored, shared, limits),
     ]);
-    const kept = (own ?? layers).slice(0, shared);
+    const kept = (targetLayers ?? layers).slice(0, shared);
     const manifest = await this.download(stored, kept.length, limits);
     const blobs = digestsAbove(kept.length, manifest).flatMap((digest) => this.blobs.find(digest) ?? []);
     const forTarget = { ...manifest, layers: [...kept, ...manifest.layers.slice(kept.length)] };
@@ -99,7 +102,7 @@ export class Original {
     const bytes = blobs.reduce((sum, { size }) => sum + size, 0);
     const fetched =
       this.blobs.size > bytes + MANIFEST_BYTES ? `; ${sizeText(this.blobs.size)} downloaded to this computer` : '';
-    context.info(`copied ${partAbove(kept.length)}: ${sizeText(bytes)}${fetched}`);
+    context.info(`copied ${describeLayersAbove(kept.length)}: ${sizeText(bytes)}${fetched}`);
   }
 
   /** Makes sure that this computer has the image's configuration, and all but its lowest `shared` layers. */
@@ -123,6 +126,7 @@ export class Original {
   }
 }
 
+/** Lists the digests of an image's configuration, and of all but its lowest `shared` layers. */
 function digestsAbove(shared: number, { config, layers }: Manifest): string[] {
   return [...new Set([config, ...layers.slice(shared)].map(({ digest }) => digest))];
 }

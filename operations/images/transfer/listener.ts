@@ -1,6 +1,8 @@
 /**
- * A port on a machine's loopback interface whose connections end on this computer. A small process relays them, not a
- * remote forward of sshd: sshd may forbid forwards, and with `GatewayPorts yes` it would open the port to everybody.
+ * Opens a port on a machine's loopback interface whose connections end on this computer. The machine's engine pushes
+ * images to that port, and so to ./registry.ts. A small Perl or Python process on the machine relays the connections
+ * over SSH. A remote forward of sshd isn't used: sshd may forbid forwards, and with `GatewayPorts yes` it would open
+ * the port to everybody.
  *
  * Both directions consist of frames: the number of a connection and a length, in four bytes each, and then that many
  * bytes. An empty frame closes its connection. The first frame of the process has the number 0, and the port as text.

@@ -1,5 +1,6 @@
 /**
- * A registry for one `docker push`. It serves no downloads, and answers only the engine that has its token. Source: OCI
+ * A minimal image registry on this computer, for one `docker push`. ./store.ts lets a machine's engine push to it, to
+ * get only some layers of an image. It serves no downloads, and answers only the engine that has its token. Source: OCI
  * Distribution Specification 1.1, "Push".
  */
 import { randomUUID } from 'node:crypto';
@@ -61,7 +62,10 @@ export class PushRegistry {
     return !this.isWanted(digest) || this.blobs.find(digest) !== undefined;
   }
 
-  /** The size of a blob that isn't wanted is unknown, and so is wrong in a manifest of the older image store. */
+  /**
+   * Reports the size 1 for a blob that the registry only pretends to have. The older image store writes that wrong size
+   * into its manifest.
+   */
   private headersOf(digest: string): OutgoingHttpHeaders {
     return { 'Docker-Content-Digest': digest, 'Content-Length': this.blobs.find(digest)?.size ?? 1 };
   }
@@ -72,7 +76,7 @@ export class PushRegistry {
     return uploadAt(id, 0);
   }
 
-  /** @param digest given with the last part */
+  /** @param digest of the whole blob; null in all but the last request of an upload */
   private async continueUpload(id: string, body: AsyncIterable<Buffer>, digest: string | null): Promise<Answer> {
     const blob = this.uploads.get(id);
     if (!blob) return [404];

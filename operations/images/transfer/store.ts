@@ -1,4 +1,8 @@
-/** Finds out which layers a machine's engine has, and exports and imports single layers. */
+/**
+ * The images of one machine's engine, for ./copy.ts: finds out which layers the engine has, exports single layers by a
+ * push to this computer, and loads archives. Docker has two image stores, containerd's and the older one, which differ
+ * in whether they keep layers compressed.
+ */
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { repositoryOf } from '../../../core/compose/image';
@@ -90,13 +94,14 @@ export class ImageStore {
 
   /** Returns how many of an image's lowest layers the engine has, and in which of its images. */
   async closestTo({ name, layers }: StoredImage, signal: AbortSignal): Promise<Closest<StoredImage>> {
-    // The previous version nearly always shares the most layers. Listing all images is slow with containerd: 0.1 s for
-    // each image on the lab.
+    // A known version of the same image is taken without a search, as it nearly always shares the most layers. Listing
+    // all images is slow with containerd: 0.1 s for each image on the lab.
     const likely = closestImage(layers, this.known);
     const hasVersion = this.known.some((image) => repositoryOf(image.name) === repositoryOf(name));
     if (hasVersion && likely.shared > 0) return likely;
     const [all, usesContainerd] = await Promise.all([this.api.images({}, { signal }), this.usesContainerd(signal)]);
-    // When containerd pulls an image, it skips the compressed form of each layer that it has unpacked already.
+    // With containerd, only built images count. A pulled image may lack compressed layers, as a pull skips each layer
+    // that containerd has unpacked already.
     const whole = all.filter(({ Labels }) => !usesContainerd || Labels?.[BUILT_LABEL] !== undefined);
     const inspections = likelyRelatives(name, whole).map((id) => this.inspect(id, signal).catch(ignoreNotFound));
     return closestImage(
@@ -116,6 +121,7 @@ export class ImageStore {
     if (image.compressed || !(await this.usesContainerd(limits.signal))) return image.compressed;
     const blobs = new Blobs();
     try {
+      // A push that wants no blob still delivers the manifest, which lists the layers.
       return (image.compressed = (await this.push(image, blobs, () => false, limits)).layers);
     } catch (error) {
       if (error instanceof ApiError) return [];
@@ -128,7 +134,7 @@ export class ImageStore {
   /** @throws StepError */
   async load(name: string, archive: AsyncIterable<Buffer>, limits: TransferLimits): Promise<void> {
     await this.api.imageLoad(name, archive, limits).catch(async (error: unknown) => {
-      // containerd keeps an image that it couldn't unpack, and the next run would take that for a complete copy.
+      // Removes the image, as containerd keeps one that it couldn't unpack. The next run would take it for complete.
       if (error instanceof ApiError) await this.api.imageRemove(name, { signal: limits.signal }).catch(() => undefined);
       throw error;
     });
@@ -198,7 +204,7 @@ export class ImageStore {
   }
 }
 
-/** An image with attestations has several manifests. Only one of them lists file systems. */
+/** Returns the pushed manifest whose layers are file systems. An image with attestations has further manifests. */
 async function manifestOf({ manifests }: PushRegistry): Promise<Manifest> {
   const parsed = (await Promise.all(manifests.map((blob) => json(blob.chunks())))) as Partial<Manifest>[];
   const found = parsed.find(
