@@ -47,8 +47,9 @@ export async function startInstances(instances: readonly Ec2Instance[]): Promise
 }
 
 /**
- * Returns the machines that have one of these instances, at their current addresses. The host is empty unless the
- * instance runs. A machine that was reached at its private address keeps it.
+ * Returns the machines that are among these instances, each with the SSH host at which it can be reached now. That is
+ * the instance's current public address, or its private one if the machine was reached at that before. The host is
+ * empty unless the instance runs.
  */
 export function withAddresses<Machine extends Pick<ManagerEndpoint, 'address' | 'connection'>>(
   machines: readonly Machine[],

@@ -1,4 +1,7 @@
-/** Stores what `on` has to know of machines while they are off. `off` writes it; the addresses stay for a later power cut. */
+/**
+ * A file in `.state/off/` with what the command `on` has to know about machines that are off. The command `off` writes
+ * it. The hardware addresses stay in it afterwards, so that `on` can also wake the machines after a power cut.
+ */
 import { readFileSync } from 'node:fs';
 import * as path from 'node:path';
 import { parseRunRecord, writeRunRecord } from '../../core/run-records';
@@ -8,7 +11,7 @@ export interface PowerRecord {
   unfinished?: 'off' | 'on';
   /** Name of the manager that was switched off last: it has the newest state of the swarm. */
   lastManager?: string;
-  /** Names of the machines that have taken the command to power off, so that no answer from them means that they are off. */
+  /** Names of the machines that have received the command to power off. If they don't answer, they count as off. */
   switchedOff?: string[];
   /** Addresses of the network cards for Wake-on-LAN, by name of the machine. */
   hardwareAddresses: Record<string, string[]>;

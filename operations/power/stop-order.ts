@@ -29,12 +29,13 @@ export function stopOrder(stacks: readonly StackOrder[], running: readonly strin
   const inStartOrder = stackWaves.flatMap((names) => {
     const groups = names.map((name) => byName.get(name)?.startGroups ?? []);
     const longest = Math.max(0, ...groups.map(({ length }) => length));
-    // Aligned at the end: the services that start last in each stack stop first, at the same time.
+    // Merges the groups of these stacks, aligned at the end, so that the last group of each stack stops first. For
+    // example, [db, web] and [api] start as [db], [web + api].
     return Array.from({ length: longest }, (_, index) =>
       groups.flatMap((each) => each[index - (longest - each.length)] ?? []),
     );
   });
-  const there = new Set(running);
+  const existing = new Set(running);
   const groups = [...inStartOrder].reverse();
-  return groups.map((group) => group.filter((name) => there.has(name)).sort()).filter(({ length }) => length > 0);
+  return groups.map((group) => group.filter((name) => existing.has(name)).sort()).filter(({ length }) => length > 0);
 }

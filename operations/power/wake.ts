@@ -5,12 +5,15 @@ import { promisify } from 'node:util';
 import { messageOf } from '../../core/errors';
 import { wakeOnLan } from './wake-on-lan';
 
-/** A resource of an environment's state. */
+/**
+ * A resource in Pulumi's state. Containers, and machines of VirtualBox and the lab, are created by a script. The
+ * variables of that script, in `inputs.environment`, tell which kind a machine is.
+ */
 interface MadeResource {
   inputs?: { environment?: Record<string, string> };
 }
 
-interface Place {
+interface Folders {
   /** Folder of the scripts: the clone, or the npm package. */
   home: string;
   /** Folder of the project. */
@@ -22,24 +25,28 @@ const CONTAINERS_SCRIPT = 'components/machines/containers/containers';
 const LAB_SCRIPT = 'lab/lab';
 
 /**
- * Switches on containers, machines of VirtualBox and of the lab, and others over their network cards.
+ * Switches machines on. Containers, and machines of VirtualBox and the lab, are started by their scripts. Any other
+ * machines get Wake-on-LAN.
  * @param hardwareAddresses addresses of the network cards
  */
 export async function wake(
   resources: readonly MadeResource[],
-  { home, project }: Place,
+  { home: packageFolder, project }: Folders,
   hardwareAddresses: readonly string[],
 ): Promise<void> {
   const run = async (script: string, words: string[], settings: Record<string, string>): Promise<unknown> =>
-    promisify(execFile)(path.join(home, script), words, { cwd: project, env: { ...process.env, ...settings } });
+    promisify(execFile)(path.join(packageFolder, script), words, {
+      cwd: project,
+      env: { ...process.env, ...settings },
+    });
   const group = virtualBoxGroup(resources);
   // `lab up` only boots machines after a restart of this computer, so each is booted by its own settings.
   const lab = resources.flatMap(({ inputs }) => (inputs?.environment?.MACHINE_PORTS ? [inputs.environment] : []));
-  if (containerGroups(resources).length > 0) await startContainers(resources, home);
+  if (containerGroups(resources).length > 0) await startContainers(resources, packageFolder);
   else if (group) await run(VIRTUALBOX_SCRIPT, ['start'], group);
   else if (lab.length > 0) await Promise.all(lab.map((settings) => run(LAB_SCRIPT, ['machine', 'up'], settings)));
   else if (hardwareAddresses.length > 0) {
-    // The user can still press the power buttons.
+    // A failure is only a warning, as the user can still press the power buttons.
     await wakeOnLan(hardwareAddresses).catch((error: unknown) => {
       console.error(`warning: Wake-on-LAN failed: ${messageOf(error)}`);
     });
@@ -50,13 +57,21 @@ export async function wake(
  * Starts the containers of an environment that are stopped, and waits until its machines answer.
  * @returns true if a machine was stopped
  */
-export async function startContainers(resources: readonly MadeResource[], home: string): Promise<boolean> {
+export async function startContainers(resources: readonly MadeResource[], packageFolder: string): Promise<boolean> {
   let started = '';
   for (const group of containerGroups(resources)) {
-    const own = resources.map(({ inputs }) => inputs?.environment).filter((one) => one?.CONTAINER_GROUP === group);
-    const env = { ...process.env, CONTAINER_GROUP: group, MACHINES: own.map((one) => one?.MACHINE ?? '').join(' ') };
+    const groupSettings = resources
+      .map(({ inputs }) => inputs?.environment)
+      .filter((one) => one?.CONTAINER_GROUP === group);
+    const env = {
+      ...process.env,
+      CONTAINER_GROUP: group,
+      MACHINES: groupSettings.map((one) => one?.MACHINE ?? '').join(' '),
+    };
     try {
-      const { stdout, stderr } = await promisify(execFile)(path.join(home, CONTAINERS_SCRIPT), ['start'], { env });
+      const { stdout, stderr } = await promisify(execFile)(path.join(packageFolder, CONTAINERS_SCRIPT), ['start'], {
+        env,
+      });
       process.stderr.write(stderr);
       started += stdout;
     } catch (error) {
