@@ -18,8 +18,8 @@ export async function describeFailedRun(job: ApiService, investigation: Investig
   const { reason = 'the reason is unknown' } = jobStateOf(job.Spec);
   const failure = `${name} failed: ${reason}`;
   const image = imageOf(job.Spec);
-  // Uses the stored reason, as swarm may have removed the task. Every error of such a pull names the image or its
-  // registry.
+  // An image that was built on the nodes can't be pulled, so a node that lacks it fails with an error that names its
+  // placeholder registry, NO_REGISTRY. This is looked for in the stored reason, as swarm may have removed the task.
   if (isBuiltOnNodes(image) && reason.includes(NO_REGISTRY)) {
     const { cause, fix } = explainPullFailure(image, reason, false);
     return withFix([failure, cause], fix);

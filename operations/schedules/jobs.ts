@@ -1,4 +1,7 @@
-/** Starts and follows the runs of scheduled jobs. */
+/**
+ * Runs a scheduled job now, on request. It calls the scheduler program on a manager (./program.ts), which the timers
+ * call too. That program starts a run by raising the service's ForceUpdate counter, and keeps its state in labels.
+ */
 import { type ApiService } from '../../core/docker/types';
 import { isConnectionFailure } from '../../core/errors';
 import { jobStateOf } from '../../core/swarm/schedules/marks';
@@ -23,7 +26,8 @@ export async function runJob(onManager: RunOnManager, before: ApiService, contex
   const { Name: name } = before.Spec;
   const step = (words: Parameters<typeof runScheduler>[2]): Promise<{ job: ApiService; failure?: string }> =>
     onManager(async ({ ssh, api }) => {
-      // A step also fails if a timer has done it in the meantime, so the job itself tells what has happened.
+      // The program's failure isn't thrown, as it also fails if a timer has just done the same. The job's service shows
+      // what has happened.
       const failure = await runScheduler(ssh, `running ${name}`, words, signal).then(() => undefined, toFailure);
       return { job: await api.service(before.ID, { signal }), failure };
     });
@@ -44,12 +48,13 @@ export async function runJob(onManager: RunOnManager, before: ApiService, contex
   return pollUntilDone({ step: name, intervalMs: 2000 }, context, async (): Promise<Observation<ApiService>> => {
     const { job, failure } = await step(['follow', name]);
     const { isRunning, started } = jobStateOf(job.Spec);
-    if (!isRunning || started !== jobStateOf(running.Spec).started) return { done: job };
+    const hasNextRunBegun = started !== jobStateOf(running.Spec).started;
+    if (!isRunning || hasNextRunBegun) return { done: job };
     return { pending: failure ?? 'running' };
   });
 }
 
-/** Passes on the loss of a manager, so that another one takes over. */
+/** Returns the first line of an error. Throws a lost connection again, so that `onManager` tries another manager. */
 function toFailure(error: unknown): string {
   if (isConnectionFailure(error) || !(error instanceof Error)) throw error;
   return error.message.split('\n')[0] ?? '';

@@ -6,6 +6,7 @@ import removeScript from './remove.sh';
 
 const REMOVE_SECONDS = 120;
 
+/** Returns the script that removes a stack's timer from a manager. */
 export function noTimer(stack: string): HostScript {
   return { script: paths + removeScript, variables: { STACK: stack } };
 }
