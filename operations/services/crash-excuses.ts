@@ -1,4 +1,8 @@
-/** Excuses the crashes of services that wait for another service to start, over all waves of a deployment. */
+/**
+ * Decides which crashes don't count against a release. For example, shop_web crashes while shop_db is still starting,
+ * and runs once shop_db listens. Such a crash is "excused". A release has one `CrashExcuses` for all its waves, and
+ * ./wait.ts calls it after each reading of the tasks.
+ */
 import type { ApiTask } from '../../core/docker/types';
 import { wasKilled } from '../../core/swarm/causes/container';
 import { readinessOf } from '../../core/swarm/releases/first-start';
@@ -9,7 +13,7 @@ import type { Investigation } from '../access/on-node';
 import { serversOf, tryServers } from './servers';
 
 export interface ExcuseTerms {
-  /** Names of the services whose crashes may be excused: those at their first start, and those that stay as they are. */
+  /** Names of the services whose crashes may be excused: those that start for the first time, and untouched ones. */
   excusable: ReadonlySet<string>;
   /** Names of the services whose tasks the deployment starts. */
   started: ReadonlySet<string>;
@@ -33,7 +37,7 @@ export class CrashExcuses {
 
   /**
    * Leaves out the crashes that have happened while another service wasn't ready, unless that service has failed too.
-   * The last crash of each replica stays, so that its successor has to outlast it.
+   * The last crash of each replica always stays in the list, so that the task after it is watched for long enough.
    */
   async withoutExcusedCrashes(tasks: readonly ApiTask[], swarm: SwarmSnapshot): Promise<ApiTask[]> {
     const ids = swarm.services.filter(({ Spec }) => this.terms.excusable.has(Spec.Name)).map(({ ID }) => ID);
@@ -44,22 +48,28 @@ export class CrashExcuses {
       .sort((one, other) => one.CreatedAt.localeCompare(other.CreatedAt));
     const unseen = crashes.filter(({ ID }) => !this.awaited.has(ID));
     await Promise.all(unseen.map(async (crash) => this.awaited.set(crash.ID, await this.findUnready(crash, swarm))));
-    const sound = swarm.tasks.filter((task) => (task.JobIteration ? !isFailed(task) : !isEnded(task)));
+    const unfailedTasks = swarm.tasks.filter((task) => (task.JobIteration ? !isFailed(task) : !isEnded(task)));
+    // True if a task that wasn't ready at the time of the crash has neither failed nor, unless it is a job, ended.
     const hadReason = (crash?: ApiTask): boolean =>
-      sound.some(({ ID }) => this.awaited.get(crash?.ID ?? '')?.includes(ID));
+      unfailedTasks.some(({ ID }) => this.awaited.get(crash?.ID ?? '')?.includes(ID));
     const replicas = [
       ...Map.groupBy(crashes, ({ ServiceID, Slot, NodeID = '' }) => `${ServiceID} ${Slot ?? NodeID}`).values(),
     ];
     this.excused.clear();
-    // The database may have opened its port between a task's attempt to connect and its end.
-    for (const own of replicas)
-      for (const [index, crash] of own.entries())
-        if (hadReason(crash) || hadReason(own[index - 1])) this.excused.add(crash.ID);
+    // The replica's next crash after such a crash is excused too: the database may have opened its port between the
+    // task's attempt to connect and its end.
+    for (const ofReplica of replicas)
+      for (const [index, crash] of ofReplica.entries())
+        if (hadReason(crash) || hadReason(ofReplica[index - 1])) this.excused.add(crash.ID);
     const last = replicas.map(lastOf);
     return tasks.filter((task) => !this.excused.has(task.ID) || last.includes(task));
   }
 
-  /** Returns the ids of the tasks that a crashed task may have been waiting for. Goes by the leader's clock. */
+  /**
+   * Returns the ids of the tasks that a crashed task may have been waiting for: recently created tasks that don't run
+   * yet, don't listen yet, or still have to complete. `readinessOf` says which of these a service needs. All times are
+   * from the leader's clock.
+   */
   private async findUnready(crash: ApiTask, swarm: SwarmSnapshot): Promise<string[]> {
     const { started, routes, limitSeconds } = this.terms;
     const since = Date.parse(crash.UpdatedAt) - limitSeconds * 1000;

@@ -42,7 +42,10 @@ const LOG_LINES = 100;
 /** Time limit for reading each piece of evidence, as the node may be unreachable. */
 const READ_SECONDS = 15;
 
-/** Evidence that can't be read is left out: the failure itself has to be reported in any case. */
+/**
+ * Returns the cause and fix for a failing service, judging by its `suspect`: the task that may show why it fails.
+ * Evidence that can't be read is left out, as the failure itself has to be reported in any case.
+ */
 export async function diagnose(service: FailingService, investigation: Investigation): Promise<Diagnosis> {
   const { name, errors, suspect, fix } = service;
   const reading = suspect && hasContainer(suspect) ? lastLogLines(suspect.ID, investigation) : Promise.resolve([]);
@@ -54,12 +57,10 @@ export async function diagnose(service: FailingService, investigation: Investiga
   const [found, log] = await Promise.all([causeOf(), reading]);
   if (found) return { ...found, log };
   const command = commandLine(log.length > 0 ? 'logs' : 'tasks', investigation.environment, name);
-  const unknown =
-    suspect && !isEnded(suspect) && errors.length === 0
-      ? 'it may still be starting'
-      : log.length > 0
-        ? 'look for the cause in the log'
-        : 'no further cause is known';
+  const mayBeStarting = suspect && !isEnded(suspect) && errors.length === 0;
+  let unknown = 'no further cause is known';
+  if (mayBeStarting) unknown = 'it may still be starting';
+  else if (log.length > 0) unknown = 'look for the cause in the log';
   return {
     fix:
       fix ??
@@ -70,19 +71,23 @@ export async function diagnose(service: FailingService, investigation: Investiga
 }
 
 /** Returns the few lines of a task's log that an error quotes. */
-export async function lastLogLines(task: string, ways: Pick<Investigation, 'onManager' | 'signal'>): Promise<string[]> {
-  return logExcerpt(await readLogTail(task, ways));
+export async function lastLogLines(
+  task: string,
+  access: Pick<Investigation, 'onManager' | 'signal'>,
+): Promise<string[]> {
+  return logExcerpt(await readLogTail(task, access));
 }
 
 /** Reads the log of one task, as that of its service also has tasks that were stopped. Empty if it can't be read. */
-export async function readLogTail(task: string, ways: Pick<Investigation, 'onManager' | 'signal'>): Promise<string> {
-  const text = await attempt(ways, (signal) =>
-    ways.onManager(({ api }) => api.taskLogs(task, { tail: LOG_LINES, signal })),
+export async function readLogTail(task: string, access: Pick<Investigation, 'onManager' | 'signal'>): Promise<string> {
+  const text = await attempt(access, (signal) =>
+    access.onManager(({ api }) => api.taskLogs(task, { tail: LOG_LINES, signal })),
   );
   // The engine's complaint about a node that is down is no line of the task.
   return text?.replace(/^Error grabbing logs: .*$/gm, '') ?? '';
 }
 
+/** Reads a piece of evidence. Returns undefined if that fails, or takes more than READ_SECONDS. */
 async function attempt<T>(
   { signal }: Pick<Investigation, 'signal'>,
   read: (signal: AbortSignal) => Promise<T>,
@@ -96,45 +101,52 @@ async function attempt<T>(
 }
 
 /** The node of a task. */
-interface Scene {
+interface TaskNode {
   node: string;
   machine?: ConnectedMachine;
 }
 
+/** Checks in this order: a network without free addresses, a failed pull, a cause in the container, a full disk. */
 async function findCause(
   { failedPull, unaddressed }: FailingService,
   task: ApiTask,
   log: Promise<string[]>,
-  ways: Investigation,
+  access: Investigation,
 ): Promise<Cause | undefined> {
-  const full = unaddressed && (await attempt(ways, (signal) => findFullNetwork(unaddressed, ways.onManager, signal)));
+  const full =
+    unaddressed && (await attempt(access, (signal) => findFullNetwork(unaddressed, access.onManager, signal)));
   if (full) return full;
-  const scene = await sceneOf(task, ways);
-  const { node, machine } = scene;
-  if (!hasContainer(task) && failedPull) return explainPull(failedPull, task, scene, ways);
-  const found = causeInContainer(task, node, await containerOf(task, ways, scene));
+  const taskNode = await nodeOfTask(task, access);
+  const { node, machine } = taskNode;
+  if (!hasContainer(task) && failedPull) return explainPull(failedPull, task, taskNode, access);
+  const found = causeInContainer(task, node, await containerOf(task, access, taskNode));
   if (found || !machine) return found;
-  // The disk may have filled up only after the task had ended.
+  // The disk is only blamed if the task's error or log says so, as it may have filled up after the task had ended.
   if (![task.Status.Err ?? '', ...(await log)].some(reportsFullDisk)) return undefined;
-  const disk = (await attempt(ways, (signal) => readUsage(machine.ssh, signal)))?.disk;
+  const disk = (await attempt(access, (signal) => readUsage(machine.ssh, signal)))?.disk;
   return disk && isNearlyFull(disk) ? fullDisk(node, disk) : undefined;
 }
 
 /** Reads the container of a task on its node. @returns undefined if the container is gone or the node is unreachable */
 export async function containerOf(
   task: ApiTask,
-  ways: Investigation,
-  scene?: Scene,
+  access: Investigation,
+  taskNode?: TaskNode,
 ): Promise<ApiContainer | undefined> {
   const id = task.Status.ContainerStatus?.ContainerID;
-  const { machine } = scene ?? (await sceneOf(task, ways));
-  return id && machine ? attempt(ways, (signal) => machine.api.container(id, { signal })) : undefined;
+  const { machine } = taskNode ?? (await nodeOfTask(task, access));
+  return id && machine ? attempt(access, (signal) => machine.api.container(id, { signal })) : undefined;
 }
 
-async function sceneOf({ NodeID: id }: ApiTask, ways: Investigation): Promise<Scene> {
-  const node = id ? await attempt(ways, (signal) => ways.onManager(({ api }) => api.node(id, { signal }))) : undefined;
+async function nodeOfTask({ NodeID: id }: ApiTask, access: Investigation): Promise<TaskNode> {
+  const node = id
+    ? await attempt(access, (signal) => access.onManager(({ api }) => api.node(id, { signal })))
+    : undefined;
   if (!node) return { node: 'its node' };
-  return { node: nameOf(node), machine: isReady(node) ? await attempt(ways, () => ways.machineOf(node)) : undefined };
+  return {
+    node: nameOf(node),
+    machine: isReady(node) ? await attempt(access, () => access.machineOf(node)) : undefined,
+  };
 }
 
 async function findFullNetwork(
@@ -151,25 +163,28 @@ async function findFullNetwork(
   return service && fullNetwork({ ...service, Spec: { ...service.Spec, TaskTemplate: task.Spec } }, networks, snapshot);
 }
 
-/** Up to Docker 29.6, a task only says `No such image`. Then the registry is asked, and else the node's journal. */
+/**
+ * Explains a failed pull. Up to Docker 29.6, the task's error is only `No such image`. The real error then comes from
+ * asking the registry, or else from Docker's journal on the node.
+ */
 async function explainPull(
   { image, error: reported }: FailedPull,
   task: ApiTask,
-  { node, machine }: Scene,
-  ways: Investigation,
+  { node, machine }: TaskNode,
+  access: Investigation,
 ): Promise<Cause | undefined> {
-  const hasLogin = ways.logins[registryOf(image)] !== undefined;
+  const hasLogin = access.logins[registryOf(image)] !== undefined;
   if (isBuiltOnNodes(image)) return explainPullFailure(image, reported, hasLogin);
-  const isSilent = reported.includes('No such image');
-  const refusal = isSilent ? await attempt(ways, (signal) => refusalOf(image, ways, signal)) : undefined;
+  const lacksReason = reported.includes('No such image');
+  const refusal = lacksReason ? await attempt(access, (signal) => refusalOf(image, access, signal)) : undefined;
   if (refusal !== undefined) return explainPullFailure(image, refusal, hasLogin);
   const [usage, logged] = await Promise.all([
-    machine && attempt(ways, (signal) => readUsage(machine.ssh, signal)),
-    machine && isSilent ? attempt(ways, (signal) => loggedPullError(machine, task, signal)) : undefined,
+    machine && attempt(access, (signal) => readUsage(machine.ssh, signal)),
+    machine && lacksReason ? attempt(access, (signal) => loggedPullError(machine, task, signal)) : undefined,
   ]);
-  const error = isSilent ? logged : reported;
+  const error = lacksReason ? logged : reported;
   const disk = usage?.disk;
-  // A pull that has filled the disk gives its space back.
+  // Goes by the error, not by the free space: a pull that has filled the disk gives its space back.
   if (disk && reportsFullDisk(error ?? ''))
     return { ...fullDisk(node, disk), cause: `${node} has no room for ${image}: ${freeSpaceText(disk)}` };
   if (error === undefined) {
@@ -180,13 +195,13 @@ async function explainPull(
     };
   }
   const explained = explainPullFailure(image, error, hasLogin);
-  return isSilent ? explained : { ...explained, cause: `cannot pull ${image}` };
+  return lacksReason ? explained : { ...explained, cause: `cannot pull ${image}` };
 }
 
 /** @returns undefined if the registry has the image */
-async function refusalOf(image: string, ways: Investigation, signal: AbortSignal): Promise<string | undefined> {
-  return ways.onManager(({ api }) =>
-    askRegistry(api, image, ways.logins, signal).then(
+async function refusalOf(image: string, access: Investigation, signal: AbortSignal): Promise<string | undefined> {
+  return access.onManager(({ api }) =>
+    askRegistry(api, image, access.logins, signal).then(
       () => undefined,
       (error: unknown) => (error instanceof ApiError ? error.parts.cause : undefined),
     ),

@@ -1,4 +1,8 @@
-/** Starts and removes fresh containers (core/swarm/exec/fresh.ts). */
+/**
+ * Starts and removes a "fresh container": a new container with the settings of a service, in which the user runs one
+ * command. It is the task of a temporary service, as only tasks get secrets and can join all networks. The task only
+ * waits in a shell, and the caller executes the command inside it (core/swarm/exec/fresh.ts).
+ */
 import { randomBytes } from 'node:crypto';
 import { ApiError, type EngineApi, isNotFound } from '../../core/docker/engine-api';
 import { type ApiNode, type ApiService, type ApiTask, type ServiceSpec } from '../../core/docker/types';
@@ -59,6 +63,7 @@ export async function withFreshContainer(
     await run(IMAGE_SHELL);
   } catch (error) {
     if (!hasCode(error, 'no-shell')) throw error;
+    // The image has no /bin/sh. The second try uses the node's bash, with the libraries that ldd lists.
     const command = 'shell=$(command -v bash) && echo "$shell" && ldd "$shell"';
     const found = await request.machine.ssh.run('finding a shell for an image that has none', command, { signal });
     await run(nodeShell(found.slice(0, found.indexOf('\n')), found));
@@ -143,7 +148,8 @@ async function removeWhenAbandoned(
   { ssh }: ConnectedMachine,
   name: string,
 ): Promise<(outcome: 'removed' | 'left') => void> {
-  // The second try is for a service that was still being created.
+  // The script reads a heartbeat line by line. It removes the service if the input ends or stalls before the line
+  // `removed`. Its second try is for a service that was still being created.
   const script = `while read -r -t ${SILENCE_SECONDS} line; do [ "$line" != removed ] || exit 0; done
     exec >/dev/null 2>&1
     docker service rm "$0" || { sleep 5; docker service rm "$0"; }`;
@@ -163,7 +169,7 @@ function untilStarted(onManager: RunOnManager, name: string, context: Context): 
   return pollUntilDone({ step: 'the container', intervalMs: 100 }, context, async (): Promise<Observation<ApiTask>> => {
     const [task] = await onManager(({ api }) => api.tasks({ service: [name] }, { signal }));
     if (task && (task.Status.State === 'running' || task.Status.Err || !isWanted(task))) return { done: task };
-    // An empty state prints nothing.
+    // Shows the task's state only after 10 s: an empty text prints nothing.
     return { pending: Date.now() - begun < 10_000 ? '' : (task?.Status.State ?? 'new') };
   });
 }

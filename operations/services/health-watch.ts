@@ -1,4 +1,8 @@
-/** Follows the health checks of starting tasks that swarm doesn't stop (core/swarm/services/health-checks.ts). */
+/**
+ * Follows the health checks of a release's starting tasks; ./wait.ts calls `judge` after each reading of the swarm.
+ * Swarm would stop an unhealthy task even in the middle of a migration, so such tasks get more time to start than their
+ * compose file declares (core/swarm/services/health-checks.ts). This class then decides when a task has failed.
+ */
 import type { Healthcheck } from '../../core/docker/machine-types';
 import type { ApiContainer, ApiNode, ApiTask } from '../../core/docker/types';
 import { failingHealthCheck } from '../../core/swarm/causes/container';
@@ -10,7 +14,7 @@ import { type Investigation, onNode } from '../access/on-node';
 /** Pause between two reads of a container. */
 const READ_MS = 2000;
 
-/** Most tasks fail their first checks, so those are no news. */
+/** Failed checks aren't reported in a container's first seconds, as most tasks fail their first checks. */
 const QUIET_SECONDS = 10;
 
 interface Reading {
@@ -23,13 +27,19 @@ export class HealthWatch {
   /** By the id of the task. */
   private readonly readings = new Map<string, Reading>();
 
-  /** @param goesBack returns true for a service that fails as soon as its declared check would have stopped it */
+  /**
+   * @param goesBack returns true for a service that can return to its previous version. Such a service gets no extra
+   * time: it fails as soon as its declared check would have stopped it
+   */
   constructor(
     private readonly goesBack: (service: string) => Promise<boolean>,
     private readonly access: Investigation,
   ) {}
 
-  /** Says what a service waits for. Fails it if its check can never pass, or it has to go back. */
+  /**
+   * For a starting task whose check fails, adds to the service what it waits for. Marks the service as failed if the
+   * check's program is missing, or if the declared time is over and the service can go back.
+   */
   async judge(service: ServiceConvergence, nodes: readonly ApiNode[]): Promise<ServiceConvergence> {
     const tasks = [...service.places.values(), service.suspect ?? []].flat();
     const task = tasks.find(({ Status }) => Status.State === 'starting');
@@ -49,7 +59,7 @@ export class HealthWatch {
     return { ...service, waitsFor: describeWait(task, fault) };
   }
 
-  /** A node that doesn't answer leaves the service to the time limit. */
+  /** Returns undefined if the node doesn't answer. Then only the release's time limit can fail the service. */
   private async read(task: ApiTask, node: ApiNode): Promise<Reading['found']> {
     const last = this.readings.get(task.ID);
     if (last && Date.now() - last.at < READ_MS) return last.found;

@@ -1,4 +1,9 @@
-/** Tries the ports and sites of services while their new tasks are watched for crashes, so that it takes no extra time. */
+/**
+ * Tests that the new tasks of services listen on their ports, and answer for their sites. A "server" is one running
+ * task of such a service, and a "try" is one round of these tests (./servers.ts). ./wait.ts calls `follow` after each
+ * reading of the swarm, and `judge` once the tasks have converged. So the tries run while the tasks are watched for
+ * crashes, and take no extra time.
+ */
 import type { Cause } from '../../core/swarm/cause';
 import { isServer, serverFault, type SiteRoute } from '../../core/swarm/releases/servers';
 import {
@@ -33,7 +38,7 @@ export class ServerWatch {
   private servers: Server[] = [];
   private deadline?: number;
   private nextTry = 0;
-  private isOver = false;
+  private isTimeUp = false;
 
   constructor(
     private readonly demands: ServerDemands,
@@ -47,7 +52,7 @@ export class ServerWatch {
 
   /** True if every running task has passed, or can't be tried. */
   get haveAllPassed(): boolean {
-    return this.open.length === 0;
+    return this.unsettled.length === 0;
   }
 
   /**
@@ -59,16 +64,21 @@ export class ServerWatch {
     this.servers = snapshot.services
       .filter(({ Spec }) => isServer(Spec, routes) && !excused.has(Spec.Name))
       .flatMap((service) => serversOf(service, snapshot));
-    // An earlier answer could still come from an old database.
+    // Nothing is tried until all services have their tasks, as an earlier answer could still come from an old database.
     if (convergence.services.some(({ running, desired }) => running < desired)) return;
-    const [due, begin] = [this.open, Date.now()];
+    const due = this.unsettled;
+    const begin = Date.now();
     if (due.length === 0 || begin < this.nextTry) return;
     const deadline = (this.deadline ??= begin + seconds * 1000);
+    // No second try begins while this one runs.
     this.nextTry = Infinity;
     void tryServers(due, routes, this.access).then((results) => {
-      // A fault counts until a try has shown otherwise.
-      for (const result of results) if (result.reading ?? !this.faultOf(result)) this.tried.set(result.task.ID, result);
-      this.isOver = Date.now() >= deadline;
+      // A try without a reading, as when the node didn't answer, doesn't replace an earlier fault.
+      for (const result of results) {
+        const keepsEarlierFault = !result.reading && this.faultOf(result) !== undefined;
+        if (!keepsEarlierFault) this.tried.set(result.task.ID, result);
+      }
+      this.isTimeUp = Date.now() >= deadline;
       this.nextTry = Date.now() + RETRY_MS;
     });
   }
@@ -76,15 +86,18 @@ export class ServerWatch {
   /** Gives the servers their whole time again. */
   restartClock(): void {
     this.deadline = undefined;
-    this.isOver = false;
+    this.isTimeUp = false;
   }
 
-  /** Judges services that have converged. */
+  /** For services that have converged: waits until all servers have passed, or fails the faulty ones in the end. */
   judge(convergence: Convergence): RolloutOutcome {
-    const { open } = this;
-    if (open.length === 0) return { done: convergence };
-    if (!this.isOver || open.some(({ task }) => !this.tried.has(task.ID)))
-      return { pending: open.flatMap((server) => this.faultOf(server)?.cause ?? [])[0] ?? 'trying ports and sites' };
+    const { unsettled } = this;
+    if (unsettled.length === 0) return { done: convergence };
+    const hasUntried = unsettled.some(({ task }) => !this.tried.has(task.ID));
+    if (!this.isTimeUp || hasUntried)
+      return {
+        pending: unsettled.flatMap((server) => this.faultOf(server)?.cause ?? [])[0] ?? 'trying ports and sites',
+      };
     const waited = `waited ${this.demands.seconds} s for it (answerTimeoutSeconds)`;
     const services = this.withFaults(convergence).services.map((service): ServiceConvergence =>
       service.isServerFault
@@ -106,8 +119,8 @@ export class ServerWatch {
     return { ...convergence, services };
   }
 
-  /** The tasks that have still to pass. A node that can't be asked fails no release. */
-  private get open(): Server[] {
+  /** The servers that are untried or have a fault. A server whose node couldn't be asked counts as passed. */
+  private get unsettled(): Server[] {
     return this.servers.filter((server) => {
       const { reading, error } = this.tried.get(server.task.ID) ?? {};
       return reading ? this.faultOf(server) !== undefined : error === undefined;

@@ -1,6 +1,7 @@
 /**
- * Tries the servers of running tasks from within their own networks, with one script for each node. So the result is
- * about the service alone: it depends neither on the proxies, nor on the network between the nodes.
+ * Finds out on which ports running tasks listen, and how they answer the requests for their sites. One script for each
+ * node (servers.sh) asks from within the containers' own networks. So the result is about the service alone: it depends
+ * neither on the proxies, nor on the network between the nodes.
  */
 import type { ApiService, ApiTask } from '../../core/docker/types';
 import { firstLineOf, hasCode } from '../../core/errors';
@@ -29,11 +30,11 @@ export interface TriedServer extends Server {
   reading?: ServerReading;
   /** Why its node couldn't be asked. */
   error?: string;
-  /** True if that is so in every run, as the program doesn't declare the node. */
+  /** True if there is no login for its node, as the program doesn't declare it. Then no run can ask that node. */
   lacksLogin?: boolean;
 }
 
-/** Tasks of one version on further nodes would show nothing new. */
+/** Maximum number of nodes on which a service is tried. Further tasks of the same version would show nothing new. */
 const MAX_NODES = 10;
 
 /** Time for a login and the script, besides the wait for answers. */
@@ -65,14 +66,14 @@ export async function tryServers(
   access: NodeAccess,
   seconds = ANSWER_SECONDS,
 ): Promise<TriedServer[]> {
-  const byNode = [...grouped(servers, ({ node }) => node.ID).values()].map((own) =>
+  const byNode = [...grouped(servers, ({ node }) => node.ID).values()].map((ofNode) =>
     onNode(
-      own[0].node,
+      ofNode[0].node,
       access,
-      (machine, signal) => tryOn(machine, own, routes, seconds, signal),
+      (machine, signal) => tryOn(machine, ofNode, routes, seconds, signal),
       NODE_SECONDS + seconds,
     ).catch((error: unknown) =>
-      own.map((server) => ({ ...server, error: firstLineOf(error), lacksLogin: hasCode(error, 'no-login') })),
+      ofNode.map((server) => ({ ...server, error: firstLineOf(error), lacksLogin: hasCode(error, 'no-login') })),
     ),
   );
   return (await Promise.all(byNode)).flat();
@@ -88,10 +89,10 @@ async function tryOn(
   const plans = await Promise.all(
     servers.map(async (server) => {
       const { pid = 0, addresses = [] } = (await networkOf(machine, server.container, signal)) ?? {};
-      const own = addresses.filter((address) => !LOOPBACK_ADDRESSES.includes(address)).join();
-      const requests = (own === '' ? [] : routesTo(server.service.Spec.Name, routes)).map((route) => ({
+      const addressList = addresses.filter((address) => !LOOPBACK_ADDRESSES.includes(address)).join();
+      const requests = (addressList === '' ? [] : routesTo(server.service.Spec.Name, routes)).map((route) => ({
         url: urlOf(route),
-        target: `${pid}/${own}/${route.port}/${hostFor(route.name)}${route.path}`,
+        target: `${pid}/${addressList}/${route.port}/${hostFor(route.name)}${route.path}`,
       }));
       return { server, pid: String(pid), requests };
     }),
@@ -104,6 +105,7 @@ async function tryOn(
     parameters,
   });
   const lines = (await machine.ssh.run('trying the ports of its tasks', command, { stdin, signal })).split('\n');
+  // The script prints `<pid> sockets <listener>`, `<pid> has a socket`, and `<target> answer <HTTP status or result>`.
   const after = (start: string): string[] =>
     lines.flatMap((line) => (line.startsWith(start) ? line.slice(start.length) : []));
   return plans.map(({ server, pid, requests }) => {

@@ -1,4 +1,8 @@
-/** Keeps the new tasks of a service from starting until its old ones have ended; see core/swarm/releases/slow-stop.ts. */
+/**
+ * Keeps the new tasks of a service from starting until its old ones have ended. Swarm waits only a minute for an old
+ * task, and then starts the new one beside it. So a "slow" service, whose grace period may exceed that, is stopped
+ * before an update or a drain (core/swarm/releases/slow-stop.ts). A label records the stop, so a later run can end it.
+ */
 import type { ApiService, ApiTask, ServiceSpec } from '../../core/docker/types';
 import {
   graceSecondsOf,

@@ -1,3 +1,4 @@
+/** Stops services without removing them, as for a shutdown or the move of a volume, and waits for their tasks. */
 import { type ApiFilter, type ApiTask, type ServiceSpec } from '../../core/docker/types';
 import { DEFAULT_GRACE_SECONDS, graceSecondsOf, LONGEST_SAFE_GRACE_SECONDS } from '../../core/swarm/releases/slow-stop';
 import { isScheduled, suspended, withRunStopped } from '../../core/swarm/schedules/marks';
@@ -75,7 +76,10 @@ export async function readUnfinished(
   return unfinished(tasks, nodes);
 }
 
-/** Returns the specification of the same service with no tasks. */
+/**
+ * Returns the spec of the same service with no tasks. A scheduled job is suspended, a replicated service gets 0
+ * replicas, and a global service gets the constraint {@link NOWHERE}.
+ */
 export function stopped(spec: ServiceSpec): ServiceSpec {
   if (isScheduled(spec)) return suspended(withRunStopped(spec, Date.now() / 1000));
   if (!isGlobal(spec.Mode)) return { ...spec, Mode: { Replicated: { Replicas: 0 } } };

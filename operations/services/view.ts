@@ -28,7 +28,10 @@ export interface ServicesView {
   networkNames: Readonly<Record<string, string>>;
 }
 
-/** @param stack undefined for the services of the whole swarm */
+/**
+ * Like {@link listServices}, but `networkNames` also has the networks `host` and `bridge` if services use them.
+ * @param stack undefined for the services of the whole swarm
+ */
 export async function viewServices(
   api: EngineApi,
   stack: string | undefined,

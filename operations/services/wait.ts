@@ -1,4 +1,7 @@
-/** Waits until services have converged. */
+/**
+ * Waits until services have converged, by reading their tasks again and again. A release passes optional watchers,
+ * which each round consults: for excused crashes, new databases, health checks, and ports and sites.
+ */
 import type { ApiTask } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
 import { isScheduled } from '../../core/swarm/schedules/marks';
@@ -26,7 +29,7 @@ import type { ServerWatch } from './server-watch';
 import { markUnhealthy } from './unhealthy';
 import { readStack } from './view';
 
-/** Follows new databases, whose tasks run before they can be used. */
+/** Follows new databases while they set themselves up. Their tasks run before the database can be used. */
 export interface SetUps {
   /** Names of the services that don't listen yet. */
   readonly underWay: readonly string[];
@@ -61,7 +64,8 @@ export interface ServicesToWaitFor extends ProgressOptions {
 const POLL_INTERVAL_MS = 400;
 
 /**
- * Warns of each service that has recovered from a crash, if the services have to last.
+ * Waits until the services have converged or failed. With `lasting`, it then warns of each service that has recovered
+ * from a crash.
  * @returns the final state: all services have converged, or some have failed
  */
 export async function waitForServices(
@@ -87,7 +91,7 @@ export async function waitForServices(
   const progress = new RolloutProgress({ ...terms, excused });
   let hasCrashed = false;
   const outcome = await pollUntilDone({ step: 'its services', intervalMs: POLL_INTERVAL_MS }, context, async () => {
-    // A crashed service may be waiting for the database of another stack.
+    // After a crash, reads the whole swarm, as the service may be waiting for the database of another stack.
     const view = await readStack(hasCrashed ? undefined : stack, onManager, context);
     const wanted = view.services.filter(({ Spec }) => services.has(Spec.Name));
     const ids = new Set(wanted.filter(({ Spec }) => !isScheduled(Spec)).map(({ ID }) => ID));
@@ -98,7 +102,8 @@ export async function waitForServices(
       hasCrashed = true;
       return { pending: 'a task has crashed' };
     }
-    // The services of later waves may crash now, and their reason is gone when their turn comes.
+    // Includes the tasks of other services. Those of later waves may crash now, and their crashes have to be excused
+    // now, while the service that they wait for is still starting.
     const tasks = [...all.filter(({ ID, ServiceID }) => before.has(ID) || !ids.has(ServiceID)), ...marked];
     const excusedSoFar = excused.size;
     const counted = (await excuses?.withoutExcusedCrashes(tasks, view)) ?? tasks;
@@ -109,6 +114,7 @@ export async function waitForServices(
       return setUps?.judge(checked) ?? checked;
     });
     const convergence = convergenceOf(await Promise.all(judged));
+    // The servers' time starts again after each newly excused crash, and while a database sets itself up.
     if (excused.size > excusedSoFar || setUps?.underWay.length) servers?.restartClock();
     servers?.follow(convergence, { ...view, services: wanted });
     const isWatching = servers?.haveAllPassed === true && convergence.services.every(hasAllNewTasks);
