@@ -1,4 +1,7 @@
-/** Prepares a node for the tasks of all services, also of those that its own program doesn't declare. */
+/**
+ * Copies the swarm's built images to a node that is about to take tasks. This covers all services, also those that the
+ * calling program doesn't declare, such as a guest's. No registry has these images, so the node couldn't pull them.
+ */
 import { grouped } from '../../core/records';
 import { isBuiltOnNodes } from '../../core/registries';
 import { nameWithGuest } from '../../core/swarm/data/volumes/leaving';
@@ -12,23 +15,26 @@ import { type DataAccess } from '../data/reader';
 import { markImageMissing, markImagePresent } from '../images/labels';
 import { copyToNode } from '../release/images';
 
-/** Gives a node that is about to become active the built images, and keeps the tasks of those that it can't get off it. */
+/**
+ * Copies each image from another node. If the node can't get an image, a label on the node and a constraint on the
+ * image's services keep their tasks off it.
+ */
 export async function stockNode(nodeId: string, access: DataAccess, context: StepContext): Promise<void> {
   const { onManager } = access;
   const { signal } = context;
   const all = await onManager(({ api }) => api.services({}, { signal }));
-  // A job without a schedule only runs in a release.
+  // Leaves out jobs without a schedule, which only run in a release.
   const services = all.filter(({ Spec }) => isBuiltOnNodes(imageOf(Spec)) && !isJob(Spec.Mode));
   if (services.length === 0) return;
   const nodes = await onManager(({ api }) => api.nodes({}, { signal }));
   const node = nodes.find(({ ID }) => ID === nodeId);
   if (!node) return;
   for (const [image, users] of grouped(services, ({ Spec }) => imageOf(Spec))) {
-    const holding = await copyToNode(image, node, nodes, access, context);
-    if (holding === 'present') await markImagePresent(onManager, node, image, context);
-    if (holding !== 'absent') continue;
+    const imageOnNode = await copyToNode(image, node, nodes, access, context);
+    if (imageOnNode === 'present') await markImagePresent(onManager, node, image, context);
+    if (imageOnNode !== 'absent') continue;
     await markImageMissing(onManager, node, image, context);
-    // Swarm replaces no task for a constraint that its node satisfies.
+    // The new constraint restarts nothing: swarm replaces no task whose node satisfies it.
     const labelled = withImageMissing(nodes, image, [nodeId]);
     for (const { ID } of users)
       await changeService(onManager, ID, context, (spec) => avoidingMissingImage(spec, labelled));

@@ -38,6 +38,7 @@ export async function fullyReplicatedServices(
 /**
  * Drains a node and waits until its tasks run elsewhere; those with local volumes wait for it. A label on the node
  * stores the previous availability.
+ * @param fullyReplicated ids of the services that had all their replicas before. Only these are waited for
  * @throws StepError before anything changes if the remaining managers would have no quorum, or such tasks can't return
  */
 export async function drain(
@@ -108,15 +109,18 @@ export async function restoreAvailability(
 }
 
 /**
- * The label of an earlier run only counts while the node is still drained. Otherwise somebody has changed the
- * availability.
+ * Returns the availability that a node gets back after its drain. That is the one in its label, if the node is still
+ * drained. Otherwise it is the present one, as somebody has changed it since any earlier run set the label.
  */
 function previousAvailability(spec: ApiNode['Spec']): ApiNode['Spec']['Availability'] {
   const marked = spec.Labels?.[AVAILABILITY_LABEL] as typeof spec.Availability | undefined;
   return spec.Availability === 'drain' && marked !== undefined ? marked : spec.Availability;
 }
 
-/** A paused node keeps its tasks, but starts none. */
+/**
+ * Refuses to drain a paused node on which running services have their volumes. The node would be paused again
+ * afterwards, and a paused node starts no tasks, so those services couldn't return.
+ */
 function assertServicesCanReturn(
   snapshot: SwarmSnapshot,
   nodeId: string,

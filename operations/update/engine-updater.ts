@@ -1,4 +1,8 @@
-/** Changes the engine of a machine; if it is a member of a swarm, without interrupting services. */
+/**
+ * Makes a change that restarts a machine's Docker engine, such as an upgrade of Docker or a reboot. A node of a swarm
+ * waits until it is next in the rolling update (./rolling-update.ts), and is drained for the change, so that its
+ * services go on elsewhere.
+ */
 import { Agreements } from '../../core/agreements';
 import { commandLine } from '../../core/command-line';
 import type { ApiInfo, ApiNode } from '../../core/docker/types';
@@ -29,6 +33,7 @@ import { waitForEngine } from './wait-for-engine';
 /** A machine's node in the swarm. */
 interface Membership {
   nodeId: string;
+  /** Decides its position in the rolling update. */
   rank: UpdateRank;
   /** True if the node was only found by its name: the engine can't report its node id, so it may be another node. */
   isFoundByName?: boolean;
@@ -106,7 +111,7 @@ export class EngineUpdater {
     await this.rollingUpdate.run({ ...update, prepare, work, findLeader }, context);
   }
 
-  /** While the engine of a manager is stopped, its vote is missing: no manager may join or leave until it is back. */
+  /** Changes a node. For a manager, no other manager may join or leave meanwhile, as its vote is missing. */
   private async changeMember(change: EngineChange, membership: Membership, context: StepContext): Promise<void> {
     const { signal } = context;
     const onManager = this.onOtherManagers(change, context);
@@ -120,6 +125,7 @@ export class EngineUpdater {
     });
   }
 
+  /** Drains the node, makes the change, lets the node take tasks again, and checks that its services work. */
   private async changeDrained(
     change: EngineChange,
     { nodeId, isFoundByName }: Membership,
@@ -146,7 +152,8 @@ export class EngineUpdater {
     }
     if (!isBack && !isFoundByName) throw lostMemberError(machine.name);
     if (isBack) await this.activate(change, nodeId, fullyReplicated, context);
-    // Services can't work across a split, and only the update of all nodes ends it.
+    // In a "split", the nodes' versions of Docker can't share encrypted networks (./split-encryption.ts). Services
+    // can't work then, so they aren't judged. The node whose update ends the split restarts them instead.
     if (await isSplit(onManager, context)) return;
     if (!wasSplit) return isBack ? judge() : undefined;
     await restartAfterSplit(

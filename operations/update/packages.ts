@@ -7,7 +7,7 @@ import { type SshConnection } from '../../core/ssh/session';
 import { type StepContext } from '../context';
 import script from './packages.sh';
 
-/** It needs the variable ACTION before it. */
+/** The script reads the variable ACTION: `look`, `download` or `update`. */
 export const UPDATE_SCRIPT: string = packageManagerScript + script;
 
 export interface PackageUpdates {

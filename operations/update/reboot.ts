@@ -1,3 +1,4 @@
+/** Reboots a machine after an update of its operating system. */
 import { firstLineOf } from '../../core/errors';
 import { type MachineEndpoint } from '../../core/swarm/endpoints';
 import { type Access } from '../access/access';

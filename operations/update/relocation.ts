@@ -1,4 +1,8 @@
-/** Gives the images and the judge of a release to tasks that start again without one: in a drain, a move or a restore. */
+/**
+ * Gives a release's safeguards to tasks that start again outside a release: in a drain, or in the move or restore of a
+ * volume. Before any task stops, `prepare` brings the images to the nodes, and notes how the services answer.
+ * Afterwards, `judge` checks that the new tasks keep running, and answer as before.
+ */
 import { type ServiceSpec } from '../../core/docker/types';
 import { changeRefusal, type Step, StepError } from '../../core/errors';
 import { lastTasksAmong, servicesToJudge, startsOfDrain, waitsForRoom } from '../../core/swarm/membership/drain';
@@ -20,17 +24,20 @@ import { provideImages } from '../release/images';
 import { asBefore, type Baseline, judgeTasks, readBaseline } from '../release/judge';
 import { readMissingPaths } from '../release/observe';
 
-/** Swarm keeps each service's login to itself, so its tasks may pull an image that we are denied. */
+/**
+ * A pull that fails for lack of a login doesn't refuse the work if the image has a digest. Swarm stores a login with
+ * each service that can't be read back, so the service's tasks may still be able to pull the image.
+ */
 const NEEDS_LOGIN = /denied|unauthorized|authentication required|no basic auth|forbidden/i;
 
 interface RelocationPlan extends Pick<ImageNeeds, 'swarm' | 'starts' | 'spare'> {
   /** Names the work in a refusal. */
   work: Step;
-  /** The starts whose nodes must have room, and the paths that they mount. */
+  /** The starts for which it is checked that their nodes have room, and have the paths that the service mounts. */
   essential: readonly Start[];
   /** Names of the services that may be judged afterwards. */
   names: readonly string[];
-  /** Default: those of the user on the manager. */
+  /** Logins to registries. Default: those of the user on the manager. */
   registries?: Logins;
 }
 
@@ -44,6 +51,7 @@ export class Relocation {
   static async prepare(plan: RelocationPlan, access: DataAccess, context: StepContext): Promise<Relocation> {
     const { swarm, starts, essential, names, work, registries = {} } = plan;
     const nodeAccess = { machineOf: access.machineOf, signal: context.signal };
+    // Only an obstacle for a service whose running tasks would be stopped refuses the work.
     const refuse = (obstacles: readonly Obstacle[]): void => {
       const stopping = starts.filter(({ stopsOn }) => stopsOn.length > 0).map(({ spec }) => spec.Name);
       const certain = obstacles.filter(({ image, cause }) => !(image?.includes('@') && NEEDS_LOGIN.test(cause)));
@@ -103,8 +111,9 @@ interface Drain {
 }
 
 /**
- * Brings the images to where the tasks of a node will go. The node may also have the last copy of any other built image.
- * @returns the judge, to be called after the drain
+ * Brings the images to the nodes that will get the drained node's tasks. Also copies the built images of all other
+ * services, as the drained node may have the last copy of one.
+ * @returns a function to call after the drain, which checks that the moved services work
  * @throws StepError (`refused`)
  */
 export async function prepareDrain(
@@ -124,7 +133,8 @@ export async function prepareDrain(
     if (names.length === 0) return;
     if (!isTemporary) await waitEmpty(access.onManager, nodeId, machine, context, limits.drainSeconds);
     const now = await readSwarm(access.onManager, context);
-    // Tasks may have crashed while their database was waiting for the node.
+    // The tasks from before the drain don't count. After a temporary drain, neither do those that have ended so far:
+    // they may have crashed while their database was waiting for the node.
     const past = [...swarm.tasks, ...(isTemporary ? now.tasks.filter(isEnded) : [])];
     const terms = {
       names: names.filter((name) => !waitsForRoom(name, now)),
@@ -142,7 +152,7 @@ export async function prepareDrain(
   };
 }
 
-/** The settings that the judge names. A node doesn't know the settings of stacks. */
+/** The stack settings that the judge's messages name. A drain uses `limits.drainSeconds`, so they are replaced. */
 const STACK_LIMIT = /(start|answer)TimeoutSeconds/g;
 
 /** Copies the built images back that nodes have lost, as by a prune while they were drained. Refuses nothing. */
@@ -151,7 +161,7 @@ export async function restockNodes(access: DataAccess, context: StepContext): Pr
   await provideImages({ starts: [], spare: lastingSpecs(swarm), swarm }, { logins: {} }, access, context);
 }
 
-/** A job without a schedule only runs in a release. */
+/** Returns the specs of all services but the jobs without a schedule, which only run in a release. */
 function lastingSpecs({ services }: SwarmSnapshot): ServiceSpec[] {
   return services.map(({ Spec }) => Spec).filter(({ Mode }) => !isJob(Mode));
 }

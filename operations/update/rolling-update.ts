@@ -1,5 +1,9 @@
 /**
  * Updates the engines of a swarm one at a time and in a safe order, although Pulumi starts with all of them at once.
+ *
+ * Each node has an entry, whose state goes from `expected` (announced, if at all) through `preparing` and `waiting` to
+ * `changing`. After each event, `decide` asks the pure function `nextNode` whether a waiting node may begin. The order
+ * depends on each node's rank: `unfinished` (as after an interrupted update), `worker` or `manager`.
  */
 import { StepError } from '../../core/errors';
 import {
@@ -58,7 +62,9 @@ export class RollingUpdate {
   private readonly entries = new Map<string, Entry>();
   private readonly mutex = new Mutex((names) => names.find((name) => this.entries.get(name)?.state === 'changing'));
   private hasBegun = false;
+  /** When an entry was last added, in milliseconds since 1970. */
   private arrivedAt = 0;
+  /** When an entry was last added, or its update has ended. */
   private progressAt = 0;
   private timer: NodeJS.Timeout | undefined;
   private isDeciding = false;

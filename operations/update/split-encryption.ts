@@ -24,8 +24,9 @@ export async function isSplit(onManager: RunOnManager, { signal }: StepContext):
 }
 
 /**
- * While an upgrade splits the encrypted networks, a health check that needs another node can't pass. Waiting for its service
- * would stop the upgrade, and only the upgrade ends the split.
+ * Returns a function that tells which services a drain waits for: the fully replicated ones, but during a split none on
+ * an encrypted network. A health check that needs another node can't pass then. Waiting for its service would stop the
+ * upgrade, and only the upgrade ends the split.
  */
 export async function servicesToAwait(
   fullyReplicated: ReadonlySet<string>,
@@ -75,7 +76,7 @@ export async function restartAfterSplit(
   const restarts = [...grouped(due, (spec) => stackOf(spec) ?? '')].map(async ([stack, specs]) => {
     const names = specs.map(({ Name }) => Name);
     for (const name of names) context.info(`restarting ${name}, as the encrypted networks connect all nodes again`);
-    // The engine's change has succeeded in any case.
+    // A failed restart is only a warning, as the engine's change has succeeded.
     await restart({ stack, names }).catch((error: unknown) => {
       signal.throwIfAborted();
       context.warn(messageOf(error));

@@ -44,6 +44,7 @@ export async function updateNodes(
   signal: AbortSignal,
   log: MachineLog,
 ): Promise<UpdateResult[]> {
+  // The work starts for all machines at once, and this shared updater lets one machine be changed at a time.
   const updater = new EngineUpdater(access, new RollingUpdate());
   const limits = withDefaultLimits(given);
   return eachOf(machines, async (machine) => {
@@ -74,6 +75,7 @@ export async function updateNodes(
   });
 }
 
+/** Starts `work` for all machines at once, and collects each result or error. */
 async function eachOf(
   machines: readonly MachineEndpoint[],
   work: (machine: MachineEndpoint) => Promise<PackageUpdates>,
