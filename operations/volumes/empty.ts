@@ -15,7 +15,7 @@ export interface Emptying {
   volume: string;
   /** Names of the services that are stopped and started. */
   services: string[];
-  /** Each with the name of its node. It has no folder if the node has lost the volume. */
+  /** The copies to empty: the name of the node, and the volume's folder. No folder if the node has lost the volume. */
   copies: { node: string; folder?: string }[];
 }
 
@@ -45,7 +45,10 @@ export async function planEmptying(swarm: VolumeSwarm, volume: string): Promise<
   return { volume, services, copies: copies.sort((one, other) => one.node.localeCompare(other.node)) };
 }
 
-/** A job, or a container that was started by hand, would lose its files while it works. */
+/**
+ * Refuses if a container that won't be stopped uses the volume, such as a job or a container started by hand. It would
+ * lose its files while it works.
+ */
 async function assertNoOtherUser(
   swarm: VolumeSwarm,
   node: ApiNode,
@@ -59,7 +62,10 @@ async function assertNoOtherUser(
   throw refusal(volume, cause, 'wait for that container to end, or stop it');
 }
 
-/** The volume itself stays, with its pins. Docker fills it from the image again, as it does with a new one. */
+/**
+ * Stops the volume's services, deletes its files, and starts the services again. The volume itself stays, with its
+ * pins. Docker fills it from the image again, as it does with a new one.
+ */
 export async function emptyVolume(swarm: VolumeSwarm, { volume, copies }: Emptying): Promise<void> {
   const { context } = swarm;
   await secureUsers(swarm, { stopping: usersOf([volume], await swarm.snapshot()) });
@@ -83,7 +89,7 @@ export async function emptyVolume(swarm: VolumeSwarm, { volume, copies }: Emptyi
   await startUsers(swarm, handover, relocation, { step: 'starting on the empty volume' });
 }
 
-/** Takes the volume out of the records, so that no guard misses its files. */
+/** Takes the volume out of the records of data, so that the data guard doesn't report its files as lost. */
 async function forgetData({ onManager, context: { signal } }: VolumeSwarm, volume: string): Promise<void> {
   for (const [stack, record] of await readRecords(onManager, signal)) {
     const entries = record.entries.filter(({ source }) => source !== volume);

@@ -1,6 +1,10 @@
 /**
- * Stops the services of a volume, and starts them on its new copy. Each step is recorded in the swarm: after an
- * interruption, a service is stopped or runs on a complete copy, and any computer can continue.
+ * The steps that moving, restoring and emptying a volume share. A volume's "users" are the services that mount it. A
+ * `Handover` is the plan: the volumes, the services that are stopped, and which of those move to another node.
+ *
+ * Callers run `secureUsers` and `prepareUsers`, then `stopUsers`, change the files, and run `switchCopies` (not for
+ * emptying) and `startUsers`. Each step is recorded in the swarm: after an interruption, a service is stopped or runs
+ * on a complete copy, and any computer can continue.
  */
 import type { ApiNode, ServiceSpec } from '../../core/docker/types';
 import { type Step } from '../../core/errors';
@@ -36,16 +40,18 @@ import { NOWHERE, stopped, stopServices } from '../services/stop';
 import { Relocation } from '../update/relocation';
 import type { VolumeSwarm } from './swarm';
 
-/** Brings the images to the nodes on which the services will start. @throws StepError (`refused`) if a running one couldn't */
+/**
+ * Brings the images to the nodes on which the services will start.
+ * @throws StepError (`refused`) if a service that runs now couldn't start there
+ */
 export function prepareUsers(swarm: VolumeSwarm, handover: Handover, snapshot: SwarmSnapshot): Promise<Relocation> {
   const starts = handover.stopping.flatMap((service): Start[] => {
     const spec = started(service.Spec);
     const { nodes = nodesWithDataOf(service, snapshot) } =
       handover.moving.find((one) => one.service.ID === service.ID) ?? {};
     const active = nodes.filter(takesTasks);
-    return active.length === 0 || startsNoTasks(spec)
-      ? []
-      : [{ spec, nodes: active, stopsOn: nodesRunning(service, snapshot) }];
+    if (active.length === 0 || startsNoTasks(spec)) return [];
+    return [{ spec, nodes: active, stopsOn: nodesRunning(service, snapshot) }];
   });
   const plan = {
     swarm: snapshot,
@@ -65,6 +71,7 @@ function stacksOf({ stacks }: VolumeSwarm, { stopping }: Handover): VolumeSwarm[
   return stacks.filter(({ name }) => stopping.some(({ Spec }) => stackOf(Spec) === name));
 }
 
+/** Pins the services to their present nodes, and stops them. A label keeps their number of replicas for the start. */
 export async function stopUsers(
   { onManager, context }: VolumeSwarm,
   handover: Handover,
@@ -87,19 +94,23 @@ export async function switchCopies(
 ): Promise<void> {
   const { onManager, context } = swarm;
   await moveMarkers(swarm, live, target);
-  // Swarm may move a service that isn't pinned, and then the label would be wrong.
+  // Nodes get the label of the live copy only if all its services are pinned for good. Swarm may move any other
+  // service, and the label would then be wrong.
   const staysThere = stopping.every(({ Spec }) => pinOf(Spec)?.kind === 'pinned');
   const labels = [...live].map(([volume, nodes]) => [liveLabel(volume), staysThere ? nodes : []] as const);
   await labelNodes(onManager, new Map([...pinLabelsOf(moving), ...labels]), context);
   await pinTemporarily(onManager, moving, context);
-  // Not only once the services run: they may fail to start, and a job isn't started at all.
+  // The backups switch to the new copy now, not after the start: services may fail to start, and a job isn't started.
   await renewBackupNotes(await swarm.snapshot(), onManager, new NodeReader(swarm.machineOf, context.signal));
   await changeUnfinishedDeployment({ onManager, signal: context.signal, guest: swarm.guest }, (stored) =>
     withDataBack(stored, volumes),
   );
 }
 
-/** Replaces the refusals that have missed one of these volumes. Their stacks still have to be deployed. */
+/**
+ * Updates the swarm's record of a deployment that was refused for lack of one of these volumes: its error then says
+ * that the volume is back. The step stays unfinished, as its stack still has to be deployed.
+ */
 function withDataBack(
   stored: UnfinishedDeployment | undefined,
   volumes: readonly string[],
@@ -117,7 +128,7 @@ function withDataBack(
   return stored && steps?.some((step) => !stored.steps.includes(step)) ? { ...stored, steps } : stored;
 }
 
-/** Marks the volumes on `target` as the ones with the data, and takes the marker from their old copies. */
+/** Writes the marker of the volumes on `target`, and removes it from the copies that are no longer live. */
 async function moveMarkers(swarm: VolumeSwarm, live: Handover['live'], target: ApiNode): Promise<void> {
   for (const { node, volumes } of await swarm.volumesOn((await swarm.snapshot()).nodes)) {
     for (const copy of volumes.filter(({ Name }) => live.has(Name))) {
@@ -133,7 +144,10 @@ async function moveMarkers(swarm: VolumeSwarm, live: Handover['live'], target: A
   }
 }
 
-/** Gives the services mounts for their data in unnamed volumes, which a stop would delete. @returns true if any has changed */
+/**
+ * Gives the services mounts for their data in unnamed volumes, which a stop would delete.
+ * @returns true if a service was changed
+ */
 export function secureUsers(swarm: VolumeSwarm, { stopping }: Pick<Handover, 'stopping'>): Promise<boolean> {
   return guardServices((service) => stopping.some(({ ID }) => ID === service.ID), swarm, swarm.context);
 }
@@ -156,7 +170,7 @@ export async function startUsers(
   if (names.length === 0) return;
   const before = new Set((await swarm.snapshot()).tasks.map(({ ID }) => ID));
   for (const { ID } of handover.stopping) await changeService(onManager, ID, context, started);
-  // If several stacks share the volume, the most patient one counts.
+  // If several stacks share the volume, the one with the longest time limit counts.
   const [limits] = stacksOf(swarm, handover).toSorted((one, other) => startSecondsOf(other) - startSecondsOf(one));
   const work = { subject: names.join(', '), ...step };
   const services = await relocation.judge({ names, before, limits, work }, swarm, context);
@@ -169,6 +183,7 @@ export async function startUsers(
   }
 }
 
+/** Returns a spec as it was before {@link stopUsers}. */
 function started(spec: ServiceSpec): ServiceSpec {
   const replicas = replicasBeforeStop(spec);
   if (replicas === undefined) return spec;

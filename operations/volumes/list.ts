@@ -44,7 +44,8 @@ export interface VolumeList {
 }
 
 type LastBackup = Pick<VolumeCopy, 'lastBackup' | 'lastBackupFrom'>;
-type Unsaved = Omit<VolumeCopy, keyof LastBackup>;
+/** A copy whose last backup hasn't been looked up yet. */
+type ListedCopy = Omit<VolumeCopy, keyof LastBackup>;
 
 /** @param only a volume's name. Default: all volumes */
 export async function listVolumes(
@@ -100,8 +101,8 @@ async function copiesOn(
   { node, volumes, failure }: NodeVolumes,
   snapshot: SwarmSnapshot,
   isListed: (volume: string) => boolean,
-): Promise<Unsaved[]> {
-  const describe = (volume: string, bytes: number | null = null): Unsaved => ({
+): Promise<ListedCopy[]> {
+  const describe = (volume: string, bytes: number | null = null): ListedCopy => ({
     volume,
     node: swarm.nameOf(node),
     bytes,
@@ -114,6 +115,8 @@ async function copiesOn(
   ];
   if (failure !== undefined) return inUse.map((volume) => describe(volume));
   const named = volumes.filter(({ Name }) => isListed(Name));
+  // A volume has its files on the node if it is local, or is bound to a folder that a service uses there. Folders in
+  // use that no volume is bound to get rows of their own.
   const isOnNode = (copy: ApiVolume): boolean => isLocal(copy) || inUse.includes(boundFolder(copy) ?? '');
   const folders = inUse.filter(
     (name) => isFolder(name) && isListed(name) && !volumes.some((copy) => boundFolder(copy) === name),
@@ -130,7 +133,7 @@ async function copiesOn(
   );
   return [
     ...local.map(({ name }, index) => describe(name, sizes[index])),
-    ...named.filter((one) => !isOnNode(one)).map(({ Name }): Unsaved => ({ ...describe(Name), state: 'not local' })),
+    ...named.filter((one) => !isOnNode(one)).map(({ Name }): ListedCopy => ({ ...describe(Name), state: 'not local' })),
   ];
 }
 
@@ -147,29 +150,39 @@ function usageOf(volume: string, node: ApiNode, snapshot: SwarmSnapshot): Pick<V
   return { services, state: users.every((spec) => pinOf(spec)?.kind === 'pinned') ? 'pinned' : 'not pinned' };
 }
 
-function lostCopies(snapshot: SwarmSnapshot): Unsaved[] {
+/** Lists the volumes of services that are pinned to nodes which have left the swarm. */
+function lostCopies(snapshot: SwarmSnapshot): ListedCopy[] {
   return statefulServices(snapshot).flatMap(({ service: { Spec }, volumes, nodes }) => {
     const hostnames = nodes.length === 0 ? (pinOf(Spec)?.hostnames ?? []) : [];
     return hostnames.flatMap((node) =>
-      volumes.map((volume): Unsaved => ({ volume, node, bytes: null, services: [Spec.Name], state: 'lost' })),
+      volumes.map((volume): ListedCopy => ({ volume, node, bytes: null, services: [Spec.Name], state: 'lost' })),
     );
   });
 }
 
-function lastBackupOf(copy: Unsaved, all: readonly Unsaved[], snapshots: readonly Snapshot[] | undefined): LastBackup {
+/**
+ * For a copy that services use, prefers the backup that a restore would take, which another node may have made before a
+ * move. For any other copy, prefers the last backup of the copy's own node.
+ */
+function lastBackupOf(
+  copy: ListedCopy,
+  all: readonly ListedCopy[],
+  snapshots: readonly Snapshot[] | undefined,
+): LastBackup {
   if (!snapshots) return { lastBackup: 'unknown' };
   const { volume, node, services, state } = copy;
-  const own = restorationsOf(node, snapshots).find(({ kind, name }) =>
+  const ofNode = restorationsOf(node, snapshots).find(({ kind, name }) =>
     kind === 'volume' ? name === volume : isWithin(volume, name),
   );
-  // The backups of the live copy don't have the data of an old one.
+  // An old copy can't count the backups of the live copy, which have other data.
   const live = state === 'old copy' ? [] : liveBackupsOf(snapshots, volume);
   const restored = backupFor(node, live);
-  const preferred = services.length > 0 ? [restored, own] : [own, restored];
+  const preferred = services.length > 0 ? [restored, ofNode] : [ofNode, restored];
   const last = preferred.find((backup) => backup !== undefined);
   if (last)
     return { lastBackup: formatTime(last.time), ...(last.machine !== node && { lastBackupFrom: last.machine }) };
-  // Of several copies that were backed up, one that is no longer in use on its node may have moved here.
+  // This copy has no backup if all backed-up copies are still in use on their nodes. Otherwise it is unknown, as one of
+  // those may have moved here.
   const isInUseOn = (machine: string): boolean =>
     all.some((other) => other.volume === volume && other.node === machine && other.services.length > 0);
   return { lastBackup: live.every(({ machine }) => isInUseOn(machine)) ? 'never' : 'unknown' };

@@ -1,4 +1,8 @@
-/** Moves a local volume to another node, with its services. */
+/**
+ * Moves a local volume to another node, with its services and their other volumes. The files are copied while the
+ * services run. Then the services stop, the changes are sent, and the services start on the new copy (./handover.ts).
+ * The old copy stays on its node.
+ */
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { messageOf, StepError } from '../../core/errors';
 import { contentOf } from '../../core/swarm/data/places';
@@ -66,7 +70,7 @@ async function prepareMove(swarm: VolumeSwarm, { volume, to, from }: Move): Prom
   const inUse = handover.volumes.find((name) => movesLiveCopy && liveNodes(name, snapshot).includes(target));
   if (inUse) throw refusal(inUse, `${to} has another copy that is in use`, 'choose another node');
   const relocation = await prepareUsers(swarm, handover, snapshot);
-  // The services may have further volumes afterwards.
+  // Securing may give the services further volumes, so the move is planned again.
   if (await secureUsers(swarm, handover)) return prepareMove(swarm, { volume, to, from });
   return { snapshot, source, target, originals, handover, relocation };
 }
@@ -79,6 +83,10 @@ function warnOfOldCopy(swarm: VolumeSwarm, source: ApiNode, live: readonly ApiNo
   );
 }
 
+/**
+ * A move copies no mounted folders. So each folder that the services write to must have files on the target, or be in
+ * the same state as on the source, such as empty on both.
+ */
 async function assertFoldersCopied(
   { machineOf, context }: VolumeSwarm,
   volume: string,
@@ -134,7 +142,10 @@ interface Transfer {
   stage: string;
 }
 
-/** Copies the volumes while their services run, stops those, and sends the rest. @returns the plan by which they were stopped */
+/**
+ * Copies the volumes while their services run, stops the services, and sends the rest.
+ * @returns the plan by which the services were stopped
+ */
 async function copyAndStop(swarm: VolumeSwarm, move: Move, first: MovePlan): Promise<MovePlan> {
   const { context } = swarm;
   const { signal } = context;
@@ -145,13 +156,13 @@ async function copyAndStop(swarm: VolumeSwarm, move: Move, first: MovePlan): Pro
   const transfer = { sender, receiver, originals, stage };
   const bytes = await assertRoom(transfer, signal);
   let plan = first;
-  // A killed move may have left them stopped.
+  // An earlier move that was killed may have left the services stopped.
   let areStopped = first.handover.stopping.some(({ Spec }) => replicasBeforeStop(Spec) !== undefined);
   try {
     const names = first.handover.volumes.join(', ');
     context.info(`copying ${names} from ${sender.name} to ${receiver.name}, ${sizeText(bytes)}`);
     for (const original of originals) await startCopy(...foldersOf(original, transfer), context);
-    // That may have taken hours, in which swarm has replaced tasks, or a node has lost an image.
+    // Plans again: the copy may have taken hours, in which swarm has replaced tasks, or a node has lost an image.
     plan = await prepareMove(swarm, move);
     assertSameOriginals(first, plan);
     areStopped = true;
@@ -219,7 +230,7 @@ async function assertRoom({ sender, receiver, originals, stage }: Transfer, sign
   throw refusal(names, cause, 'make room there, or choose another node');
 }
 
-/** Jobs, and containers that were started by hand, are not stopped. */
+/** Refuses if a container still uses the volume. The move stops neither jobs nor containers started by hand. */
 async function assertUnused({ name, api }: ConnectedMachine, volume: string, signal: AbortSignal): Promise<void> {
   const containers = await api.containerNames({ volume: [volume] }, { signal });
   if (containers.length === 0) return;
@@ -233,6 +244,7 @@ async function assertUnused({ name, api }: ConnectedMachine, volume: string, sig
 }
 
 /**
+ * After a failed copy, starts the services on their old nodes, and deletes the unfinished copy.
  * Reports its own failures as warnings, so that the user sees the first error last.
  * @param stopped the plan by which services were stopped, if any were
  */

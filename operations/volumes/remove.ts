@@ -38,7 +38,7 @@ export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): 
   const snapshot = await swarm.snapshot();
   const named = request.node === undefined ? undefined : swarm.nodeNamed(request.node, snapshot);
   const found = await swarm.volumesOn(snapshot.nodes);
-  const chosen = found.filter(({ node }) => node === (named ?? node));
+  const chosen = found.filter(({ node }) => named === undefined || node === named);
   const unknown = chosen.find(({ failure }) => failure !== undefined);
   if (unknown) {
     const cause = `${swarm.nameOf(unknown.node)} can't be read: ${unknown.failure ?? ''}`;
@@ -48,7 +48,8 @@ export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): 
   const holders = chosen.filter((one) => has(one, volume));
   if (kept) assertSettled(volume, snapshot);
   else if (holders.length > 0) {
-    // A declared service is waiting for the removal of its half-made files.
+    // A volume that the state declares can't be removed, unless all its copies are marked as half set up: a database's
+    // first start has failed there, and its service is waiting for this removal.
     const marks = await Promise.all(holders.map((one) => isHalfSetUp(swarm, one, volume)));
     assertUnused({ volume, copies, named, declared: marks.every(Boolean) ? [] : request.declared }, snapshot);
   }
@@ -57,7 +58,8 @@ export async function planRemoval(swarm: VolumeSwarm, request: RemovalRequest): 
   if (removals.length > 0) return removals.sort((one, other) => one.node.localeCompare(other.node));
   const names = found.flatMap(({ volumes }) => volumes.map(({ Name }) => Name));
   const meant = names.includes(volume) ? undefined : nearest(volume, names);
-  const cause = `${request.node === undefined ? 'no node has a' : `${request.node} has no`} ${kept ? 'kept ' : ''}copy of it`;
+  const nobodyHas = request.node === undefined ? 'no node has a' : `${request.node} has no`;
+  const cause = `${nobodyHas} ${kept ? 'kept ' : ''}copy of it`;
   throw refusal(volume, cause, meant ? `the nearest name is ${meant}` : 'the command `volumes` lists all copies');
 }
 
@@ -69,6 +71,7 @@ async function isHalfSetUp(swarm: VolumeSwarm, { node, volumes }: NodeVolumes, s
   const markers = halfSetUpMarkers({ kind: 'volume', source }, { volumes, containers: [], paths: new Map() });
   const { ssh } = await swarm.connect(node);
   const states = await inspectPaths(ssh, new Map(markers.map(({ path }) => [path, ''])), swarm.context.signal);
+  // The content `other` means that the path exists and is no folder, so the mark is there.
   return [...states.values()].some(({ content }) => content === 'other');
 }
 
@@ -116,7 +119,8 @@ export async function removeCopies(swarm: VolumeSwarm, volume: string, removals:
     context.info(`removed on ${name}`);
   }
   if (!removals.some(({ includesVolume }) => includesVolume)) return;
-  // Each remaining copy still needs the image that wrote it, also on a node that can't be read.
+  // The swarm has a record of the images that have written the volume. It is removed with the last copy, and stays
+  // while any node has a copy, or can't be read.
   const found = await swarm.volumesOn(snapshot.nodes);
   if (found.some((one) => has(one, volume) || one.failure !== undefined)) return;
   await swarm.onManager(({ api }) => endHandovers(api, [`volume ${volume}`], signal));

@@ -1,4 +1,7 @@
-/** Restores one volume on a running swarm. */
+/**
+ * Restores one volume from a backup on a running swarm. If its services have to move to another node for that, their
+ * other volumes are restored there too. ./handover.ts stops and starts the services.
+ */
 import { page } from '../../core/command-line';
 import { type ApiNode } from '../../core/docker/types';
 import { withFix } from '../../core/errors';
@@ -57,7 +60,7 @@ export async function restoreVolume(
     await fetchVolume(ssh, id, backup, signal);
   }
   await secureUsers(swarm, planned);
-  // A download may take hours.
+  // Plans again, as the download may have taken hours.
   const snapshot = await swarm.snapshot();
   const { handover } = await plan(swarm, snapshot, { ...request, node });
   if (handover.volumes.some((volume) => !planned.volumes.includes(volume))) {
@@ -83,7 +86,10 @@ export async function restoreVolume(
   return withOldPasswords;
 }
 
-/** @throws StepError if a service would come to the node without a folder that it writes to. Its old node may be lost. */
+/**
+ * Looks only at the target, as the service's old node may be lost.
+ * @throws StepError if a service would come to the target without the files of a folder that it writes to
+ */
 async function assertFoldersThere(
   swarm: VolumeSwarm,
   volume: string,
@@ -108,7 +114,10 @@ async function assertFoldersThere(
   }
 }
 
-/** @returns the names of the services that it has warned of */
+/**
+ * Warns of each database whose passwords have changed since the backup, as the restore brings the old ones back.
+ * @returns the names of these services
+ */
 async function warnOfPasswords(
   { onManager, context }: VolumeSwarm,
   { name, time }: Restoration,
@@ -131,7 +140,10 @@ async function warnOfPasswords(
   return names;
 }
 
-/** The services keep their images, which only a release changes. */
+/**
+ * Warns if the volume was created again around the backup, and if a service runs another image than the one that wrote
+ * the backup. A restore doesn't change images; only a release does.
+ */
 function warningsOn(backup: Restoration, snapshots: readonly Snapshot[], { stopping }: Handover): string[] {
   const writers = writersOf(backup, snapshots);
   const images = stopping.flatMap(({ Spec }) => {
@@ -142,6 +154,7 @@ function warningsOn(backup: Restoration, snapshots: readonly Snapshot[], { stopp
   return [recreationWarning(backup, snapshots) ?? [], images].flat();
 }
 
+/** Chooses the node to restore on, and the services that stop or move. @throws StepError if there is no such node */
 async function plan(
   swarm: VolumeSwarm,
   snapshot: SwarmSnapshot,
@@ -155,11 +168,13 @@ async function plan(
   const stopping = usersOf([volume], snapshot);
   const declared = stopping.flatMap(({ Spec }) => volumeMounts(Spec)).filter((mount) => mount.volume === volume);
   if (!copies.every(isLocal) || !declared.every((mount) => mount.isLocal)) {
-    // Elsewhere, the volume would get its options from the backup, which may be of a local one.
+    // A volume with a driver or a device is restored through a node that already has it. On any other node, it would
+    // get its options from the backup, which may be that of a local volume.
     const mounting = copies.filter((copy) => !isLocal(copy)).map(({ at }) => at);
-    // A device may also be a folder of each node.
+    // Nodes that use the volume are preferred, as its device may be a separate folder on each node.
     const inUse = mounting.filter((one) => live.includes(one));
-    const target = (inUse.length > 0 ? inUse : mounting).find((one) => one === (named ?? one));
+    const candidates = inUse.length > 0 ? inUse : mounting;
+    const target = candidates.find((candidate) => named === undefined || candidate === named);
     if (!target) {
       const cause = `it is not local, and ${node === undefined ? 'no node mounts' : `${node} does not mount`} it`;
       throw refusal(volume, cause, 'restore it through a node on which its service runs');
@@ -178,6 +193,7 @@ async function plan(
   if (stopping.length > 0 && !live.includes(target) && handover.moving.length === 0) {
     throw refusal(volume, `its services run on ${nodesText(live)}`, 'restore the volume on one of these nodes');
   }
+  // Refuses to replace another volume of a moving service by its backup while that volume's node still works.
   const intact = handover.volumes.find(
     (other) => other !== volume && liveNodes(other, snapshot).filter(isReplaced).some(isReady),
   );

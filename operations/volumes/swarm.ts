@@ -1,4 +1,4 @@
-/** The swarm that a command on volumes works with. */
+/** Gives the commands that list, move, restore, empty and remove volumes their access to the managers and nodes. */
 import { type Agreements } from '../../core/agreements';
 import { type ApiNode, type ApiVolume } from '../../core/docker/types';
 import { Failure, messageOf } from '../../core/errors';
@@ -61,7 +61,11 @@ export class VolumeSwarm {
     return this.endpointOf(node)?.name ?? nameOf(node);
   }
 
-  /** Also accepts a host name, which messages about the swarm have. @throws Error with the names that exist */
+  /**
+   * Finds a node by its name in the environment file, and prefers a ready one. Also accepts a host name, as messages
+   * about the swarm use those.
+   * @throws Error with the names that exist
+   */
   nodeNamed(name: string, { nodes }: SwarmSnapshot): ApiNode {
     const named = nodes.filter((node) => this.nameOf(node) === name);
     const found = named.find(isReady) ?? named[0] ?? nodes.find((node) => nameOf(node) === name);
