@@ -1,4 +1,7 @@
-/** Shared by local.Command and remote.Command: decides which command runs when, and handles its output. */
+/**
+ * The resources local.Command and remote.Command in this project's replacement of Pulumi's plugin `command`
+ * (provider.ts). Decides which command runs when, and handles its output. A {@link Shell} runs the command.
+ */
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { version } from '@pulumi/command/package.json';
@@ -73,10 +76,12 @@ export interface Shell<Inputs extends CommandInputs> {
   /** Names of the supported inputs. */
   readonly inputs: readonly string[];
   check(inputs: PreviewInputs<Inputs>): CheckFailure[];
-  /** Inputs that are stored in a different form. Default: none. */
-  kept?(inputs: PreviewInputs<Inputs>): Pick<CheckResult, 'derived' | 'derivedSecretPaths'>;
-  /** Describes the place in messages. */
-  place(inputs: Inputs): string;
+  /**
+   * Returns the inputs that the state stores in another form, such as a connection with its defaults. Default: none.
+   */
+  storedInputs?(inputs: PreviewInputs<Inputs>): Pick<CheckResult, 'derived' | 'derivedSecretPaths'>;
+  /** Says where the command runs, for messages: `on this computer`. */
+  describeLocation(inputs: Inputs): string;
   run(run: CommandRun<Inputs>): Promise<RunResult>;
 }
 
@@ -105,7 +110,7 @@ export class CommandResource<Inputs extends CommandInputs> implements Resource<I
     if (!LOGGING.includes(inputs.logging)) {
       failures.push({ property: 'logging', reason: `must be one of ${LOGGING.slice(0, 4).join(', ')}` });
     }
-    return { failures: [...failures, ...this.shell.check(inputs)], ...this.shell.kept?.(inputs) };
+    return { failures: [...failures, ...this.shell.check(inputs)], ...this.shell.storedInputs?.(inputs) };
   }
 
   diff(old: Existing<Inputs, Outputs<Inputs>>, news: PreviewInputs<Inputs>): Diff {
@@ -114,8 +119,8 @@ export class CommandResource<Inputs extends CommandInputs> implements Resource<I
   }
 
   preview(news: PreviewInputs<Inputs>, old?: Existing<Inputs, Outputs<Inputs>>): WithUnknowns<Outputs<Inputs>> {
-    const known = old && changedInputs(old.inputs, news).length === 0;
-    const output = known
+    const isUnchanged = old && changedInputs(old.inputs, news).length === 0;
+    const output = isUnchanged
       ? { stdout: old.outputs.stdout, stderr: old.outputs.stderr }
       : { stdout: UNKNOWN, stderr: UNKNOWN };
     return { ...news, ...output } as WithUnknowns<Outputs<Inputs>>;
@@ -163,10 +168,10 @@ export class CommandResource<Inputs extends CommandInputs> implements Resource<I
   ): Promise<CommandOutput> {
     if (command === undefined) return { stdout: previous.stdout, stderr: previous.stderr };
     const { logging = 'stdoutAndStderr' } = inputs;
-    const shown: string[] = [];
+    const lastLines: string[] = [];
     const show = (streams: Logging[]) => (line: string) => {
-      shown.push(line);
-      if (shown.length > SHOWN_LINES) shown.shift();
+      lastLines.push(line);
+      if (lastLines.length > SHOWN_LINES) lastLines.shift();
       if (streams.includes(logging)) context.status(line);
     };
     const result = await this.shell.run({
@@ -181,7 +186,9 @@ export class CommandResource<Inputs extends CommandInputs> implements Resource<I
       return { stdout: withoutLineEnd(result.stdout), stderr: withoutLineEnd(result.stderr) };
     // Unlike the official plugin, this doesn't print the command, as scripts are long and may contain secrets.
     throw new Error(
-      [`${result.failure}: running the command "${step}" ${this.shell.place(inputs)}:`, ...shown].join('\n'),
+      [`${result.failure}: running the command "${step}" ${this.shell.describeLocation(inputs)}:`, ...lastLines].join(
+        '\n',
+      ),
     );
   }
 }
@@ -206,8 +213,9 @@ function changedInputs(old: object, news: object): string[] {
 }
 
 function changeOf(name: string, old: object, news: object): PropertyChange {
-  const kind = !(name in old) ? 'add' : name in news ? 'update' : 'delete';
-  return { kind, replace: name === 'triggers' };
+  const replace = name === 'triggers';
+  if (!(name in old)) return { kind: 'add', replace };
+  return { kind: name in news ? 'update' : 'delete', replace };
 }
 
 function withoutLineEnd(text: string): string {

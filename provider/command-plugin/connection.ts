@@ -1,6 +1,6 @@
 /**
- * Converts the connection of a remote command like the official plugin does. Source: pulumi-command 1.2,
- * `remote/connection.go`.
+ * Checks and completes the connection of a remote.Command, in this project's replacement of Pulumi's plugin `command`.
+ * It follows the official plugin. Source: pulumi-command 1.2, `remote/connection.go`.
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -15,23 +15,23 @@ const DEFAULTS: PropertyMap = { user: 'root', port: 22, dialErrorLimit: 10, perD
 
 const SECRETS = ['password', 'privateKey', 'privateKeyPassword'];
 
-/** Properties in the official schema. `sudo` belongs to the provider `swarm`. */
+/** Properties of a connection in the official schema. `sudo` isn't among them: only the provider `swarm` has it. */
 const PROPERTIES = [...Object.keys(DEFAULTS), ...SECRETS, 'host', 'agentSocketPath', 'hostKey'];
 
 /**
- * Returns the connection as the official plugin stores it; any difference would be an update when the plugin is
- * switched.
+ * Returns the connection as the official plugin stores it: with the defaults filled in, and marked as secret. Any
+ * difference would cause an update when a user switches between the two plugins.
  */
-export function keptConnection(connection: unknown): Pick<CheckResult, 'derived' | 'derivedSecretPaths'> {
+export function storedConnection(connection: unknown): Pick<CheckResult, 'derived' | 'derivedSecretPaths'> {
   if (!isRecord(connection)) return {};
   const secretPaths = ['connection'];
-  const complete = (part: Record<string, unknown>, path: PropertyPath): PropertyMap => {
-    const given = part as PropertyMap;
+  const withDefaults = (endpoint: Record<string, unknown>, path: PropertyPath): PropertyMap => {
+    const given = endpoint as PropertyMap;
     secretPaths.push(...SECRETS.filter((name) => given[name] !== undefined).map((name) => `${path}.${name}`));
-    const { proxy } = part;
-    return { ...DEFAULTS, ...given, ...(isRecord(proxy) && { proxy: complete(proxy, `${path}.proxy`) }) };
+    const { proxy } = endpoint;
+    return { ...DEFAULTS, ...given, ...(isRecord(proxy) && { proxy: withDefaults(proxy, `${path}.proxy`) }) };
   };
-  return { derived: { connection: complete(connection, 'connection') }, derivedSecretPaths: secretPaths };
+  return { derived: { connection: withDefaults(connection, 'connection') }, derivedSecretPaths: secretPaths };
 }
 
 export function connectionProblems(connection: unknown, path = 'connection'): CheckFailure[] {

@@ -1,4 +1,4 @@
-/** Runs commands on this computer. */
+/** Runs the commands of local.Command on this computer, in this project's replacement of Pulumi's plugin `command`. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { Output } from '../../core/ssh/output';
@@ -27,7 +27,7 @@ export class LocalShell implements Shell<LocalInputs> {
     return [];
   }
 
-  place(): string {
+  describeLocation(): string {
     return 'on this computer';
   }
 
@@ -68,11 +68,15 @@ export class LocalShell implements Shell<LocalInputs> {
   }
 }
 
-/** Waits until the command has ended and its output is complete. Returns undefined if it succeeded. */
+/**
+ * Waits until the command has ended and its output is complete. If the run is cancelled, the command gets SIGTERM, and
+ * SIGKILL after the grace period.
+ * @returns how it failed, such as `exit status 3`; undefined if it succeeded
+ */
 function endOf(child: ChildProcess, signal: AbortSignal): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
     let kill: NodeJS.Timeout | undefined;
-    const forget = whenAborted(signal, () => {
+    const stopListening = whenAborted(signal, () => {
       endGroup(child, 'SIGTERM');
       kill = setTimeout(() => {
         endGroup(child, 'SIGKILL');
@@ -80,7 +84,7 @@ function endOf(child: ChildProcess, signal: AbortSignal): Promise<string | undef
     });
     child.once('error', reject);
     child.once('close', (code, name) => {
-      forget();
+      stopListening();
       clearTimeout(kill);
       if (code === 0) resolve(undefined);
       else resolve(name ? `signal: ${name}` : `exit status ${code ?? 'unknown'}`);

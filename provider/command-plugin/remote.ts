@@ -1,4 +1,4 @@
-/** Runs commands on other machines over SSH. */
+/** Runs the commands of remote.Command over SSH, in this project's replacement of Pulumi's plugin `command`. */
 import { StepError } from '../../core/errors';
 import { type ExecResult } from '../../core/ssh/channel';
 import { type Connection } from '../../core/ssh/connection';
@@ -6,7 +6,7 @@ import { type ConnectionPool } from '../../core/ssh/pool';
 import { type SshConnection } from '../../core/ssh/session';
 import { type CheckFailure, type CheckResult, type PreviewInputs } from '../protocol/resource';
 import { type CommandRun, COMMON_INPUTS, type CommandInputs, type RunResult, type Shell } from './command';
-import { connectionProblems, keptConnection, withAgent } from './connection';
+import { connectionProblems, storedConnection, withAgent } from './connection';
 import { OUTPUT_LIMIT } from './local';
 
 export interface RemoteInputs extends CommandInputs {
@@ -27,11 +27,11 @@ export class RemoteShell implements Shell<RemoteInputs> {
     return connectionProblems(connection);
   }
 
-  kept({ connection }: PreviewInputs<RemoteInputs>): Pick<CheckResult, 'derived' | 'derivedSecretPaths'> {
-    return keptConnection(connection);
+  storedInputs({ connection }: PreviewInputs<RemoteInputs>): Pick<CheckResult, 'derived' | 'derivedSecretPaths'> {
+    return storedConnection(connection);
   }
 
-  place({ connection }: RemoteInputs): string {
+  describeLocation({ connection }: RemoteInputs): string {
     return `on ${connection.host}`;
   }
 
@@ -46,8 +46,8 @@ export class RemoteShell implements Shell<RemoteInputs> {
         },
       });
     const { code, signal, stdout, stderr } = await execute(run, connect);
-    const failure = code === 0 ? undefined : signal ? `ended by ${signal}` : `exit status ${code}`;
-    return { failure, stdout, stderr };
+    const ending = signal ? `ended by ${signal}` : `exit status ${code}`;
+    return { failure: code === 0 ? undefined : ending, stdout, stderr };
   }
 }
 

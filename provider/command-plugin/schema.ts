@@ -1,4 +1,7 @@
-/** Pulumi package schema of the replacement: the official one without unsupported features. */
+/**
+ * The package schema of this project's replacement of Pulumi's plugin `command`: the official schema without the
+ * features that the replacement lacks.
+ */
 type Property = Record<string, unknown>;
 
 const text = (description: string): Property => ({ type: 'string', description });
@@ -68,8 +71,8 @@ const outputs: Record<string, Property> = {
   stderr: text('Standard error of the command.'),
 };
 
-function resource(kind: 'local' | 'remote', own: Record<string, Property>, required: string[]): Property {
-  const inputProperties = { ...inputs, logging: { $ref: reference(`${kind}:Logging`) }, ...own };
+function resource(kind: 'local' | 'remote', ownInputs: Record<string, Property>, required: string[]): Property {
+  const inputProperties = { ...inputs, logging: { $ref: reference(`${kind}:Logging`) }, ...ownInputs };
   return {
     inputProperties,
     requiredInputs: required,
