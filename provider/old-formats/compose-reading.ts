@@ -1,6 +1,13 @@
 /**
- * Up to 0.5.0, a compose file meant what it means to docker stack deploy. Where today's reading would change what a running
- * service gets, the first update of its stack is refused, with the line that keeps the present behaviour.
+ * Refuses the first update of a stack from a release up to 0.5.0 if a service would change although the user's files
+ * haven't. Those releases read a compose file as `docker stack deploy` does, and today's reading differs in three ways:
+ *
+ * - Env files and empty values are read as `docker compose` reads them.
+ * - A swarm template such as `{{.Task.Slot}}` in a variable or an env file reaches the container as text.
+ * - A service with both `build` and `image` is built, instead of pulled.
+ *
+ * The check compares the stored model of the stack (its parsed compose file) with the new model. Each refusal prints
+ * the line that keeps the present behaviour. first-stack-update.ts calls it, in the preview and before the update.
  */
 import { type Agreements } from '../../core/agreements';
 import type { StackModel } from '../../core/compose/model';
@@ -16,12 +23,16 @@ import type { StackInputs, StackOutputs } from '../resources/stack/state/propert
 
 /** A text in the model of a stack, which an update would change. */
 interface ChangedText {
+  /** Its path in the model, such as `['services', 'web', 'environment', 'PORT']`. */
   keys: string[];
   before: string;
   after: unknown;
 }
 
-/** @throws StepError (`refused`) if a service would get another value or image, although its files say the same as before */
+/**
+ * @throws StepError (`refused`) if a service would get another value or image, although its files say the same as
+ * before
+ */
 export function assertSameReading(
   news: PreviewInputs<StackInputs>,
   old: Existing<StackInputs, StackOutputs>,
@@ -46,15 +57,19 @@ function changedTexts(before: unknown, after: unknown, keys: string[] = []): Cha
   return Object.entries(before).flatMap(([key, value]) => changedTexts(value, after[key], [...keys, key]));
 }
 
-/** Describes the changed variables that `envFileFormat: raw` would read in another way. Shows no value. */
+/**
+ * Describes the variables that change because of the new reading of env files. To find them, it parses the stack again
+ * with `envFileFormat: raw`, the old reading. A stack that sets `envFileFormat` has chosen already. Shows no value.
+ */
 function describeRawValues(changes: ChangedText[], news: PreviewInputs<StackInputs>, old: StackInputs): Cause[] {
   const variables = changes.filter(({ keys }) => keys[0] === 'services' && keys[2] === 'environment');
   if (variables.length === 0 || (news.envFileFormat ?? old.envFileFormat) !== undefined) return [];
   const raw: StackModel | undefined = parseDeclared({ ...news, envFileFormat: 'raw' }, new Set()).complete?.model;
   if (!raw) return [];
   const names = variables.flatMap(({ keys: [, service = '', , key = ''], after }) => {
-    const value = ownValue(raw.services, service)?.environment[key];
-    return value === after ? [] : `${key} of ${old.name}_${service}`;
+    const rawValue = ownValue(raw.services, service)?.environment[key];
+    if (rawValue === after) return [];
+    return `${key} of ${old.name}_${service}`;
   });
   if (names.length === 0) return [];
   return [
@@ -68,11 +83,15 @@ function describeRawValues(changes: ChangedText[], news: PreviewInputs<StackInpu
 /** Describes the values that swarm has expanded, and that would now arrive as text. */
 function describeTemplates(changes: ChangedText[], stack: string): Cause[] {
   return changes.flatMap(({ keys, before, after }) => {
-    if (typeof after !== 'string' || withoutEscapes(after) !== before) return [];
+    const isOnlyEscaped = typeof after === 'string' && withoutEscapes(after) === before;
+    if (!isOnlyEscaped) return [];
     const cause = `${keys.join('.')} of ${stack} would arrive with its braces, which swarm has expanded so far`;
     if (swarmActions(before).length > 0)
       return { cause, fix: 'write its template in the compose file itself, not in a variable or an env file' };
-    return /\{\{-?\s*["`]/.test(before) ? { cause, fix: 'write the braces without their escape' } : [];
+    // Such as {{"{{"}}, which swarm turns into two braces.
+    const hasEscapeByUser = /\{\{-?\s*["`]/.test(before);
+    if (!hasEscapeByUser) return [];
+    return { cause, fix: 'write the braces without their escape' };
   });
 }
 

@@ -1,4 +1,8 @@
-/** Lets the first run on a state of an earlier release succeed while one of its machines is down. */
+/**
+ * Wraps the resource Host, so that the first run on the state of an earlier release succeeds while a machine is down.
+ * If only the upgrade makes Pulumi create or update the Host, an unreachable machine is marked as unchecked, and a
+ * later run sets it up.
+ */
 import { FIREWALL_PACKAGE } from '../../core/hosts/firewalls';
 import type { AnyResource, Resource } from '../protocol/resource';
 import { OTHER_HOSTS } from '../resources/host/diff';
@@ -13,14 +17,16 @@ type HostResource = Resource<HostInputs, HostOutputs>;
 export function withFirstHostUpdate(resource: AnyResource, run: Run): AnyResource {
   const host = resource as unknown as HostResource;
   return Object.assign(Object.create(resource) as AnyResource, {
-    // Format 1 had no Host, and set machines up with a command. If such a machine is in no swarm yet, its Engine fails.
+    // State format 1 had no Host: a command set the machines up. So a new Host may wait if its machine has passed
+    // preflight in an earlier run. If that machine is in no swarm yet, its Engine fails the run.
     create: async (inputs, context) => {
       const { name } = inputs;
       if (run.environment.hasPassedEarlier(name) && (await isUnreachable(run, inputs, HOST_NOT_CHECKED, context)))
         return { id: name, outputs: { name, found: {}, isUnchecked: true } };
       return host.create(inputs, context);
     },
-    // Up to 0.5.0, a host had a firewall only on request.
+    // Up to 0.5.0, a host had a firewall only on request, so the upgrade adds the firewall's package to its inputs.
+    // That change may wait, like news about the other hosts and a check that is still due.
     update: async (old, inputs, context) => {
       if (!old.isOldFormat || !gainsOnlyFirewallPackage(old.inputs, inputs)) return host.update(old, inputs, context);
       const changes = Object.keys(host.diff(old, inputs, context).changes);
@@ -32,7 +38,7 @@ export function withFirstHostUpdate(resource: AnyResource, run: Run): AnyResourc
   } satisfies Partial<HostResource>);
 }
 
-/** Docker has brought that package along anyway. */
+/** True if the firewall's package is the only new one. The machine has it already, as Docker has installed it. */
 function gainsOnlyFirewallPackage(old: HostInputs, { packages = [] }: HostInputs): boolean {
   const added = packages.filter((name) => !old.packages?.includes(name));
   return added.length === 1 && added[0] === FIREWALL_PACKAGE;

@@ -1,6 +1,10 @@
 /**
- * Up to 0.5.0, a stack's data was only safe with further keys. The first update of such a stack pins its services and
- * records their data (../resources/stack/data/survey.ts), as equal inputs now mean something else.
+ * Wraps the resource Stack for its first update after a release up to 0.5.0. Those releases protected a stack's data
+ * only if the user had set further keys. So the stack is updated even if its inputs are unchanged: `needsSurvey` makes
+ * the update pin its services and record their data (../resources/stack/data/survey.ts).
+ *
+ * The update is refused if it would change a service's values or image (compose-reading.ts), or cut RabbitMQ off from
+ * its queues. Variables that were secret stay secret (former-secrets.ts).
  */
 import { changeRefusal } from '../../core/errors';
 import { joinCauses } from '../../core/swarm/cause';
@@ -28,16 +32,16 @@ export function withFirstStackUpdate(resource: AnyResource, run: Run): AnyResour
   const formerSecrets = new FormerSecrets();
   return Object.assign(Object.create(resource) as AnyResource, {
     check: (inputs, context) => {
-      const stillSecret = formerSecrets.among(inputs.variables, context);
+      const stillSecret = formerSecrets.secretPathsAmong(inputs.variables, context);
       const result = stack.check(inputs, {
         ...context,
         secretPaths: new Set([...context.secretPaths, ...stillSecret]),
       });
       return { ...result, derivedSecretPaths: [...stillSecret, ...(result.derivedSecretPaths ?? [])] };
     },
-    diff: (old, news, context) => stack.diff(beforeUpdate(old), news, context),
+    diff: (old, news, context) => stack.diff(withSurveyIfOld(old), news, context),
     describe: (news, old, secretPaths) => [
-      ...(stack.describe?.(news, old && beforeUpdate(old), secretPaths) ?? []),
+      ...(stack.describe?.(news, old && withSurveyIfOld(old), secretPaths) ?? []),
       ...(old?.isOldFormat ? upgradeNotes(old) : []),
     ],
     warnInPreview: async (news, old, context) => {
@@ -50,19 +54,22 @@ export function withFirstStackUpdate(resource: AnyResource, run: Run): AnyResour
         assertSameReading(inputs, old, context.agreements);
         await assertQueuesKept(inputs, storedRecord(inputs, old), dataAccess(run, inputs, context), context);
       } catch (error) {
-        // Other stacks may be waiting for this one's ports or volumes.
+        // Records the refusal as this stack's failure, so that other stacks stop waiting for its ports or volumes.
         return run.handOver.track(inputs.name, () => Promise.reject(error as Error));
       }
-      return stack.update(beforeUpdate(old), inputs, context);
+      return stack.update(withSurveyIfOld(old), inputs, context);
     },
   } satisfies Partial<StackResource>);
 }
 
-function beforeUpdate(old: StoredStack): StoredStack {
+function withSurveyIfOld(old: StoredStack): StoredStack {
   return old.isOldFormat ? { ...old, outputs: { ...old.outputs, needsSurvey: true } } : old;
 }
 
-/** A stack whose last deployment has failed is deployed in full anyway. */
+/**
+ * Returns the preview's lines about the upgrade. A stack whose last deployment has failed gets none, as it is deployed
+ * in full anyway.
+ */
 function upgradeNotes({ inputs, outputs }: StoredStack): string[] {
   if (Object.keys(outputs.deployed).length === 0) return [];
   const notes = ['recording where its data is, and keeping its services there (restarts no task)'];
@@ -70,7 +77,11 @@ function upgradeNotes({ inputs, outputs }: StoredStack): string[] {
   return notes;
 }
 
-/** @throws StepError (`refused`) if a running RabbitMQ has the id of its container as its host name, and would get the default */
+/**
+ * RabbitMQ keeps its queues in a folder that is named after its host name. A service without a `hostname` has had the
+ * id of its container as that name, and gets the default host name with this update.
+ * @throws StepError (`refused`) if a running RabbitMQ would lose its queues that way
+ */
 async function assertQueuesKept(
   { name, model, stableHostnames }: StackInputs,
   record: DataRecord,
@@ -82,7 +93,9 @@ async function assertQueuesKept(
   const inventory = await takeInventory(record, snapshot, new NodeReader(machineOf, signal));
   const risks = inventory.services.flatMap(({ Spec }) => {
     const declared = model?.services[nameInStack(name, Spec)];
-    if (!declared || (declared.hostname ?? hostnameOf(Spec)) !== undefined) return [];
+    if (!declared) return [];
+    const hasHostname = (declared.hostname ?? hostnameOf(Spec)) !== undefined;
+    if (hasHostname) return [];
     return describeChangingHostname(Spec.Name, undefined, inventory) ?? [];
   });
   if (risks.length === 0) return;

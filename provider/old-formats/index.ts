@@ -1,6 +1,7 @@
 /**
- * The edge at which the state's old formats enter the provider. Each resource stores the number of its format among its
- * outputs, and gets only today's properties, without that number.
+ * Wraps every resource, so that its code sees only today's format of the state. The wrapper adds the number of the
+ * format to the outputs that are stored. From stored outputs, it removes that number again, and upgrades the properties
+ * of an earlier release (properties.ts).
  */
 import { FORMAT, isOldFormat } from '../../core/old-formats/format';
 import { type PropertyMap } from '../../core/state/values';
@@ -14,7 +15,7 @@ import { upgradeProperties } from './properties';
 /** Types of earlier releases without any effect: they leave the state silently. */
 export const RETIRED_TYPES = ['swarm:index:AdvertiseAddress'];
 
-/** The steps that no pure function can take, as they need the new inputs or the machines. */
+/** Further wrappers, for the steps of an upgrade that need the new inputs or the machines. */
 const FIRST_UPDATES: Readonly<Record<string, (resource: AnyResource, run: Run) => AnyResource>> = {
   'swarm:index:Preflight': withOpenRegistryCheck,
   'swarm:index:Host': withFirstHostUpdate,
@@ -26,7 +27,7 @@ type Stored = Existing<PropertyMap, PropertyMap>;
 export function withOldFormats(plain: AnyResource, run: Run): AnyResource {
   const { token } = plain;
   const resource = FIRST_UPDATES[token]?.(plain, run) ?? plain;
-  const open = (old: Stored): Stored => {
+  const upgraded = (old: Stored): Stored => {
     const { format, ...outputs } = old.outputs;
     // An import has no outputs yet.
     const isOld = Object.keys(old.outputs).length > 0 && isOldFormat(`the state of ${token} ${old.id}`, format);
@@ -34,36 +35,37 @@ export function withOldFormats(plain: AnyResource, run: Run): AnyResource {
     return { ...old, ...upgradeProperties(token, { inputs: old.inputs, outputs }), isOldFormat: true };
   };
   return Object.assign(Object.create(resource) as AnyResource, {
-    diff: (old, news, context) => resource.diff(open(old), news, context),
-    preview: (news, old) => numbered(resource.preview(news, old && open(old)) as PropertyMap),
+    diff: (old, news, context) => resource.diff(upgraded(old), news, context),
+    preview: (news, old) => withFormat(resource.preview(news, old && upgraded(old)) as PropertyMap),
     create: async (inputs, context) => {
-      const { id, outputs } = await resource.create(inputs, context).catch(numberIncomplete);
-      return { id, outputs: numbered(outputs) };
+      const { id, outputs } = await resource.create(inputs, context).catch(rethrowWithFormat);
+      return { id, outputs: withFormat(outputs) };
     },
     update: async (old, inputs, context) =>
-      numbered(await resource.update(open(old), inputs, context).catch(numberIncomplete)),
+      withFormat(await resource.update(upgraded(old), inputs, context).catch(rethrowWithFormat)),
     read: async (stored, context) => {
-      const old = open(stored);
+      const old = upgraded(stored);
       const found = await resource.read(old, context);
-      // A refresh doesn't replace the first update.
+      // A resource of an old format stays without a number after a refresh, so that its first update still happens.
       return found && { ...found, outputs: { ...found.outputs, format: old.isOldFormat ? undefined : FORMAT } };
     },
-    delete: (old, context) => resource.delete(open(old), context),
-    ...(resource.verify && { verify: async (old, news, context) => resource.verify?.(open(old), news, context) }),
+    delete: (old, context) => resource.delete(upgraded(old), context),
+    ...(resource.verify && { verify: async (old, news, context) => resource.verify?.(upgraded(old), news, context) }),
     ...(resource.describe && {
-      describe: (news, old, secretPaths) => resource.describe?.(news, old && open(old), secretPaths) ?? [],
+      describe: (news, old, secretPaths) => resource.describe?.(news, old && upgraded(old), secretPaths) ?? [],
     }),
     ...(resource.warnInPreview && {
-      warnInPreview: async (news, old, context) => resource.warnInPreview?.(news, old && open(old), context),
+      warnInPreview: async (news, old, context) => resource.warnInPreview?.(news, old && upgraded(old), context),
     }),
   } satisfies Partial<AnyResource>);
 }
 
-function numbered(outputs: PropertyMap): PropertyMap {
+function withFormat(outputs: PropertyMap): PropertyMap {
   return { ...outputs, format: FORMAT };
 }
 
-function numberIncomplete(error: unknown): never {
+/** An incomplete resource is stored too, so its outputs also get the number of the format. */
+function rethrowWithFormat(error: unknown): never {
   if (!(error instanceof IncompleteError)) throw error;
-  throw new IncompleteError(error.id, numbered(error.outputs as PropertyMap), error.cause);
+  throw new IncompleteError(error.id, withFormat(error.outputs as PropertyMap), error.cause);
 }

@@ -1,4 +1,8 @@
-/** Up to 0.5.0, a registry without a login was open to everybody. The first run that would limit it to the nodes is refused. */
+/**
+ * Up to 0.5.0, the port of a registry without a login was open to everybody. Today only the nodes reach it, unless the
+ * user has written a firewall rule for it. This wrapper of the resource Preflight refuses the first run that would
+ * close such a port, so that the user chooses. Preflight's input `limitedPorts` lists these ports.
+ */
 import { changeRefusal } from '../../core/errors';
 import { ruleFor } from '../../core/hosts/published-ports';
 import type { PreflightInputs } from '../../core/settings/values';
@@ -17,8 +21,10 @@ export function withOpenRegistryCheck(resource: AnyResource): AnyResource {
 
 /** @throws StepError (`refused`) with the rule that keeps the ports open, and the rule that accepts the change */
 export function assertNoPortCloses(old: PreflightInputs, news: PreviewInputs<PreflightInputs>): void {
-  // Pulumi stores new inputs also without an update, which alone would store the number of the format.
-  const ports = old.limitedPorts === undefined ? (getResolved(news.limitedPorts) ?? []) : [];
+  // If the stored inputs have `limitedPorts`, an earlier run has passed this check. The format may still be the old
+  // one: Pulumi stores new inputs in every run, but only an update stores the number of the format.
+  if (old.limitedPorts !== undefined) return;
+  const ports = getResolved(news.limitedPorts) ?? [];
   if (ports.length === 0) return;
   const line = (from?: string): string => {
     const rules = ports.map((published) => ruleFor({ published, protocol: 'tcp' }, from));

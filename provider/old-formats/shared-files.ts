@@ -1,9 +1,16 @@
-/** Up to 0.5.0, the state didn't tell Pulumi to retain the shared files on AWS. It learns that from a run that still has them. */
+/**
+ * Protects the shared file system on AWS (`sharedFiles`) of an environment that a release up to 0.5.0 has deployed. Its
+ * resource in the state lacks `retainOnDelete`, so Pulumi would delete it with all its data when it leaves the
+ * environment file. One `up` that still has the file system stores that option. Called by run/check-edit.ts.
+ */
 import { withFix } from '../../core/errors';
 import { type StoredResource } from '../../core/state/exported';
 import { regionOf } from '../../core/state/shared-files';
 
-/** @param files a file system that the run takes out of the environment @returns undefined if Pulumi will retain it */
+/**
+ * Returns the message that refuses the edit; undefined if Pulumi will retain the file system.
+ * @param files the file system that the edit takes out of the environment
+ */
 export function deletionRefusal(files: StoredResource): string | undefined {
   if (files.retainOnDelete) return undefined;
   return withFix(

@@ -1,6 +1,7 @@
 /**
- * Finds a swarm's managers in a state of format 2. Pulumi gives a provider only the properties of one resource at a time, and
- * `pulumi destroy` comes to the Cluster after its nodes, so the provider has the state exported.
+ * Finds a swarm's managers for the nodes in a state of format 2, which store none (missing-managers.ts). The provider
+ * exports the whole state for this: Pulumi passes it only the properties of one resource at a time, and `pulumi
+ * destroy` gets to the Cluster only after its nodes.
  */
 import { messageOf, StepError } from '../../core/errors';
 import { grouped } from '../../core/records';
@@ -30,7 +31,8 @@ export class StoredSwarms {
     // Only states in a folder or bucket have this format, and their organization always has the same name.
     const stack = `organization/${projectOf(urn)}/${environmentOf(urn)}`;
     try {
-      const swarm = (await (this.swarms ??= readWithRetries(this.read, stack).then(swarmsById))).get(clusterId);
+      this.swarms ??= readWithRetries(this.read, stack).then(swarmsById);
+      const swarm = (await this.swarms).get(clusterId);
       if (!swarm) throw new Error(`the state has no swarm ${clusterId}`);
       return swarm;
     } catch (error) {
@@ -45,22 +47,29 @@ export class StoredSwarms {
 }
 
 /**
- * Returns the swarms by id. Their managers are those that the Cluster declares, and the nodes that still are managers. After a failed
- * change of the managers, only the latter may answer.
+ * Returns the swarms by id. Their managers are those that the Cluster declares, and the nodes that still are managers.
+ * After a failed change of the managers, only the latter may answer.
  */
 function swarmsById(resources: readonly ExportedResource[]): Map<string, StoredSwarm> {
-  const parts = ['swarm:index:Cluster', 'swarm:index:Node'].flatMap((type) =>
-    resources.filter((one) => one.type === type),
+  const clustersAndNodes = ['swarm:index:Cluster', 'swarm:index:Node'].flatMap((type) =>
+    resources.filter((resource) => resource.type === type),
   );
-  const swarms = grouped(parts, ({ outputs }) => (typeof outputs?.clusterId === 'string' ? outputs.clusterId : ''));
+  const swarms = grouped(clustersAndNodes, ({ outputs }) =>
+    typeof outputs?.clusterId === 'string' ? outputs.clusterId : '',
+  );
   return new Map(
-    [...swarms].map(([clusterId, own]) => {
-      const byName = grouped(own.flatMap(managersIn), ({ name }) => name);
+    [...swarms].map(([clusterId, ofSwarm]) => {
+      // Both the Cluster and a Node may list a manager. The first entry of each name counts.
+      const byName = grouped(ofSwarm.flatMap(managersIn), ({ name }) => name);
       return [clusterId, { managers: [...byName.values()].flatMap((same) => same.slice(0, 1)) }];
     }),
   );
 }
 
+/**
+ * Returns the managers that a Cluster declares, or a Node itself if it is a manager. Leaves out a manager whose name,
+ * address or connection is stored as a secret, which SIGNATURE_KEY marks.
+ */
 function managersIn({ type, inputs = {}, outputs }: ExportedResource): ManagerEndpoint[] {
   const isNode = type === 'swarm:index:Node';
   if (isNode && outputs?.role !== 'manager') return [];
