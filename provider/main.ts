@@ -3,7 +3,8 @@ import { version } from '../package.json';
 import { serve } from './protocol/serve';
 import { provider } from './provider';
 
-// Only this entry point knows the reader of environment files, which `pulumi import` needs.
+// `pulumi import` needs the reader of environment files. No other file under provider/ may import from environment/, so
+// the reader is passed in from here.
 const loadReader = async () => (await import('../environment/import-source')).importSource;
 
 serve(provider(version, loadReader), process.argv.slice(2));

@@ -1,4 +1,7 @@
-/** The provider `swarm`: its resources, which share the connections to the machines. */
+/**
+ * Assembles the provider `swarm`: its resources, the guards around each of them, and the functions through which the
+ * program sends it data. All resources share one {@link Run}, with the connections to the machines.
+ */
 import { hasCode, messageOf } from '../core/errors';
 import { NOTES_VARIABLE } from '../core/failure-notes';
 import { withConnectionLines } from '../core/state/connection-encoding';
@@ -68,8 +71,8 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
   const failureRecord = new FailureRecord(run);
   const guestGuard = new GuestGuard(run);
   const progress = new Progress();
-  const shared = [progress.unfinished, run.objects.declared, run.objects.handled];
-  // Pulumi is the holder, so that all providers of its run share the lock.
+  const sharedSets = [progress.unfinished, run.objects.declared, run.objects.handled];
+  // The swarm's lock is taken in the name of the Pulumi process, so that all providers of its run share it.
   run.access.lock.holder = holderFor(process.ppid);
   const resources = [
     new KeyPairResource(run),
@@ -90,9 +93,11 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
     new StackResource(run, importer),
     new SchedulerResource(run),
   ];
+  // A call passes the wrappers from the outside in: the takeover guard, the owner check, the swarm's lock, the guest
+  // guard, the record of failures, the handling of outages, and the upgrade of old formats.
   const wrap = (resource: AnyResource): AnyResource => {
     const locked = withSwarmLock(
-      guestGuard.wrap(failureRecord.wrap(withSharedFailures(withOldFormats(resource, run), run, power))),
+      guestGuard.wrap(failureRecord.wrap(withOutageHandling(withOldFormats(resource, run), run, power))),
       run,
     );
     const wrapped = Object.assign(withOwnerCheck(locked, run), {
@@ -125,6 +130,7 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
         const state = await run.state.read(edit.environment).catch(() => []);
         return { ...checkEdit(edit, state) };
       },
+      // With `--target`, Pulumi may skip Preflight, from which the hosts otherwise learn about each other.
       'swarm:index:tellMachines': (args) => {
         const { machines, found } = args as unknown as DeclaredMachines;
         if (found) run.environment.recordFallbackMembers(membersAmong(machines, found));
@@ -138,10 +144,10 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
       login.configure(variables);
       run.state.configure(variables);
       run.guests.configure(variables);
-      for (const set of shared) set.open(process.ppid);
+      for (const set of sharedSets) set.open(process.ppid);
     },
     close: async () => {
-      for (const set of shared) set.close();
+      for (const set of sharedSets) set.close();
       await run.access.close();
       await run.origins.close();
       await run.images.close();
@@ -150,12 +156,13 @@ export function provider(version: string, loadReader: () => Promise<ReadSource>,
 }
 
 /**
- * Wraps a resource: records failures per machine, so that other resources don't wait for what can no longer happen
- * there; returns the last known state in a refresh if no manager works; and skips needless removals and ignores failed
- * ones if the machines are deleted too.
+ * Wraps a resource, to handle machines that fail or are off:
+ * - A failed creation or update is recorded for its machine, so that other resources don't wait for that machine.
+ * - A refresh returns the last known state if no manager works.
+ * - If the run also deletes the machines, needless removals are skipped, and a failed removal is only a warning.
  */
-function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck): AnyResource {
-  const note = async <T>(inputs: PropertyMap, work: Promise<T>): Promise<T> =>
+function withOutageHandling(resource: AnyResource, run: Run, power: PowerCheck): AnyResource {
+  const recordingFailure = async <T>(inputs: PropertyMap, work: Promise<T>): Promise<T> =>
     work.catch((error: unknown) => {
       run.failures.isRunEnding = true;
       const isRequired = (resource.isRequiredByOthers?.(inputs) ?? true) && !hasCode(error, 'wait-abandoned');
@@ -163,38 +170,41 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
       throw error;
     });
   return Object.assign(Object.create(resource) as AnyResource, {
-    create: (inputs, context) => note(inputs, resource.create(inputs, context)),
-    update: (old, inputs, context) => note(inputs, resource.update(old, inputs, context)),
+    create: (inputs, context) => recordingFailure(inputs, resource.create(inputs, context)),
+    update: (old, inputs, context) => recordingFailure(inputs, resource.update(old, inputs, context)),
     read: async (old, context) => {
       const managers = managersOf(old);
       if (run.downNodes.managers.length === 0) run.downNodes.managers = managers;
       const isGivenUp = areMachinesDeleted(context.urn) || context.agreements.has('SWARM_ALLOW_QUORUM_LOSS');
-      const isKnown = managers.length > 0 && Object.keys(old.outputs).length > 0 && !isGivenUp;
-      // After a run that refused to change the managers, an engine's inputs name only the new ones, which may all be off.
-      const own = resource.readsOwnMachine ? [old.inputs as unknown as MachineEndpoint] : [];
-      if (isKnown && (await power.areAllOff([...managers, ...own], context))) {
-        // Their addresses may have changed, or they may be replaced: the update of Preflight, which comes first, checks
-        // this.
+      const hasOutputs = Object.keys(old.outputs).length > 0;
+      const mayUseLastState = managers.length > 0 && hasOutputs && !isGivenUp;
+      // A resource that reads only its own machine is refreshed as long as that machine answers. After a run that
+      // refused to change the managers, an engine's inputs name only the new managers, which may all be off.
+      const ownMachine = resource.readsOwnMachine ? [old.inputs as unknown as MachineEndpoint] : [];
+      if (mayUseLastState && (await power.areAllOff([...managers, ...ownMachine], context))) {
+        // No warning: the machines may have new addresses, or be replaced. Preflight's update comes first, and checks
+        // that.
         return { ...old, outputs: resource.outputsWhenUnreachable?.(old) ?? old.outputs };
       }
-      if (isKnown && (await power.haveAllOtherKeys([...managers, ...own], context))) {
-        // Only the update knows whether the user has set the new keys already, so it names the fix.
+      if (mayUseLastState && (await power.haveAllOtherKeys([...managers, ...ownMachine], context))) {
+        // The warning has no fix, as only the update knows whether the user has set the new host keys already.
         if (run.notices.isFirstTime(OTHER_KEYS)) context.warn(OTHER_KEYS);
         return { ...old, outputs: resource.outputsWhenUnreachable?.(old) ?? old.outputs };
       }
       return resource
         .read(old, { ...context, isRefresh: true, waitsForElectionsOnly: true })
         .catch((error: unknown) => {
-          const seen = lastKnownState(resource, error, old);
+          const lastState = lastKnownState(resource, error, old);
           context.warn(
             run.notices.isFirstTime(messageOf(error)) ? `${messageOf(error)}\n  ${LAST_KNOWN_STATE}` : LAST_KNOWN_STATE,
           );
-          return seen;
+          return lastState;
         });
     },
     delete: async (old, context) => {
       if (resource.endsWithMachines && areMachinesDeleted(context.urn)) return;
-      // Each layer of resources would wait for a quorum until its time is up.
+      // Skips the removal if the managers have no quorum. Stacks and nodes would each wait for one until their time is
+      // up.
       if (areMachinesDeleted(context.urn) && (await power.areMostOff(managersOf(old), context))) {
         if (run.notices.isFirstTime(MANAGERS_OFF)) context.info(MANAGERS_OFF);
         return;
@@ -202,7 +212,8 @@ function withSharedFailures(resource: AnyResource, run: Run, power: PowerCheck):
       const { name, connection } = old.inputs as Partial<MachineEndpoint>;
       if (name !== undefined && connection) await giveUpIfDown(run, { name, connection }, context);
       await resource.delete(old, context).catch((error: unknown) => {
-        // Its stored managers may have an address or a host key of the past.
+        // If Preflight has found that the swarm is gone, there is nothing to remove. The resource's stored managers may
+        // then have an outdated address or host key, so it is no error that none answers.
         if (run.firstContact.isSwarmGone && error instanceof NoManager) return;
         if (!areMachinesDeleted(context.urn) || context.signal.aborted) {
           run.failures.isRunEnding = true;

@@ -16,8 +16,8 @@ import {
 type Json = Record<string, unknown>;
 
 /**
- * What the provider requires of a type besides. In the argument types of TypeScript it is optional, as `ExistingMachine`
- * records a missing host key.
+ * Properties that the schema requires although the type's definition doesn't, by the name of the type. In TypeScript,
+ * `hostKey` is optional, as the component `ExistingMachine` records a missing one. The provider itself needs it.
  */
 const ALSO_REQUIRED: Readonly<Record<string, readonly string[]>> = { Connection: ['hostKey'] };
 
@@ -44,6 +44,7 @@ export function schema(version: string): string {
   });
 }
 
+/** `echoed` are the inputs that are also outputs; `optional` are the outputs that may be absent. */
 function resourceType({ description, required, echoed, inputs, outputs, optional }: ResourceDefinition): Json {
   return {
     description,
@@ -54,6 +55,7 @@ function resourceType({ description, required, echoed, inputs, outputs, optional
   };
 }
 
+/** Returns an enum for a type with `words`, its allowed values, and otherwise an object type. */
 function namedType({ name, description, words, properties, required }: NamedType): Json {
   if (!words) {
     const all = [...required, ...(ALSO_REQUIRED[name] ?? [])];

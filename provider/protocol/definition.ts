@@ -17,7 +17,11 @@ export interface ProviderDefinition {
   refusal?(token: string): string;
   /** Configuration keys whose change requires a new call of `configure`. Resources are never replaced for them. */
   configurationKeys?: readonly string[];
-  /** Receives the provider's configuration, `<name>:config:<key>` to value, with secrets as plain text, and its resource's name. */
+  /**
+   * Receives the provider's configuration.
+   * @param variables the values by `<name>:config:<key>`, with secrets as plain text
+   * @param name the name of the provider's own resource in the program
+   */
   configure?(variables: Record<string, string>, name: string): void;
   /** Called when the run ends or is cancelled, perhaps more than once. */
   close?(): Promise<void>;

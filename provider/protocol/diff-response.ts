@@ -1,4 +1,4 @@
-/** Converts the diff of a resource to the engine's format. */
+/** Converts the diff of a resource to the format of the Pulumi engine. */
 import { isDeepStrictEqual } from 'node:util';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
 import { isRecordOrList } from '../../core/records';
@@ -49,15 +49,16 @@ export function configurationDiff(request: rpc.DiffRequest, keys: readonly strin
 }
 
 /**
- * Returns the path of the stored value that contains another one: `connection` for `connection.hostKey` if connections
- * are stored as text. The engine shows the old and the new value of the path.
+ * Shortens a path to the value that the state really has. For example, if a connection is stored as one text,
+ * `connection.hostKey` becomes `connection`. The engine looks the path up to show the old and the new value.
  */
 function storedPath(path: PropertyPath, stored: PropertyMap): PropertyPath {
-  let [value, at]: [unknown, PropertyPath] = [stored, ''];
+  let value: unknown = stored;
+  let pathSoFar: PropertyPath = '';
   for (const key of pathSegments(path)) {
-    if (typeof value === 'string') return at;
+    if (typeof value === 'string') return pathSoFar;
     value = isRecordOrList(value) ? value[key] : undefined;
-    at = childPath(at, key);
+    pathSoFar = childPath(pathSoFar, key);
   }
   return path;
 }

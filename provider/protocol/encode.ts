@@ -1,4 +1,7 @@
-/** Separate from values.ts, so that the command, which only decodes, starts without the library for protocol buffers. */
+/**
+ * Encodes properties for the Pulumi engine; values.ts decodes them. The two are separate so that the command, which
+ * only decodes, starts without the library for protocol buffers.
+ */
 import { Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import {
   childPath,
@@ -16,17 +19,19 @@ import { type PlainStruct, SECRET_SIGNATURE, UNKNOWN_SENTINEL } from './values';
  * them
  */
 export function encode(value: PropertyMap, secretPaths: ReadonlySet<PropertyPath> = new Set()): Struct {
-  const plain = (item: Value, path: PropertyPath): unknown => {
+  const encodeValue = (item: Value, path: PropertyPath): unknown => {
     if (item === UNKNOWN) return UNKNOWN_SENTINEL;
-    if (Array.isArray(item)) return item.map((element, index) => walk(element, childPath(path, index)));
+    if (Array.isArray(item)) return item.map((element, index) => encodeAndMark(element, childPath(path, index)));
     if (typeof item !== 'object' || item === null) return item;
-    return Object.fromEntries(
-      Object.entries(item).flatMap(([key, child]) =>
-        child === undefined ? [] : [[key, walk(child, childPath(path, key))]],
-      ),
-    );
+    const entries: [string, unknown][] = [];
+    for (const [key, child] of Object.entries(item)) {
+      if (child !== undefined) entries.push([key, encodeAndMark(child, childPath(path, key))]);
+    }
+    return Object.fromEntries(entries);
   };
-  const walk = (item: Value, path: PropertyPath): unknown =>
-    secretPaths.has(path) ? { [SIGNATURE_KEY]: SECRET_SIGNATURE, value: plain(item, path) } : plain(item, path);
-  return Struct.fromJavaScript(plain(value, '') as PlainStruct);
+  const encodeAndMark = (item: Value, path: PropertyPath): unknown =>
+    secretPaths.has(path)
+      ? { [SIGNATURE_KEY]: SECRET_SIGNATURE, value: encodeValue(item, path) }
+      : encodeValue(item, path);
+  return Struct.fromJavaScript(encodeValue(value, '') as PlainStruct);
 }

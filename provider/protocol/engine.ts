@@ -9,7 +9,7 @@ const LONGEST_SEND = 5000;
 /** Sends log and status lines to the Pulumi engine. A lost line never fails an operation. */
 export class EngineLog {
   private client: EngineClient | undefined;
-  /** The last line of each resource that is still under way. */
+  /** By URN, the delivery of the resource's last line, until it has arrived or is lost. */
   private readonly underWay = new Map<string, Promise<void>>();
 
   constructor(address: string | undefined) {
@@ -57,7 +57,8 @@ export class EngineLog {
           resolve();
         });
       });
-    // Lines that are sent at the same time may arrive in any order. A closed client throws.
+    // Each line waits for the resource's previous line, as lines that are sent at the same time may arrive in any
+    // order. Errors are ignored: a closed client throws.
     const sent = (this.underWay.get(urn)?.then(deliver) ?? deliver()).catch(() => undefined);
     this.underWay.set(urn, sent);
     void sent.then(() => this.underWay.get(urn) === sent && this.underWay.delete(urn));

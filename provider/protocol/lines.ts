@@ -13,7 +13,11 @@ export interface OperationLines extends Pick<OperationContext, 'status' | 'info'
   end: () => Promise<void>;
 }
 
-/** Returns the functions that an operation writes its lines with. */
+/**
+ * Returns the functions that an operation writes its lines with. A status line is only sent if it differs from the last
+ * one. `report` exists only if the command shows its own screen: it sends progress as an encoded status line, which the
+ * command decodes.
+ */
 export function linesTo(log: EngineLog, urn: string, mask: (text: string) => string): OperationLines {
   let shown = '';
   let hasEnded = false;

@@ -1,4 +1,8 @@
-/** The operations of the ResourceProvider service on resources: check, diff, create, read, update and delete. */
+/**
+ * The operations of Pulumi's ResourceProvider service: check, diff, create, read, update and delete. Each one decodes
+ * the engine's request, calls the {@link AnyResource} of that type, and encodes the result, with secrets masked in all
+ * messages. It also reports to `progress` (progress.ts), which refuses deletions after a failure.
+ */
 import { Empty } from 'google-protobuf/google/protobuf/empty_pb';
 import * as rpc from '@pulumi/pulumi/proto/provider_pb';
 import { Agreements } from '../../core/agreements';
@@ -43,7 +47,7 @@ export class Operations {
     const { derived = {}, derivedSecretPaths = [] } = result;
     const secretPaths = new Set([...news.secretPaths, ...derivedSecretPaths]);
     const checked = { value: { ...news.value, ...derived }, secretPaths };
-    // Most checks have no message to mask.
+    // The mask is built on first use, as most checks have no message to mask.
     let masking: ReturnType<typeof maskFor> | undefined;
     const mask = (text: string): string => (masking ??= maskFor(context.urn, resource, [checked]))(text);
     for (const warning of warnings) this.warnOnce(context.urn, mask(warning));
@@ -55,13 +59,14 @@ export class Operations {
     return new rpc.CheckResponse().setInputs(inputs).setFailuresList(reasons);
   }
 
-  /** The engine may check a resource twice in one run if it is replaced. */
+  /** Shows each warning once, although the engine checks a resource twice in one run if it is replaced. */
   private warnOnce(urn: string, message: string): void {
     const line = JSON.stringify([urn, message]);
     if (!this.warned.has(line)) this.log.warn(urn, message);
     this.warned.add(line);
   }
 
+  /** Runs before each `diff` (service.ts), without a timeout. The resource may refuse the run here. */
   async verify(request: rpc.DiffRequest): Promise<void> {
     const resource = this.resource(request.getUrn());
     if (!resource.verify) return;
@@ -82,13 +87,11 @@ export class Operations {
     const secretPaths = new Set([...old.secretPaths, ...news.secretPaths]);
     const diff = resource.diff(old, news.value, { urn, agreements: agreementsFor(urn), warn, secretPaths });
     const response = diffResponse(diff, request.getIgnorechangesList(), request.getNews());
-    // Pulumi compares the dependents of a resource that it is about to delete, with the inputs from it unknown.
+    // An unknown connection counts as a replacement: before Pulumi deletes a resource to replace it, it compares the
+    // dependents, with the inputs from that resource unknown.
     const isReplaced = response.getReplacesList().length > 0 || news.value.connection === UNKNOWN;
-    this.definition.progress?.compared(
-      urn,
-      isReplaced ? 'replace' : response.getDiffsList().length > 0 ? 'update' : 'same',
-      old.id,
-    );
+    const resultInPlace = response.getDiffsList().length > 0 ? 'update' : 'same';
+    this.definition.progress?.compared(urn, isReplaced ? 'replace' : resultInPlace, old.id);
     return response;
   }
 
@@ -97,6 +100,7 @@ export class Operations {
     const inputs = readProperties(resource, request.getProperties());
     if (request.getPreview()) this.notePreview(request, resource, inputs);
     const describe = (): Promise<void> => showChanges(this.log, request.getUrn(), resource, inputs);
+    // A resource that may take over an existing object calls `describe` itself, once it has looked for the object.
     if (request.getPreview() || !resource.mayTakeOver) await describe();
     if (request.getPreview()) {
       await this.warnInPreview(request, resource, inputs);
@@ -104,7 +108,7 @@ export class Operations {
       return new rpc.CreateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     }
     return this.change(request, resource, inputs, async (context) => {
-      const { id, outputs } = await resource.create(known(inputs.value), { ...context, describe });
+      const { id, outputs } = await resource.create(requireKnown(inputs.value), { ...context, describe });
       return new rpc.CreateResponse().setId(id).setProperties(writeOutputs(resource, inputs, outputs));
     });
   }
@@ -132,6 +136,7 @@ export class Operations {
     if (request.getPreview()) this.notePreview(request, resource, inputs);
     const describe = (applied: object = old.inputs): Promise<void> =>
       showChanges(this.log, request.getUrn(), resource, inputs, { ...old, inputs: applied as PropertyMap });
+    // A partly updated resource calls `describe` itself, once it knows which inputs are in force.
     if (request.getPreview() || !resource.isPartlyUpdated?.(old)) await describe();
     if (request.getPreview()) {
       await this.warnInPreview(request, resource, inputs, old);
@@ -139,7 +144,7 @@ export class Operations {
       return new rpc.UpdateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     }
     return this.change(request, resource, inputs, async (context) => {
-      const outputs = await resource.update(old, known(inputs.value), { ...context, describe });
+      const outputs = await resource.update(old, requireKnown(inputs.value), { ...context, describe });
       return new rpc.UpdateResponse().setProperties(writeOutputs(resource, inputs, outputs));
     });
   }
@@ -157,7 +162,9 @@ export class Operations {
     });
   }
 
-  /** Newer engines also call this at the end of every run, so it must be fast and harmless without running operations. */
+  /**
+   * Newer engines also call this at the end of every run, so it must be fast and harmless without running operations.
+   */
   async cancel(): Promise<void> {
     this.cancellation.abort(new Failure({ code: 'cancelled', cause: 'cancelled; run it again to continue' }));
     await this.definition.close?.();
@@ -252,7 +259,7 @@ function existing(resource: AnyResource, id: string, inputs: Encoded, outputs: E
 }
 
 /** The engine guarantees known values outside of previews. If it ever fails to, the value must not reach a machine. */
-function known(inputs: PropertyMap): PropertyMap {
+function requireKnown(inputs: PropertyMap): PropertyMap {
   if (containsUnknown(inputs)) throw new Error('an input is still unknown outside of a preview');
   return inputs;
 }
@@ -267,18 +274,18 @@ async function cancellable<Result>(
   seconds: number,
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
-  const own = new AbortController();
+  const controller = new AbortController();
   const abort = (): void => {
-    own.abort(cancelled.reason);
+    controller.abort(cancelled.reason);
   };
   cancelled.addEventListener('abort', abort);
   if (cancelled.aborted) abort();
   const expire = (): void => {
-    own.abort(new Error(`custom timeout of ${seconds} s exceeded`));
+    controller.abort(new Error(`custom timeout of ${seconds} s exceeded`));
   };
   const timer = seconds > 0 ? setTimeout(expire, seconds * 1000) : undefined;
   try {
-    return await work(own.signal);
+    return await work(controller.signal);
   } finally {
     clearTimeout(timer);
     cancelled.removeEventListener('abort', abort);

@@ -1,7 +1,10 @@
 /**
- * Keeps a run with failures from deleting anything. Pulumi stops at a failure by itself, but with `--continue-on-error` it
- * still deletes what has left the program, such as a node whose successor never joined, and what a skipped resource was to
- * replace. The failure may be that of another provider, so this tracks finished resources, not errors.
+ * Keeps a run with failures from deleting anything. Pulumi normally stops at a failure. With `--continue-on-error`, it
+ * still deletes the resources that have left the program, such as an old node whose successor never joined.
+ *
+ * operations.ts reports each of Pulumi's calls here. A resource is unfinished from its `check` until it is found
+ * unchanged, created or updated. While any resource is unfinished, the deletion of a resource that has left the program
+ * is refused. Errors alone wouldn't tell: the failure may be in another provider, and Pulumi then only skips ours.
  */
 import { StepError } from '../../core/errors';
 import { nameOf, typeOf } from '../../core/state/urn';
@@ -10,12 +13,14 @@ import { SharedSet } from './shared-set';
 const FIX = 'correct the failure, then run the command again';
 
 export class Progress {
+  /** URNs of the resources that the program has, as far as Pulumi has shown them. */
   private readonly declared = new Set<string>();
   /** Declared resources that haven't been found unchanged, created or updated yet. */
   readonly unfinished = new SharedSet('unfinished');
   /** Resources that are deleted in the middle of the run, before their replacement or that of a dependency. */
   private readonly replaced = new Set<string>();
   private readonly deleted = new Set<string>();
+  /** URN of the first resource whose creation or update has failed. */
   private failed?: string;
 
   /** @param isRequired false if deletions needn't wait for this resource */
@@ -24,12 +29,19 @@ export class Progress {
     if (isRequired) this.unfinished.add(urn);
   }
 
-  /** Pulumi 3.277 doesn't check a resource that it skips after a failure. It only asks for a preview, even in a real run. */
+  /**
+   * Counts a preview as a check. If Pulumi 3.277 skips a resource after a failure, it doesn't check it, and only asks
+   * for its preview, even in a real run.
+   */
   previewed(urn: string, isRequired: boolean): void {
     if (!this.declared.has(urn)) this.checked(urn, isRequired);
   }
 
-  /** @throws StepError for a replacement after a failure. Unlike a failed deletion, this ends every run. */
+  /**
+   * Records the result of a `diff`.
+   * @throws StepError for a replacement after a failure. It is refused here, as a failed `diff` ends every run, whereas
+   * a failed deletion doesn't
+   */
   compared(urn: string, result: 'same' | 'update' | 'replace', id = urn): void {
     if (result === 'same') this.unfinished.delete(urn);
     if (result !== 'replace') return;
@@ -39,7 +51,8 @@ export class Progress {
 
   /** Runs the creation or update of a resource. */
   async change<Result>(urn: string, isRequired: boolean, work: () => Promise<Result>): Promise<Result> {
-    // Pulumi recreates even an excluded resource that was deleted with a dependency, from its outdated inputs.
+    // Refuses a resource that this run has deleted, but never checked. Pulumi deletes even an excluded resource along
+    // with its dependency, and would create it again from its outdated inputs.
     if (this.deleted.has(urn) && !this.declared.has(urn)) {
       throw refusal(urn, 'creating it again', 'it is excluded from this run');
     }
@@ -58,14 +71,19 @@ export class Progress {
 
   /** @throws StepError if the resource has left the program while another one isn't done */
   beforeDeletion(urn: string, id = urn): void {
-    const other = this.findUnfinished();
-    if (other !== undefined && !this.declared.has(urn) && !this.replaced.has(identityOf(urn, id))) {
-      throw refusal(urn, 'deleting it', `${labelOf(this.failed ?? other)} has failed or was skipped`);
+    const unfinishedUrn = this.findUnfinished();
+    const hasLeftProgram = !this.declared.has(urn) && !this.replaced.has(identityOf(urn, id));
+    if (unfinishedUrn !== undefined && hasLeftProgram) {
+      throw refusal(urn, 'deleting it', `${labelOf(this.failed ?? unfinishedUrn)} has failed or was skipped`);
     }
     this.deleted.add(urn);
   }
 
-  /** A process without declared resources may be deleting those of a moved environment, whose successors are in another one. */
+  /**
+   * Returns the URN of an unfinished resource. A provider process without declared resources asks the other processes:
+   * after an environment got a new name or parent, one process deletes its old resources, and another creates the new
+   * ones.
+   */
   private findUnfinished(): string | undefined {
     const sets = this.declared.size > 0 ? [this.unfinished.own] : this.unfinished.readOthers();
     const [first] = sets.find((urns) => urns.size > 0) ?? [];
@@ -73,7 +91,10 @@ export class Progress {
   }
 }
 
-/** After a rename with an alias, Pulumi compares a resource under its new URN, but deletes it under the old one. */
+/**
+ * Identifies a resource by type and id. The URN won't do: after a rename with an alias, Pulumi compares a resource
+ * under its new URN, but deletes it under the old one.
+ */
 function identityOf(urn: string, id: string): string {
   return `${typeOf(urn)} ${id}`;
 }

@@ -1,4 +1,7 @@
-/** Decodes and encodes the properties of a resource, with its own state encoding. */
+/**
+ * Converts the properties of a resource from and to the Pulumi engine's format. This includes the resource's
+ * `stateEncoding`, which stores some values in another form, such as a connection as one text.
+ */
 import { type Struct } from 'google-protobuf/google/protobuf/struct_pb';
 import { type PropertyMap, type PropertyPath } from '../../core/state/values';
 import { encode } from './encode';
@@ -15,7 +18,7 @@ export function writeInputs(resource: AnyResource, { value, secretPaths }: Decod
   return write(resource, value, secretPaths);
 }
 
-/** @param inputs the inputs that belong to the outputs */
+/** Encodes outputs. They are secret at the paths of the secret inputs, unless the resource has `secretOutputs`. */
 export function writeOutputs(
   resource: AnyResource,
   { secretPaths }: Pick<Decoded, 'secretPaths'>,

@@ -5,7 +5,7 @@ import { type PropertyMap, type PropertyPath, type Unknown, type StateEncoding }
 import { type StepContext } from '../../operations/context';
 import { type Decoded } from './values';
 
-/** A type in which every part may be unknown, as in a preview. */
+/** A type in which any value, at any depth, may be unknown, as in a preview. */
 export type WithUnknowns<T> =
   | Unknown
   | (T extends (infer Element)[]
@@ -40,7 +40,9 @@ export interface CheckResult {
   warnings?: string[];
   /** Inputs that are computed from the others to get a more precise diff; stored in the state like inputs. */
   derived?: PropertyMap;
-  /** Paths of further secrets, such as those in the derived inputs; everything below a path is secret too. Default none. */
+  /**
+   * Paths of further secrets, such as those in the derived inputs; everything below a path is secret too. Default none.
+   */
   derivedSecretPaths?: Iterable<PropertyPath>;
 }
 
@@ -81,7 +83,8 @@ export interface OperationContext extends StepContext {
   /** Hides the secrets of the inputs in a text. Messages and errors don't need this. */
   mask?: (text: string) => string;
   /**
-   * Shows the lines of `describe`, in `create` with `mayTakeOver` and in `update` with `isPartlyUpdated`.
+   * Shows the lines of the resource's `describe`. Only a `create` with `mayTakeOver` and an `update` with
+   * `isPartlyUpdated` call this; for all others, the lines are shown before the operation.
    * @param applied the inputs that an update has found in force
    */
   describe?(applied?: object): Promise<void>;
@@ -91,7 +94,7 @@ export interface Existing<Inputs, Outputs> {
   id: string;
   inputs: Inputs;
   outputs: Outputs;
-  /** Set if an earlier release has made its last update. Only for old-formats/. */
+  /** Set if an earlier release of this project made the resource's last update. Only old-formats/ reads it. */
   isOldFormat?: true;
 }
 
@@ -110,7 +113,10 @@ export interface Resource<Inputs, Outputs> {
   diff(old: Existing<Inputs, Outputs>, news: PreviewInputs<Inputs>, context: DiffContext): Diff;
   /** Returns the outputs as far as they are known before the deployment. @param old set for an update */
   preview(news: PreviewInputs<Inputs>, old?: Existing<Inputs, Outputs>): WithUnknowns<Outputs>;
-  /** Warns in a preview of what the run may refuse, and throws what it will refuse. Never connects to a machine. Default: no warnings. */
+  /**
+   * Runs only in a preview. Warns if the real run may refuse the change, and throws if it certainly will. Never
+   * connects to a machine. Default: no warnings.
+   */
   warnInPreview?(
     news: PreviewInputs<Inputs>,
     old: Existing<Inputs, Outputs> | undefined,
@@ -135,9 +141,15 @@ export interface Resource<Inputs, Outputs> {
     old: { id: string; inputs: Partial<Inputs>; outputs: Partial<Outputs> },
     context: OperationContext,
   ): Promise<Found<Inputs, Outputs> | undefined>;
-  /** True if `create` may find its object there, and so decides itself whether the lines of `describe` are shown. */
+  /**
+   * True if `create` may find that its object exists already, such as a stack that runs in the swarm. `create` then
+   * decides itself whether the lines of `describe` are shown.
+   */
   readonly mayTakeOver?: boolean;
-  /** True if only `update` can find out what is left to change, and so shows the lines of `describe` itself. Default: false. */
+  /**
+   * True if only `update` can find out what is left to change, and so shows the lines of `describe` itself. Default:
+   * false.
+   */
   isPartlyUpdated?(old: Existing<Inputs, Outputs>): boolean;
   /** True if `read` asks the machine in the inputs `name` and `connection`, and needs no manager. Default: false. */
   readonly readsOwnMachine?: boolean;
@@ -157,11 +169,15 @@ export interface Resource<Inputs, Outputs> {
   update(old: Existing<Inputs, Outputs>, inputs: Inputs, context: OperationContext): Promise<Outputs>;
   delete(old: Existing<Inputs, Outputs>, context: OperationContext): Promise<void>;
   /**
-   * Returns the texts that identify what `delete` removes. It isn't called while another resource of this type has the
-   * same texts. Default: a deletion removes nothing that resources could share.
+   * Returns the values that identify the real object which `delete` removes, such as a node's swarm id and address.
+   * After a rename, the old and the new resource stand for the same object. `delete` isn't called while another
+   * resource of this type has the same values. Default: a deletion removes nothing that resources could share.
    */
   objectOf?(inputs: PreviewInputs<Inputs>, outputs: Partial<Outputs>): unknown[];
-  /** Returns true if `delete` only completes the work of a replacement, and so always has to be called. Default: false. */
+  /**
+   * Returns true if `delete` only completes the work of a replacement, and so has to be called even if another resource
+   * has the same `objectOf`. Default: false.
+   */
   hasSuccessor?(inputs: Inputs): boolean;
   /** Returns the paths of the outputs to encrypt, given those of the secret inputs. Default: the same paths. */
   secretOutputs?(
@@ -170,9 +186,12 @@ export interface Resource<Inputs, Outputs> {
   ): ReadonlySet<PropertyPath>;
   /** Names of the inputs that `check` computes from others. Default none. */
   readonly derived?: readonly string[];
-  /** Returns what stays readable in messages, although a secret may have the same text. Default: nothing. */
+  /**
+   * Returns the public texts that messages show although a secret has the same text, such as the stack name `shop`
+   * beside the password `shop`. Default: none.
+   */
   readable?(inputs: PreviewInputs<Inputs>, secretPaths: ReadonlySet<PropertyPath>): Readable;
-  /** Default: all properties are stored as they are. */
+  /** Stores some properties in another form in the state. Default: all properties are stored as they are. */
   readonly stateEncoding?: StateEncoding;
 }
 

@@ -5,7 +5,8 @@
 import { type PropertyPath, type Value, childPath } from '../../core/state/values';
 import { type Decoded } from './values';
 
-const TEXTS: readonly RegExp[] = [
+/** Paths of the texts that are always secret, such as `connection.privateKey`. */
+const SECRET_TEXTS: readonly RegExp[] = [
   /(^|\.)(connection|proxy|login)\.(privateKey|privateKeyPassword|password|sudoPassword)$/,
   // Backup
   /^(repository|password|privateKey|onFailure|onSuccess)$/,
@@ -16,16 +17,17 @@ const TEXTS: readonly RegExp[] = [
   /^login$/,
 ];
 /** Inputs of a stack that are secret as a whole. */
-const CONTENTS: ReadonlySet<PropertyPath> = new Set(['secrets', 'envFiles']);
+const SECRET_MAPS: ReadonlySet<PropertyPath> = new Set(['secrets', 'envFiles']);
 
 /** Returns the paths of secrets that are not marked as such, neither themselves nor as part of another value. */
 export function unmarkedSecrets({ value, secretPaths }: Decoded): PropertyPath[] {
   const walk = (item: Value | undefined, path: PropertyPath): PropertyPath[] => {
     if (secretPaths.has(path)) return [];
-    if (typeof item === 'string') return TEXTS.some((text) => text.test(path)) ? [path] : [];
+    if (typeof item === 'string') return SECRET_TEXTS.some((text) => text.test(path)) ? [path] : [];
     if (typeof item !== 'object' || item === null) return [];
-    // If only part of a map is known, each of its values can be marked separately.
-    if (CONTENTS.has(path) && Object.keys(item).length > 0 && !hasMarked(path)) return [path];
+    // A map is marked as a whole, unless the program has marked values in it, as it may if only some are known.
+    const isSecretMap = SECRET_MAPS.has(path) && Object.keys(item).length > 0;
+    if (isSecretMap && !hasMarked(path)) return [path];
     const entries = Array.isArray(item) ? [...item.entries()] : Object.entries(item);
     return entries.flatMap(([key, child]) => walk(child, childPath(path, key)));
   };

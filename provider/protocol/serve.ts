@@ -17,7 +17,7 @@ export function serve(definition: ProviderDefinition, args: string[]): void {
   const server = new grpc.Server({
     'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
     'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
-    // Statistics about each call, which nothing reads.
+    // Turns off the statistics about each call, which nothing reads.
     'grpc.enable_channelz': 0,
   });
   server.addService(ResourceProviderService, providerService(definition, new EngineLog(engineAddress(args))));
@@ -35,7 +35,7 @@ export function serve(definition: ProviderDefinition, args: string[]): void {
 /** Milliseconds between two checks of whether the engine is still running. */
 const ENGINE_CHECK_MS = 3000;
 
-/** An engine that is killed can't stop its plugins; the plugin process then gets a new parent process. */
+/** Ends this process when it gets another parent. That means the engine was killed, and couldn't stop its plugins. */
 function endWithEngine(): void {
   const engine = process.ppid;
   setInterval(() => {

@@ -1,6 +1,10 @@
 /**
- * Pulumi starts a process for each provider resource. When an environment gets another parent or name, one process creates
- * its new resources, and a second one deletes the old resources. They tell each other of their work through temporary files.
+ * A set of texts, such as URNs, that the provider processes of one Pulumi run share. Each process appends its changes
+ * to a temporary file of its own, and reads the files of the others.
+ *
+ * Pulumi starts a process for each provider resource. When an environment gets another parent or name, one process
+ * creates its new resources, and a second one deletes the old resources. The second has to know what the first has
+ * done.
  */
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
@@ -63,12 +67,12 @@ export class SharedSet {
   /** Returns the values of each other process. */
   readOthers(): ReadonlySet<string>[] {
     if (!this.file) return [];
-    const { prefix, path: own } = this.file;
+    const { prefix, path: ownFile } = this.file;
     const sets: ReadonlySet<string>[] = [];
     for (const name of fs.readdirSync(tmpdir())) {
       const file = path.join(tmpdir(), name);
-      if (!name.startsWith(prefix) || file === own) continue;
-      // A process that was killed has left its file behind.
+      if (!name.startsWith(prefix) || file === ownFile) continue;
+      // The prefix is followed by the writer's process id. The file of a killed process is ignored.
       if (exists(Number.parseInt(name.slice(prefix.length), 10))) sets.push(this.read(file));
     }
     return sets;
@@ -93,9 +97,9 @@ export class SharedSet {
 
 /** Returns the rest of a file. Ignores a file of another user, as everybody can write to the temporary folder. */
 function readFrom(file: string, position: number): string {
-  const found = fs.lstatSync(file, { throwIfNoEntry: false });
-  if (!found || found.uid !== process.getuid?.()) return '';
-  const rest = Buffer.alloc(found.size - position);
+  const stats = fs.lstatSync(file, { throwIfNoEntry: false });
+  if (!stats || stats.uid !== process.getuid?.()) return '';
+  const rest = Buffer.alloc(stats.size - position);
   const descriptor = fs.openSync(file, 'r');
   try {
     return rest.toString('utf8', 0, fs.readSync(descriptor, rest, { position }));

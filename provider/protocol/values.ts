@@ -30,25 +30,28 @@ export interface Decoded {
   secretPaths: ReadonlySet<PropertyPath>;
 }
 
-/** SDKs mark a connection as secret as a whole, but messages have to name the host and user. */
+/**
+ * Texts that are never masked for being inside a secret: SDKs mark a connection as secret as a whole, but messages have
+ * to name the host and user.
+ */
 const PLAIN_IN_SECRETS = /^connection\.(proxy\.)?(host|user)$/;
 
 /**
- * Returns the texts of all secret values.
- * @param derived properties that are computed from others: only texts that are marked as secret themselves count in
- * them
+ * Returns the texts to mask in messages: those that are marked as secret, and those inside a marked object or list.
+ * @param derived names of the properties that are computed from others. In these, a text only counts if it is marked
+ * itself
  */
 export function secretTexts({ value, secretPaths }: Decoded, derived: readonly string[] = []): string[] {
-  const walk = (item: Value | undefined, path: PropertyPath, isInside: boolean): string[] => {
+  const walk = (item: Value | undefined, path: PropertyPath, isInsideSecret: boolean): string[] => {
     const isSecret = secretPaths.has(path);
     if (typeof item === 'string') {
-      const isPartOfSecret = isInside && !PLAIN_IN_SECRETS.test(path);
+      const isPartOfSecret = isInsideSecret && !PLAIN_IN_SECRETS.test(path);
       return isSecret || isPartOfSecret ? [item] : [];
     }
     if (typeof item !== 'object' || item === null) return [];
-    const inside = isInside || (isSecret && !derived.includes(String(pathSegments(path)[0])));
+    const isSecretAsWhole = isSecret && !derived.includes(String(pathSegments(path)[0]));
     const entries = Array.isArray(item) ? [...item.entries()] : Object.entries(item);
-    return entries.flatMap(([key, child]) => walk(child, childPath(path, key), inside));
+    return entries.flatMap(([key, child]) => walk(child, childPath(path, key), isInsideSecret || isSecretAsWhole));
   };
   return walk(value, '', false);
 }
