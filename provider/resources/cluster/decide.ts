@@ -11,12 +11,12 @@ import { type Diff, type Existing, type PreviewInputs, type WithUnknowns } from 
 import { getResolved, isResolved, valueDiff } from '../../run/inputs';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 
-/** Returns the path of the input with a setting that the rules for a cluster check. */
+/** Returns the path of a setting among the Cluster's inputs, for errors: `spec.autolock`, but `mtu`. */
 export function settingPath(setting: keyof ClusterSettings): string {
   return setting in clusterSpec.properties ? `spec.${setting}` : setting;
 }
 
-/** Returns the settings that are known already, for the rules. */
+/** Returns the settings for `checkClusterSettings`. A setting that a preview doesn't know yet is undefined. */
 export function knownSettings(inputs: PreviewInputs<ClusterInputs>): ClusterSettings {
   const spec: PreviewInputs<ClusterSpec> = inputs.spec === UNKNOWN ? {} : { autolock: false, ...inputs.spec };
   return {
@@ -53,13 +53,15 @@ export function quorumDiff(agreements: Agreements): Diff['changes'] {
   return agreements.has('SWARM_ALLOW_QUORUM_LOSS') ? { quorum: { kind: 'add', input: false } } : {};
 }
 
-/** Returns a change unless the swarm is known to have this environment's mark. */
+/**
+ * Returns a change unless the swarm's owner label is known to name this environment. Also returns one if the user takes
+ * the swarm from another environment: that one may have taken it since the last run, which the state doesn't show.
+ */
 export function ownerDiff(
   { owner }: ClusterOutputs,
   news: PreviewInputs<ClusterInputs>,
   agreements: Agreements,
 ): Diff['changes'] {
-  // The state doesn't know that another environment has taken the swarm since.
   return agreements.takeFrom !== undefined ? { owner: { kind: 'update' } } : valueDiff('owner', owner, news.owner);
 }
 
@@ -80,7 +82,10 @@ export function everyKey({ unlockKey, formerUnlockKeys = [] }: Partial<ClusterOu
   return [...(unlockKey === undefined ? [] : [unlockKey]), ...formerUnlockKeys];
 }
 
-/** Returns the old keys to keep in the state. @param known all keys that managers may still need */
+/**
+ * Returns the unlock keys to store as `formerUnlockKeys`; undefined if there are none.
+ * @param known all keys that managers may still need
+ */
 export function replacedKeys(known: readonly string[], current: string | undefined): string[] | undefined {
   const replaced = known.filter((key) => key !== current);
   return replaced.length > 0 ? replaced : undefined;
@@ -94,13 +99,17 @@ export function everyManager(
   return [...managers, ...formerManagers.filter(({ name }) => !managers.some((manager) => manager.name === name))];
 }
 
-/** Returns the old managers to keep in the state, as long as none of the new ones is known to be in the swarm. */
+/**
+ * Returns the managers to store as `formerManagers`; undefined if there are none. When all managers are replaced at
+ * once, such as node1 by node4, only node1 can answer for the swarm until node4 has joined. Nothing is stored if one of
+ * the old managers stays, unless an earlier run has stored former managers already.
+ */
 export function replacedManagers(
   { inputs, outputs }: Existing<ClusterInputs, ClusterOutputs>,
   wanted: readonly ManagerEndpoint[],
 ): ManagerEndpoint[] | undefined {
   const isWanted = ({ name }: ManagerEndpoint): boolean => wanted.some((manager) => manager.name === name);
   if (!outputs.formerManagers && inputs.managers.some(isWanted)) return undefined;
-  const gone = everyManager(inputs, outputs).filter((manager) => !isWanted(manager));
-  return gone.length > 0 ? gone : undefined;
+  const removedManagers = everyManager(inputs, outputs).filter((manager) => !isWanted(manager));
+  return removedManagers.length > 0 ? removedManagers : undefined;
 }

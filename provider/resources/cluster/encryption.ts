@@ -1,4 +1,8 @@
-/** Turns the encryption of a swarm's networks on and off, and finds networks that differ from the setting. */
+/**
+ * Applies the Cluster's setting `encryptNetworks`. The setting is stored as a label of the swarm. Docker can't change
+ * an existing network, so the networks that differ from the setting are replaced, which pauses their services
+ * (replace-networks.ts).
+ */
 import { type ApiNetwork, type SwarmSpec } from '../../../core/docker/types';
 import { messageOf, StepError } from '../../../core/errors';
 import { isPublicAddress } from '../../../core/ip-addresses';
@@ -45,12 +49,12 @@ import { NetworkReplacement } from './replace-networks';
 type ExistingCluster = Existing<ClusterInputs, ClusterOutputs>;
 type Wanted = PreviewInputs<ClusterInputs>['encryptNetworks'];
 
-/** Returns the setting to apply. Without the key, a swarm stays as it is. */
+/** Returns the setting to apply. If `encryptNetworks` isn't declared, the swarm keeps its current setting. */
 function settingOf<Given extends Wanted>(declared: Given, { outputs }: ExistingCluster): Given | boolean {
   return declared ?? outputs.encryptNetworks === true;
 }
 
-/** Returns the output `encryptNetworks` for a preview. */
+/** Predicts the output `encryptNetworks` for a preview. Like the real output, it is undefined instead of false. */
 export function expectedEncryption(
   { encryptNetworks: declared, managers }: PreviewInputs<ClusterInputs>,
   old: ExistingCluster | undefined,
@@ -59,9 +63,13 @@ export function expectedEncryption(
   return wanted === false ? undefined : wanted;
 }
 
-/** A preview knows no more of a new swarm than the addresses of its managers. */
+/**
+ * Predicts the default for a new swarm: it is encrypted if it has a public address. A preview knows only the addresses
+ * of the managers.
+ */
 function expectedDefault(managers: PreviewInputs<ClusterInputs>['managers']): boolean | Unknown {
-  const addresses = managers === UNKNOWN ? [UNKNOWN] : managers.map((one) => (one === UNKNOWN ? one : one.address));
+  if (managers === UNKNOWN) return UNKNOWN;
+  const addresses = managers.map((manager) => (manager === UNKNOWN ? manager : manager.address));
   return addresses.every((address) => typeof address === 'string') ? addresses.some(isPublicAddress) : UNKNOWN;
 }
 
@@ -87,14 +95,14 @@ export function encryptionDiff(old: ExistingCluster, declared: Wanted): Diff['ch
 
 /** Describes the changes of {@link encryptionDiff}. */
 export function encryptionLines(old: ExistingCluster, declared: Wanted): string[] {
-  const { encryptNetworks: found = false, networksToReplace: differing } = old.outputs;
-  if (declared !== undefined && declared !== found) {
-    const [before, after] = [found, declared].map((value) => (typeof value === 'boolean' ? value : '[unknown]'));
+  const { encryptNetworks: current = false, networksToReplace: differing } = old.outputs;
+  if (declared !== undefined && declared !== current) {
+    const [before, after] = [current, declared].map((value) => (typeof value === 'boolean' ? value : '[unknown]'));
     return [`encryptNetworks: ${before} => ${after}; ${PAUSE}`];
   }
   if (!differing) return [];
   const names = differing.join(', ');
-  return [`networks to ${found ? 'encrypt' : 'decrypt'}: ${names}; their services pause, and their jobs run again`];
+  return [`networks to ${current ? 'encrypt' : 'decrypt'}: ${names}; their services pause, and their jobs run again`];
 }
 
 export class Encryption {
@@ -103,7 +111,7 @@ export class Encryption {
     private readonly stored = new StoredStacks(run.state),
   ) {}
 
-  /** Names the stacks that a change of the setting pauses. */
+  /** Warns in a preview which stacks a change of the setting will pause. */
   async announce(old: ExistingCluster, declared: Wanted, context: OperationContext): Promise<void> {
     if (!('encryptNetworks' in encryptionDiff(old, declared))) return;
     // If the state can't be read, the preview still says that all stacks pause.
@@ -120,7 +128,7 @@ export class Encryption {
     const { onManager, replacement } = this.workOn(inputs, context);
     const { spec, networks } = await readNetworks(onManager, context);
     await replacement.finishInterrupted(spec);
-    // A swarm that is to be encrypted has its label from the start (form.ts).
+    // Without a declared setting, the swarm's label decides. form.ts has set it if a new swarm is to be encrypted.
     if (inputs.encryptNetworks === undefined && !encryptsNetworks(spec)) return;
     const wanted = inputs.encryptNetworks ?? true;
     const snapshot = await readSwarm(onManager, context);
@@ -168,8 +176,11 @@ export class Encryption {
   }
 
   /**
+   * Finds the networks to replace, and warns of unencrypted networks that the stacks use but don't own. Changes
+   * nothing.
    * @param stacks names of the environment's stacks
-   * @returns the change, and the names of the networks that it replaces
+   * @returns the names of the networks to replace, and the function that applies the change
+   * @throws StepError if they can't be replaced now
    */
   private async plan(
     swarm: ClusterInputs,
@@ -184,11 +195,11 @@ export class Encryption {
     const snapshot = await readSwarm(onManager, context);
     const withSetting = (current: SwarmSpec): SwarmSpec => withEncryptionSetting(current, isOn);
     if (old.length > 0) await assertReplaceable(swarm.name, old, { snapshot, stacks }, onManager, context);
-    const own = snapshot.services.filter(({ Spec }) => isOfStacks(Spec, stacks));
+    const ownServices = snapshot.services.filter(({ Spec }) => isOfStacks(Spec, stacks));
     const external = networks.filter(
-      (one) => !old.includes(one) && isUnencrypted(one) && servicesOn([one], own).length > 0,
+      (network) => !old.includes(network) && isUnencrypted(network) && servicesOn([network], ownServices).length > 0,
     );
-    for (const network of isOn ? external : []) context.warn(externalNetworkWarning(network));
+    if (isOn) for (const network of external) context.warn(externalNetworkWarning(network));
     const apply = async (): Promise<void> => {
       const successors = old.map((network) => replacementOf(network, isOn));
       if (old.length > 0) {

@@ -33,8 +33,8 @@ export function fixedOf({ DefaultAddrPool: pools, SubnetSize, DataPathPort }: Ap
 }
 
 /**
- * Returns the address pools for a new swarm. The Engine API takes them and their subnet size only together: it ignores a
- * size without pools, and allocates no network at all from pools without a size.
+ * Returns the address pools for a new swarm. The Engine API takes them and their subnet size only together: it ignores
+ * a size without pools, and allocates no network at all from pools without a size.
  */
 export function poolsOf(
   { defaultAddressPools, subnetSize }: ClusterInputs,
@@ -42,6 +42,7 @@ export function poolsOf(
 ): Partial<FixedSettings> {
   const size = subnetSize ?? DEFAULTS.subnetSize;
   if (defaultAddressPools) return { defaultAddressPools, subnetSize: size };
+  // If a node's address is inside Docker's default pool, the swarm gets a block of that pool without a node.
   const pool = poolWithout(nodeAddresses, size);
   if (pool !== undefined) return { defaultAddressPools: [pool], subnetSize: size };
   return subnetSize === undefined ? {} : { defaultAddressPools: DEFAULTS.defaultAddressPools, subnetSize };
@@ -56,13 +57,17 @@ export const NO_NETWORKS_WARNING =
   'the swarm was formed with address pools but no subnet size, so no task on an overlay network can start in it: ' +
   'it is formed again; volumes are kept';
 
-/** Returns true if the swarm was formed with this `subnetSize` and no pools, so that Docker has ignored it. */
+/**
+ * Returns true if Docker has ignored the declared `subnetSize`, because the swarm was formed with it but without pools.
+ * The difference is then only a warning. With `protect: false` this returns false, so that the swarm is replaced.
+ */
 export function isSubnetSizeIgnored(
   { inputs, outputs }: Existing<ClusterInputs, FixedSettings>,
   { subnetSize, protect }: PreviewInputs<ClusterInputs>,
 ): boolean {
-  const wasAlone = inputs.defaultAddressPools === undefined && inputs.subnetSize === subnetSize;
-  return wasAlone && subnetSize !== undefined && subnetSize !== outputs.subnetSize && protect !== false;
+  if (subnetSize === undefined || protect === false) return false;
+  const wasGivenWithoutPools = inputs.defaultAddressPools === undefined && inputs.subnetSize === subnetSize;
+  return wasGivenWithoutPools && subnetSize !== outputs.subnetSize;
 }
 
 export function ignoredSubnetSizeWarning({ subnetSize }: FixedSettings): string {

@@ -1,3 +1,4 @@
+/** Creates the swarm of a new Cluster resource, or adopts the swarm that its managers are in already. */
 import { StepError } from '../../../core/errors';
 import { isPublicAddress } from '../../../core/ip-addresses';
 import { ownerOf } from '../../../core/state/urn';
@@ -46,6 +47,7 @@ async function adopt(
   const { name, swarm } = manager;
   run.firstContact.noteSwarm(swarm, context.urn);
   assertAdoptable(inputs.name, swarm.ID, fixedOf(swarm), inputs);
+  // An interrupted run may have created this swarm without giving it its MTU yet.
   await fitNewSwarm(manager, inputs, context);
   const mtu = (await readMtu(manager, context.signal)) ?? ETHERNET_MTU;
   assertAdoptable(inputs.name, swarm.ID, { mtu }, inputs);
@@ -53,20 +55,22 @@ async function adopt(
   if (locked.length > 0) await unlockManagers(run.access, target, [], context);
 }
 
+/** Runs `docker swarm init` on one manager. The other machines join later, through their Node resources. */
 async function init(
   { access, environment }: RunParts<'access' | 'environment'>,
   inputs: ClusterInputs,
-  on: string,
+  firstManager: string,
   context: OperationContext,
 ): Promise<void> {
-  const manager = inputs.managers.find(({ name }) => name === on);
-  if (!manager) throw new Error(`${on} is not among the managers`);
-  context.status(`initialising the swarm on ${on}`);
+  const manager = inputs.managers.find(({ name }) => name === firstManager);
+  if (!manager) throw new Error(`${firstManager} is not among the managers`);
+  context.status(`initialising the swarm on ${firstManager}`);
   const machine = await access.connect(manager, context);
   // The cluster itself knows only its managers. Preflight has found the addresses of all machines by now.
   const machines = [...inputs.managers, ...(environment.declaration?.machines ?? [])];
   const advertised = [...inputs.managers, ...(getResolved(environment.members) ?? [])].map(({ address }) => address);
-  // Preflight lets a single machine pass that can't encrypt.
+  // By default, networks are encrypted if a machine has a public address. The exception is a single machine that can't
+  // encrypt: Preflight lets it pass, and records that.
   const canEncrypt = environment.declaration?.hasEncryptedNetworks !== false;
   const isEncrypted = inputs.encryptNetworks ?? (canEncrypt && advertised.some(isPublicAddress));
   const spec = withEncryptionSetting(withMark({}, ownerOf(context.urn)), isEncrypted);

@@ -1,4 +1,7 @@
-/** Checks a change of the managers as a whole, and clears its way, before any node changes. */
+/**
+ * Checks a change of the managers as a whole, in the Cluster's update, before any Node resource changes. Each Node sees
+ * only its own step.
+ */
 import { StepError } from '../../../core/errors';
 import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
 import { managersToDemoteFirst, planTransition } from '../../../core/swarm/membership/transition';
@@ -12,10 +15,12 @@ import { listNodes } from '../node/observe';
 import { type ClusterInputs, type ClusterOutputs } from './properties';
 
 /**
- * Refuses a change of the managers that would lose quorum on the way. If no manager is removed, there is nothing to
- * check, as a new manager adds its own vote. If the user gives up the unreachable managers, the plan of each node
- * demotes them first.
- * @throws StepError with the calculation; in that case no node leaves in this run
+ * Refuses a change of the managers that would lose quorum on the way. If the change is safe, demotes the unreachable
+ * managers that are being removed, where later steps need that.
+ *
+ * If no manager is removed, there is nothing to check, as a new manager adds its own vote. If the user gives up the
+ * unreachable managers (SWARM_ALLOW_QUORUM_LOSS), the change passes, and each Node's own plan demotes them first.
+ * @throws StepError with the count of votes; in that case no node leaves in this run
  */
 export async function prepareTransition(
   run: RunParts<'access' | 'environment' | 'membership' | 'notices'>,
@@ -42,10 +47,10 @@ export async function prepareTransition(
   // At least one manager has to remain.
   const canGiveUp = missing.length > 0 && missing.length < wanted.length;
   if (canGiveUp && allowsQuorumLoss(cause, context)) return;
-  const back = missing.length > 0 ? `bring ${missing.join(', ')} back first` : 'remove fewer managers at once';
+  const fix = missing.length > 0 ? `bring ${missing.join(', ')} back first` : 'remove fewer managers at once';
   const parts = { subject: node, step: `changing the managers of ${name}`, cause };
   run.membership.refuseManagerChange(clusterId, cause);
-  throw new StepError({ ...parts, fix: canGiveUp ? back + overrideHint(context.agreements) : back });
+  throw new StepError({ ...parts, fix: canGiveUp ? fix + overrideHint(context.agreements) : fix });
 }
 
 /** Returns true if the machine has a new host key: then it was reinstalled and is no longer in the swarm. */

@@ -13,8 +13,11 @@ import { CONSEQUENCE } from './fixed-settings';
 import { type ClusterInputs } from './properties';
 
 /**
- * Replaces the ingress network and the gateway bridge of a swarm that has a single node and no service yet. After an
- * interruption, this also finishes the work on a swarm that is adopted.
+ * Gives a new swarm its MTU, by replacing the ingress network and the gateway bridge. A declared `mtu` is set exactly.
+ * Without it, the MTU is only lowered, to `pathMtu`: the value that preflight has measured between the machines.
+ *
+ * Does nothing if the swarm has a second node or a service. It also runs for an adopted swarm, to finish the work of an
+ * interrupted run.
  */
 export async function fitNewSwarm(
   manager: ConnectedMachine,
@@ -32,8 +35,9 @@ export async function fitNewSwarm(
   ]);
   if (nodes.length > 1 || services.length > 0) return;
   const old = networks.find(({ Ingress }) => Ingress);
-  const found = mtuOf(old) ?? Infinity;
-  if (declared === undefined ? found <= mtu : found === mtu) return;
+  const currentMtu = mtuOf(old) ?? Infinity;
+  const isAsWanted = declared === undefined ? currentMtu <= mtu : currentMtu === mtu;
+  if (isAsWanted) return;
   const wait = {
     machine: name,
     step: `the ingress network to get the MTU ${mtu}`,

@@ -5,7 +5,7 @@ import { type ManagerEndpoint } from '../../../core/swarm/endpoints';
 export interface ClusterInputs extends ClusterSettings {
   /** Computed by `check`: the advertise address of each manager by name, so that a diff can show who comes and goes. */
   managerAddresses?: Record<string, string>;
-  /** Computed by `check`: the mark that the swarm gets. */
+  /** Computed by `check`: this environment as `project/environment`, for the swarm's owner label. */
   owner?: string;
 }
 
@@ -16,29 +16,32 @@ export type FixedSettings = Required<Pick<ClusterInputs, 'defaultAddressPools' |
 export interface ClusterOutputs extends FixedSettings {
   name: string;
   clusterId: string;
-  /** The environment whose mark the swarm has, as `project/environment`. Absent if it has no mark. */
+  /** The environment that the swarm's owner label names, as `project/environment`. Absent if there is no such label. */
   owner?: string;
   /** Time when the swarm was created, RFC 3339. */
   createdAt: string;
   spec: Required<ClusterSpec>;
-  /** Absent if it is off. */
+  /** True if the swarm's networks are to be encrypted; otherwise absent. */
   encryptNetworks?: true;
-  /** Names of the networks that differ from `encryptNetworks`, or whose replacement isn't finished. Absent if there are none. */
+  /**
+   * Names of the networks that differ from `encryptNetworks`, or whose replacement isn't finished. Absent if there are
+   * none.
+   */
   networksToReplace?: string[];
   rotateJoinTokens?: string;
   rotateUnlockKey?: string;
   /** Names of the managers that need the unlock key, now or when their engines start. Absent if there are none. */
   locked?: string[];
   /**
-   * Secret. Managers that are being replaced all at once: until one of the new managers has joined, the swarm can only be
-   * reached through them. Absent if there are none.
+   * Secret. Managers that are being replaced all at once: until one of the new managers has joined, the swarm can only
+   * be reached through them. Absent if there are none.
    */
   formerManagers?: ManagerEndpoint[];
   /** Secret. Only with autolock. */
   unlockKey?: string;
   /**
-   * Secret. Replaced unlock keys, the newest first: a manager that was down when the key changed still needs its old one. Kept
-   * until an update finds every manager unlocked. Absent if there are none.
+   * Secret. Replaced unlock keys, the newest first: a manager that was down when the key changed still needs its old
+   * one. Kept until an update finds every manager unlocked. Absent if there are none.
    */
   formerUnlockKeys?: string[];
 }

@@ -46,7 +46,10 @@ export async function ensureQuorum(
   }
 }
 
-/** @param failure why no manager works */
+/**
+ * Recovers the swarm from one of the surviving managers, if the user has agreed with SWARM_ALLOW_QUORUM_LOSS.
+ * @param failure why no manager works
+ */
 async function recover(
   run: RunParts<'access' | 'environment' | 'failures' | 'notices'>,
   swarm: KnownSwarm,
@@ -54,30 +57,34 @@ async function recover(
   context: OperationContext,
 ): Promise<void> {
   const candidates = await surveyAll(run.access, swarm, context);
-  const [first, ...others] = await findSurvivors(run.access, swarm, candidates, context);
+  const [first, ...rest] = await findSurvivors(run.access, swarm, candidates, context);
   if (!first) throw failure;
-  const plan = planRecovery([first, ...others]);
+  const plan = planRecovery([first, ...rest]);
   if (!plan.allowed) throw new StepError({ ...failure.parts, cause: plan.cause, fix: plan.fix });
-  const survivors = [first, ...others].map(({ name }) => name).join(', ');
+  const survivors = [first, ...rest].map(({ name }) => name).join(', ');
   const cause = `only ${survivors} can recover the swarm: ${plan.reason}`;
   if (!allowsQuorumLoss(cause, context)) {
     const fix = `start the managers that are down${overrideHint(context.agreements)}`;
     throw new StepError({ ...failure.parts, cause, fix });
   }
+  // The rest of the run doesn't try the dead managers again, if they have left the environment.
   for (const { name } of candidates.filter((candidate) => !candidate.swarm)) giveUp(run, name);
   await recoverFrom(plan.on, run.access, swarm, context);
-  await waitForManagers(1 + others.length, run, swarm, context);
+  await waitForManagers(1 + rest.length, run, swarm, context);
   context.info(`recovered the swarm from ${plan.on}`);
 }
 
-/** Returns the running managers of the swarm that have no leader, with the data that their machines hold. */
+/**
+ * Returns the running managers of this swarm, each with the managers that it knows (`group`), and the index of its last
+ * Raft commit, which shows who has the newest data.
+ */
 async function findSurvivors(
   access: Access,
   { managers, clusterId }: KnownSwarm,
   candidates: readonly Candidate[],
   context: OperationContext,
 ): Promise<Survivor[]> {
-  const found = managers.map(async (manager, index): Promise<Survivor[]> => {
+  const perManager = managers.map(async (manager, index): Promise<Survivor[]> => {
     const local = candidates[index]?.swarm;
     if (!local?.ControlAvailable) return [];
     const machine = await access.connect(manager, context);
@@ -90,7 +97,7 @@ async function findSurvivors(
     const commit = wholeNumber(/^commit=(.*)$/m.exec(output)?.[1]);
     return [{ name: manager.name, nodeId: local.NodeID, group, commit, autolock: output.includes('autolock=yes') }];
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(perManager)).flat();
 }
 
 /**
@@ -112,10 +119,11 @@ async function surveyAll(
     fix: `start Docker: ${refreshing}, or systemctl start docker on the machine; if it never answers, switch the machine off`,
   };
   return waitUntil(wait, context, async (): Promise<Observation<Candidate[]>> => {
-    // Managers that don't answer are expected here. The refusal or the agreement that follows speaks of them.
+    // No warnings about managers that don't answer: the refusal or warning that follows speaks of them.
     const candidates = await survey(access, managers, { ...context, warn: () => undefined });
     const unanswered = managers.filter((_manager, index) => candidates[index]?.swarm === undefined);
-    // The survey has already connected to every machine that can be reached.
+    // Finds the machines that accept SSH although their engine didn't answer. One second is enough, as the survey has
+    // already connected to every machine that can be reached.
     const attempts = unanswered.map(async (manager) =>
       within({ signal: context.signal, seconds: 1 }, (signal) => access.ssh(manager, { ...context, signal })).then(
         () => [manager.name],

@@ -21,7 +21,7 @@ export async function removeSwarm(
   for (const manager of managers) {
     const swarm = candidates.find(({ name }) => name === manager.name)?.swarm;
     if (!swarm?.ControlAvailable) continue;
-    // A manager without quorum doesn't tell its swarm.
+    // A manager without quorum reports no swarm id, and is taken to be in this swarm.
     const isInOtherSwarm = Boolean(swarm.Cluster?.ID) && swarm.Cluster?.ID !== clusterId;
     if (isInOtherSwarm) continue;
     const machine = await access.connect(manager, context);

@@ -1,4 +1,10 @@
-/** Explains renames and moves in a preview, in which Pulumi announces a new swarm. */
+/**
+ * Warnings and refusals for the preview of a Cluster after a rename. There are two cases:
+ * - The component Environment has a new name or parent in the program. Pulumi announces a new swarm, but `up` takes the
+ *   existing one over.
+ * - The environment was renamed with `pulumi stack rename`. The swarm's owner label still has the old name, so `up` is
+ *   refused until the user takes the swarm from that name.
+ */
 import { type Agreements } from '../../../core/agreements';
 import { page } from '../../../core/command-line';
 import { Failure, withFix } from '../../../core/errors';
@@ -9,15 +15,19 @@ import { type RunParts } from '../../run/run';
 import { onSameMachines } from '../../run/stored-environment';
 import { type ExportedResource } from '../../run/stored-state';
 
-/** Looks for the predecessor of a new Cluster in the state. @throws Error if the Pulumi stack was renamed */
+/**
+ * Warns if the state has another Cluster on the same machines as this new one.
+ * @throws Error if the environment was renamed
+ */
 export async function explainNewCluster(
   run: RunParts<'firstContact' | 'state'>,
   { urn, agreements, warn }: Pick<OperationContext, 'urn' | 'agreements' | 'warn'>,
 ): Promise<void> {
-  // The real run doesn't need the state: it asks the swarm.
+  // A state that can't be read only costs the explanation: the real run asks the swarm itself.
   const stored = await run.state.read(urn).catch(() => []);
   assertNotRenamed(stored, urn, agreements);
-  if (!onSameMachines(run, stored).some((one) => isCluster(one) && one.urn !== urn)) return;
+  const hasPredecessor = onSameMachines(run, stored).some((resource) => isCluster(resource) && resource.urn !== urn);
+  if (!hasPredecessor) return;
   warn(
     withFix(
       'the state has this swarm under another name or parent: `up` takes it over with its stacks and their data, ' +
@@ -27,7 +37,11 @@ export async function explainNewCluster(
   );
 }
 
-/** Warns if a Cluster has kept its own name through a rename of its Pulumi stack. @param owner as the state has it */
+/**
+ * Warns if an existing Cluster's swarm belongs to another name than the environment's. This happens when the
+ * environment is renamed, and the Cluster isn't named after it.
+ * @param owner the swarm's owner in the state, as `project/environment`
+ */
 export function warnOfFormerOwner(
   owner: string | undefined,
   { urn, agreements, warn }: Pick<OperationContext, 'urn' | 'agreements' | 'warn'>,
@@ -36,14 +50,18 @@ export function warnOfFormerOwner(
   warn(withFix(`\`up\` will be refused, as the swarm still belongs to ${owner}`, finishingFix(owner, agreements)));
 }
 
-/** @throws Error if the Cluster is named after the Pulumi stack, and the state has it under the stack's former name */
+/**
+ * @throws Error if the Cluster is named after the environment, and the state has it under the environment's former name
+ */
 function assertNotRenamed(stored: readonly ExportedResource[], urn: string, agreements: Agreements): void {
   const environment = environmentOf(urn);
   if (nameOf(urn) !== environment || agreements.takeFrom !== undefined) return;
   for (const cluster of stored.filter(isCluster)) {
     const former = nameOf(cluster.urn);
     const { owner, clusterId } = cluster.outputs ?? {};
-    if (former === environment || typeof owner !== 'string' || !owner.endsWith(`/${former}`)) continue;
+    const isOwnedByFormerName = typeof owner === 'string' && owner.endsWith(`/${former}`);
+    if (former === environment || !isOwnedByFormerName) continue;
+    // `isMade` marks a node whose machine the program has created, as in a cloud.
     const hasMadeMachines = stored.some(({ inputs = {} }) => inputs.clusterId === clusterId && inputs.isMade === true);
     const fix = hasMadeMachines
       ? `its machines are named after it, and would be replaced with all their data; go back: pulumi stack rename ${former} --stack ${environment}`

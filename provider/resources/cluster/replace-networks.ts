@@ -1,4 +1,8 @@
-/** Replaces networks of a running swarm, and pauses their services meanwhile. */
+/**
+ * Replaces networks of a running swarm, for a change of `encryptNetworks`. The steps are: record the replacement in the
+ * swarm's spec, stop the services and detach them, remove the old networks, create the new ones, start the services
+ * again, and remove the record. If a run is interrupted, the next one finds the record and finishes the work.
+ */
 import { commandLine } from '../../../core/command-line';
 import { ApiError } from '../../../core/docker/engine-api';
 import { type NetworkRequest } from '../../../core/docker/requests';
@@ -74,6 +78,9 @@ export class NetworkReplacement {
     );
   }
 
+  /**
+   * Stops the services and detaches them from their networks. Temporary pins bring them back to their data afterwards.
+   */
   private async pause(services: readonly ApiService[], snapshot: SwarmSnapshot): Promise<void> {
     if (services.length === 0) return;
     const { onManager, context } = this;
@@ -84,8 +91,8 @@ export class NetworkReplacement {
     const detach = (spec: ServiceSpec): ServiceSpec => detached(spec, networkNames);
     const jobs = services.filter(({ Spec }) => isJob(Spec.Mode));
     for (const { ID } of jobs) await changeService(onManager, ID, context, detach);
-    // Swarm could remove the ingress network before the containers have stopped. But a node that still has a container on
-    // the old network never gets the new network.
+    // The containers stop before their services are detached. Otherwise swarm could remove the ingress network while
+    // they run, and a node that still has a container on the old network never gets the new one.
     await stopServices(onManager, names, context, (spec) => paused(spec, networkNames));
     const stopped = services.filter((service) => !jobs.includes(service));
     await Promise.all(stopped.map(({ ID }) => changeService(onManager, ID, context, detach)));
@@ -93,14 +100,19 @@ export class NetworkReplacement {
 
   private async remove(old: readonly ApiNetwork[]): Promise<void> {
     const isInTheWay = (service: ApiService): boolean => old.some((network) => isConnected(service, network));
+    // Temporary services that run a single command (core/swarm/exec/fresh.ts) may still be on the old networks.
     await this.onManager(({ api }) => removeFresh(api, isInTheWay, this.context.signal));
     await waitUntil(this.waitFor('the old networks to be removed'), this.context, async () => {
-      const left = (await this.networks()).filter(({ Id }) => old.some((network) => network.Id === Id));
-      for (const { Id } of left) await this.onManager(({ api }) => removeIfFree(api, Id, this.context.signal));
-      return left.length === 0 ? { done: true } : { pending: left.map(({ Name }) => Name).join(', ') };
+      const remaining = (await this.networks()).filter(({ Id }) => old.some((network) => network.Id === Id));
+      for (const { Id } of remaining) await this.onManager(({ api }) => removeIfFree(api, Id, this.context.signal));
+      return remaining.length === 0 ? { done: true } : { pending: remaining.map(({ Name }) => Name).join(', ') };
     });
   }
 
+  /**
+   * Creates the missing networks, starts all detached services again, and removes the record. `replicated` has the ids
+   * of the services that had all their tasks before, and so have to get them back.
+   */
   private async finish({ networks, replicated }: ChangeRecord): Promise<void> {
     for (const network of networks) await this.create(network);
     if (networks.some(({ Ingress }) => Ingress)) await this.attachNodes();
@@ -135,8 +147,9 @@ export class NetworkReplacement {
   }
 
   /**
-   * Sends an empty update for each node. Swarm connects a node to a new ingress network only when the node is updated or
-   * gets a task. Until then, the node refuses connections to published ports (swarmkit, manager/allocator/network.go).
+   * Sends an empty update for each node. Swarm connects a node to a new ingress network only when the node is updated
+   * or gets a task. Until then, the node refuses connections to published ports (swarmkit,
+   * manager/allocator/network.go).
    */
   private async attachNodes(): Promise<void> {
     const { signal } = this.context;

@@ -85,6 +85,8 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
 
   check(inputs: PreviewInputs<ClusterInputs>, { urn }: CheckContext): CheckResult {
     const { managers } = inputs;
+    // `diff`, `warnInPreview` and `create` remove this entry. If it stays, Pulumi is about to replace the Cluster
+    // without asking (forced-replacement.ts).
     this.run.membership.checkedClusters.set(urn, { isProtected: inputs.protect !== false });
     const problems = checkClusterSettings(knownSettings(inputs), settingPath);
     const derived: PropertyMap = { managerAddresses: addressesOf(managers), owner: ownerName(ownerOf(urn)) };
@@ -100,6 +102,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   /** @throws StepError if a change requires a new swarm and `protect` is on */
   diff(old: Existing<ClusterInputs, ClusterOutputs>, news: PreviewInputs<ClusterInputs>, context: DiffContext): Diff {
     const { inputs, outputs } = old;
+    // Pulumi compares only resources that the state has, which proves that this environment owns the swarm.
     this.run.firstContact.isStored = true;
     this.run.membership.checkedClusters.delete(context.urn);
     this.run.access.knownManagers.addFormer(outputs.clusterId, everyManager(inputs, outputs));
@@ -148,19 +151,20 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     old?: Existing<ClusterInputs, ClusterOutputs>,
   ): WithUnknowns<ClusterOutputs> {
     const spec = expectedSpec(news.spec, old);
-    const found = old?.outputs;
-    const sameKey = found?.unlockKey !== undefined && found.rotateUnlockKey === news.rotateUnlockKey;
+    const stored = old?.outputs;
+    const keepsKey = stored?.unlockKey !== undefined && stored.rotateUnlockKey === news.rotateUnlockKey;
+    const isAutolockOff = isResolved(spec) && !spec.autolock;
     return {
-      ...previewFixed(news, found),
+      ...previewFixed(news, stored),
       name: news.name,
       spec,
       rotateJoinTokens: news.rotateJoinTokens,
       rotateUnlockKey: news.rotateUnlockKey,
-      clusterId: found?.clusterId ?? UNKNOWN,
-      createdAt: found?.createdAt ?? UNKNOWN,
+      clusterId: stored?.clusterId ?? UNKNOWN,
+      createdAt: stored?.createdAt ?? UNKNOWN,
       owner: news.owner,
       encryptNetworks: expectedEncryption(news, old),
-      ...(isResolved(spec) && !spec.autolock ? {} : { unlockKey: sameKey ? found.unlockKey : UNKNOWN }),
+      ...(!isAutolockOff && { unlockKey: keepsKey ? stored.unlockKey : UNKNOWN }),
     };
   }
 
@@ -181,17 +185,18 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
   ): Promise<ClusterOutputs> {
     const { clusterId, unlockKey, spec, locked = [] } = old.outputs;
     const keys = everyKey(old.outputs);
-    const before = everyManager(old.inputs, old.outputs);
-    this.run.access.knownManagers.addFormer(clusterId, before);
-    const swarm = { ...inputs, managers: everyManager(inputs, { formerManagers: before }), clusterId };
+    const oldManagers = everyManager(old.inputs, old.outputs);
+    this.run.access.knownManagers.addFormer(clusterId, oldManagers);
+    const swarm = { ...inputs, managers: everyManager(inputs, { formerManagers: oldManagers }), clusterId };
     const mayBeLocked = spec.autolock || locked.length > 0 || keys.length > 0;
     const areUnlocked = mayBeLocked && (await unlockManagers(this.run.access, swarm, keys, context));
     await ensureQuorum(this.run, swarm, context);
     await prepareTransition(this.run, old, inputs, context);
-    // Before keys are rotated: a failure here would keep the new ones out of the state.
+    // This comes before `converge` rotates keys: a failure after that would keep the new keys out of the state.
     await this.encryption.update(old, inputs, context);
     const outputs = await this.converge(inputs, old, context);
-    // A manager that went down before the key changed still needs the old one.
+    // A manager that went down before the key changed still needs the old key. So all earlier keys are stored, or only
+    // the last one if every manager is unlocked.
     const formerUnlockKeys = replacedKeys(areUnlocked ? everyKey({ unlockKey }) : keys, outputs.unlockKey);
     return { ...outputs, formerUnlockKeys, formerManagers: replacedManagers(old, inputs.managers) };
   }
@@ -204,6 +209,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     }: { id: string; inputs: Partial<ClusterInputs>; outputs: Partial<ClusterOutputs> },
     context: OperationContext,
   ): Promise<Found<ClusterInputs, ClusterOutputs> | undefined> {
+    // During `pulumi import`, there are no inputs yet.
     const known = isComplete(given)
       ? { inputs: given }
       : await importCluster(id, this.run.access, this.importer, context);
@@ -211,8 +217,9 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     const managers = everyManager(inputs, old);
     const candidates = await survey(this.run.access, managers, context);
     if (allOutside(candidates)) return undefined;
-    const found = lockedAmong(candidates);
-    const locked = found.length > 0 ? found : undefined;
+    const lockedManagers = lockedAmong(candidates);
+    const locked = lockedManagers.length > 0 ? lockedManagers : undefined;
+    // The former managers are forgotten once one of the declared managers is in the swarm.
     const formerManagers = hasManager(candidates, inputs.managers) ? undefined : old.formerManagers;
     try {
       const outputs = await this.observe({ ...inputs, ...old, managers }, context);
@@ -262,7 +269,7 @@ export class ClusterResource implements Resource<ClusterInputs, ClusterOutputs> 
     return changes;
   }
 
-  /** Applies the settings, marks the swarm, and rotates tokens and keys. */
+  /** Applies the settings, labels the swarm with its owner, and rotates tokens and keys. */
   private async converge(
     inputs: ClusterInputs,
     old: Existing<ClusterInputs, ClusterOutputs> | undefined,

@@ -23,9 +23,9 @@ import { executeSteps } from './execute';
 import { hasFailedToJoin, joinSwarm } from './join';
 import { listManagersAndNode, listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
-import { prepareRelief, waitForRelief } from './relief';
+import { prepareTaskMove, waitForOtherActiveNode } from './relief';
 import { cleanUpAfterFailedJoin } from './stale-entries';
-import { accessAround } from './volumes';
+import { dataAccessIncluding } from './volumes';
 
 /** Updates a node. @returns its id; a new one if the machine had to join again */
 export async function changeMember(
@@ -37,45 +37,51 @@ export async function changeMember(
   context: OperationContext,
 ): Promise<string> {
   const { nodeId } = old.outputs;
-  const formerly = Object.keys(old.inputs.labels ?? {});
-  const before = await listManagersAndNode(run, nodeId, inputs, context);
-  const found = before.find(({ ID }) => ID === nodeId);
-  if (!(await isStillMember(run, old, inputs, found, context))) {
-    return joinSwarm(run, inputs, context, formerly);
+  const formerLabelKeys = Object.keys(old.inputs.labels ?? {});
+  const nodesBefore = await listManagersAndNode(run, nodeId, inputs, context);
+  const entryBefore = nodesBefore.find(({ ID }) => ID === nodeId);
+  if (!(await isStillMember(run, old, inputs, entryBefore, context))) {
+    return joinSwarm(run, inputs, context, formerLabelKeys);
   }
   if (old.outputs.role === 'manager' && inputs.role === 'worker') await waitForManagers(run, inputs, context);
   const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work);
-  const [wasDrained, isDrained] = [found?.Spec.Availability === 'drain', inputs.availability === 'drain'];
-  const change = async (wanted: NodeInputs, known?: ApiNode[]): Promise<void> => {
-    const observed = known ?? (await listManagersAndNode(run, nodeId, inputs, context));
+  const wasDrained = entryBefore?.Spec.Availability === 'drain';
+  const wantsDrain = inputs.availability === 'drain';
+  const change = async (wanted: NodeInputs, knownNodes?: ApiNode[]): Promise<void> => {
+    const observed = knownNodes ?? (await listManagersAndNode(run, nodeId, inputs, context));
     const entry = observed.find(({ ID }) => ID === nodeId);
-    const plan = planUpdate(observed, nodeId, wantedNode(wanted, entry, formerly));
+    const plan = planUpdate(observed, nodeId, wantedNode(wanted, entry, formerLabelKeys));
     const steps = allowedSteps(plan, inputs.name, 'changing the node', context);
     await executeSteps(run.access, steps, { ...inputs, nodeId, entry }, context);
   };
-  const apply = (wanted: NodeInputs, known?: ApiNode[]): Promise<void> =>
+  // A change of role waits until no other manager is changing, and reads the nodes again.
+  const apply = (wanted: NodeInputs, knownNodes?: ApiNode[]): Promise<void> =>
     inputs.role === old.outputs.role
-      ? change(wanted, known)
+      ? change(wanted, knownNodes)
       : changeManagersAlone(run.access, inputs, context, () => change(wanted));
-  const access = accessAround(run, inputs, nodeId, context);
+  const access = dataAccessIncluding(run, inputs, nodeId, context);
   const attempted = { subject: inputs.name, step: 'changing its availability', command: access.agreements.upCommand };
-  if (found?.Spec.Availability !== 'active' && (inputs.availability ?? 'active') === 'active')
-    await stockNode(nodeId, access, context);
-  if (isDrained === wasDrained) {
-    // The list was read before the wait, so it is outdated if there was one.
-    await apply(inputs, found && isReady(found) ? before : undefined);
-  } else if (isDrained) {
-    // The node that is to take the tasks may be a manager whose demotion waits for this promotion.
+  const becomesActive = entryBefore?.Spec.Availability !== 'active' && (inputs.availability ?? 'active') === 'active';
+  // The node gets the images that no registry has, before it gets their tasks.
+  if (becomesActive) await stockNode(nodeId, access, context);
+  if (wantsDrain === wasDrained) {
+    // No drain begins or ends. The node list is reused, unless the node wasn't Ready: `isStillMember` may have waited
+    // for it since.
+    await apply(inputs, entryBefore && isReady(entryBefore) ? nodesBefore : undefined);
+  } else if (wantsDrain) {
+    // A drain begins. A promotion comes before it, as the node that is to take the tasks may be a manager whose
+    // demotion waits for this promotion.
     if (old.outputs.role === 'worker' && inputs.role === 'manager')
-      await apply({ ...inputs, availability: found?.Spec.Availability });
-    await waitForRelief(run, inputs, nodeId, context);
-    const judge = await prepareRelief(run, inputs, nodeId, context);
+      await apply({ ...inputs, availability: entryBefore?.Spec.Availability });
+    await waitForOtherActiveNode(run, inputs, nodeId, context);
+    const checkMovedTasks = await prepareTaskMove(run, inputs, nodeId, context);
     await guardNode({ nodeId, attempted }, access, context, async () => {
       await pinForDrain(onManager, await readSwarm(onManager, context), nodeId, context);
       await apply(inputs);
     });
-    await judge();
+    await checkMovedTasks();
   } else {
+    // A drain ends, and with it the temporary pins of the services that have data on the node.
     await guardNode({ nodeId, attempted }, access, context, () => apply(inputs));
     await removeTemporaryPins(onManager, withDataOn(nodeId), context, withDefaultLimits(inputs.limits).readySeconds);
   }
@@ -97,7 +103,7 @@ async function isStillMember(
 ): Promise<boolean> {
   const { nodeId } = old.outputs;
   const isSameMachine = Object.keys(identityDiff(old.inputs.connection, inputs.connection)).length === 0;
-  const ask = (own: OperationContext): Promise<boolean> => askMachine(run, nodeId, inputs, entry, own);
+  const ask = (workContext: OperationContext): Promise<boolean> => askMachine(run, nodeId, inputs, entry, workContext);
   if (!entry || !isSameMachine) return ask(context);
   if (!isLost(old.outputs) || isReady(entry)) return true;
   const consequence = `the swarm reports it as ${entry.Status.State}; the next run tries again`;
@@ -105,7 +111,10 @@ async function isStillMember(
   return (await unlessBroken(run, inputs, consequence, context, ask)) ?? true;
 }
 
-/** Returns true if the engine is that node, once it is Ready. If it stays Down, restarts the engine once. */
+/**
+ * Returns true if the machine's engine still has this node id, and then waits until the node is Ready. If it stays
+ * Down, restarts the engine once.
+ */
 async function askMachine(
   run: RunParts<'access' | 'environment' | 'notices'>,
   nodeId: string,
@@ -120,12 +129,12 @@ async function askMachine(
   context.status('waiting until it is Ready again');
   const { readySeconds } = withDefaultLimits(inputs.limits);
   const onManager: RunOnManager = (work) => run.access.onManager(inputs, context, work);
-  const isReadyWithin = (seconds: number): Promise<unknown> =>
+  const waitReadyWithin = (seconds: number): Promise<unknown> =>
     waitReady(onManager, nodeId, inputs.name, context, seconds);
-  await isReadyWithin(readySeconds * STUCK_AFTER).catch(async () => {
+  await waitReadyWithin(readySeconds * STUCK_AFTER).catch(async () => {
     context.signal.throwIfAborted();
     await restartIfStuck(run, machine, nodeId, inputs, context);
-    await isReadyWithin(readySeconds);
+    await waitReadyWithin(readySeconds);
   });
   return true;
 }

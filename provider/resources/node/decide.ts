@@ -47,8 +47,8 @@ export function outputsOf(node: ApiNode, inputs: NodeInputs): NodeOutputs {
 }
 
 /**
- * Returns true if a node was Down or disconnected in the last run. `unknown` is not included: a new leader briefly
- * reports it for all.
+ * Returns true if a node was Down or disconnected in the last run. The state `unknown` doesn't count: a new leader
+ * briefly reports it for all nodes.
  */
 export function isLost({ state }: Pick<NodeOutputs, 'state'>): boolean {
   return state === 'down' || state === 'disconnected';
@@ -89,9 +89,11 @@ export function isLastManager(observed: readonly ApiNode[], nodeId: string): boo
 }
 
 /**
- * Returns the names of the managers that have to leave before this one: unreachable managers that leave as well. Their
- * removal costs no vote, and only after it the remaining managers have quorum without this one. Unreachable managers
- * wait for none, so no two managers wait for each other.
+ * Returns the names of the unreachable managers that have to be removed before this manager, so that quorum holds.
+ *
+ * For example, node2 and node3 of three managers leave, and node3 is down. Without node2, node1 would have one vote of
+ * two. So node2 waits for the removal of node3, which costs no vote. Unreachable managers wait for none, so no two
+ * managers wait for each other.
  * @param leaving ids of the nodes that are being removed
  */
 export function unreachableManagersFirst(
@@ -101,9 +103,12 @@ export function unreachableManagersFirst(
 ): string[] {
   const members = managersOf(observed);
   const unreachable = members.filter(({ id, reachable }) => !reachable && id !== nodeId && leaving.has(id));
-  const others = members.filter((member) => !unreachable.includes(member));
+  const remaining = members.filter((member) => !unreachable.includes(member));
   const step = { kind: 'demote', id: nodeId } as const;
-  if (afterStep(members, step).allowed || !afterStep(others, step).allowed) return [];
+  const canLeaveNow = afterStep(members, step).allowed;
+  if (canLeaveNow) return [];
+  const canLeaveAfterThem = afterStep(remaining, step).allowed;
+  if (!canLeaveAfterThem) return [];
   return observed.filter(({ ID }) => unreachable.some(({ id }) => id === ID)).map(nameOf);
 }
 
@@ -133,9 +138,9 @@ export function refuseOtherSwarm({ name, clusterId }: NodeInputs, found: string 
 }
 
 /**
- * Returns the error for a new advertise address of a running manager: the others would keep using the old one (moby
- * issue 41043).
- * @param environment its name, if no manager keeps its address
+ * Returns the error for a new advertise address of a running manager: the other managers would keep using the old one
+ * (moby issue 41043).
+ * @param environment the environment's name, given only if no manager keeps its address. The fix is then a restore
  */
 export function addressChangeError(name: string, from: string, to: string, environment?: string): StepError {
   if (environment !== undefined) {

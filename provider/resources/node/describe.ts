@@ -12,9 +12,10 @@ export function describeNode(
   { inputs, outputs }: Existing<NodeInputs, NodeOutputs>,
 ): string[] {
   const [wanted, before] = [withDefaults(news), withDefaults(inputs)];
-  const line = (path: string, found?: string, next?: string | Unknown, declared?: string): string[] => {
+  // Compares the value in the swarm with the next one. If the last run declared the same value, the change is drift.
+  const line = (path: string, found?: string, next?: string | Unknown, declaredBefore?: string): string[] => {
     if (next === UNKNOWN) return [`${path}: [unknown]`];
-    return found === next ? [] : [changeLine(path, found, next, declared === next)];
+    return found === next ? [] : [changeLine(path, found, next, declaredBefore === next)];
   };
   const labelLines = (): string[] => {
     if (!isResolved(wanted.labels)) return ['labels: [unknown]'];

@@ -136,12 +136,17 @@ async function executeByManager(
   }
 }
 
-/** Returns the spec after a step. The label of a rolling update is kept until the step that sets the availability. */
+/**
+ * Returns the node's spec after a step. The labels that say which volumes and images the node has always stay.
+ * AVAILABILITY_LABEL, in which a rolling update notes the availability to restore, stays until a step sets the
+ * availability.
+ */
 function specAfter(spec: NodeSpec, { labels, availability }: Extract<MembershipStep, { kind: 'setSpec' }>): NodeSpec {
-  const own = { ...(labels ?? userLabels(spec.Labels)), ...contentLabels(spec.Labels) };
-  if (availability !== undefined) return { ...spec, Labels: own, Availability: availability };
-  const mark = spec.Labels?.[AVAILABILITY_LABEL];
-  return { ...spec, Labels: mark === undefined ? own : { ...own, [AVAILABILITY_LABEL]: mark } };
+  const nextLabels = { ...(labels ?? userLabels(spec.Labels)), ...contentLabels(spec.Labels) };
+  if (availability !== undefined) return { ...spec, Labels: nextLabels, Availability: availability };
+  const toRestore = spec.Labels?.[AVAILABILITY_LABEL];
+  if (toRestore === undefined) return { ...spec, Labels: nextLabels };
+  return { ...spec, Labels: { ...nextLabels, [AVAILABILITY_LABEL]: toRestore } };
 }
 
 /** Uses any manager, but this node itself only as the last choice, as it may be about to leave. */
@@ -149,6 +154,7 @@ function onOtherManager(access: Access, target: StepTarget, context: OperationCo
   return (work) => access.onManager(target, context, work, target.name);
 }
 
+/** Joins the swarm as a drained node, and waits until it is Ready. A later step sets the wanted availability. */
 async function join(
   access: Access,
   role: 'manager' | 'worker',

@@ -1,4 +1,4 @@
-/** Gives the gateway bridge of a machine the MTU of its swarm. */
+/** Gives a machine's docker_gwbridge, through which tasks reach the outside, the MTU of its swarm. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withFix } from '../../../core/errors';
 import { GATEWAY_BRIDGE, gatewayWith, mtuOf } from '../../../core/swarm/mtu';
@@ -10,8 +10,8 @@ import { type OperationContext } from '../../protocol/resource';
 const RELEASE = { tries: 40, intervalMs: 250 };
 
 /**
- * Creates the bridge before Docker does, or replaces one with another MTU: Docker keeps it after leaving a swarm. Only
- * warns if containers still use it.
+ * Creates the bridge with this MTU, before Docker creates it with the default. A bridge with another MTU, which Docker
+ * keeps after leaving a swarm, is removed first. If containers still use that bridge, it stays, with a warning.
  */
 export async function fitGateway(
   { api, name }: ConnectedMachine,

@@ -23,14 +23,18 @@ import { executeSteps } from './execute';
 import { listBeforeJoin, listNodes } from './observe';
 import type { NodeInputs, NodeOutputs } from './properties';
 import { cleanUpAfterFailedJoin, joinAndCleanUp } from './stale-entries';
-import { accessAround, giveBackupNotes, prepareDeparture, restorePins, storageOn } from './volumes';
+import { dataAccessIncluding, giveBackupNotes, prepareDeparture, restorePins, storageOn } from './volumes';
 
-/** Makes a machine a node with the wanted settings. Managers join one at a time. @returns the node id */
+/**
+ * Makes a machine a node with the wanted settings. Managers join one at a time.
+ * @param formerLabelKeys keys of the labels that the environment has set in earlier runs
+ * @returns the node id
+ */
 export async function joinSwarm(
   run: RunParts<'access' | 'checked' | 'environment' | 'firstContact' | 'membership' | 'notices'>,
   inputs: NodeInputs,
   context: OperationContext,
-  formerly: readonly string[] = [],
+  formerLabelKeys: readonly string[] = [],
 ): Promise<string> {
   const machine = await run.access.connect(inputs, context);
   const { readySeconds } = withDefaultLimits(inputs.limits);
@@ -39,30 +43,34 @@ export async function joinSwarm(
     const local = await waitForMembership(machine, readySeconds / 3, context);
     const isOutside = ['inactive', ''].includes(local.LocalNodeState);
     const observed = await (isOutside ? listBeforeJoin : listNodes)(run, inputs, context);
-    const own = observed.find(({ ID }) => ID === local.NodeID);
-    if (!isOutside && !own) {
+    const ownEntry = observed.find(({ ID }) => ID === local.NodeID);
+    if (!isOutside && !ownEntry) {
       const swarm = await swarmIdOf(machine, context);
-      // A machine that was off while the swarm was replaced is still in the old one.
+      // A member of another swarm is refused, unless that is the swarm which this run replaces: the machine was off
+      // when the other nodes left it.
       if (!run.membership.isBeingReplaced(swarm ?? '')) refuseOtherSwarm(inputs, swarm);
     }
-    if (own && run.firstContact.mayBeInUse(inputs.name, context.urn))
-      await assertCareful(run.access, own, inputs, context);
-    if (!own && run.environment.declaration?.hasEncryptedNetworks) await assertCanEncrypt(machine, observed, context);
-    const plan = planJoin(observed, wantedNode(inputs, own, formerly), local);
+    if (ownEntry && run.firstContact.mayBeInUse(inputs.name, context.urn))
+      await assertHarmlessTakeover(run.access, ownEntry, inputs, context);
+    if (!ownEntry && run.environment.declaration?.hasEncryptedNetworks)
+      await assertCanEncrypt(machine, observed, context);
+    const plan = planJoin(observed, wantedNode(inputs, ownEntry, formerLabelKeys), local);
     const steps = allowedSteps(plan, inputs.name, 'joining the swarm', context);
-    const nodeIds = steps.flatMap((step) => (step.kind === 'removeEntry' ? [step.nodeId] : []));
+    // The plan may remove old entries of this node. Volumes that the machine still has come back with it.
+    const nodeIds = steps.filter((step) => step.kind === 'removeEntry').map((step) => step.nodeId);
     const comesBack = (volume: string): boolean => volumes.has(volume);
     await prepareDeparture(run, inputs, { nodeIds, step: 'replacing the node by a new machine', comesBack }, context);
     const target = {
       ...inputs,
       machine,
-      nodeId: own?.ID,
-      entry: own,
+      nodeId: ownEntry?.ID,
+      entry: ownEntry,
       remotes: reachableManagers(observed),
-      beforeActivation: (id: string) => stockNode(id, accessAround(run, inputs, id, context), context),
+      beforeActivation: (id: string) => stockNode(id, dataAccessIncluding(run, inputs, id, context), context),
     };
     const execute = (): Promise<string | undefined> => executeSteps(run.access, steps, target, context);
     const joins = steps.some(({ kind }) => kind === 'join');
+    // Lets the command put the node into the state if this run is killed.
     if (joins) noteBegunResource(context.urn);
     const joined = await (joins
       ? joinAndCleanUp(run, inputs, context, execute).catch(async (error: unknown) => {
@@ -80,26 +88,33 @@ export async function joinSwarm(
   return nodeId;
 }
 
-/** The node would be Ready and get tasks, which then reach nobody. Managers are upgraded before a node joins, workers may not be. */
+/**
+ * Refuses a node whose Docker can't exchange encrypted traffic with the leader's. It would be Ready and get tasks,
+ * which then reach nobody. The leader is the reference, as managers are upgraded before a node joins, and workers may
+ * not be.
+ */
 async function assertCanEncrypt(
   { name, api }: ConnectedMachine,
   nodes: readonly ApiNode[],
   { signal }: OperationContext,
 ): Promise<void> {
   const leader = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader);
-  const { ServerVersion: own, OperatingSystem } = await api.info({ signal });
-  const theirs = leader && engineVersionOf(leader);
-  if (theirs === undefined || canEncryptTogether(own, theirs)) return;
+  const { ServerVersion: ownVersion, OperatingSystem } = await api.info({ signal });
+  const swarmVersion = leader && engineVersionOf(leader);
+  if (swarmVersion === undefined || canEncryptTogether(ownVersion, swarmVersion)) return;
   throw new StepError({
     subject: name,
     step: 'joining the swarm',
-    cause: `its Docker ${own} exchanges no traffic on encrypted networks with the swarm’s ${theirs}`,
-    fix: `${sameVersionFix([OperatingSystem])}; to keep the swarm’s Docker as it is, take the version ${shortVersion(theirs)} instead`,
+    cause: `its Docker ${ownVersion} exchanges no traffic on encrypted networks with the swarm’s ${swarmVersion}`,
+    fix: `${sameVersionFix([OperatingSystem])}; to keep the swarm’s Docker as it is, take the version ${shortVersion(swarmVersion)} instead`,
   });
 }
 
-/** Preflight has compared the node too, unless the program didn't tell it the labels, or the file has changed since. */
-async function assertCareful(
+/**
+ * Refuses to adopt an existing node if its new settings would harm what runs there. Preflight makes the same check, but
+ * the program may not have told it the labels, or the file may have changed since.
+ */
+async function assertHarmlessTakeover(
   access: Access,
   node: ApiNode,
   inputs: NodeInputs,
@@ -136,7 +151,7 @@ async function errorAfterJoin(
   }
 }
 
-/** Returns true if the last run ended with such an error: the node had no name yet. */
+/** Returns true if the last run stored the node after a failed join ({@link errorAfterJoin}), without a host name. */
 export function hasFailedToJoin({ hostname }: NodeOutputs): boolean {
   return hostname === '';
 }
@@ -171,7 +186,8 @@ export async function waitForMembership(
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof StepError) || (await swarmIdOf(machine, context)) !== undefined) throw error;
-    // If a single question has failed, there may be no attempt, and an engine in no swarm refuses to leave.
+    // The wait also fails if a single request fails, so there may be no attempt to cancel. An engine that is in no
+    // swarm refuses to leave.
     const { Swarm: swarm } = await api.info({ signal });
     if (swarm.LocalNodeState === 'inactive') return swarm;
     context.status('cancelling an earlier attempt to join a swarm');

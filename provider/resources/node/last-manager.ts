@@ -11,7 +11,11 @@ export function isSwarmDeclared({ access, objects }: RunParts<'access' | 'object
   return access.knownManagers.declared(clusterId).length > 0 || objects.declared.has(swarmObject(clusterId));
 }
 
-/** @param declared the managers of the program */
+/**
+ * Returns the error for the removal of the last manager. If the program has other managers, they have failed to join;
+ * otherwise the only manager is being replaced.
+ * @param declared the managers of the program
+ */
 export function lastManagerError(machine: string, declared: readonly { name: string }[]): StepError {
   const successors = declared.map(({ name }) => name).filter((name) => name !== machine);
   if (successors.length > 0) {
@@ -33,7 +37,8 @@ export function lastManagerError(machine: string, declared: readonly { name: str
 }
 
 /**
- * Pulumi shows a provider `--replace` as a creation, and no deletion in a preview. So this looks for the node in the state.
+ * Lets the preview of `--replace` fail for the only manager. In that preview, the provider sees only a creation, and no
+ * deletion. So the sign of a replacement is that the state has the node already.
  * @throws StepError if the node that a preview creates is the only manager of its swarm already
  */
 export async function assertNotOnlyManager(
@@ -43,10 +48,10 @@ export async function assertNotOnlyManager(
 ): Promise<void> {
   const isOnlyDeclared = role === 'manager' && Array.isArray(managers) && managers.length === 1;
   if (!isOnlyDeclared || typeof clusterId !== 'string' || typeof name !== 'string') return;
-  // Without the state, the real run refuses.
+  // If the state can't be read, the preview passes, and the real run refuses.
   const stored = (await state.read(urn).catch(() => [])).filter(isCurrent);
-  const [first, ...others] = stored.filter(
+  const [first, ...otherManagers] = stored.filter(
     ({ outputs }) => outputs?.clusterId === clusterId && outputs.role === 'manager',
   );
-  if (first?.urn === urn && others.length === 0) throw lastManagerError(name, []);
+  if (first?.urn === urn && otherManagers.length === 0) throw lastManagerError(name, []);
 }

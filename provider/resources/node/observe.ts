@@ -32,19 +32,19 @@ export async function listManagersAndNode(
   context: OperationContext,
 ): Promise<ApiNode[]> {
   return run.access.onManager(swarm, context, async (manager) => {
-    const [managers, own] = await Promise.all([
+    const [managers, node] = await Promise.all([
       listWithQuorum(manager, MANAGERS, context.signal),
       findNode(manager.api, nodeId, context),
     ]);
     warnAboutDownNodes(run, managers, context);
-    return own ? [...managers.filter(({ ID }) => ID !== nodeId), own] : managers;
+    return node ? [...managers.filter(({ ID }) => ID !== nodeId), node] : managers;
   });
 }
 
 /**
- * Lists all managers and, if there are any, the nodes that conflict with a new machine: with its name or address, or
- * from a join that never finished. Checks for conflicts in a node list that is read once for all joins of a run, as
- * nothing else creates such nodes.
+ * Lists the nodes that the plan of a join needs. These are usually just the managers. All nodes are listed if an entry
+ * conflicts with the new machine: it has its name or address, or is from a join that never finished. Conflicts are
+ * looked for in one list that all joins of a run share, as nothing else creates such entries.
  */
 export async function listBeforeJoin(
   run: RunParts<'access' | 'environment' | 'membership' | 'notices'>,
@@ -52,8 +52,8 @@ export async function listBeforeJoin(
   context: OperationContext,
 ): Promise<ApiNode[]> {
   const all = await run.membership.firstList(inputs.clusterId, () => listNodes(run, inputs, context));
-  const isInItsWay = (node: ApiNode): boolean => isNamed(node, inputs) || isAt(node, inputs) || isNameless(node);
-  if (all.some(isInItsWay)) return listNodes(run, inputs, context);
+  const conflicts = (node: ApiNode): boolean => isNamed(node, inputs) || isAt(node, inputs) || isNameless(node);
+  if (all.some(conflicts)) return listNodes(run, inputs, context);
   return run.access.onManager(inputs, context, (manager) => listWithQuorum(manager, MANAGERS, context.signal));
 }
 

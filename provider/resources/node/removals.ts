@@ -1,4 +1,7 @@
-/** Removes nodes from the swarm; the last one removes the swarm. */
+/**
+ * Removes nodes from the swarm, for the `delete` of the resource Node. The last manager ends the swarm. Pulumi deletes
+ * several nodes at once, so all removals of a run share one object, and wait for each other where quorum needs it.
+ */
 import { type ApiNode } from '../../../core/docker/types';
 import { firstLineOf, isConnectionFailure, messageOf, StepError } from '../../../core/errors';
 import { planRemoval } from '../../../core/swarm/membership/plan';
@@ -22,8 +25,8 @@ import { executeSteps, type StepTarget } from './execute';
 import { isSwarmDeclared, lastManagerError } from './last-manager';
 import { listNodes } from './observe';
 import { type NodeInputs, type NodeOutputs } from './properties';
-import { prepareRelief } from './relief';
-import { accessAround, prepareRemoval } from './volumes';
+import { prepareTaskMove } from './relief';
+import { dataAccessIncluding, prepareRemoval } from './volumes';
 
 type Removal = NodeInputs & StepTarget & { nodeId: string };
 
@@ -33,7 +36,9 @@ export class Removals {
   private readonly leaving = new Set<string>();
   /** Removals by advertise address. */
   private readonly underWay = new Map<string, Promise<void>>();
-  /** Shared by all removals, as the last ones find no swarm to ask. */
+  /**
+   * The check that the swarm has nothing of other people's. It runs once, as the last removals find no swarm to ask.
+   */
   private foreignCheck: Promise<void> | undefined;
 
   constructor(
@@ -78,21 +83,25 @@ export class Removals {
     const { machine, ended } = await this.checkMachine(inputs, nodeId, context);
     if (ended) return;
     const { run } = this;
-    if (!inputs.isMade && (!run.checked.isUpdate || this.run.firstContact.isRepairingSwarm)) {
+    // `isUpdate` is false in a destroy. A repair forms the swarm again without the user having asked for it.
+    const endsSwarm = !run.checked.isUpdate || run.firstContact.isRepairingSwarm;
+    // Machines that the program has created (`isMade`) aren't checked for other people's services.
+    if (!inputs.isMade && endsSwarm) {
       await (this.foreignCheck ??= assertNothingForeign(run, inputs, run.checked.isUpdate ? 'up' : 'down', context));
     }
     const target: Removal = { ...inputs, machine, nodeId };
+    // If the whole swarm is replaced, its nodes just leave, in any order.
     if (this.run.membership.isBeingReplaced(inputs.clusterId)) {
       if (machine) await executeSteps(this.run.access, [{ kind: 'leave', force: true }], target, context);
       return;
     }
-    // The preparations may already change services.
+    // Refuses the last manager early, as the preparations below may already change services.
     if (role === 'manager' && run.checked.isUpdate)
       this.assertSwarmStays(target, await listNodes(run, target, context));
     const prepare = (): Promise<void> => prepareRemoval(run, inputs, [...this.leaving], context);
     if (machine && run.checked.isUpdate) {
-      target.afterDrain = await prepareRelief(run, inputs, nodeId, context, [...this.leaving]);
-      await guardNode({ nodeId }, accessAround(run, inputs, nodeId, context), context, prepare);
+      target.afterDrain = await prepareTaskMove(run, inputs, nodeId, context, [...this.leaving]);
+      await guardNode({ nodeId }, dataAccessIncluding(run, inputs, nodeId, context), context, prepare);
     } else await prepare();
     const { downSeconds, drainSeconds } = withDefaultLimits(inputs.limits);
     // If the machine was just switched off, the swarm takes a moment to notice it.
@@ -105,15 +114,17 @@ export class Removals {
       fix: 'remove the other nodes first, or promote one of them',
     };
     const removal = (): Promise<Observation<MembershipStep[]>> => this.changeManagers(target, context);
-    const rest = await waitUntil(wait, context, () =>
+    const remainingSteps = await waitUntil(wait, context, () =>
       role === 'manager' ? changeManagersAlone(this.run.access, inputs, context, removal) : removal(),
     );
-    await executeSteps(this.run.access, rest, target, context);
+    await executeSteps(this.run.access, remainingSteps, target, context);
   }
 
   /**
-   * Executes the steps that change the managers, which needs the mutex. @returns the remaining steps, which are slow
-   * and run at the same time as other removals
+   * Plans the removal, and executes its steps up to the last one that changes the managers. For a manager, the caller
+   * has the mutex for such changes.
+   * @returns the remaining steps, which are slow and run at the same time as other removals; or, as `pending`, why the
+   * node has to wait for others
    */
   private async changeManagers(target: Removal, context: OperationContext): Promise<Observation<MembershipStep[]>> {
     const { name, nodeId, machine } = target;
@@ -121,16 +132,16 @@ export class Removals {
     this.assertSwarmStays(target, observed);
     if (isLastManager(observed, nodeId)) {
       // Other removals need a manager until their last step.
-      const left = hasOtherRunningNodes(observed, nodeId) || this.leaving.size > 1;
-      if (left) return { pending: `this is the last manager; other nodes left: ${observed.length - 1}` };
+      const isStillNeeded = hasOtherRunningNodes(observed, nodeId) || this.leaving.size > 1;
+      if (isStillNeeded) return { pending: `this is the last manager; other nodes left: ${observed.length - 1}` };
     }
     const first = unreachableManagersFirst(observed, nodeId, this.leaving);
     if (first.length > 0) return { pending: `needed for quorum until ${first.join(', ')} is removed` };
     const plan = planRemoval(observed, nodeId, { reachable: machine !== undefined });
     const steps = allowedSteps(plan, name, 'removing the node', context);
-    const turn = 1 + steps.findLastIndex(({ kind }) => kind === 'setRole' || kind === 'endSwarm');
-    await executeSteps(this.run.access, steps.slice(0, turn), target, context);
-    return { done: steps.slice(turn) };
+    const managerStepCount = 1 + steps.findLastIndex(({ kind }) => kind === 'setRole' || kind === 'endSwarm');
+    await executeSteps(this.run.access, steps.slice(0, managerStepCount), target, context);
+    return { done: steps.slice(managerStepCount) };
   }
 
   /** @throws StepError for the last manager of a swarm that the program still has */
@@ -158,7 +169,8 @@ export class Removals {
       const machine = await this.run.access.connect({ ...inputs, connection }, context);
       const local = (await machine.api.info({ signal: context.signal })).Swarm;
       const outside = local.LocalNodeState === 'inactive';
-      const swarm = outside || local.NodeID === nodeId ? undefined : await swarmIdOf(machine, context);
+      const isSameNode = local.NodeID === nodeId;
+      const swarm = outside || isSameNode ? undefined : await swarmIdOf(machine, context);
       const isElsewhere = swarm !== undefined && swarm !== inputs.clusterId;
       if (isElsewhere) context.warn(`${inputs.name} has joined another swarm (${swarm}) and stays in it`);
       const ended = (outside || isElsewhere) && (await this.run.access.hasEnded(inputs, context));
@@ -184,8 +196,9 @@ function refusedChangeError(machine: string, cause: string): StepError {
 }
 
 /**
+ * Refuses to end a swarm that still has services or other objects which aren't this environment's.
  * @param action the command that ends the swarm
- * @throws Error with all that belongs to somebody else
+ * @throws Error that lists them
  */
 async function assertNothingForeign(
   { access, state }: RunParts<'access' | 'state'>,
@@ -196,9 +209,12 @@ async function assertNothingForeign(
   const { agreements } = context;
   if (agreements.has('SWARM_ALLOW_SERVICE_LOSS')) return;
   const contents = await access.onManager(swarm, context, (manager) => readContents(manager, context));
-  // The environment's stacks are usually gone by now. Those that a program doesn't order after the nodes may not be.
+  // The environment's own stacks don't count. They are usually deleted by now, unless the program doesn't make them
+  // depend on the nodes.
   const hasStacks = contents.services.some(({ Spec }) => stackOf(Spec) !== undefined);
-  const own = hasStacks ? await new StoredStacks(state).namesIn(context.urn, swarm.clusterId).catch(() => []) : [];
-  const foreign = foreignContents(contents, own);
+  const ownStacks = hasStacks
+    ? await new StoredStacks(state).namesIn(context.urn, swarm.clusterId).catch(() => [])
+    : [];
+  const foreign = foreignContents(contents, ownStacks);
   if (foreign.length > 0) throw serviceLossError(agreements, foreign, action);
 }

@@ -71,11 +71,13 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     this.removals = new Removals(run);
   }
 
+  /** Validates the inputs, and tells the other resources of the run about this node and its managers. */
   check(given: PreviewInputs<NodeInputs>, { urn }: CheckContext): CheckResult {
     const inputs = withLogins(given);
     const { name, address, labels = {}, role, availability, clusterId, managers, connection } = inputs;
     this.run.checked.markAsUpdate();
     if (isPresent(address) && isPresent(name) && isPresent(connection)) {
+      //
       this.run.checked.addNode(canonicalAddress(address), { name, connection });
     }
     if (isPresent(name)) this.run.membership.declareActive(name, (availability ?? 'active') === 'active');
@@ -105,16 +107,17 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     context?: DiffContext,
   ): Diff {
     this.run.checked.markAsUpdate();
+    // An unknown swarm id means that Pulumi is about to replace the Cluster.
     if (news.clusterId === UNKNOWN) checkForcedReplacement(this.run, outputs.clusterId);
     const wanted = withDefaults(news);
     const identity = {
       ...valueDiff('clusterId', outputs.clusterId, news.clusterId, { replace: true }),
       ...valueDiff('address', outputs.address, news.address, { replace: true }),
     };
-    const living = outputs.role === 'manager' && outputs.state !== 'down' && !('clusterId' in identity);
-    // A machine that this environment creates is replaced for a new address; an interrupted run may already have done
-    // so.
-    if ('address' in identity && living && isResolved(news.address) && news.isMade !== true) {
+    const isRunningManager = outputs.role === 'manager' && outputs.state !== 'down' && !('clusterId' in identity);
+    // A running manager can't change its address. A machine that the program creates (`isMade`) is exempt: it is
+    // replaced for a new address, and an interrupted run may already have done so.
+    if ('address' in identity && isRunningManager && isResolved(news.address) && news.isMade !== true) {
       const former = withLogins(inputs).managers.map(({ address }) => address);
       const haveAllMoved = getResolved(news.managers)?.every(({ address }) => !former.includes(address));
       throw addressChangeError(
@@ -126,7 +129,7 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     }
     this.run.access.knownManagers.addFormer(outputs.clusterId, withLogins(inputs).managers);
     if (isLost(outputs)) this.run.notices.markBusy(outputs.name);
-    // The node was not reachable when the swarm was replaced.
+    // The node is still in the old swarm, as it was unreachable when that swarm was replaced.
     if ('clusterId' in identity && isPresent(news.clusterId)) this.run.membership.markAsReplaced(outputs.clusterId);
     const changes = {
       ...identity,
@@ -193,9 +196,10 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
     const inputs = withLogins(found.inputs);
     const nodeId = await this.resolveId(outputs.nodeId ?? id, inputs, context);
     if (nodeId === undefined) return undefined;
-    // The next update has to complete the join.
+    // An unfinished join keeps its outputs, so that the next update completes it.
     if (outputs.nodeId === UNFINISHED_NODE.nodeId) return { id, ...found, outputs: outputs as NodeOutputs };
-    // The managers in the inputs may be new ones that have never been in the swarm.
+    // If no manager is in the swarm, the machine is asked too: the managers in the inputs may be new ones that have
+    // never joined it.
     const isGone =
       (await this.run.access.hasEnded(inputs, context)) && !(await isMember(this.run.access, nodeId, inputs, context));
     if (isGone) return undefined;
@@ -231,8 +235,9 @@ export class NodeResource implements Resource<NodeInputs, NodeOutputs> {
   }
 
   /**
-   * Returns true if the machine stays a node under another name. If two machines swap their names, Pulumi replaces one
-   * node before another resource has taken it over, but Preflight knows all machines.
+   * Returns true if Preflight has a machine with this address under another name, so the machine stays in the swarm.
+   * Preflight is asked as it knows all machines: if two machines swap their names, Pulumi deletes one Node before the
+   * other Node has taken its machine over.
    */
   private isRenamed({ address, name }: NodeOutputs): boolean {
     return (this.run.environment.machineAt(address) ?? name) !== name;

@@ -8,13 +8,15 @@ import { type OperationContext } from '../../protocol/resource';
 import { type RunParts } from '../../run/run';
 import { type NodeInputs } from './properties';
 
-/** Longest time in milliseconds of a join without a failed manager: an election takes longer than this. */
+/** A join that takes longer than this, in milliseconds, may have lost its manager: an election takes longer still. */
 const LONGEST_UNDISTURBED_JOIN = 10_000;
 
 /**
- * Runs the join of a machine and removes stale node entries. A manager adds an entry to the node list before it sends
- * the certificate. If the manager fails in between, the next one adds another entry, and the first one stays: Down and
- * without a name. After a failed join, the plan of the next join removes it.
+ * Runs the join of a machine and, if it was slow, removes the stale entries in the node list.
+ *
+ * A manager adds an entry before it sends the certificate. If the manager fails in between, the next manager adds a
+ * second entry, and the first entry stays: Down and without a name. If the join fails altogether, the plan of the next
+ * join removes that entry.
  */
 export async function joinAndCleanUp<T>(
   run: RunParts<'access' | 'membership'>,
@@ -24,7 +26,7 @@ export async function joinAndCleanUp<T>(
 ): Promise<T> {
   const begun = Date.now();
   const joined = await run.membership.trackJoin(inputs.clusterId, join);
-  // Machines that are still joining have no name either. The last of them removes the stale entries.
+  // Only the last join of the run cleans up, as the entries of machines that are still joining have no name either.
   if (Date.now() - begun > LONGEST_UNDISTURBED_JOIN && !run.membership.isJoining(inputs.clusterId)) {
     await removeStaleEntries(run.access, inputs, context, isNameless);
   }

@@ -20,8 +20,8 @@ import { assertNoVolumeLeaves, type Departure } from '../../run/volume-guard';
 import { type NodeInputs } from './properties';
 
 /**
- * Prepares the removal of a node, unless the whole environment is destroyed.
- * @param nodeIds of all nodes that are being removed
+ * Runs {@link prepareDeparture} for the removal of a node, unless the whole environment is destroyed.
+ * @param nodeIds ids of all nodes that are being removed
  */
 export async function prepareRemoval(
   run: RunParts<'access' | 'checked' | 'environment'>,
@@ -30,7 +30,8 @@ export async function prepareRemoval(
   context: OperationContext,
 ): Promise<void> {
   if (!run.checked.isUpdate) return;
-  // An existing machine that gets another address leaves and joins again.
+  // The user's own machine (not `isMade`) with a new address leaves and joins again, and brings its volumes back. The
+  // program then has a node with the same name and host key.
   const joinsAgain =
     !inputs.isMade &&
     [...run.checked.nodesSoFar.values()].some(
@@ -39,8 +40,8 @@ export async function prepareRemoval(
   await prepareDeparture(run, inputs, { nodeIds, step: 'removing the node', comesBack: () => joinsAgain }, context);
 }
 
-/** Also reaches the node itself after it has left the program. */
-export function accessAround(
+/** Returns access to the data on all nodes, including this one, whose login the program may no longer have. */
+export function dataAccessIncluding(
   run: RunParts<'access' | 'checked' | 'environment'>,
   inputs: NodeInputs,
   nodeId: string,
@@ -81,7 +82,10 @@ export async function storageOn(
   ]);
 }
 
-/** Holds the services with data on leaving nodes. @throws StepError if the only copy of a volume would leave */
+/**
+ * Pins the services with data on the leaving nodes temporarily, so that they don't start empty elsewhere.
+ * @throws StepError if the only copy of a volume would leave
+ */
 export async function prepareDeparture(
   run: RunParts<'access' | 'environment'>,
   inputs: NodeInputs,
@@ -97,41 +101,47 @@ export async function prepareDeparture(
 }
 
 /**
- * Labels a machine that has joined again for the services that were pinned to it, if it still has their volumes, and
- * waits for them.
- * @param found names of the volumes on the machine
+ * A pin is a constraint on a node label, and a machine that joins again is a new node without labels. This gives it the
+ * labels of the services that were pinned to its host name, if it still has all their volumes. Then it removes the
+ * temporary pins, and waits for the services.
+ * @param storage the volumes and folders on the machine, from {@link storageOn}
  */
 export async function restorePins(
   access: Access,
   inputs: NodeInputs,
   nodeId: string,
-  found: ReadonlySet<string>,
+  storage: ReadonlySet<string>,
   context: OperationContext,
 ): Promise<void> {
-  if (found.size === 0) return;
+  if (storage.size === 0) return;
   const onManager: RunOnManager = (work) => access.onManager(inputs, context, work);
-  const wait = withDefaultLimits(inputs.limits).readySeconds;
+  const readySeconds = withDefaultLimits(inputs.limits).readySeconds;
   const pinned = await access.mutexes.get(VOLUME_LABELS).run(context.signal, async () => {
     const snapshot = await readSwarm(onManager, context);
     const joined = snapshot.nodes.filter(({ ID }) => ID === nodeId);
     const isJoined = (name: string): boolean => joined.some((node) => isNamed(node, { name }));
+    // The services whose pin names this host, whose data is all here, and which have fewer nodes than their pin names.
     const returning = statefulServices(snapshot)
       .filter(({ service }) => pinOf(service.Spec)?.hostnames.some(isJoined))
-      .filter(({ volumes }) => volumes.every((volume) => found.has(volume)))
+      .filter(({ volumes }) => volumes.every((volume) => storage.has(volume)))
       .filter(({ service, nodes }) => nodes.length < (pinOf(service.Spec)?.hostnames.length ?? 0))
       .map((stateful) => ({ ...stateful, nodes: [...stateful.nodes, ...joined] }));
-    const live = returning.flatMap(({ service: { Spec }, volumes, nodes }) =>
+    // The node also has the live copy of each volume that a permanently pinned service writes to.
+    const liveCopyLabels = returning.flatMap(({ service: { Spec }, volumes, nodes }) =>
       volumes
         .filter((volume) => pinOf(Spec)?.kind === 'pinned' && writesTo(Spec, volume))
         .map((volume): [string, ApiNode[]] => [liveLabel(volume), nodes]),
     );
-    await labelNodes(onManager, new Map([...pinLabelsOf(returning), ...live]), context);
+    await labelNodes(onManager, new Map([...pinLabelsOf(returning), ...liveCopyLabels]), context);
     return returning.filter(({ service }) => pinOf(service.Spec)?.kind === 'pinned').map(({ service }) => service.ID);
   });
-  await removeTemporaryPins(onManager, withDataOn(nodeId), context, wait, pinned);
+  await removeTemporaryPins(onManager, withDataOn(nodeId), context, readySeconds, pinned);
 }
 
-/** Tells a new node which volumes to back up, as the stacks of guests may not be deployed again for long. */
+/**
+ * Tells a new node which volumes to back up. A stack does that when it is deployed, but the stacks of guests may not be
+ * deployed again for a long time.
+ */
 export async function giveBackupNotes(
   run: RunParts<'access' | 'checked' | 'environment'>,
   inputs: NodeInputs,
@@ -139,7 +149,7 @@ export async function giveBackupNotes(
   context: OperationContext,
 ): Promise<void> {
   const { signal } = context;
-  const { onManager, machineOf } = accessAround(run, inputs, nodeId, context);
+  const { onManager, machineOf } = dataAccessIncluding(run, inputs, nodeId, context);
   if ((await readRecords(onManager, signal)).size === 0) return;
   await run.access.mutexes.get(VOLUME_LABELS).run(signal, async () => {
     await renewBackupNotes(await readSwarm(onManager, context), onManager, new NodeReader(machineOf, signal));
