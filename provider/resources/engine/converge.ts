@@ -13,7 +13,7 @@ import { requireMachine } from '../../run/outages/unreachable';
 import { type RunParts } from '../../run/run';
 import { assertDataStays } from './data-root';
 import { assertInstallable, collectFacts, type MachineFacts } from './facts';
-import { carryImages, mayChangeStore } from './image-store';
+import { saveOrLoadImages, mayChangeStore } from './image-store';
 import { changePackages } from './install';
 import { changedDaemonKeys, planFor, type EnginePlan } from './plan';
 import { outputsOf, type EngineInputs, type EngineOutputs } from './properties';
@@ -52,13 +52,14 @@ export async function convergeEngine(
   const limits = withDefaultLimits(inputs.limits);
   const ssh = await requireMachine(run, inputs, 'changing its engine', context);
   context.status('checking its engine');
-  // With a `version`, the package manager was told to keep these packages at it. The plan may have to undo that.
-  const formerlyPinned = before?.version === undefined ? [] : before.packages;
-  const facts = await collectFacts(ssh, [...packages, ...formerlyPinned], context.signal);
-  const planned = planFor(inputs, facts, formerlyPinned);
+  // If the last run had a `version`, it put these packages on hold (as `apt-mark hold` does). The plan may undo that.
+  const formerlyHeld = before?.version === undefined ? [] : before.packages;
+  const facts = await collectFacts(ssh, [...packages, ...formerlyHeld], context.signal);
+  const planned = planFor(inputs, facts, formerlyHeld);
   const { software, daemon, plan } = planned;
   await assertDataStays(ssh, daemon, facts, context);
-  if (!before && facts.isRunning) await refuseHarmfulTakeover(run, inputs, engineHarms(name, planned, facts), context);
+  const takesOverEngine = !before && facts.isRunning;
+  if (takesOverEngine) await refuseHarmfulTakeover(run, inputs, engineHarms(name, planned, facts), context);
   const { version } = inputs;
   const storeBefore = { version: before?.installedVersion, daemon: facts.daemonFile };
   const storeAfter = { version: plan.install ? version : storeBefore.version, daemon: daemon ?? storeBefore.daemon };
@@ -67,7 +68,8 @@ export async function convergeEngine(
   const { isRunning, hasDocker } = facts;
   const { machineOf } = dataAccess(run, { managers, limits }, context);
   const engineChange = { machine: { name, connection }, managers, machineOf, limits, isRunning };
-  // The updater also starts a stopped engine, and ends the drain that an interrupted update may have left.
+  // The updater drains the node around the change, one node at a time. It also starts a stopped engine, and ends the
+  // drain that an interrupted update may have left.
   const isStopped = hasDocker && !isRunning;
   if (plan.disruptive || isStopped) {
     await updater.change({ ...engineChange, prepare: () => prepare(work), change: () => change(work) }, context);
@@ -82,8 +84,8 @@ export async function convergeEngine(
 }
 
 /**
- * Refuses to disturb an engine that somebody else has set up and uses. Preflight makes the same check, but a program need
- * not tell it the engine's settings, and they may have changed since.
+ * Refuses to disturb an engine that somebody else has set up and uses. Preflight makes the same check, but a program
+ * need not tell it the engine's settings, and they may have changed since.
  */
 async function refuseHarmfulTakeover(
   run: RunParts<'access' | 'firstContact'>,
@@ -108,21 +110,23 @@ async function prepare(work: EngineWork): Promise<void> {
     const target = { ssh, manager: software.manager, limitSeconds: limits.installSeconds };
     await writeRepository(target, software.repository, context);
   }
-  // While an installation is incomplete, apt downloads nothing. The installation itself completes it first.
+  // Packages are downloaded in advance, unless an earlier installation is incomplete: apt downloads nothing then. The
+  // installation itself completes the earlier one first.
   if (software && facts.hasDocker && plan.install && facts.unfinishedPackages.length === 0) {
     await changePackages(ssh, 'download', { software, version, limitSeconds: limits.installSeconds }, context);
   }
-  // A new version of Docker may reject a file that the old one accepts.
-  const isNew = plan.install || changedDaemonKeys(daemon, facts.daemonFile).length > 0;
+  // daemon.json is checked if it changes, and also before an installation, as a new version of Docker may reject a file
+  // that the old one accepts.
+  const needsValidation = plan.install || changedDaemonKeys(daemon, facts.daemonFile).length > 0;
   const file = daemon ?? facts.daemonFile;
-  if (facts.hasDocker && isNew && typeof file === 'object') await validateDaemonFile(ssh, file, context);
-  if (changesStore) await carryImages(ssh, 'save', limits.installSeconds, context);
+  if (facts.hasDocker && needsValidation && typeof file === 'object') await validateDaemonFile(ssh, file, context);
+  if (changesStore) await saveOrLoadImages(ssh, 'save', limits.installSeconds, context);
 }
 
 async function change(work: EngineWork): Promise<void> {
   const { ssh, limits, facts, changesStore, context } = work;
   await changeEngine(work);
-  if (facts.hasSavedImages || changesStore) await carryImages(ssh, 'load', limits.installSeconds, context);
+  if (facts.hasSavedImages || changesStore) await saveOrLoadImages(ssh, 'load', limits.installSeconds, context);
 }
 
 async function changeEngine(work: EngineWork): Promise<void> {
@@ -144,7 +148,10 @@ async function changeEngine(work: EngineWork): Promise<void> {
   }
 }
 
-/** After a failed first installation, checks daemon.json: before it, there was no dockerd that could check the file. */
+/**
+ * Returns an error handler for the installation. If Docker is new on the machine, it checks whether daemon.json is the
+ * cause. That wasn't possible earlier, as there was no dockerd to check the file.
+ */
 function explainFirstStart({ ssh, facts, daemon, context }: EngineWork): (error: unknown) => Promise<never> {
   return async (error) => {
     context.signal.throwIfAborted();

@@ -25,9 +25,12 @@ export async function assertDataStays(
 ): Promise<void> {
   const keys = movingKeys(wanted, daemonFile).join(' and ');
   if (!hasDocker || keys === '') return;
-  const isIn = (file: MachineFacts['daemonFile']): Promise<boolean> => hasMembership(ssh, folderSettings(file), signal);
-  // If the data folder is on its own disk, the data may be in both places.
-  if (!(await isIn(daemonFile)) || (await isIn(wanted))) return;
+  const hasMembershipUnder = (file: MachineFacts['daemonFile']): Promise<boolean> =>
+    hasMembership(ssh, folderSettings(file), signal);
+  const isInSwarm = await hasMembershipUnder(daemonFile);
+  if (!isInSwarm) return;
+  // The new folder may have the data already, as when the data folder is on its own disk.
+  if (await hasMembershipUnder(wanted)) return;
   throw new StepError({
     subject: ssh.machine,
     step: `changing ${keys} in daemon.json`,

@@ -7,7 +7,7 @@ import { type Existing, type PreviewInputs } from '../../protocol/resource';
 import { changedBy } from '../../run/drift';
 import { describeIdentity, getResolved, isResolved } from '../../run/inputs';
 import { engineChanges, expectedRank } from './diff';
-import { changedDaemonKeys, matchesPin } from './plan';
+import { changedDaemonKeys, matchesVersion } from './plan';
 import { type EngineInputs, type EngineOutputs } from './properties';
 
 /**
@@ -19,11 +19,11 @@ export function describeEngine(
 ): string[] {
   const { inputs, outputs } = old;
   const lines = [...versionLines(news, old), ...sourceLines(news, inputs), ...daemonLines(news, old)];
-  const rank = expectedRank(outputs, news, engineChanges(old, news));
+  const stopsContainers = expectedRank(outputs, news, engineChanges(old, news)) !== undefined;
   const hasManagers = !isResolved(news.managers) || (news.managers ?? []).length > 0;
   const effect = hasManagers ? 'one drained node at a time' : 'its containers stop during the update';
   return [
-    ...lines.map((line, index) => (rank !== undefined && index === lines.length - 1 ? `${line}, ${effect}` : line)),
+    ...lines.map((line, index) => (stopsContainers && index === lines.length - 1 ? `${line}, ${effect}` : line)),
     ...describeIdentity(inputs.connection, news.connection, 'it is set up again'),
     ...(!outputs.answers ? ['Docker did not answer in the last run: it is started if it is stopped'] : []),
   ];
@@ -32,6 +32,7 @@ export function describeEngine(
 /** Time to drain a node, change its packages and restart its engine. */
 const MINUTES_PER_NODE = 2;
 
+/** Returns the warning for a change between two versions of Docker that can't exchange encrypted traffic. */
 export function splitWarning(nodes: number): string {
   return withFix(
     [
@@ -44,13 +45,14 @@ export function splitWarning(nodes: number): string {
   );
 }
 
+/** "Held" is the package manager's word: updates of the system skip a held package. */
 function versionLines(
   { version }: PreviewInputs<EngineInputs>,
   { outputs }: Existing<EngineInputs, EngineOutputs>,
 ): string[] {
   const { installedVersion, version: before, held } = outputs;
   if (!isResolved(version)) return ['Docker: version [unknown]'];
-  if (!matchesPin(installedVersion, version)) {
+  if (!matchesVersion(installedVersion, version)) {
     const drift = before === version ? ` (was changed ${changedBy()})` : '';
     return [`Docker ${shortVersion(installedVersion)} => ${version ?? ''}${drift}`];
   }

@@ -4,7 +4,7 @@ import { keepsInstalled } from '../../../core/engine/source';
 import { type UpdateRank } from '../../../core/swarm/membership/rolling-update';
 import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
 import { deepDiff, identityDiff, getResolved, isResolved, valueDiff } from '../../run/inputs';
-import { changedDaemonKeys, matchesPin, needsRestart } from './plan';
+import { changedDaemonKeys, matchesVersion, needsRestart } from './plan';
 import { type EngineInputs, type EngineOutputs } from './properties';
 
 type Changes = Diff['changes'];
@@ -15,7 +15,7 @@ export function engineChanges(
   news: PreviewInputs<EngineInputs>,
 ): Changes {
   const { version } = news;
-  const drifted = isResolved(version) && !matchesPin(outputs.installedVersion, version);
+  const drifted = isResolved(version) && !matchesVersion(outputs.installedVersion, version);
   return {
     ...valueDiff('name', outputs.name, news.name, { replace: true }),
     ...identityDiff(inputs.connection, news.connection),
@@ -23,7 +23,7 @@ export function engineChanges(
     ...deepDiff('packages', inputs.packages, news.packages),
     ...valueDiff('version', outputs.version, version),
     ...(drifted ? { version: { kind: 'update', input: false } as const } : {}),
-    // Somebody has released the packages. `held` is undefined if they were never pinned.
+    // Somebody has removed the package manager's hold. `held` is undefined if no version was declared.
     ...(version !== undefined && outputs.held === false ? valueDiff('held', false, true, { input: false }) : {}),
     ...daemonChanges(outputs, news),
     ...(!outputs.answers ? valueDiff('answers', false, true, { input: false }) : {}),
@@ -45,33 +45,38 @@ export function splitsEncryption(
   news: PreviewInputs<EngineInputs>,
 ): boolean {
   const [version, source] = [getResolved(news.version), getResolved(news.source)];
-  const hasDockersOwn = outputs.packages.includes('docker-ce');
-  const changesPackages =
-    source !== undefined &&
-    !keepsInstalled(source) &&
-    !isSameSource(inputs, news) &&
-    hasDockersOwn === (source.kind === 'distribution');
-  if (!changesPackages && matchesPin(outputs.installedVersion, version)) return false;
-  // Without a pin, a repository of Docker's gives its newest version. Of the distributions, Ubuntu has the fault.
+  const hasNewSource = source !== undefined && !keepsInstalled(source) && !isSameSource(inputs, news);
+  const hasDockerCe = outputs.packages.includes('docker-ce');
+  const wantsDockerCe = source?.kind !== 'distribution';
+  // From the distribution's packages to Docker's own, or back.
+  const switchesVendor = hasNewSource && hasDockerCe !== wantsDockerCe;
+  if (!switchesVendor && matchesVersion(outputs.installedVersion, version)) return false;
+  // Without a declared version, the source decides. Of the distributions, Ubuntu ships a Docker with the faulty
+  // encryption. A repository of Docker's gives its newest version, for which GOOD_RELEASE stands.
   if (version === undefined && source?.kind === 'distribution') return outputs.operatingSystem.startsWith('Ubuntu');
   return !canEncryptTogether(outputs.installedVersion, version ?? GOOD_RELEASE.join('.'));
 }
 
-/** Returns the position in the rolling update that the changes require; undefined if they stop no containers. */
+/**
+ * Returns whether the machine takes part in the rolling update as a manager or as a worker; undefined if the changes
+ * stop no containers, or if the resource is replaced.
+ */
 export function expectedRank(
   outputs: EngineOutputs,
   { name, source, version, daemon, managers }: PreviewInputs<EngineInputs>,
   changes: Changes,
 ): UpdateRank | undefined {
   const restarts = !isResolved(daemon) || needsRestart(daemon, outputs.daemonFile, outputs.installedVersion);
-  const reinstalls = !isResolved(version) || !matchesPin(outputs.installedVersion, version);
-  const moving = keepsInstalled(getResolved(source)) ? /^packages\b/ : /^(source|packages)\b/;
-  const moves = Object.keys(changes).some((path) => moving.test(path));
-  const disturbs = restarts || reinstalls || moves || 'answers' in changes;
-  if (!disturbs || 'name' in changes) return undefined;
+  const reinstalls = !isResolved(version) || !matchesVersion(outputs.installedVersion, version);
+  // With `keepInstalled`, a new source alone replaces no package.
+  const packagePaths = keepsInstalled(getResolved(source)) ? /^packages\b/ : /^(source|packages)\b/;
+  const changesPackages = Object.keys(changes).some((path) => packagePaths.test(path));
+  const stopsContainers = restarts || reinstalls || changesPackages || 'answers' in changes;
+  if (!stopsContainers || 'name' in changes) return undefined;
   return getResolved(managers)?.some((manager) => manager.name === name) ? 'manager' : 'worker';
 }
 
+/** Returns the changes of the declared daemon.json or, if there are none, the keys that were edited on the machine. */
 function daemonChanges(outputs: EngineOutputs, { daemon }: PreviewInputs<EngineInputs>): Changes {
   if (!isResolved(daemon)) return { daemon: { kind: 'update' } };
   if (daemon === undefined) return {};

@@ -1,6 +1,8 @@
 /**
- * Carries the images that a machine has built over a change of its image store. Docker only sees the images of the store
- * in use. It pulls the others again, but no registry has these: their services would stop with the last node's change.
+ * Keeps the images that a machine has built when Docker switches its image store (the storage driver or containerd):
+ * they are saved to a file before the switch, and loaded afterwards. Docker only sees the images of the store in use.
+ * It pulls other images again, but no registry has the built ones, so their services would stop once all nodes have
+ * switched.
  */
 import { releaseOf } from '../../../core/engine/release';
 import { StepError } from '../../../core/errors';
@@ -17,14 +19,15 @@ const SAVED_IMAGES = '/var/lib/pulumi-swarm/built-images.tar';
 const CONTAINERD_SINCE = 29;
 
 export interface StoreSettings {
-  /** Of the engine's package, complete or only its beginning; undefined if unknown. */
+  /** The version of the engine's package, or its beginning, such as `28.5`; undefined if unknown. */
   version?: string;
   daemon?: DaemonConfiguration | string;
 }
 
 /**
- * Returns true if the engine may use another image store after a change. An upgrade alone keeps the store. Source: moby
- * 29, daemon/image_store_choice.go.
+ * Returns true if the engine may use another image store after a change: daemon.json chooses another store, or Docker
+ * goes from version 29 or later to an older or unknown one. An upgrade alone keeps the store. Source: moby 29,
+ * daemon/image_store_choice.go.
  */
 export function mayChangeStore(before: StoreSettings, after: StoreSettings): boolean {
   const majorOf = ({ version = '' }: StoreSettings): number => releaseOf(version)?.major ?? 0;
@@ -39,7 +42,9 @@ function choiceOf({ daemon }: StoreSettings): string {
   return JSON.stringify([file['storage-driver'], features?.['containerd-snapshotter']]);
 }
 
-/** Without such images, nothing is written: after an interrupted change, the file has the only copy. */
+/**
+ * Writes nothing if Docker sees no built images: after an interrupted switch, the existing file has their only copy.
+ */
 const SAVE = `set -e
 images=$(docker image ls --filter label=${BUILT_LABEL} --filter dangling=false --format '{{.Repository}}:{{.Tag}}')
 [ -n "$images" ] || exit 0
@@ -67,7 +72,7 @@ const ACTIONS = {
 };
 
 /** Saves the built images to a file, or loads and removes that file if there is one. Needs a running engine. */
-export async function carryImages(
+export async function saveOrLoadImages(
   ssh: SshConnection,
   action: keyof typeof ACTIONS,
   timeoutSeconds: number,

@@ -13,13 +13,13 @@ import wantedScript from './install-wanted.sh';
 
 export interface Installation {
   software: Software;
-  /** Pinned version. Default: the newest. */
+  /** The version to install, and to stay at. Default: the newest. */
   version?: string;
   /** Timeout in seconds for the whole action. */
   limitSeconds: number;
 }
 
-/** Installation scripts by package manager; they need variables before them. */
+/** Installation scripts by package manager. They expect the variables that {@link changePackages} sets. */
 export const INSTALL_SCRIPTS: Readonly<Record<Software['manager'], string>> = {
   apt: packageManagerScript + leftoverInterfacesScript + wantedScript + aptScript,
   dnf: packageManagerScript + leftoverInterfacesScript + wantedScript + dnfScript,
@@ -37,9 +37,10 @@ const STEPS: Record<Action, { status: string } & Omit<Step, 'subject'>> = {
 /**
  * Runs an action on the packages:
  * - `download` makes the installation itself faster. It changes no installed package.
- * - `install` installs the packages and removes conflicting ones, whose data is kept. Pinned packages are held at their
- *   version. Does nothing if everything is installed, and completes an interrupted installation. Restarts a running
- *   engine.
+ * - `install` installs the packages and removes conflicting ones, whose data is kept. With a `version`, it also
+ * excludes
+ *   them from updates. Does nothing if everything is installed, and completes an interrupted installation. Restarts a
+ *   running engine.
  * - `hold` excludes the packages from updates, `unhold` reverts that.
  * @throws StepError with the error of the package manager and, for known causes, a fix
  */

@@ -1,4 +1,8 @@
-/** Plans the changes of an engine. */
+/**
+ * Decides what has to change on a machine's Docker engine, from the settings under `engine` and the facts found on the
+ * machine: its packages, their repository, and daemon.json. With `engine.version`, the packages are also held in the
+ * package manager's sense (as by `apt-mark hold`), so that updates of the system skip them.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { withLogRotation } from '../../../core/engine/daemon-file';
 import { losesDnsOnReload, losesPoolsOnReload } from '../../../core/engine/known-faults';
@@ -41,9 +45,9 @@ export interface EnginePlan {
   install: boolean;
   /** What to do with the repository file. `remove`: the engine comes from the distribution again. */
   repository: 'keep' | 'write' | 'remove';
-  /** Packages have to be held at their pinned version. */
+  /** The installed packages have to be held at the declared version. */
   hold: boolean;
-  /** Packages that are only held because of an earlier pin. */
+  /** Packages to release from their hold, which only an earlier `version` has asked for. */
   unhold: string[];
   /**
    * What to do with daemon.json. `write`: the installation starts the engine, which then reads the file. `restart`:
@@ -60,19 +64,20 @@ export interface WantedEngine {
   /** True if a source is declared, so that packages from other sources are replaced. */
   hasSource: boolean;
   version?: string;
-  /** Packages that were held by the previous pin. Default: none. */
-  formerlyPinned?: readonly string[];
+  /** Packages that the last run has held, as it had a `version`. Default: none. */
+  formerlyHeld?: readonly string[];
   daemon?: DaemonConfiguration;
 }
 
 /**
- * Returns true if the installed package version matches the pin: it is equal to the pin, or starts with it, followed by
- * a non-digit. The epoch (`5:27.3.1-1`) is compared only if the pin has one.
+ * Returns true if the installed package has the declared version, or if none is declared. The declared version may be a
+ * prefix that ends before a non-digit: `27.3` matches `27.3.1-1`, but not `27.30.0`. The epoch (the `5:` in
+ * `5:27.3.1-1`) is compared only if the declared version has one.
  */
-export function matchesPin(installed: string | undefined, pin: string | undefined): boolean {
-  if (pin === undefined || pin === '') return true;
-  const version = pin.includes(':') ? installed : installed?.replace(/^\d+:/, '');
-  return version?.startsWith(pin) === true && !/^\d/.test(version.slice(pin.length));
+export function matchesVersion(installed: string | undefined, declared: string | undefined): boolean {
+  if (declared === undefined || declared === '') return true;
+  const version = declared.includes(':') ? installed : installed?.replace(/^\d+:/, '');
+  return version?.startsWith(declared) === true && !/^\d/.test(version.slice(declared.length));
 }
 
 /** Returns the keys of daemon.json that differ. */
@@ -105,8 +110,8 @@ export function needsRestart(
 }
 
 /**
- * Returns the wanted daemon.json; undefined: it is not changed. If none is declared, a new Docker gets log rotation. An
- * installed Docker would have to restart for it.
+ * Returns the wanted daemon.json; undefined to leave the file alone. If none is declared, only a machine without Docker
+ * and without that file gets one, with log rotation. An installed Docker would have to restart for it.
  */
 export function daemonFileFor(
   wanted: DaemonConfiguration | undefined,
@@ -126,24 +131,30 @@ export interface PlannedEngine extends Pick<WantedEngine, 'software' | 'daemon'>
 export function planFor(
   declared: DeclaredEngine & { name: string },
   facts: MachineFacts,
-  formerlyPinned: readonly string[] = [],
+  formerlyHeld: readonly string[] = [],
 ): PlannedEngine {
   const { version } = declared;
   const source = sourceFor(declared, facts);
   const [software, daemon] = [softwareFor({ ...declared, source }, facts), daemonFileFor(declared.daemon, facts)];
-  const plan = planEngine({ software, hasSource: source !== undefined, version, formerlyPinned, daemon }, facts);
+  const plan = planEngine({ software, hasSource: source !== undefined, version, formerlyHeld, daemon }, facts);
   return { software, daemon, plan };
 }
 
-/** Returns the source that counts for a machine; undefined if the machine takes its own Docker, or its distribution's. */
+/**
+ * Returns the source to install from; undefined to keep the installed Docker, or else take the distribution's.
+ *
+ * That is the declared source, unless it has `keepInstalled`. Such a source only applies if it has packages for the
+ * machine, and the machine lacks Docker, has an interrupted installation from it, or needs another version.
+ */
 export function sourceFor({ source, version }: DeclaredEngine, facts: MachineFacts): EngineSource | undefined {
   if (!keepsInstalled(source)) return source;
-  const [offered, own] = [chooseSoftware({ source }, facts), chooseSoftware({}, facts)];
+  const offered = chooseSoftware({ source }, facts);
+  const withoutSource = chooseSoftware({}, facts);
   if (isRefusal(offered)) return undefined;
-  const installed = isRefusal(own) ? undefined : facts.packages[own.packages[0] ?? ''];
+  const installed = isRefusal(withoutSource) ? undefined : facts.packages[withoutSource.packages[0] ?? ''];
   const isInterrupted = facts.unfinishedPackages.some((name) => offered.packages.includes(name));
   if (!facts.hasDocker || isInterrupted) return source;
-  return matchesPin(installed, version) ? undefined : source;
+  return matchesVersion(installed, version) ? undefined : source;
 }
 
 /** Returns undefined if Docker is installed from an unknown source and no source or version is declared. */
@@ -162,20 +173,20 @@ function softwareFor(declared: DeclaredEngine & { name: string }, facts: Machine
 /** Plans the changes of an engine. Without a known source, Docker is used as it is on the machine. */
 export function planEngine(wanted: WantedEngine, facts: MachineFacts): EnginePlan {
   const { packages = [], conflicts = [] } = wanted.software ?? {};
-  const { formerlyPinned = [] } = wanted;
-  const pinned = wanted.version === undefined ? [] : packages;
+  const { formerlyHeld = [] } = wanted;
+  const toHold = wanted.version === undefined ? [] : packages;
   const versions = packages.map((name) => facts.packages[name]);
   // The first package is the engine; the versions of others may differ.
-  const pinBroken = !matchesPin(versions[0], wanted.version);
-  const isElsewhere = wanted.hasSource && (versions.includes(undefined) || conflicts.length > 0);
-  const install = !facts.hasDocker || pinBroken || isElsewhere || facts.unfinishedPackages.length > 0;
+  const hasOtherVersion = !matchesVersion(versions[0], wanted.version);
+  const isFromOtherSource = wanted.hasSource && (versions.includes(undefined) || conflicts.length > 0);
+  const install = !facts.hasDocker || hasOtherVersion || isFromOtherSource || facts.unfinishedPackages.length > 0;
   const daemon = daemonAction(wanted.daemon, facts, install, versions[0]);
   const isUp = facts.hasDocker && facts.isRunning;
   return {
     install,
     repository: wanted.hasSource ? repositoryAction(wanted.software, facts) : 'keep',
-    hold: !install && !isHeld(pinned, facts),
-    unhold: formerlyPinned.filter((name) => facts.heldPackages.includes(name) && !pinned.includes(name)),
+    hold: !install && !isHeld(toHold, facts),
+    unhold: formerlyHeld.filter((name) => facts.heldPackages.includes(name) && !toHold.includes(name)),
     daemon,
     disruptive: isUp && (install || daemon === 'restart'),
   };

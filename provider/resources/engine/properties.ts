@@ -15,7 +15,7 @@ export interface EngineOutputs {
   packages: string[];
   version?: string;
   daemon?: DaemonConfiguration;
-  /** Whether the packages are held, so that system updates skip them. Only for a pinned version. */
+  /** Whether the packages are held, so that system updates skip them. Only with a declared `version`. */
   held?: boolean;
   /** Installed version of the first package. Without packages, the version that the engine reports. */
   installedVersion: string;
@@ -58,17 +58,17 @@ export function lastKnownOutputsOf(inputs: EngineInputs, before: EngineOutputs, 
   return { ...before, ...packages, daemonFile: facts.daemonFile, answers: false };
 }
 
-/** @param otherwise version of the engine, used if Docker was not installed from packages */
+/** @param fallbackVersion version of the engine, used if Docker was not installed from packages */
 function packageOutputs(
   inputs: EngineInputs,
   facts: MachineFacts,
-  otherwise: string,
+  fallbackVersion: string,
 ): Pick<EngineOutputs, 'packages' | 'installedVersion' | 'held'> {
   const choice = chooseSoftware({ ...inputs, source: sourceFor(inputs, facts) }, facts);
   const packages = isRefusal(choice) ? (inputs.packages ?? []) : choice.packages;
   return {
     packages,
-    installedVersion: facts.packages[packages[0] ?? ''] ?? otherwise,
+    installedVersion: facts.packages[packages[0] ?? ''] ?? fallbackVersion,
     held: inputs.version === undefined ? undefined : isHeld(packages, facts),
   };
 }

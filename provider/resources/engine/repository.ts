@@ -10,7 +10,7 @@ import { type OperationContext } from '../../protocol/resource';
 import { installFailure } from './install-output';
 import script from './repository.sh';
 
-/** It needs variables before it. */
+/** The script that fetches a key, or writes or removes a repository. It expects the variables that `run` sets. */
 export const REPOSITORY_SCRIPT: string = packageManagerScript + script;
 
 /** A machine on which a repository is set up. */
@@ -44,8 +44,8 @@ export async function writeRepository(
   }
   context.status('reading the repository of Docker');
   // rpm only accepts armored keys, apt accepts both formats.
-  const kept = target.manager === 'apt' ? binaryKey(file) : file;
-  await run(target, step, { ACTION: 'write', TEXT: text, KEY: kept.toString('base64'), FILE: path }, context);
+  const keyToInstall = target.manager === 'apt' ? binaryKey(file) : file;
+  await run(target, step, { ACTION: 'write', TEXT: text, KEY: keyToInstall.toString('base64'), FILE: path }, context);
 }
 
 /** Removes the files of {@link writeRepository}. */

@@ -37,7 +37,7 @@ import { describeEngine, splitWarning } from './describe';
 import { engineChanges, expectedRank, isSameSource, splitsEncryption } from './diff';
 import { collectFacts } from './facts';
 import { mayChangeStore } from './image-store';
-import { matchesPin } from './plan';
+import { matchesVersion } from './plan';
 import { outputsOf, lastKnownOutputsOf, type EngineAnswer, type EngineInputs, type EngineOutputs } from './properties';
 
 const NOT_CHANGED =
@@ -84,15 +84,17 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   }
 
   diff(old: Existing<EngineInputs, EngineOutputs>, news: PreviewInputs<EngineInputs>, context: DiffContext): Diff {
-    // `check` only knows the pin, and 29.2 is also the pin of an installed 29.2.0.
+    // Warns of known faults of the installed version, if it stays. `check` only knows the declared version, and a
+    // declared 29.2 may stand for an installed 29.2.0.
     const { installedVersion, operatingSystem } = old.outputs;
     const origin = { source: getResolved(news.source), packages: getResolved(news.packages), operatingSystem };
     if (splitsEncryption(old, news)) this.warnOfSplit(context);
-    else if (isResolved(news.version) && matchesPin(installedVersion, news.version))
+    else if (isResolved(news.version) && matchesVersion(installedVersion, news.version))
       for (const fault of this.newFaultsOf(installedVersion, origin)) context.warn(fault);
     const changes = engineChanges(old, news);
     if (Object.keys(changes).length > 0) this.run.notices.markBusy(old.outputs.name);
     const rank = expectedRank(old.outputs, news, changes);
+    // The rolling update has to know in advance which engines will restart, to put them in order.
     if (rank && isResolved(news.name)) this.rollingUpdate.announce(news.name, rank);
     return { changes };
   }
@@ -101,22 +103,25 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
     return old ? describeEngine(news, old) : [];
   }
 
+  /** An output keeps its stored value if the update can't change it, and is unknown otherwise. */
   preview(news: PreviewInputs<EngineInputs>, old?: Existing<EngineInputs, EngineOutputs>): WithUnknowns<EngineOutputs> {
     const { name, source, version, daemon } = news;
-    const isOther = old !== undefined && Object.keys(identityDiff(old.inputs.connection, news.connection)).length > 0;
-    const found = isOther ? undefined : old?.outputs;
+    const isOtherMachine =
+      old !== undefined && Object.keys(identityDiff(old.inputs.connection, news.connection)).length > 0;
+    const ofSameMachine = isOtherMachine ? undefined : old?.outputs;
     // Only the machine knows which packages another source provides.
-    const known = old && found && isSameSource(old.inputs, news) ? found : undefined;
-    const reinstalled = known === undefined || !isResolved(version) || !matchesPin(known.installedVersion, version);
+    const ofSameSource = old && ofSameMachine && isSameSource(old.inputs, news) ? ofSameMachine : undefined;
+    const reinstalled =
+      ofSameSource === undefined || !isResolved(version) || !matchesVersion(ofSameSource.installedVersion, version);
     const mayGetOtherPackages = reinstalled && keepsInstalled(getResolved(source));
-    const knownPackages = mayGetOtherPackages ? undefined : known?.packages;
+    const knownPackages = mayGetOtherPackages ? undefined : ofSameSource?.packages;
     const keepsStore =
-      found !== undefined &&
+      ofSameMachine !== undefined &&
       isResolved(version) &&
       isResolved(daemon) &&
       !mayChangeStore(
-        { version: found.installedVersion, daemon: found.daemonFile },
-        { version: reinstalled ? version : found.installedVersion, daemon: daemon ?? found.daemonFile },
+        { version: ofSameMachine.installedVersion, daemon: ofSameMachine.daemonFile },
+        { version: reinstalled ? version : ofSameMachine.installedVersion, daemon: daemon ?? ofSameMachine.daemonFile },
       );
     return {
       name,
@@ -125,13 +130,13 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
       version,
       daemon,
       held: version === undefined ? undefined : true,
-      installedVersion: reinstalled ? UNKNOWN : known.installedVersion,
-      apiVersion: reinstalled ? UNKNOWN : known.apiVersion,
-      storageDriver: keepsStore ? found.storageDriver : UNKNOWN,
-      architecture: found?.architecture ?? UNKNOWN,
-      operatingSystem: found?.operatingSystem ?? UNKNOWN,
-      kernelVersion: found?.kernelVersion ?? UNKNOWN,
-      daemonFile: daemon ?? found?.daemonFile ?? UNKNOWN,
+      installedVersion: reinstalled ? UNKNOWN : ofSameSource.installedVersion,
+      apiVersion: reinstalled ? UNKNOWN : ofSameSource.apiVersion,
+      storageDriver: keepsStore ? ofSameMachine.storageDriver : UNKNOWN,
+      architecture: ofSameMachine?.architecture ?? UNKNOWN,
+      operatingSystem: ofSameMachine?.operatingSystem ?? UNKNOWN,
+      kernelVersion: ofSameMachine?.kernelVersion ?? UNKNOWN,
+      daemonFile: daemon ?? ofSameMachine?.daemonFile ?? UNKNOWN,
       answers: true,
     };
   }
@@ -141,17 +146,18 @@ export class EngineResource implements Resource<EngineInputs, EngineOutputs> {
   }
 
   /**
-   * If the only change is that an unreachable engine may answer again, the update succeeds even if the machine is still
-   * off, or its Docker is broken.
+   * An engine that didn't answer in the last run is always updated. If that is the only reason, the update succeeds
+   * even if the machine is still off, or its Docker is broken.
    */
   async update(
     old: Existing<EngineInputs, EngineOutputs>,
     inputs: EngineInputs,
     context: OperationContext,
   ): Promise<EngineOutputs> {
-    const isAsWanted = Object.keys(engineChanges(old, inputs)).every((path) => path === 'answers');
-    const converge = (own: OperationContext): Promise<EngineOutputs> => this.converge(inputs, own, old.outputs);
-    if (!isAsWanted) return converge(context);
+    const hasNoOtherChange = Object.keys(engineChanges(old, inputs)).every((path) => path === 'answers');
+    const converge = (workContext: OperationContext): Promise<EngineOutputs> =>
+      this.converge(inputs, workContext, old.outputs);
+    if (!hasNoOtherChange) return converge(context);
     if (await isUnreachable(this.run, inputs, NOT_CHANGED, context)) {
       this.rollingUpdate.withdraw(inputs.name);
       return old.outputs;

@@ -1,12 +1,15 @@
-/** What the settings of `engine` would do to a Docker that is in use already. */
+/**
+ * Lists what the settings of `engine` would do to a Docker that somebody else has set up and uses. The callers refuse
+ * these harms unless the user agrees. Each harm has its `effect`, and in `keep` how to avoid it.
+ */
 import { type Harm } from '../../../core/swarm/takeover/harm';
 import { type DaemonConfiguration } from '../../../operations/access/daemon';
 import { type MachineFacts } from './facts';
 import { changedDaemonKeys, type PlannedEngine } from './plan';
 
 /**
- * Lists the harms: a restart of Docker, and settings of daemon.json that would be lost. Values aren't shown, as a proxy's
- * address may contain a password.
+ * Lists the harms: a restart of Docker, and settings of daemon.json that would be lost. Values aren't shown, as a
+ * proxy's address may contain a password.
  */
 export function engineHarms(name: string, { plan, daemon }: PlannedEngine, facts: MachineFacts): Harm[] {
   const harm = (effect: string, keep: string): Harm => ({ entry: `node ${name}`, effect, keep: [keep] });

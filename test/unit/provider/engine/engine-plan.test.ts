@@ -166,10 +166,10 @@ describe('the plan for an engine', () => {
 
   it('releases the holds of an earlier pin, and none that others have set', () => {
     const held = withDocker({ heldPackages: packages });
-    expect(plan({ formerlyPinned: packages }, held)).toMatchObject({ install: false, unhold: packages });
+    expect(plan({ formerlyHeld: packages }, held)).toMatchObject({ install: false, unhold: packages });
     expect(plan({}, held).unhold).toEqual([]);
-    expect(plan({ formerlyPinned: packages }, withDocker()).unhold).toEqual([]);
-    expect(plan({ formerlyPinned: packages, version: '26' }, held).unhold).toEqual([]);
+    expect(plan({ formerlyHeld: packages }, withDocker()).unhold).toEqual([]);
+    expect(plan({ formerlyHeld: packages, version: '26' }, held).unhold).toEqual([]);
   });
 
   describe('from another source', () => {

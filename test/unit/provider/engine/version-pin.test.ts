@@ -1,5 +1,5 @@
 /** Which package versions a pin stands for. */
-import { matchesPin } from '../../../../provider/resources/engine/plan';
+import { matchesVersion } from '../../../../provider/resources/engine/plan';
 
 describe('a version pin', () => {
   it.each([
@@ -14,6 +14,6 @@ describe('a version pin', () => {
     ['5:27.3.1-1~debian.12~bookworm', '5:27.3.1', true],
     ['5:27.3.1-1~debian.12~bookworm', '4:27.3.1', false],
   ])('%s matches %s: %s', (installed, pin, fits) => {
-    expect(matchesPin(installed, pin)).toBe(fits);
+    expect(matchesVersion(installed, pin)).toBe(fits);
   });
 });
