@@ -1,4 +1,7 @@
-/** Rejects settings of a host that would be invalid or have another meaning on the machine. */
+/**
+ * Validates the inputs of the resource Host. Each value is listed with its path and its rule; a value that breaks the
+ * rule would be invalid on the machine, or mean something else there.
+ */
 import * as rules from '../../../core/hosts/rules';
 import { type AllowedTraffic } from '../../../core/hosts/settings';
 import { childPath, type PropertyPath } from '../../../core/state/values';
@@ -8,7 +11,7 @@ import { type HostInputs, type HostPartInputs } from './properties';
 
 type Rule = rules.TextRule;
 /** A value with its path and rule. */
-type Tried = [PropertyPath, string | number | undefined, Rule];
+type ValueToCheck = [PropertyPath, string | number | undefined, Rule];
 
 /** Host names as described in hostname(7). */
 const hostname: Rule = {
@@ -16,6 +19,7 @@ const hostname: Rule = {
   error: 'must be a host name: letters, digits and dashes',
 };
 
+/** A package's name, or its names in apt and dnf with a space between them. */
 const packageNames: Rule = {
   ...rules.packageName,
   isGood: (text) => text.split(' ').length <= 2 && text.split(' ').every(rules.packageName.isGood),
@@ -37,17 +41,16 @@ export function hostFailures(inputs: PreviewInputs<HostInputs>): CheckFailure[] 
   return [
     ...connectionFailures(inputs.connection, 'connection'),
     ...limitFailures(inputs.limits),
-    ...partFailures(inputs),
+    ...settingFailures(inputs),
   ];
 }
 
-function partFailures(inputs: PreviewInputs<HostInputs>): CheckFailure[] {
-  // Checks each part separately, so that an unknown part does not prevent the check of the others.
-  const known = Object.entries(inputs).flatMap(([name, value]) => {
-    const plain: unknown = getResolved(value);
-    return plain === undefined || name === 'connection' ? [] : [[name, plain]];
-  });
-  return failuresAmong(triedValues(Object.fromEntries(known) as HostPartInputs));
+function settingFailures(inputs: PreviewInputs<HostInputs>): CheckFailure[] {
+  // Leaves out the inputs that a preview doesn't know yet, so that the others are still checked.
+  const known = Object.entries(inputs).filter(
+    ([name, value]) => getResolved(value) !== undefined && name !== 'connection',
+  );
+  return failuresAmong(valuesToCheck(Object.fromEntries(known) as HostPartInputs));
 }
 
 /** Returns the invalid values in a list of firewall rules. */
@@ -55,27 +58,31 @@ export function allowedTrafficFailures(path: PropertyPath, allow: readonly Allow
   return failuresAmong(allowedValues(path, allow));
 }
 
-function failuresAmong(values: readonly Tried[]): CheckFailure[] {
+function failuresAmong(values: readonly ValueToCheck[]): CheckFailure[] {
   return values.flatMap(([property, value, { isGood, error }]) => {
     return value === undefined || isGood(String(value)) ? [] : [{ property, reason: error }];
   });
 }
 
-function triedValues(parts: HostPartInputs): Tried[] {
+function valuesToCheck(parts: HostPartInputs): ValueToCheck[] {
   const { packages, kernelModules, sysctl = {}, registryAuthorities = {}, dockerDisk, sshKeys = [] } = parts;
   return [
     ['hostname', parts.hostname, hostname],
     ...each('packages', packages, packageNames),
     ...each('kernelModules', kernelModules, rules.kernelModule),
-    ...Object.entries(sysctl).flatMap(([name, value]): Tried[] => [
+    ...Object.entries(sysctl).flatMap(([name, value]): ValueToCheck[] => [
       [childPath('sysctl', name), name, rules.kernelParameter],
       [childPath('sysctl', name), value, rules.parameterValue],
     ]),
-    ...Object.keys(registryAuthorities).map((host): Tried => [childPath('registryAuthorities', host), host, registry]),
+    ...Object.keys(registryAuthorities).map((host): ValueToCheck => [
+      childPath('registryAuthorities', host),
+      host,
+      registry,
+    ]),
     ['dockerDisk.device', dockerDisk?.device, rules.device],
     ['dockerDisk.filesystem', dockerDisk?.filesystem, filesystem],
     ['dockerDisk.dataRoot', dockerDisk?.dataRoot, rules.folder],
-    ...sshKeys.flatMap(({ user, publicKey }, index): Tried[] => [
+    ...sshKeys.flatMap(({ user, publicKey }, index): ValueToCheck[] => [
       [`sshKeys[${index}].user`, user, rules.userName],
       [`sshKeys[${index}].publicKey`, publicKey, rules.oneLine],
     ]),
@@ -85,7 +92,7 @@ function triedValues(parts: HostPartInputs): Tried[] {
   ];
 }
 
-function firewallValues(firewall: HostPartInputs['firewall']): Tried[] {
+function firewallValues(firewall: HostPartInputs['firewall']): ValueToCheck[] {
   if (!firewall || firewall.policy === 'none') return [];
   const { sshFrom, allow = [] } = firewall;
   return [
@@ -96,26 +103,26 @@ function firewallValues(firewall: HostPartInputs['firewall']): Tried[] {
   ];
 }
 
-function allowedValues(path: PropertyPath, allow: readonly AllowedTraffic[]): Tried[] {
-  return allow.flatMap((traffic, index): Tried[] => [
+function allowedValues(path: PropertyPath, allow: readonly AllowedTraffic[]): ValueToCheck[] {
+  return allow.flatMap((traffic, index): ValueToCheck[] => [
     [`${path}[${index}].port`, traffic.port, rules.portOrRange],
     [`${path}[${index}].protocol`, traffic.protocol, protocol],
     ...each(`${path}[${index}].from`, traffic.from, rules.membersOrNetwork),
   ]);
 }
 
-function nfsValues(nfs: HostPartInputs['nfs']): Tried[] {
+function nfsValues(nfs: HostPartInputs['nfs']): ValueToCheck[] {
   if (!nfs) return [];
   return [
     ['nfs.server', nfs.server, rules.serverName],
     ['nfs.service.server', nfs.service?.server, rules.serverName],
     ...each('nfs.service.options', nfs.service?.options, rules.nfsOption),
-    ...nfs.exports.flatMap(({ path, clients, options }, index): Tried[] => [
+    ...nfs.exports.flatMap(({ path, clients, options }, index): ValueToCheck[] => [
       [`nfs.exports[${index}].path`, path, rules.folder],
       ...each(`nfs.exports[${index}].clients`, clients, rules.membersOrNetwork),
       ...each(`nfs.exports[${index}].options`, options, rules.nfsOption),
     ]),
-    ...nfs.mounts.flatMap(({ server, source, target, options, folders }, index): Tried[] => [
+    ...nfs.mounts.flatMap(({ server, source, target, options, folders }, index): ValueToCheck[] => [
       [`nfs.mounts[${index}].server`, server, rules.serverName],
       [`nfs.mounts[${index}].source`, source, rules.exportedFolder],
       [`nfs.mounts[${index}].target`, target, rules.folder],
@@ -125,6 +132,6 @@ function nfsValues(nfs: HostPartInputs['nfs']): Tried[] {
   ];
 }
 
-function each(path: PropertyPath, values: readonly string[] | undefined, rule: Rule): Tried[] {
+function each(path: PropertyPath, values: readonly string[] | undefined, rule: Rule): ValueToCheck[] {
   return (values ?? []).map((value, index) => [`${path}[${index}]`, value, rule]);
 }

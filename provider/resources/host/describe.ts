@@ -1,4 +1,8 @@
-/** Describes the changes of a host for the preview. */
+/**
+ * Describes the changes of a host for the preview. A part of a host is one of its top-level inputs, such as `sysctl`
+ * or `firewall`. The old and the new value of each part are flattened to texts by path, and each path that differs gets
+ * a line.
+ */
 import { DATA_PATH_PORT } from '../../../core/settings/cluster';
 import { UNKNOWN, type Unknown } from '../../../core/state/values';
 import { type Existing, type PreviewInputs } from '../../protocol/resource';
@@ -17,7 +21,7 @@ import {
 } from './properties';
 
 /** What remains on a host of a setting that was removed from the environment. */
-const LEFT: Partial<Record<string, string>> = {
+const AFTER_REMOVAL: Partial<Record<string, string>> = {
   packages: 'left installed',
   kernelModules: 'loaded until the next boot',
   sysctl: 'kept until the next boot',
@@ -33,13 +37,15 @@ export function describeHost(
   changes: readonly string[],
 ): string[] {
   const given = PART_NAMES.filter((name) => news[name] !== undefined);
-  const parts = given.flatMap((name) => partLines(name, inputs[name], news[name]));
+  const declaredChanges = given.flatMap((name) => partLines(name, inputs[name], news[name]));
   const { found, expected = {}, told: otherHostsDigest } = outputs;
   // An empty text stands for a setting that should not exist.
   const expectedAt = (path: string): string | undefined => (expected[path] === '' ? undefined : expected[path]);
-  const drift = driftedPaths(outputs, news).filter((path) => !parts.some((line) => line.startsWith(`${path}: `)));
+  const drift = driftedPaths(outputs, news).filter(
+    (path) => !declaredChanges.some((line) => line.startsWith(`${path}: `)),
+  );
   return [
-    ...parts,
+    ...declaredChanges,
     ...drift.map((path) => driftLine(path, found[path], expectedAt(path))),
     ...(changes.includes(OTHER_HOSTS) && otherHostsDigest !== undefined
       ? ['updating the names, addresses and keys of the other hosts']
@@ -66,15 +72,16 @@ function partLines<Name extends keyof HostPartInputs>(
   if (known === undefined || known === UNKNOWN) return [`${name}: [unknown]`];
   const [old, wanted] = [settingsOf({ [name]: before }), settingsOf({ [name]: known })];
   const paths = [...new Set([...Object.keys(old), ...Object.keys(wanted)])].filter((key) => old[key] !== wanted[key]);
-  // A new but empty key, such as a firewall with the policy `none`, removes what another resource has set up.
+  // A part that is new but empty, such as a firewall with the policy `none`, removes what another Host resource has set
+  // up on the machine.
   if (paths.length === 0 && before === undefined) return [`${name}: removing the existing settings`];
-  return paths.map((path) => changeLine(path, old[path], wanted[path] ?? LEFT[partOf(path)], false));
+  return paths.map((path) => changeLine(path, old[path], wanted[path] ?? AFTER_REMOVAL[partOf(path)], false));
 }
 
 /** Returns the settings of a host by path, each as a text that changes whenever the setting does. */
 function settingsOf({ nfs, firewall, ...parts }: HostPartInputs): SettingsByPath {
-  const { hostname, packages = [], kernelModules = [], sysctl = {}, registryAuthorities = {}, ...others } = parts;
-  const { dockerDisk, entries, sshKeys = [], openSwarmPorts } = others;
+  const { hostname, packages = [], kernelModules = [], sysctl = {}, registryAuthorities = {}, ...rest } = parts;
+  const { dockerDisk, entries, sshKeys = [], openSwarmPorts } = rest;
   return {
     ...(hostname !== undefined && { hostname }),
     ...Object.fromEntries(packages.map((name) => [`packages.${name.replace(/ .*/, '')}`, 'installed'])),
@@ -121,9 +128,9 @@ function under<Value>(
 /** Formats a list of allowed traffic: `80 udp from members, 443`. */
 export function formatTraffic(value: unknown): string {
   if (!Array.isArray(value)) return String(value);
-  const descriptions = value.map((one: unknown) => {
-    if (typeof one !== 'object' || one === null) return String(one);
-    const { port, protocol, from } = one as { port?: number | string; protocol?: string; from?: readonly string[] };
+  const descriptions = value.map((entry: unknown) => {
+    if (typeof entry !== 'object' || entry === null) return String(entry);
+    const { port, protocol, from } = entry as { port?: number | string; protocol?: string; from?: readonly string[] };
     return [port, protocol, from && `from ${from.join(' ')}`].filter((word) => word !== undefined).join(' ');
   });
   return descriptions.join(', ');

@@ -1,4 +1,7 @@
-/** Compares a host in the state with the wanted one, without connecting to the machine. */
+/**
+ * Compares a host in the state with the wanted one, without connecting to the machine. It does so part by part: a part
+ * is one top-level input of the host, such as `sysctl` or `firewall`.
+ */
 import { isRecord, mapValues } from '../../../core/records';
 import { childPath, type Unknown } from '../../../core/state/values';
 import { type Diff, type Existing, type PreviewInputs } from '../../protocol/resource';
@@ -8,7 +11,10 @@ import { PART_NAMES, partOf, type HostInputs, type HostOutputs, type PartName } 
 
 type Changes = Diff['changes'];
 
-/** Path of the change if only the other hosts have changed. */
+/**
+ * Path of the change if the names, addresses or keys of the other hosts have changed. `told` is the output with a
+ * digest of these (member.ts).
+ */
 export const OTHER_HOSTS = 'told';
 
 /**
@@ -49,7 +55,11 @@ const asTexts = (value: unknown): unknown => {
   return isRecord(value) ? mapValues(value, (one) => (typeof one === 'number' ? String(one) : one)) : value;
 };
 
-/** Returns the path of the input for a setting, so that drift has the same names as in the program. */
+/**
+ * Returns the path of the input for a setting on the machine, so that drift has the same names as the program:
+ * `sysctl["vm.max_map_count"]` for `sysctl.vm.max_map_count`. If the input has no such key, returns the name of the
+ * part.
+ */
 function inputAt(path: string, news: PreviewInputs<HostInputs>): string {
   const part = partOf(path);
   const [value, key] = [(news as Record<string, unknown>)[part], path.slice(part.length + 1)];

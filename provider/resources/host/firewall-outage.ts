@@ -1,4 +1,11 @@
-/** Decides whether a change of a host's firewall can wait for a machine that is down. */
+/**
+ * Decides whether a change of `firewall.allow` can wait for a machine that is down, so that the rest of the run goes
+ * on.
+ *
+ * An added rule can always wait, and so can a removed rule for a port that a service publishes. But if a removed rule
+ * opens the port of a program on the machine itself, such as an exporter on port 9100, the run fails: the machine would
+ * come back with that port open.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { StepError } from '../../../core/errors';
 import { swarmPorts } from '../../../core/hosts/firewalls';
@@ -29,10 +36,11 @@ export async function postponeRules(
   const { name, firewall } = inputs;
   const failure = run.failures.ofMachine(name) ?? (await connectionFailure(run, inputs, context));
   if (failure === undefined) return undefined;
+  // The host may be pending since an earlier run, so the stored inputs needn't be the rules on the machine.
   const applied = old.outputs.appliedRules ?? old.inputs.firewall?.allow ?? [];
   const isKept = (rule: PortRule): boolean => firewall?.allow?.some((one) => isDeepStrictEqual(one, rule)) ?? false;
-  const removed = applied.filter((rule) => !isKept(rule) && opensProgram(rule, inputs));
-  // The port filter is responsible for the ports of services.
+  const removed = applied.filter((rule) => !isKept(rule) && opensClosedPort(rule, inputs));
+  // Rules for published ports don't count: the resource PortFilter guards these ports, not the host's firewall.
   const published = removed.length === 0 ? [] : await publishedPorts(run, context);
   const open = removed.filter((rule) => !published.some((port) => namesPort(rule, port)));
   if (open.length > 0) {
@@ -59,7 +67,7 @@ export async function postponeRules(
  * True if a rule opens a port that the host's firewall would otherwise close. Without the policy `drop`, the firewall
  * closes only the swarm's own ports.
  */
-function opensProgram(rule: PortRule, { firewall }: HostInputs): boolean {
+function opensClosedPort(rule: PortRule, { firewall }: HostInputs): boolean {
   if (firewall?.policy === 'drop' || rule.port === undefined) return true;
   return Object.entries(swarmPorts(firewall?.dataPathPort ?? DATA_PATH_PORT)).some(([protocol, numbers]) =>
     numbers.some((published) => namesPort(rule, { published, protocol })),

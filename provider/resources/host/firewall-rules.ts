@@ -1,4 +1,9 @@
-/** Generates the rules for the firewall's own table (nftables) or chains (iptables). */
+/**
+ * Generates the rules of a host's firewall, as a table of its own (nftables) or as chains of its own (iptables). Both
+ * have the same order: accept loopback, established connections and the user's `allow` rules; open the swarm's ports to
+ * its nodes only; and with the policy `drop`, drop the rest except for essential traffic. In a list of sources, the
+ * word `members` stands for the addresses of all nodes.
+ */
 import { isIPv6 } from 'node:net';
 import { swarmPorts } from '../../../core/hosts/firewalls';
 import { type AllowedTraffic, type FirewallSettings } from '../../../core/hosts/settings';
@@ -27,19 +32,21 @@ interface Permit {
 
 /** Returns a table of the family inet, which covers IPv4 and IPv6. Loading it replaces the old table in one step. */
 export function nftablesRules(rules: FirewallRules): string {
-  const own = swarmPorts(rules.dataPathPort);
-  const guarded = (['tcp', 'udp'] as const).map((protocol) => `${protocol} dport { ${own[protocol].join(', ')} }`);
-  if (rules.policy === 'drop') guarded.push('meta l4proto esp');
+  const ports = swarmPorts(rules.dataPathPort);
+  const membersOnly = (['tcp', 'udp'] as const).map(
+    (protocol) => `${protocol} dport { ${ports[protocol].join(', ')} }`,
+  );
+  if (rules.policy === 'drop') membersOnly.push('meta l4proto esp');
   const lines = [
     'iifname "lo" accept',
     'ct state established,related accept',
     ...rules.allow.flatMap((traffic) => nftablesPermits(permitOf(traffic))),
-    ...guarded.flatMap((match) => [
+    ...membersOnly.flatMap((match) => [
       `ip saddr @members4 ${match} accept`,
       `ip6 saddr @members6 ${match} accept`,
       `${match} drop`,
     ]),
-    ...(rules.policy === 'drop' ? [...rest(rules).flatMap(nftablesPermits), 'drop'] : []),
+    ...(rules.policy === 'drop' ? [...essentialTraffic(rules).flatMap(nftablesPermits), 'drop'] : []),
   ];
   const set = (family: Family): string => {
     const elements = ofFamily(rules.members, family);
@@ -71,9 +78,9 @@ export function nftablesRules(rules: FirewallRules): string {
  * continue through the existing rules.
  */
 export function iptablesRules(rules: FirewallRules, family: Family): string {
-  const own = swarmPorts(rules.dataPathPort);
+  const ports = swarmPorts(rules.dataPathPort);
   const chain = '-A PULUMI-SWARM';
-  const isMember = '-g PULUMI-SWARM-MEMBERS';
+  const toMembersChain = '-g PULUMI-SWARM-MEMBERS';
   return [
     '*filter',
     ':PULUMI-SWARM - [0:0]',
@@ -82,12 +89,12 @@ export function iptablesRules(rules: FirewallRules, family: Family): string {
     `${chain} -m conntrack --ctstate ESTABLISHED,RELATED -j RETURN`,
     ...rules.allow.flatMap((traffic) => iptablesPermits(permitOf(traffic), rules.members, family)),
     ...(['tcp', 'udp'] as const).map(
-      (protocol) => `${chain} -p ${protocol} -m multiport --dports ${own[protocol].join(',')} ${isMember}`,
+      (protocol) => `${chain} -p ${protocol} -m multiport --dports ${ports[protocol].join(',')} ${toMembersChain}`,
     ),
     ...(rules.policy === 'drop'
       ? [
-          `${chain} -p esp ${isMember}`,
-          ...rest(rules).flatMap((permit) => iptablesPermits(permit, rules.members, family)),
+          `${chain} -p esp ${toMembersChain}`,
+          ...essentialTraffic(rules).flatMap((permit) => iptablesPermits(permit, rules.members, family)),
           `${chain} -j DROP`,
         ]
       : []),
@@ -102,7 +109,7 @@ export function iptablesRules(rules: FirewallRules, family: Family): string {
  * Returns the traffic that a machine always needs: ICMP, DHCP for IPv6 (RFC 8415), and SSH, so that nobody is locked
  * out.
  */
-function rest({ sshFrom }: FirewallRules): Permit[] {
+function essentialTraffic({ sshFrom }: FirewallRules): Permit[] {
   const ssh = { protocol: 'tcp', port: SSH_PORT } as const;
   return [
     { protocol: 'icmp' },
@@ -111,6 +118,7 @@ function rest({ sshFrom }: FirewallRules): Permit[] {
   ];
 }
 
+/** A port without a protocol is a TCP port. */
 function permitOf({ port, protocol, from }: AllowedTraffic): Permit {
   return { port, protocol: protocol ?? (port === undefined ? undefined : 'tcp'), from };
 }

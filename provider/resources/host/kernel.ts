@@ -1,3 +1,4 @@
+/** The scripts that set up the kernel of a host: the modules and parameters that swarm needs, and the user's own. */
 import { type HostScript } from '../../../core/hosts/script';
 import modulesScript from './scripts/extra-modules.sh';
 import parametersScript from './scripts/extra-parameters.sh';

@@ -1,6 +1,7 @@
 /**
- * Selects the data about other hosts that a host needs. The state only contains a digest of it, as there may be many
- * hosts.
+ * Some settings of a host depend on the other hosts: /etc/hosts needs their names, the firewall their addresses, and
+ * SSH their keys. This file selects the data that a host needs, and hashes it. The state stores only that digest, as
+ * there may be many hosts, and a host is updated when its digest changes.
  */
 import { createHash } from 'node:crypto';
 import { containsUnknown, UNKNOWN, type Unknown } from '../../../core/state/values';
@@ -11,8 +12,9 @@ import { type MemberHost } from './member';
 import { type HostInputs } from './properties';
 
 /**
- * Returns the machines of an environment with the data that other hosts need. If this computer connects to a machine at
- * its advertise address, other hosts use the same port; otherwise they use the port that was found on the machine.
+ * Returns the machines of an environment with the data that other hosts need; UNKNOWN if a preview lacks any of it. If
+ * this computer connects to a machine at its advertise address, other hosts use the same SSH port; otherwise they use
+ * the port that preflight found on the machine.
  */
 export function membersAmong(
   machines: WithUnknowns<PreflightMachine[]>,
@@ -21,15 +23,15 @@ export function membersAmong(
   if (machines === UNKNOWN || found === UNKNOWN) return UNKNOWN;
   const members = machines.map((machine) => {
     if (machine === UNKNOWN || machine.name === UNKNOWN) return UNKNOWN;
-    const seen = found[machine.name];
-    if (seen === undefined || seen === UNKNOWN) return UNKNOWN;
+    const foundMachine = found[machine.name];
+    if (foundMachine === undefined || foundMachine === UNKNOWN) return UNKNOWN;
     const { host, port, hostKey } = machine.connection === UNKNOWN ? {} : machine.connection;
     return {
       name: machine.name,
-      address: seen.address,
-      sshPort: host === seen.address ? port : seen.sshPort,
-      // In a preview, the output of a machine can be unknown and still stay the same.
-      hostKey: hostKey === UNKNOWN ? seen.hostKey : hostKey,
+      address: foundMachine.address,
+      sshPort: host === foundMachine.address ? port : foundMachine.sshPort,
+      // A preview may not know the host key although it stays the same, so the last known key is used.
+      hostKey: hostKey === UNKNOWN ? foundMachine.hostKey : hostKey,
     };
   });
   return containsUnknown(members) ? UNKNOWN : (members as MemberHost[]);
@@ -48,22 +50,21 @@ export function otherHostsDigest(
   if (!plain) return UNKNOWN;
   const hasKeys = sshKeys === UNKNOWN || (sshKeys !== undefined && sshKeys.length > 0);
   const settings = plain as SharedSettings;
-  const interest = interestOf(settings, hasKeys);
-  if (!interest || members === undefined) return undefined;
+  const needed = neededDataOf(settings, hasKeys);
+  if (!needed || members === undefined) return undefined;
   if (members === UNKNOWN) return UNKNOWN;
   const cache = digests.get(members) ?? new Map<string, string | Unknown>();
-  const digest =
-    cache.get(interest.key) ??
-    (getResolved(members) ? digestOf((members as MemberHost[]).flatMap(interest.select)) : UNKNOWN);
-  digests.set(members, cache.set(interest.key, digest));
+  let digest = cache.get(needed.key);
+  digest ??= getResolved(members) ? digestOf((members as MemberHost[]).flatMap(needed.select)) : UNKNOWN;
+  digests.set(members, cache.set(needed.key, digest));
   return digest;
 }
 
-/** Digests by list of hosts and interest. Computed for each host, they would take time in the square of their number. */
+/** Cache of the digests, by list of hosts and `NeededData.key`. Without it, each of n hosts would hash n entries. */
 const digests = new WeakMap<object, Map<string, string | Unknown>>();
 
-/** The data that a host needs about another one. Interests with the same key select the same data. */
-interface Interest {
+/** The data that a host needs about each other host. Hosts with the same key need the same data. */
+interface NeededData {
   key: string;
   select: (member: MemberHost) => unknown[];
 }
@@ -71,16 +72,21 @@ interface Interest {
 /** The settings that may need data about other hosts. */
 type SharedSettings = Pick<HostInputs, 'name' | 'entries' | 'nfs' | 'firewall' | 'openSwarmPorts'>;
 
-/** Returns undefined if the host needs no data about others. */
-function interestOf(
+/**
+ * Returns the data that a host's settings need; undefined if they need none. The cases go from most data to least.
+ * @param hasKeys true if the host has `sshKeys`, for SSH between the hosts
+ */
+function neededDataOf(
   { name, entries, nfs, firewall, openSwarmPorts }: SharedSettings,
   hasKeys: boolean,
-): Interest | undefined {
+): NeededData | undefined {
   if (hasKeys) return { key: 'all', select: (member) => [member] };
   if (entries) return { key: 'names', select: ({ name: other, address }) => [[other, address]] };
-  const isGuarded = firewall !== undefined && firewall.policy !== 'none';
-  const isServer = nfs?.server === name && nfs.exports.some(({ clients }) => clients.includes('members'));
-  if (isGuarded || isServer || openSwarmPorts) return { key: 'addresses', select: ({ address }) => [address] };
+  const hasFirewall = firewall !== undefined && firewall.policy !== 'none';
+  const exportsToMembers = nfs?.server === name && nfs.exports.some(({ clients }) => clients.includes('members'));
+  if (hasFirewall || exportsToMembers || openSwarmPorts)
+    return { key: 'addresses', select: ({ address }) => [address] };
+  // An NFS client needs only the addresses of the servers that it mounts from.
   const servers = new Set(nfs?.mounts.map(({ server = nfs.server }) => server));
   servers.delete(name);
   servers.delete(undefined);

@@ -1,3 +1,7 @@
+/**
+ * The scripts that set up NFS on a host. The folders come from one of the hosts (`server`), or from a service outside
+ * the swarm, such as Amazon EFS. A mount may also name a server of its own.
+ */
 import { isIPv6 } from 'node:net';
 import { type HostScript } from '../../../core/hosts/script';
 import { type HostNfsSettings, type NfsExport, type NfsMount, type NfsService } from '../../../core/hosts/settings';
@@ -12,13 +16,14 @@ interface Member {
 }
 
 /**
- * Seconds until the name of a new file system can be resolved everywhere. Source: Amazon EFS User Guide, "Creating
- * mount targets", which recommends 90.
+ * How long a mount from a service is retried, in seconds, until the name of a new file system can be resolved. Source:
+ * Amazon EFS User Guide, "Creating mount targets", which recommends 90.
  */
 const SERVICE_PATIENCE_SECONDS = 180;
 
 /**
- * Exports and mounts folders, and removes old exports and mounts.
+ * Returns the script that exports and mounts folders, and removes old exports and mounts.
+ * @param name the name of this host
  * @param members on the server all hosts, elsewhere at least the server
  * @param service used for mounts without a server if no host exports folders
  */
@@ -29,13 +34,13 @@ export function nfs(
   service?: NfsService,
 ): HostScript {
   const exported = server === name ? exports.map((entry) => exportLine(entry, members)) : [];
-  const used = server === undefined ? service : undefined;
-  const mounted = mounts.map((mount) => (used ? fromService(mount, used) : mount));
+  const usedService = server === undefined ? service : undefined;
+  const mounted = mounts.map((mount) => (usedService ? fromService(mount, usedService) : mount));
   const variables = {
     NFS_EXPORTS: exported.join('\n'),
     NFS_MOUNTS: mounted.flatMap((mount) => mountLine({ server, ...mount }, name, members)).join('\n'),
     NFS_FOLDERS: mounts.flatMap(({ target, folders = [] }) => folders.map((one) => `${target}/${one}`)).join('\n'),
-    NFS_PATIENCE: String(used ? SERVICE_PATIENCE_SECONDS : 0),
+    NFS_PATIENCE: String(usedService ? SERVICE_PATIENCE_SECONDS : 0),
   };
   return { script: pathsScript + removeScript + script, variables };
 }
@@ -57,8 +62,8 @@ function exportLine({ path, clients, options }: NfsExport, members: readonly Mem
 }
 
 /**
- * Returns source, target, type and options. The server uses a bind mount at the same path: over NFS to itself, a
- * machine with little free memory can deadlock.
+ * Returns the line for a mount: source, target, type and options. The server itself gets a bind mount instead, or no
+ * line if source and target are equal: over NFS to itself, a machine with little free memory can deadlock.
  */
 function mountLine(
   { server = '', source, target, options }: NfsMount,

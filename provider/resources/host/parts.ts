@@ -1,4 +1,8 @@
-/** The parts of a host, with the scripts that set up and check each of them. */
+/**
+ * Turns the inputs of a Host into shell scripts. Each top-level input, such as `packages`, `sysctl` or `firewall`, is a
+ * part of the host. A part has one script that inspects the machine, and scripts that set it up. set-up.ts inspects all
+ * parts, and sets up those that differ. The imported `.sh` files are texts, which are joined with `+`.
+ */
 import { activeFirewallsScript, FIREWALLD_PRIORITY, rulesFor, UFW_COMMENT } from '../../../core/hosts/firewalls';
 import { type HostScript } from '../../../core/hosts/script';
 import { type DockerDisk } from '../../../core/hosts/settings';
@@ -96,6 +100,7 @@ export function partsOf(inputs: HostInputs, members: readonly MemberHost[]): Par
   ];
 }
 
+/** Returns a list with the one part, or an empty list if its input isn't declared. */
 function part<Value>(
   name: PartName,
   value: Value | undefined,
@@ -122,7 +127,7 @@ export function entries(others: readonly Pick<MemberHost, 'name' | 'address'>[])
 }
 
 /**
- * Makes engines trust registries with a private certificate authority. Is part of every host, so that removed
+ * Makes engines trust registries with a private certificate authority. Runs on every host, so that removed
  * certificates are deleted.
  * @param authorities certificates in PEM, by registry host
  */

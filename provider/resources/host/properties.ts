@@ -4,7 +4,10 @@ import { type Checked } from '../../run/outages/unchecked';
 
 export type { HostInputs } from '../../../core/settings/values';
 
-/** In the order of their set-up: later parts may need earlier ones. */
+/**
+ * The parts of a host: the inputs that are each inspected and set up by scripts of their own (parts.ts). They are in
+ * the order of their set-up, as later parts may need earlier ones.
+ */
 export const PART_NAMES = [
   'hostname',
   'packages',
@@ -24,22 +27,28 @@ export type PartName = (typeof PART_NAMES)[number];
 /** The settings to set up on a host. */
 export type HostPartInputs = Pick<HostInputs, PartName>;
 
-/** Values by path, such as `sysctl.vm.max_map_count`, which begins with the part. Long values are replaced by a digest. */
+/**
+ * Settings as texts, by a path that begins with the name of their part, such as `sysctl.vm.max_map_count`. Long values
+ * are replaced by a digest.
+ */
 export type SettingsByPath = Record<string, string>;
 
 export interface HostOutputs extends Checked {
   name: string;
-  /** Actual state of the parts. */
+  /** The settings as they were last read from the machine. */
   found: SettingsByPath;
-  /** Values that were set, for the settings where a refresh found others; empty for settings that should not exist. */
+  /**
+   * Drift: for each setting that a refresh has found changed, its value after the last set-up. The text is empty if the
+   * setting didn't exist then.
+   */
   expected?: SettingsByPath;
   /** Digest of the names, addresses and keys of the other hosts. Stored states have it under this name. */
   told?: string;
-  /** While the host is pending: the rules of `firewall.allow` that the machine has already. */
+  /** While a change of `firewall.allow` waits for the machine, which is down: the wanted rules that it has already. */
   appliedRules?: NonNullable<HostInputs['firewall']>['allow'];
 }
 
-/** Returns the part that a path belongs to. */
-export function partOf(place: string): string {
-  return place.split('.', 1)[0] ?? '';
+/** Returns the part that a path belongs to: `sysctl` for `sysctl.vm.max_map_count`. */
+export function partOf(path: string): string {
+  return path.split('.', 1)[0] ?? '';
 }

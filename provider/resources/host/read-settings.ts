@@ -1,4 +1,7 @@
-/** Reads the current settings of a host. */
+/**
+ * Reads the current settings of a host. Each part of the host, such as `sysctl` or `firewall`, has an inspect script,
+ * which gets the variables of its set-up, and prints both the current and the wanted value of each setting.
+ */
 import { hostCall, type HostScript } from '../../../core/hosts/script';
 import { type SshConnection } from '../../../core/ssh/session';
 import begin from './inspect/begin.sh';
@@ -8,7 +11,7 @@ import { partOf, type SettingsByPath } from './properties';
 /** The result of reading the settings. */
 export interface HostState {
   found: SettingsByPath;
-  /** The wanted settings. Not valid if the other hosts are unknown. */
+  /** The wanted settings. They are wrong if the parts were made without the list of other hosts, as in a refresh. */
   wanted: SettingsByPath;
 }
 
@@ -39,13 +42,13 @@ export function inspectScripts(parts: readonly Part[]): HostScript[] {
 
 /** Parses lines with a path, the current setting and the wanted one, separated by tabs. */
 export function parseSettings(output: string): HostState {
-  const shown: HostState = { found: {}, wanted: {} };
+  const state: HostState = { found: {}, wanted: {} };
   for (const line of output.split('\n')) {
     const [path = '', found = '', wanted = ''] = line.split('\t');
-    if (found !== '') shown.found[path] = found;
-    if (wanted !== '') shown.wanted[path] = wanted;
+    if (found !== '') state.found[path] = found;
+    if (wanted !== '') state.wanted[path] = wanted;
   }
-  return shown;
+  return state;
 }
 
 /** Returns the sorted paths of the settings that differ. */

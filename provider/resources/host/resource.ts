@@ -1,4 +1,8 @@
-/** `swarm:index:Host`: prepares the operating system of a machine for the swarm, part by part. */
+/**
+ * `swarm:index:Host`: prepares the operating system of a machine for the swarm. Each top-level input, such as
+ * `packages`, `sysctl` or `firewall`, is a part that is inspected and set up separately (parts.ts). Some parts need the
+ * names, addresses or keys of the other hosts; the output `told` is a digest of that data (member.ts).
+ */
 import { StepError } from '../../../core/errors';
 import { UNKNOWN, type PropertyPath, type Unknown } from '../../../core/state/values';
 import { withDefaultLimits } from '../../../operations/access/limits';
@@ -44,6 +48,7 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
 
   check(inputs: PreviewInputs<HostInputs>): CheckResult {
     const [name = '', sysctl] = [getResolved(inputs.name), getResolved(inputs.sysctl)];
+    // A machine whose interface has a larger MTU than its network also gets TCP's MTU probing.
     const probesMtu = sysctl && this.run.environment.sendsTooLarge(name);
     return { failures: hostFailures(inputs), ...(probesMtu && { derived: { sysctl: { ...MTU_PROBING, ...sysctl } } }) };
   }
@@ -74,8 +79,10 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
   }
 
   /**
-   * Succeeds for an unreachable machine if only its data about other hosts is outdated, so that hosts can be added and
-   * removed; or its rules for the ports of services, so that these can be released.
+   * An unreachable machine fails the update, unless all changes can wait for it. These can:
+   * - new data about the other hosts, so that hosts can be added and removed meanwhile;
+   * - the check of a machine that couldn't be reached before;
+   * - most changes of `firewall.allow` (firewall-outage.ts), so that services with new ports can be released.
    */
   async update(
     old: Existing<HostInputs, HostOutputs>,
@@ -87,8 +94,8 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     const canWait = changes.every(mayWait);
     const consequence = changes.includes(UNCHECKED) ? HOST_NOT_CHECKED : HOSTS_NOT_UPDATED;
     if (canWait && (await isUnreachable(this.run, inputs, consequence, context))) return old.outputs;
-    const changesRules = !canWait && changes.every((path) => mayWait(path) || isRuleChange(path));
-    const pending = changesRules ? await postponeRules(this.run, old, inputs, context) : undefined;
+    const changesOnlyRules = !canWait && changes.every((path) => mayWait(path) || isRuleChange(path));
+    const pending = changesOnlyRules ? await postponeRules(this.run, old, inputs, context) : undefined;
     return pending ?? this.converge(inputs, context);
   }
 
@@ -120,13 +127,19 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
     return Promise.resolve();
   }
 
-  /** The current settings of the machine may contain secrets from the inputs. */
+  /**
+   * The settings read from the machine are secret if an input is, as they may contain it. The connection and the
+   * private SSH keys don't count.
+   */
   secretOutputs(secretInputs: ReadonlySet<PropertyPath>): ReadonlySet<PropertyPath> {
-    const parts = [...secretInputs].filter((path) => !/^(connection|sshKeys)\b/.test(path));
-    return new Set(parts.length > 0 ? ['found', 'expected'] : []);
+    const secretSettings = [...secretInputs].filter((path) => !/^(connection|sshKeys)\b/.test(path));
+    return new Set(secretSettings.length > 0 ? ['found', 'expected'] : []);
   }
 
-  /** Returns false for a resource that only updates data about other hosts, as nothing on the machine depends on it. */
+  /**
+   * True for the Host that sets the machine up, which has `hostname`. A Host without it only updates the data about
+   * other hosts, and nothing on the machine depends on that.
+   */
   isRequiredByOthers({ hostname }: PreviewInputs<HostInputs>): boolean {
     return hostname !== undefined;
   }
@@ -164,14 +177,15 @@ export class HostResource implements Resource<HostInputs, HostOutputs> {
 }
 
 /**
- * Returns the outputs of a refresh: the current settings and, if they have changed since the setup, the previous ones.
+ * Returns the outputs of a refresh. `found` has the current settings. `expected` has the value after the last set-up
+ * for each setting that differs from it; an empty text means that the setting didn't exist then.
  */
 function outputsAfterRefresh(
-  { expected: before = {}, isUnchecked: _isUnchecked, ...outputs }: HostOutputs,
+  { expected: earlierDrift = {}, isUnchecked: _isUnchecked, ...outputs }: HostOutputs,
   found: SettingsByPath,
 ): HostOutputs {
-  const all = Object.entries({ ...outputs.found, ...before });
-  const set = Object.fromEntries(all.filter(([, text]) => text !== ''));
-  const changed = differingPaths(set, found).map((path): [string, string] => [path, set[path] ?? '']);
+  const entries = Object.entries({ ...outputs.found, ...earlierDrift });
+  const afterSetUp = Object.fromEntries(entries.filter(([, text]) => text !== ''));
+  const changed = differingPaths(afterSetUp, found).map((path): [string, string] => [path, afterSetUp[path] ?? '']);
   return { ...outputs, found, ...(changed.length > 0 && { expected: Object.fromEntries(changed) }) };
 }

@@ -1,4 +1,7 @@
-/** Sets up the missing parts of a host. */
+/**
+ * Runs the scripts that set up a host, and turns their failures into errors. A {@link Part} is one group of settings,
+ * such as `sysctl` or `firewall`, with a script that inspects it and scripts that set it up.
+ */
 import { StepError } from '../../../core/errors';
 import { packageFailure } from '../../../core/hosts/package-errors';
 import { hostCall, type HostScript } from '../../../core/hosts/script';
@@ -17,7 +20,10 @@ const SHOWN_LINES = 10;
 
 const PACKAGE_FIXES = { otherwise: 'check the names of the packages, and the network, DNS and repositories' };
 
-/** Linux keeps new files in memory for 30 s, so a power cut would undo a finished setup. A plain `sync` may hang on NFS. */
+/**
+ * Writes the set-up to the disk: Linux keeps new files in memory for 30 s, so a power cut would undo it. Only the file
+ * systems of /etc and /usr are flushed, as a plain `sync` may hang on NFS.
+ */
 const FLUSH: HostScript = { script: 'sync --file-system /etc /usr\n' };
 
 /**
@@ -42,7 +48,10 @@ export async function setUp(
   return (await readSettings(ssh, parts, context.signal)).found;
 }
 
-/** Runs set-up scripts, with their output as the status. @throws StepError with the machine, the step, the cause and a fix */
+/**
+ * Runs set-up scripts, with their output as the status.
+ * @throws StepError with the machine, the step, the cause and a fix
+ */
 export async function runScripts(
   ssh: SshConnection,
   scripts: readonly HostScript[],
@@ -71,11 +80,14 @@ export async function runScript(
   return stdout;
 }
 
-/** Parses the last output of a script: see `stop` and `failed` in core/hosts/common.sh. */
+/**
+ * Returns the error for a failed script. `stop` and `failed` in core/hosts/common.sh end its output with two lines:
+ * `<machine>: <step> failed: <cause>` and `  fix: <fix>`. Without them, the error has the last lines of the output.
+ */
 export function failureIn(machine: string, stderr: string, code: number | null): StepError {
   const lines = stderr.trimEnd().split('\n');
-  const at = lines.findLastIndex((line) => line.startsWith('  fix: '));
-  const [, step, cause] = /^[^:]*: (.*?):? failed:? (.*)$/.exec(lines[at - 1] ?? '') ?? [];
+  const fixIndex = lines.findLastIndex((line) => line.startsWith('  fix: '));
+  const [, step, cause] = /^[^:]*: (.*?):? failed:? (.*)$/.exec(lines[fixIndex - 1] ?? '') ?? [];
   if (step === undefined || cause === undefined) {
     const output = lines.slice(-SHOWN_LINES).join('\n') || `the script ended with exit status ${String(code)}`;
     return new StepError({ subject: machine, step: 'setting up the host', cause: output, fix: 'run it again' });
@@ -84,11 +96,11 @@ export function failureIn(machine: string, stderr: string, code: number | null):
     return new StepError({
       subject: machine,
       step,
-      ...packageFailure(lines.slice(0, at - 1).join('\n'), PACKAGE_FIXES),
+      ...packageFailure(lines.slice(0, fixIndex - 1).join('\n'), PACKAGE_FIXES),
     });
   // After an unexpected failure, the output of the program before it helps most.
   const isForeseen = !cause.startsWith('with exit status');
-  const outputBefore = isForeseen ? [] : lines.slice(Math.max(0, at - SHOWN_LINES), at - 1);
-  const fix = isForeseen ? (lines[at] ?? '').replace('  fix: ', '') : 'fix this error, then run it again';
+  const outputBefore = isForeseen ? [] : lines.slice(Math.max(0, fixIndex - SHOWN_LINES), fixIndex - 1);
+  const fix = isForeseen ? (lines[fixIndex] ?? '').replace('  fix: ', '') : 'fix this error, then run it again';
   return new StepError({ subject: machine, step, cause: [...outputBefore, cause].join('\n'), fix });
 }

@@ -1,3 +1,4 @@
+/** The script that lets users log in from each host to every other one over SSH (`sshKeys`). */
 import { type HostScript } from '../../../core/hosts/script';
 import { type UserKey } from '../../../core/settings/values';
 import { type MemberHost } from './member';
@@ -36,9 +37,9 @@ export function sshKeys(users: readonly UserKey[], members: readonly MemberHost[
 function clientConfig(members: readonly MemberHost[]): string {
   const section = (hosts: readonly MemberHost[], setting: string): string =>
     `Host ${hosts.flatMap(({ name, address }) => [name, address]).join(' ')}\n  ${setting}`;
-  const ports = members.filter(({ sshPort = SSH_PORT }) => sshPort !== SSH_PORT);
+  const withOtherPort = members.filter(({ sshPort = SSH_PORT }) => sshPort !== SSH_PORT);
   const all = members.length > 0 ? [section(members, 'IdentityFile ~/.ssh/id_ed25519_swarm')] : [];
-  return [...ports.map((member) => section([member], `Port ${member.sshPort}`)), ...all].join('\n');
+  return [...withOtherPort.map((member) => section([member], `Port ${member.sshPort}`)), ...all].join('\n');
 }
 
 /** Returns a line for a known_hosts file: sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT". */
