@@ -1,4 +1,8 @@
-/** Lets the machines check whether the ports of the swarm are open between them, their source addresses, and the MTU. */
+/**
+ * Lets the machines test the network between them: whether the swarm's ports are open, whether each machine sends from
+ * its advertise address, and the MTU. Each machine runs a small process (reach.ts). First all of them listen on the
+ * swarm's ports, then they contact each other, and last they measure the MTU.
+ */
 import { randomBytes } from 'node:crypto';
 import { messageOf } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';
@@ -53,11 +57,13 @@ export async function checkConnections(
   settings: ReachabilitySettings,
   context: Pick<OperationContext, 'signal' | 'status'>,
 ): Promise<ConnectionReport> {
+  // A machine's MTU is the measured one. Without a measurement, its interface's MTU counts, if that is below 1500.
   const mtusWith = (ofPaths = new Map<string, number>()): ConnectionReport['mtus'] => {
     const known = candidates.flatMap(({ machine: { name }, state, reachableAt }): [string, MeasuredMtu][] => {
       const ofInterface = interfaceMtu(state, reachableAt);
       const mtu = ofPaths.get(name) ?? ofInterface;
-      return ofPaths.has(name) || mtu < ETHERNET_MTU ? [[name, { mtu, ofInterface }]] : [];
+      if (ofPaths.has(name) || mtu < ETHERNET_MTU) return [[name, { mtu, ofInterface }]];
+      return [];
     });
     return new Map(known);
   };
@@ -78,7 +84,10 @@ class ConnectionCheck {
   private readonly processes = new Map<string, ReachProcess>();
   private readonly members: ReachabilityMember[] = [];
   private readonly ends: PathEnd[] = [];
-  /** Machines that have their advertise address now. Behind NAT, the router sets the source address. */
+  /**
+   * The machines whose source address is checked, with their advertise address: those that have it on an interface now.
+   * Behind NAT, the router sets the source address.
+   */
   private readonly senders = new Map<string, string>();
   private readonly notes: PreflightFinding[] = [];
 
@@ -91,7 +100,7 @@ class ConnectionCheck {
   async open(candidates: readonly ProbedMachine[]): Promise<void> {
     const token = randomBytes(8).toString('hex');
     const seconds = Math.ceil(LISTEN_SECONDS.least + LISTEN_SECONDS.perMachine * candidates.length);
-    // In a refresh, Docker may be starting on a machine, and must find its ports free.
+    // Ports are only opened if a machine is new. In a refresh, Docker may be starting, and must find its ports free.
     const checksPorts = candidates.some(({ isNew }) => isNew);
     const dataPath = `udp/${this.settings.dataPathPort}`;
     await Promise.all(
@@ -103,11 +112,14 @@ class ConnectionCheck {
           if (command === undefined) throw new Error('the machine has neither Perl nor Python');
           const process = await ReachProcess.start(ssh, command, this.signal);
           this.processes.set(name, process);
+          // The ports that were free, and on which the process now listens.
           const taken = await process.listen(token, seconds, checksPorts ? swarmPorts(role, this.settings) : []);
           const device = interfaceWith(state, address);
           const { firewalls, hasStaleFirewall, isMember: isInSwarm } = state;
           this.members.push({ name, address, role, isNew, isInSwarm, taken, firewalls, hasStaleFirewall, device });
           if (device !== undefined && address === choice.address) this.senders.set(name, address);
+          // The MTU is measured at the overlay networks' port if the process can answer there, and otherwise with
+          // pings.
           const answersAt = taken.has(dataPath) && !hasStaleFirewall ? dataPath : 'icmp/0';
           this.ends.push({ name, address, process, answersAt, interfaceMtu: interfaceMtu(state, address) });
         }),
@@ -115,6 +127,7 @@ class ConnectionCheck {
     );
   }
 
+  /** Lets each machine contact the others, and returns the findings about ports, firewalls and source addresses. */
   async ask(): Promise<PreflightFinding[]> {
     const probes = probesOf(this.members, this.settings);
     const byMember = new Map(this.members.map(({ name }): [string, Probe[]] => [name, []]));
@@ -143,7 +156,7 @@ class ConnectionCheck {
     ];
   }
 
-  /** If a machine fails meanwhile, the paths are unknown. */
+  /** Returns the measured MTU by machine; none at all if a machine fails meanwhile. */
   async measure(): Promise<Map<string, number>> {
     const ends = this.ends.toSorted((one, other) => (one.name < other.name ? -1 : 1));
     return measureMtus(ends).catch(() => {

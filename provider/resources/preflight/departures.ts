@@ -1,4 +1,7 @@
-/** Checks the machines that have left the environment before anything changes, as firewalls would soon shut them out. */
+/**
+ * Checks that the machines which leave the environment take no data with them. This is part of preflight, before
+ * anything changes: by the time their nodes are removed, the firewalls would have shut them out.
+ */
 import { isAt } from '../../../core/swarm/nodes';
 import { type Access, type RunOnManager } from '../../../operations/access/access';
 import { SHORT_TIMEOUTS } from '../../../operations/access/limits';
@@ -17,7 +20,8 @@ export async function checkDepartures(
   context: OperationContext,
 ): Promise<void> {
   const addresses = new Set(Object.values(found).map(({ address }) => address));
-  // A machine with a new name keeps its address; one with a new address keeps its name and host key.
+  // A machine leaves unless it was only renamed (its address is still there) or got a new address (its name still has
+  // the same host key).
   const leaving = Object.entries(before.outputs.found).filter(
     ([name, { address, hostKey }]) => !addresses.has(address) && found[name]?.hostKey !== hostKey,
   );
@@ -27,7 +31,7 @@ export async function checkDepartures(
     .map((old) => inputs.machines.find(({ name }) => name === old.name) ?? old)
     .map(({ name, address = '', connection }) => ({ name, address, connection: { ...connection, ...SHORT_TIMEOUTS } }));
   const onManager: RunOnManager = async (work) => work(await access.liveManager({ managers }, context));
-  // This run may be the one that restores quorum. Each node checks again before it leaves.
+  // Skips the check if no manager answers, as this run may restore quorum. Each node checks again before it leaves.
   const snapshot = await readSwarm(onManager, context).catch(() => undefined);
   if (!snapshot) return;
   const nodeIds = snapshot.nodes

@@ -19,11 +19,12 @@ export function machinesToCheck(
   inputs: PreflightInputs,
   old?: Existing<PreflightInputs, PreflightOutputs>,
 ): Set<string> {
-  const [before, ids] = [old?.outputs, instanceIdsOf(old?.inputs)];
-  const isOther = !before || !isDeepStrictEqual(before.settings, settingsOf(inputs, before.settings));
+  const before = old?.outputs;
+  const ids = instanceIdsOf(old?.inputs);
+  const hasOtherSettings = !before || !isDeepStrictEqual(before.settings, settingsOf(inputs, before.settings));
   const wanted = inputs.machines.filter((machine) => {
     const known = before?.found[machine.name];
-    return isOther || !known || Object.keys(machineChanges(machine, '', known, ids)).length > 0;
+    return hasOtherSettings || !known || Object.keys(machineChanges(machine, '', known, ids)).length > 0;
   });
   return new Set(wanted.map(({ name }) => name));
 }
@@ -40,6 +41,7 @@ export function preflightChanges(
   const settings = knownSettings(news, outputs.settings);
   const changes: Changes = {
     ...(settings && deepDiff('', outputs.settings, settings)),
+    // A refresh has found all managers off, so the update checks whether they are back.
     ...(outputs.areOff && { areOff: { kind: 'delete', input: false } }),
   };
   if (machines === UNKNOWN) return changes;
@@ -53,6 +55,7 @@ export function preflightChanges(
   inputs.machines.forEach(({ name }, index) => {
     const path = `machines[${index}]`;
     if (names.has(name) || !(name in outputs.found)) return;
+    // A removed machine. If a changed machine has its index now, the path shows as an update.
     changes[path] = { kind: path in changes ? 'update' : 'delete' };
   });
   return changes;
@@ -81,7 +84,10 @@ function foundAs(name: WithUnknowns<string>, { found }: PreflightOutputs): Found
 
 type InstanceIds = ReadonlyMap<unknown, string | undefined>;
 
-/** Returns the ids by name of the machine. Unlike outputs, the inputs in the state get them without an update. */
+/**
+ * Returns each machine's instance id (its id in a cloud), by name. It is taken from the stored inputs, which Pulumi
+ * keeps current in every run; outputs only change in an update.
+ */
 function instanceIdsOf(inputs: PreflightInputs | undefined): InstanceIds {
   return new Map(inputs?.machines.map(({ name, connection }) => [name, connection.instanceId]));
 }
@@ -100,7 +106,9 @@ function machineChanges(
     // A manager needs one more port. A former manager has already passed the check for a worker.
     role: role === 'manager' && before.role !== 'manager',
   };
-  const fields = Object.entries(changed).flatMap(([field, isChanged]) => (isChanged ? field : []));
+  const fields = Object.entries(changed)
+    .filter(([, isChanged]) => isChanged)
+    .map(([field]) => field);
   return Object.fromEntries(
     [...fields, ...Object.keys(identity)].map((field) => [`${path}.${field}`, { kind: 'update' } as const]),
   );

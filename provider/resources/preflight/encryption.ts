@@ -1,4 +1,9 @@
-/** Decides whether networks are encrypted if the user hasn't: those of a new swarm are, if it has a public address. */
+/**
+ * Runs preflight, and decides on the way whether networks are encrypted. This only matters if the user hasn't set
+ * `encryptNetworks`, encryption is off so far, and a machine has a public address:
+ * - A new swarm is encrypted, so the machines are checked a second time, for what encryption needs.
+ * - A running swarm stays as it is, but each machine that would join it gets an error, so that the user chooses.
+ */
 import { isPublicAddress } from '../../../core/ip-addresses';
 import { WITHOUT_ENCRYPTION } from '../../../core/swarm/encryption';
 import { hasErrors, type PreflightFinding } from '../../../core/swarm/preflight/machine';
@@ -15,18 +20,18 @@ export async function examineWithEncryption(
   before: PreflightOutputs | undefined,
   examine: (isEncrypted: boolean) => Promise<PreflightResult>,
 ): Promise<PreflightResult & { encryptedNetworks: boolean }> {
-  const first = { ...(await examine(isEncrypted)), encryptedNetworks: isEncrypted };
-  const { states, addresses } = first;
-  if (declared !== undefined || isEncrypted || ![...addresses.values()].some(isPublicAddress)) return first;
+  const firstResult = { ...(await examine(isEncrypted)), encryptedNetworks: isEncrypted };
+  const { states, addresses } = firstResult;
+  if (declared !== undefined || isEncrypted || ![...addresses.values()].some(isPublicAddress)) return firstResult;
   const isOutside = ({ name }: { name: string }): boolean => states.has(name) && !states.get(name)?.isMember;
   const hasSwarm = !machines.filter(({ role }) => role === 'manager').every(isOutside);
   if (hasSwarm) {
     const joining = machines.filter((machine) => isOutside(machine) && !before?.found[machine.name]);
-    return { ...first, findings: [...first.findings, ...joining.map(plainTextFinding)] };
+    return { ...firstResult, findings: [...firstResult.findings, ...joining.map(plainTextFinding)] };
   }
   const encrypted = await examine(true);
-  // A single node sends nothing to others, so it may lack what encryption needs.
-  if (machines.length === 1 && hasErrors(encrypted.findings)) return first;
+  // A single machine that can't encrypt passes without encryption, as it sends nothing to other nodes.
+  if (machines.length === 1 && hasErrors(encrypted.findings)) return firstResult;
   return { ...encrypted, encryptedNetworks: true };
 }
 

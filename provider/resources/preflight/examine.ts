@@ -1,4 +1,8 @@
-/** Checks all machines at the same time, including the connections between them. */
+/**
+ * The work of preflight: logs in to the machines at the same time, reads their state, tests the connections between
+ * them, and collects the findings. "New" machines have to pass. The others have passed before, and only represent the
+ * swarm that the new ones will join.
+ */
 import { EngineApi } from '../../../core/docker/engine-api';
 import { type ApiInfo } from '../../../core/docker/types';
 import { StepError, messageOf, type FailureParts } from '../../../core/errors';
@@ -40,8 +44,8 @@ export interface MachineToCheck extends PreflightMachine {
 }
 
 /**
- * Adds the previous address: a machine that gets a new address still answers at the old one, unless another one is
- * declared.
+ * Adds the advertise address of the last run. For a machine that is still to get a static address (`comesTo`), that is
+ * also the default of `foundAt`, the address at which it answers until then.
  */
 export function withPreviousAddress(machine: PreflightMachine, before: PreflightOutputs | undefined): MachineToCheck {
   const { name, comesTo } = machine;
@@ -71,16 +75,16 @@ export interface PreflightResult {
 
 /**
  * Checks machines. Of the workers that have passed before, only a sample takes part.
- * @param newOnes names of the machines that have to pass; the others may be down
+ * @param newNames names of the machines that have to pass; the others may be down
  */
 export async function examine(
   access: Access,
   machines: readonly MachineToCheck[],
-  newOnes: ReadonlySet<string>,
+  newNames: ReadonlySet<string>,
   settings: Settings,
   context: OperationContext,
 ): Promise<PreflightResult> {
-  const oldWorkers = machines.filter(({ name, role }) => role !== 'manager' && !newOnes.has(name));
+  const oldWorkers = machines.filter(({ name, role }) => role !== 'manager' && !newNames.has(name));
   const skipped = new Set(oldWorkers);
   for (const machine of sampleOf(oldWorkers)) skipped.delete(machine);
   const contacted = machines.filter((machine) => !skipped.has(machine));
@@ -89,17 +93,18 @@ export async function examine(
   const checks = contacted.map(async (machine) => {
     const release = await slots.acquire(context.signal);
     try {
-      return await checkMachine(access, machine, newOnes.has(machine.name), settings, context);
+      return await checkMachine(access, machine, newNames.has(machine.name), settings, context);
     } catch (error) {
       context.signal.throwIfAborted();
-      return newOnes.has(machine.name) ? unreachableFinding(machine, error, settings) : undefined;
+      return newNames.has(machine.name) ? unreachableFinding(machine, error, settings) : undefined;
     } finally {
       release();
       context.status(`checked ${++done} of ${contacted.length} machines`);
     }
   });
-  const seen = await Promise.all(checks);
-  const candidates = seen.filter((one) => one !== undefined && 'state' in one);
+  // Each result is an examined machine, a finding about a new machine that failed, or undefined for any other failure.
+  const results = await Promise.all(checks);
+  const candidates = results.filter((one) => one !== undefined && 'state' in one);
   const states = new Map(candidates.map(({ machine, state }) => [machine.name, state]));
   const addresses = new Map(
     candidates.flatMap(({ machine, choice }): [string, string][] =>
@@ -107,22 +112,22 @@ export async function examine(
     ),
   );
   for (const { name, formerAddress } of skipped) if (formerAddress) addresses.set(name, formerAddress);
-  const firstMet = new Set(machines.filter((one) => one.formerAddress === undefined).map(({ name }) => name));
+  const neverChecked = new Set(machines.filter((one) => one.formerAddress === undefined).map(({ name }) => name));
   const { findings: ofConnections, mtus } = await checkConnections(candidates, settings, context);
-  const isGrowing = machines.length > 1 && newOnes.size > 0;
+  const isGrowing = machines.length > 1 && newNames.size > 0;
   const findings = [
-    ...seen.filter((one) => one !== undefined && 'severity' in one),
+    ...results.filter((one) => one !== undefined && 'severity' in one),
     ...candidates.flatMap(({ machine, isNew, state, choice }) =>
       isNew ? [...machineFindings(machine, state, settings), ...choiceFindings(machine.name, choice)] : [],
     ),
-    ...sharedAddresses(addresses, newOnes),
-    // A single node behind NAT has worked until now.
+    ...sharedAddresses(addresses, newNames),
+    // Encryption fails behind NAT. This is checked for old machines too: a single node behind NAT has worked so far.
     ...(settings.encryptedNetworks && isGrowing ? candidates.flatMap(behindNat) : []),
-    ...clockFindings(states, newOnes),
-    ...secondSwarm(machines, states, firstMet),
+    ...clockFindings(states, newNames),
+    ...secondSwarm(machines, states, neverChecked),
     ...mixedArchitectures(states),
     ...ofConnections,
-    ...mtuFindings(new Map([...mtus].filter(([name]) => newOnes.has(name)))),
+    ...mtuFindings(new Map([...mtus].filter(([name]) => newNames.has(name)))),
   ];
   return { examined: candidates, findings, states, addresses, mtus };
 }
@@ -150,8 +155,8 @@ async function checkMachine(
 }
 
 /**
- * Asks a machine without a recorded host key for it once more, to get the cause of the error. Nobody logs in to a
- * machine or jump host without a host key.
+ * Fails if the machine or its jump host has no recorded host key, as nobody logs in without one. The key is missing
+ * because the machine didn't answer the resource HostKey, so it is asked once more, to get the cause for the error.
  */
 async function assertHostKeyKnown(
   access: Access,
@@ -197,7 +202,10 @@ export function addressForCheck(
   return isInNetwork(host, { address, prefix: comesTo.prefixLength }) ? host : undefined;
 }
 
-/** A machine that gets a static address doesn't have it yet. */
+/**
+ * Returns the findings for a machine behind NAT, whose declared address is on none of its interfaces. A machine that is
+ * still to get a static address is skipped, as it doesn't have that address yet.
+ */
 function behindNat({ machine: { name, connection, address, comesTo }, state }: ProbedMachine): PreflightFinding[] {
   return address && !comesTo ? natFindings({ name, host: connection.host, address, addresses: state.addresses }) : [];
 }
@@ -207,9 +215,9 @@ function unreachableFinding(
   error: unknown,
   settings: Settings,
 ): PreflightFinding {
-  const { step, cause, code = 'failed', fix: own } = partsOf(error);
+  const { step, cause, code = 'failed', fix: knownFix } = failureFieldsOf(error);
   const isDown = UNREACHABLE_CODES.includes(code);
-  const fix = own ?? `${isDown ? 'start the machine' : 'correct this on the machine'}, then run it again`;
+  const fix = knownFix ?? `${isDown ? 'start the machine' : 'correct this on the machine'}, then run it again`;
   const hint = code === 'unreachable' && connection.host !== '' ? settings.unreachableHint : undefined;
   return {
     subject: name,
@@ -220,7 +228,7 @@ function unreachableFinding(
   };
 }
 
-function partsOf(error: unknown): Omit<FailureParts, 'subject'> {
+function failureFieldsOf(error: unknown): Omit<FailureParts, 'subject'> {
   if (error instanceof StepError) return error.parts;
   if (!(error instanceof TimeLimitError)) return { step: 'checking the machine', cause: messageOf(error) };
   return { step: 'connecting over SSH', cause: `no answer within ${error.seconds} s`, code: 'unreachable' };
@@ -238,7 +246,7 @@ export async function checkEngineAccess(
   state: MachineState,
   signal: AbortSignal,
 ): Promise<ApiInfo | undefined> {
-  // A user who isn't root gets a finding for that.
+  // No error for a user who isn't root: another finding reports that.
   if (!state.programs.has('dockerd') || !state.isRoot) return undefined;
   const { stdout } = await ssh.exec(IS_RUNNING, { step: 'looking for Docker', signal, timeoutSeconds: 60 });
   return stdout === '' ? undefined : new EngineApi(ssh).info({ signal });

@@ -6,7 +6,8 @@ import { type RunParts } from '../../run/run';
 import { type PreflightInputs } from './properties';
 
 /**
- * Removing `guests` takes away an output, and changes no resource. So the guard of the changes wouldn't see it.
+ * Refuses to remove the key `guests` from an environment whose swarm still has guests. Preflight checks this in every
+ * run, as that edit only takes away an output. It changes no resource, so run/changes/guest-guard.ts wouldn't see it.
  * @param former the inputs of the last run
  * @throws Failure (`held`) if the swarm still has guests
  */
@@ -15,7 +16,8 @@ export async function assertGuestsKept(
   former: PreflightInputs,
   context: OperationContext,
 ): Promise<void> {
-  // The intent is missing in a preview, which contacts no machine.
+  // `intent` is the summary of the environment that the program sends; `offered` lists its keys that guests may need.
+  // It is missing in a preview, which contacts no machine.
   const { intent, managers } = firstContact;
   if (!former.takesGuests || !intent || intent.offered.includes('guests')) return;
   const onManager: RunOnManager = (work) => access.onManager({ managers }, context, work);

@@ -1,4 +1,8 @@
-/** Stops a run before its first change if the swarm is lost with all its data: a new swarm would be in the way of a restore. */
+/**
+ * Stops a run before its first change if the swarm is lost with all its data, as after all machines were reinstalled.
+ * `up` would form a new, empty swarm, which would be in the way of a restore. Preflight calls the check in every run,
+ * and again after new machines have booted.
+ */
 import { existsSync } from 'node:fs';
 import { type Agreements } from '../../../core/agreements';
 import { Failure } from '../../../core/errors';
@@ -12,17 +16,18 @@ import { type ExportedResource } from '../../run/stored-state';
 import { type PreflightMachine } from './properties';
 
 export class LossCheck {
-  /** False as long as the managers may be booting. */
+  /** True once the check has run. It is repeated while all managers are off, as they may be booting. */
   private isDone = false;
   private stored?: Promise<ExportedResource[]>;
 
   constructor(private readonly run: RunParts<'access' | 'firstContact' | 'state'>) {}
 
   /**
-   * Costs one question to a manager as long as the swarm works.
+   * Asks the managers, and examines the machines only if none works. If the swarm is gone, it refuses the run or, if
+   * data is left or the user agrees to empty volumes, lets it go on and sets `isSwarmGone`.
    * @param former the machines of the last run
-   * @returns a warning if the run can go on without a swarm
-   * @throws Error with the way back
+   * @returns a warning if all managers are off, or if the run goes on without the swarm
+   * @throws Error that says how to restore the environment, or that a manager has another host key
    */
   async check(
     former: readonly PreflightMachine[],
@@ -31,9 +36,9 @@ export class LossCheck {
   ): Promise<string | undefined> {
     const { access, firstContact } = this.run;
     const { agreements } = context;
-    // The intent is missing in a preview, which contacts no machine.
+    // `intent`, the program's summary of the environment, is missing in a preview, which contacts no machine.
     if (this.isDone || !firstContact.intent || restoreRequest(agreements.environment)) return undefined;
-    const failure = await this.askManagers(machines, context);
+    const failure = await this.whyNoManager(machines, context);
     if (failure?.areAllOff) return `${failure.message}\n       ${await this.hint(context)}`;
     this.isDone = true;
     if (!failure || failure.isLoginRefused) return undefined;
@@ -44,11 +49,14 @@ export class LossCheck {
     if (loss.kind === 'other key') throw new Error(loss.message);
     // While all managers are being replaced, only the old ones have the swarm.
     const replaced = former.filter((old) => old.role === 'manager' && !machines.some((one) => isSame(old, one)));
-    if (replaced.length > 0 && !(await this.askManagers(replaced, context))) return undefined;
+    const oldManagerWorks = replaced.length > 0 && !(await this.whyNoManager(replaced, context));
+    if (oldManagerWorks) return undefined;
+    // The swarm may also live on a manager that only the state's nodes still name, and that wasn't asked.
     const names: unknown[] = [...former, ...machines].map(({ name }) => name);
     const nodes = resources.filter(({ type }) => type === 'swarm:index:Node');
-    if (nodes.some(({ outputs }) => outputs?.role === 'manager' && !names.includes(outputs.name))) return undefined;
-    // This run mounts the disk, and the next one sees what is on it.
+    const hasUnaskedManager = nodes.some(({ outputs }) => outputs?.role === 'manager' && !names.includes(outputs.name));
+    if (hasUnaskedManager) return undefined;
+    // A replaced machine may have the swarm on its `dockerDisk`. This run mounts the disk, and the next one sees it.
     if (stored.hasDockerDisk && replaced.length > 0) return undefined;
     if (loss.kind === 'everything' && !agreements.has('SWARM_ALLOW_EMPTY_VOLUMES')) throw new Error(loss.message);
     firstContact.isSwarmGone = true;
@@ -60,7 +68,10 @@ export class LossCheck {
     return ifLostForGood(storedEnvironmentIn(context.agreements, await this.resources(context)));
   }
 
-  /** Without the state, the guard of each stack still keeps its services from starting empty. */
+  /**
+   * Returns this environment's resources in the state; none if the state can't be read. The guard of each stack then
+   * still keeps its services from starting empty.
+   */
   private resources({ urn }: OperationContext): Promise<ExportedResource[]> {
     return (this.stored ??= this.run.state.read(urn).then(
       (all) => {
@@ -72,12 +83,15 @@ export class LossCheck {
     ));
   }
 
-  /** @returns undefined if a manager works. The swarm of another environment is refused elsewhere. */
-  private async askManagers(
+  /**
+   * Returns why no manager works; undefined if one does. Other errors, such as another environment's swarm, are ignored
+   * here, as other checks report them.
+   */
+  private async whyNoManager(
     machines: readonly PreflightMachine[],
     context: OperationContext,
   ): Promise<NoManager | undefined> {
-    // Their connections stay as they are, so that the rest of the run shares this login.
+    // The connection settings aren't changed, so that the rest of the run shares this login.
     const managers = machines.filter(({ role }) => role === 'manager');
     const answer = await this.run.access
       .liveManager({ managers }, { ...context, mayBeDown: true })
@@ -93,7 +107,10 @@ function isSame(one: PreflightMachine, other: PreflightMachine): boolean {
   return identity(one) === identity(other);
 }
 
-/** During a restore, the state no longer knows what had data. @throws Error unless the user agrees to empty starts */
+/**
+ * Refuses an ordinary run while a restore is unfinished, as the state doesn't know then which services had data.
+ * @throws Error unless the user agrees to empty volumes
+ */
 export function refuseDuringRestore(agreements: Agreements): void {
   const { environment } = agreements;
   // Pulumi starts the provider in the project's folder, where the command keeps this record.

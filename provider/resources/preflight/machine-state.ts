@@ -1,4 +1,4 @@
-/** Collects the state of a machine. */
+/** Reads what preflight needs to know of a machine: runs machine-state.sh, and parses its `key=value` lines. */
 import { activeFirewallsScript, FIREWALLS } from '../../../core/hosts/firewalls';
 import { megabytesOf, wholeNumber } from '../../../core/hosts/numbers';
 import ownConnection from '../../../core/ssh/own-connection.sh';
@@ -36,6 +36,7 @@ function variables({
 }: PreflightSettings & Plans): Record<string, string> {
   const features = neededFeatures(settings).map(({ module = '', option }) => `${module}:${option}`);
   const ports = swarmPorts('manager', settings).filter((port) => port.includes('/'));
+  // Each port also in hexadecimal, as the kernel lists it in /proc/net: `tcp:2377:0949`.
   const sockets = [...new Set([...ports, ...publishedPorts])].map((name) => {
     const [protocol = '', port = ''] = name.split('/');
     return `${protocol}:${port}:${Number(port).toString(16).toUpperCase().padStart(4, '0')}`;
@@ -54,9 +55,11 @@ export function parseMachineState(output: string, times: { sentAt: number; answe
   const under = (prefix: string): [string, string][] =>
     [...values].filter(([key]) => key.startsWith(prefix)).map(([key, value]) => [key.slice(prefix.length), value]);
   const portOwners = new Map(under('port.').map(([port, owner]) => [port.replace(':', '/'), owner]));
+  // The script prints `unknown.<probe>` if a probe has failed. Its result is then undefined, not empty.
   const isKnown = (probe: string): boolean => !values.has(`unknown.${probe}`);
   // If Docker keeps its certificate in another folder, its port shows the role.
   const managesSwarm = values.has('managesSwarm') || portOwners.get('tcp/2377') === 'dockerd';
+  const isRoleKnown = managesSwarm || isKnown('role');
   const [user, clock] = [wholeNumber(get('user')), wholeNumber(get('clock'))];
   return {
     kernel: get('kernel'),
@@ -77,7 +80,7 @@ export function parseMachineState(output: string, times: { sentAt: number; answe
     portOwners: isKnown('ports') ? portOwners : undefined,
     ...(values.has('isMember') && { isMember: true }),
     ...(values.has('hasOwnFirewall') && !values.has('isMember') && { hasStaleFirewall: true }),
-    managesSwarm: managesSwarm || (isKnown('role') ? false : undefined),
+    managesSwarm: isRoleKnown ? managesSwarm : undefined,
     features: isKnown('features') ? (new Map(under('feature.')) as Map<string, FeatureState>) : undefined,
   };
 }
@@ -89,8 +92,8 @@ function controlGroups([found]: [string, string][]): MachineState['controlGroups
 }
 
 /**
- * Returns by how many seconds the clock of the machine certainly differs: it was read at an unknown time during the
- * command.
+ * Returns by how many seconds the machine's clock is ahead at least; negative if it is behind. The clock was read, in
+ * whole seconds, at an unknown moment during the command, so any time between the two counts as 0.
  */
 function clockAhead(clock: number, { sentAt, answeredAt }: { sentAt: number; answeredAt: number }): number {
   if (clock > answeredAt) return clock - answeredAt;

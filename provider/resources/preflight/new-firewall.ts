@@ -1,4 +1,7 @@
-/** Keeps a firewall that a running swarm gets for the first time from shutting out the nodes that were joined by hand. */
+/**
+ * Keeps a firewall that a running swarm gets for the first time from shutting out the nodes that were joined by hand.
+ */
+import type { ApiNode } from '../../../core/docker/types';
 import { hostnameOf, isAt } from '../../../core/swarm/nodes';
 import { firewallHarms } from '../../../core/swarm/takeover/nodes';
 import { NoManager } from '../../../operations/no-manager';
@@ -7,14 +10,17 @@ import { assertHarmless } from '../../run/outages/override';
 import type { RunParts } from '../../run/run';
 import type { PreflightInputs, PreflightMachine, PreflightOutputs } from './properties';
 
-/** @throws Error with the lines that keep those nodes in */
+/**
+ * Only checks in the run that turns the firewall on: the stored input `setupOpensPorts` is set if it was on before.
+ * @throws Error with the firewall rules that would let those nodes in
+ */
 export async function assertNoNodeShutOut(
   { access, firstContact: { intent } }: RunParts<'access' | 'firstContact'>,
   old: Existing<PreflightInputs, PreflightOutputs>,
   machines: readonly PreflightMachine[],
   context: OperationContext,
 ): Promise<void> {
-  // The intent is missing in a preview, which contacts no machine.
+  // `intent`, the program's summary of the environment, is missing in a preview, which contacts no machine.
   if (!intent?.firewall || old.inputs.setupOpensPorts) return;
   const managers = machines.filter(({ role }) => role === 'manager');
   const manager = await access.liveManager({ managers }, { ...context, mayBeDown: true }).catch((error: unknown) => {
@@ -24,9 +30,8 @@ export async function assertNoNodeShutOut(
   });
   const nodes = (await manager?.api.nodes({}, { signal: context.signal })) ?? [];
   const addresses = [...Object.values(old.outputs.found), ...machines].flatMap(({ address }) => address ?? []);
-  const others = nodes.filter(
-    (node) =>
-      !addresses.some((address) => isAt(node, { address })) && !machines.some(({ name }) => name === hostnameOf(node)),
-  );
-  assertHarmless(firewallHarms(others, intent.firewall), 'no machine was changed', context);
+  const isOfEnvironment = (node: ApiNode): boolean =>
+    addresses.some((address) => isAt(node, { address })) || machines.some(({ name }) => name === hostnameOf(node));
+  const joinedByHand = nodes.filter((node) => !isOfEnvironment(node));
+  assertHarmless(firewallHarms(joinedByHand, intent.firewall), 'no machine was changed', context);
 }

@@ -1,4 +1,8 @@
-/** Measures the MTU between machines, with packets that must not be fragmented. */
+/**
+ * Measures the MTU between machines, with packets that must not be fragmented. A path is a pair of machines. For each
+ * path, rounds of packets narrow the range between a size that `fits` and one that is `tooLarge`. The first round tries
+ * only the largest size that the interfaces allow, which usually fits.
+ */
 import { grouped } from '../../../core/records';
 import { LEAST_MTU } from '../../../core/swarm/mtu';
 import { type SwarmPort } from '../../../core/swarm/preflight/machine';
@@ -8,7 +12,7 @@ import { type ReachProcess } from './reach';
 /** Seconds to wait for the answers of a round. Each packet is sent three times in them. */
 const ROUND_SECONDS = 1.4;
 
-/** One for the usual case, three for the search, and two that may be lost on a busy machine. */
+/** One round for the largest size, three for the search, and two spare ones, as a busy machine may lose a round. */
 const ROUNDS = 6;
 
 /** A machine that takes part. */
@@ -39,10 +43,11 @@ export async function measureMtus(ends: readonly PathEnd[]): Promise<Map<string,
       tooLarge: Math.min(from.interfaceMtu, to.interfaceMtu) + 1,
     }));
     for (const { to, fits } of await search(from, paths)) {
-      // If an interface explains the result, the machine at the other end isn't to blame.
-      const isExplained = fits === Math.min(from.interfaceMtu, to.interfaceMtu);
+      // If the path is as wide as the smaller interface allows, each machine keeps its own interface's MTU. Otherwise
+      // the network between them is the limit, and both get the measured value.
+      const isLimitedByInterface = fits === Math.min(from.interfaceMtu, to.interfaceMtu);
       for (const end of [from, to]) {
-        const mtu = isExplained ? end.interfaceMtu : fits;
+        const mtu = isLimitedByInterface ? end.interfaceMtu : fits;
         mtus.set(end.name, Math.min(mtu, mtus.get(end.name) ?? mtu));
       }
     }
@@ -57,7 +62,8 @@ async function search(from: PathEnd, all: readonly Path[]): Promise<Path[]> {
   let paths = [...all];
   for (let round = 0; round < ROUNDS && paths.some(hasSizesToTry); round++) {
     const sizesOf = (path: Path): number[] => sizesToTry(path).slice(round === 0 ? -1 : 0);
-    // The last packet always fits: without its answer, the others weren't lost for their size.
+    // Each round ends with a packet of LEAST_MTU, which always fits. If that is lost too, the round says nothing about
+    // sizes.
     const probes = paths.filter(hasSizesToTry).flatMap((path) =>
       [...sizesOf(path), LEAST_MTU].map((size) => ({
         from: from.name,
@@ -67,8 +73,9 @@ async function search(from: PathEnd, all: readonly Path[]): Promise<Path[]> {
     );
     const failures = await from.process.ask(probes, addresses, ROUND_SECONDS);
     paths = paths.flatMap((path) => {
-      const own = failures.filter(({ to }) => to === path.to.name);
-      const lost = new Set(own.map(({ port }) => Number(port.split('/')[2])));
+      const failuresOnPath = failures.filter(({ to }) => to === path.to.name);
+      const lost = new Set(failuresOnPath.map(({ port }) => Number(port.split('/')[2])));
+      // A path that doesn't answer in the first round is dropped. After a later round, it is tried again.
       if (lost.has(LEAST_MTU)) return round === 0 ? [] : [path];
       return [{ ...path, ...narrowed(path, sizesOf(path), lost) }];
     });

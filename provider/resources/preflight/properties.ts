@@ -21,11 +21,14 @@ export interface FoundMachine {
   architecture: string;
   /** Such as `debian 13`. */
   distribution: string;
-  /** Set if an interface has a public IPv4 address. In a home network, too, most machines have a public IPv6 address. */
+  /**
+   * Set if an interface has a public IPv4 address. IPv6 doesn't count, as most machines in a home network have a public
+   * IPv6 address too.
+   */
   isPublic?: true;
   /** Largest IP packet between it and other machines, if that is less than 1500 bytes. */
   mtu?: number;
-  /** Set if its interface has a larger MTU than that. */
+  /** Set if its interface has a larger MTU than the network between the machines. */
   sendsTooLarge?: true;
 }
 
@@ -38,7 +41,10 @@ export interface PreflightOutputs {
   areOff?: true;
 }
 
-/** Records a measured MTU, but not the usual one. Without a measurement, the last known one stays. */
+/**
+ * Returns the machine with its measured MTU, which is only stored if it is below 1500. Without a measurement, the last
+ * known MTU stays.
+ */
 export function withMeasuredMtu(machine: FoundMachine, measured: MeasuredMtu | undefined): FoundMachine {
   if (!measured) return machine;
   const { mtu, ofInterface } = measured;
@@ -49,7 +55,10 @@ export function withMeasuredMtu(machine: FoundMachine, measured: MeasuredMtu | u
   };
 }
 
-/** @param before the settings of the last run: without `encryptedNetworks`, a running swarm stays as it is */
+/**
+ * Returns the settings that the machines are checked for.
+ * @param before the settings of the last run: if `encryptedNetworks` isn't declared, it stays as it was
+ */
 export function settingsOf(
   inputs: Pick<PreflightInputs, keyof PreflightSettings>,
   before: PreflightSettings | undefined,

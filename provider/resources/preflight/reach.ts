@@ -5,7 +5,8 @@
  *     listen TOKEN SECONDS tcp/2377 udp/4789 esp      → bound tcp/2377 udp/4789     (the ports that were free)
  *     ask 10.0.0.2 tcp/2377 udp/4789, and so on; go 3 → silent 10.0.0.2 udp/4789 no answer, and so on; done
  *     ask 10.0.0.2 udp/4789/1400 icmp/0/1400; go 1.5  → the same, for packets of 1400 bytes and a wait of 1.5 s
- *     route 10.0.0.2 10.9.0.3                         → from 10.0.0.1 -             (source addresses; - without a route)
+ *     route 10.0.0.2 10.9.0.3                         → from 10.0.0.1 -             (source addresses; - without a
+ * route)
  *
  * The process only answers packets that contain the token. It ends and closes all sockets when its standard input
  * closes, also after a lost connection, or when its time is over.
@@ -26,8 +27,8 @@ const SLACK_SECONDS = 10;
 
 /** Returns the command for a machine, depending on its installed programs; undefined without Perl and Python. */
 export function reachCommand({ programs }: MachineState): string | undefined {
-  // Debian's perl-base contains all that is needed. Elsewhere, Perl may lack its Socket module, and Python starts
-  // slower.
+  // Perl starts faster than Python, but is only used on Debian and its relatives, whose perl-base has all that is
+  // needed. Elsewhere, Perl may lack its Socket module.
   if (programs.has('apt-get') && programs.has('perl')) return `env LC_ALL=C perl -e ${quote(perl)}`;
   const interpreter = ['python3', 'platform-python'].find((name) => programs.has(name));
   if (interpreter === undefined) return undefined;
@@ -79,7 +80,7 @@ export class ReachProcess {
     if (probes.length === 0) return [];
     const byAddress = grouped(probes, ({ to }) => addresses.get(to) ?? to);
     this.send(
-      ...[...byAddress].map(([address, own]) => `ask ${address} ${own.map(({ port }) => port).join(' ')}`),
+      ...[...byAddress].map(([address, ofAddress]) => `ask ${address} ${ofAddress.map(({ port }) => port).join(' ')}`),
       `go ${seconds}`,
     );
     const failures: FailedProbe[] = [];

@@ -1,6 +1,8 @@
 /**
  * `swarm:index:Preflight`: checks that the machines of an environment can form a swarm, before anything else happens on
- * them. Changes nothing on them.
+ * them. Changes nothing on them. A machine is checked once, and again if it or the settings change.
+ *
+ * The other resources on the machines depend on Preflight, so it also fills `run` with the list of machines for them.
  */
 import { isIPv4 } from 'node:net';
 import { dockerArchitecture } from '../../../core/docker/architectures';
@@ -46,7 +48,7 @@ import {
   type PreflightMachine,
   type PreflightOutputs,
 } from './properties';
-import { assertCarefulTakeover, meetMachines } from './takeover';
+import { assertCarefulTakeover, inspectNewMachines } from './takeover';
 
 /** Machines that have passed preflight. The id of the resource is fixed, as an environment has only one. */
 export class PreflightResource implements Resource<PreflightInputs, PreflightOutputs> {
@@ -80,6 +82,11 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     return { failures: [...machineFailures(machines, 'machines'), ...addressFailures(machines)] };
   }
 
+  /**
+   * Runs in every run, also without changes. Refuses it during an unfinished restore, if the swarm is lost, if a new
+   * firewall would shut nodes out, or if guests would lose the swarm. `intent`, the program's summary of the
+   * environment, is missing in a preview, so these checks are skipped there.
+   */
   async verify(
     old: Existing<PreflightInputs, PreflightOutputs>,
     news: PreviewInputs<PreflightInputs>,
@@ -92,10 +99,11 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const warning = await this.loss.check(old.inputs.machines, machines, context);
     await assertNoNodeShutOut(this.run, old, machines, context);
     await assertGuestsKept(this.run, old.inputs, context);
-    // A refresh, a check of the machines and the command's verdict each have their own words.
-    const isTold =
+    // The warning about the managers is left out if something else reports the same: a refresh, the command at the end
+    // of its run (it sets `report`), or the update of this resource.
+    const isReportedElsewhere =
       this.isRefreshed || context.report !== undefined || Object.keys(preflightChanges(old, news)).length > 0;
-    if (warning && !isTold) context.warn(warning);
+    if (warning && !isReportedElsewhere) context.warn(warning);
   }
 
   diff(old: Existing<PreflightInputs, PreflightOutputs>, news: PreviewInputs<PreflightInputs>): Diff {
@@ -130,6 +138,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     context: OperationContext,
   ): Promise<PreflightOutputs> {
     const checkLoss = (): Promise<unknown> => this.loss.check(old.inputs.machines, inputs.machines, context);
+    // A refresh has found all managers off, so `verify` has skipped its checks. They follow here, if a manager is on.
     if (old.outputs.areOff) {
       const hints = [inputs.unreachableHint, this.run.firstContact.intent && (await this.loss.hint(context))];
       await this.power.assertSomeOn(
@@ -156,7 +165,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     assertNotImported(this.token, inputs);
     this.isRefreshed = true;
     const { found, settings } = old.outputs as PreflightOutputs;
-    // After a run that refused to change the managers, the inputs name only the new ones.
+    // Former managers count too: after a run that refused to change the managers, the inputs name only the new ones.
     const managers = inputs.machines.filter(({ name, role }) => [role, found[name]?.role].includes('manager'));
     if (await this.power.areAllOff(managers, context)) {
       return { ...old, outputs: { found, settings, areOff: true } };
@@ -180,7 +189,7 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const results = await Promise.all(checks);
     const { findings, mtus } = await checkConnections(answering, { ...settings, setupOpensPorts: false }, context);
     const warnings = findings.filter(({ severity }) => severity === 'warning');
-    this.judge(inputs.machines, warnings, context);
+    this.reportFindings(inputs.machines, warnings, context);
     const measured = results.map(([name, result]): [string, FoundMachine] => [
       name,
       withMeasuredMtu(result, mtus.get(name)),
@@ -201,42 +210,43 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     const { machines, setupOpensPorts = false } = inputs;
     const before = old?.outputs;
     let settings = settingsOf(inputs, before?.settings);
-    const newOnes = machinesToCheck(inputs, old);
+    const namesToCheck = machinesToCheck(inputs, old);
     const found = new Map(Object.entries(before?.found ?? {}));
-    if (newOnes.size > 0) {
+    if (namesToCheck.size > 0) {
       const toCheck = machines.map((machine) => withPreviousAddress(machine, before));
       const examineFor = (encryptedNetworks: boolean): Promise<PreflightResult> =>
         examine(
           this.run.access,
           toCheck,
-          newOnes,
+          namesToCheck,
           { ...inputs, ...settings, encryptedNetworks, setupOpensPorts },
           context,
         );
       const examination = await examineWithEncryption(inputs, settings.encryptedNetworks, before, examineFor);
       const { examined, findings, states, addresses, mtus, encryptedNetworks } = examination;
       settings = { ...settings, encryptedNetworks };
-      // The owner comes first: the fix of a finding must not lead anybody to change another environment's machine.
-      const encounter = await meetMachines(this.run, examined, old, context);
+      // The owner of the machines is checked before any finding is shown: the fix of a finding must not lead anybody to
+      // change another environment's machine.
+      const newMachines = await inspectNewMachines(this.run, examined, old, context);
       const engine = settings.encryptedNetworks ? this.run.firstContact.intent?.engine : undefined;
-      const engines = encounter.newcomers.map(({ name, state, info }) => {
+      const engines = newMachines.newcomers.map(({ name, state, info }) => {
         return { name, distribution: state.distribution, hasDocker: hasDocker(state), info };
       });
-      this.judge(machines, [...findings, ...(engine ? engineVersionFindings(engines, engine) : [])], context);
-      await assertCarefulTakeover(this.run, encounter, machines, context);
+      this.reportFindings(machines, [...findings, ...(engine ? engineVersionFindings(engines, engine) : [])], context);
+      await assertCarefulTakeover(this.run, newMachines, machines, context);
       for (const { name, role, connection } of machines) {
         const [state, address] = [states.get(name), addresses.get(name)];
-        if (!newOnes.has(name) || !state || !address) continue;
+        if (!namesToCheck.has(name) || !state || !address) continue;
         found.set(name, { address, role, hostKey: connection.hostKey, ...describeState(state) });
       }
-      // Older machines were measured with a part of the others only, so their MTU can't rise here.
+      // An MTU may only fall here: a machine that has passed before was measured against only some of the others.
       for (const [name, measured] of mtus) {
         const machine = found.get(name);
         if (machine && measured.mtu <= (machine.mtu ?? Infinity)) found.set(name, withMeasuredMtu(machine, measured));
       }
     }
-    const there = new Set(machines.map(({ name }) => name));
-    const outputs = { found: Object.fromEntries([...found].filter(([name]) => there.has(name))), settings };
+    const declaredNames = new Set(machines.map(({ name }) => name));
+    const outputs = { found: Object.fromEntries([...found].filter(([name]) => declaredNames.has(name))), settings };
     this.declare(machines, outputs.found);
     this.run.environment.recordEncryption(settings.encryptedNetworks);
     return outputs;
@@ -247,7 +257,8 @@ export class PreflightResource implements Resource<PreflightInputs, PreflightOut
     this.run.environment.recordFindings(found, membersAmong(machines, found));
   }
 
-  private judge(
+  /** Shows the findings as a table. @throws Failure if one of them is an error */
+  private reportFindings(
     machines: readonly PreflightMachine[],
     findings: readonly PreflightFinding[],
     context: OperationContext,
@@ -318,7 +329,10 @@ function sshAddressesOf(machines: PreviewInputs<PreflightInputs>['machines']): s
   return known.map(({ connection }) => sshAddressOf(connection)).filter((address) => address !== undefined);
 }
 
-/** A worker that is to replace the only manager can't answer before its promotion, but the former manager can. */
+/**
+ * Returns the managers, followed by the former ones. A worker that is to replace the only manager can't answer for the
+ * swarm before its promotion, but the former manager can.
+ */
 function withFormerManagers(
   machines: readonly PreflightMachine[],
   former: readonly PreflightMachine[],

@@ -1,4 +1,9 @@
-/** Inspects the machines that are new to the environment, before anything on them is changed. */
+/**
+ * Inspects the machines that are new to the environment, before anything on them is changed. They may already run
+ * containers, or be in a swarm that the environment takes over. Preflight first calls {@link inspectNewMachines}, and
+ * then {@link assertCarefulTakeover}. That lists the harms of the run, such as a restart of Docker or a closed port, by
+ * comparing what runs there with `intent`, the program's summary of the environment.
+ */
 import { EngineApi } from '../../../core/docker/engine-api';
 import type { ApiInfo, ApiNode } from '../../../core/docker/types';
 import { StepError } from '../../../core/errors';
@@ -33,12 +38,15 @@ interface Newcomer extends Examined, ConnectedMachine {
   swarmId?: string;
 }
 
-export interface Encounter {
+export interface NewMachines {
   newcomers: Newcomer[];
   /** Undefined if there is no swarm yet, or none of its managers answers. */
   manager?: LiveManager;
-  /** True if the environment has had no manager in a swarm so far. */
-  isFirst: boolean;
+  /**
+   * True if no manager of an earlier run has confirmed the swarm, so the environment may be meeting it for the first
+   * time.
+   */
+  isFirstContact: boolean;
   /** True if the environment has had machines before, and so may have a swarm although no manager answers. */
   mayHaveSwarm: boolean;
 }
@@ -47,12 +55,12 @@ export interface Encounter {
  * Finds the swarms of the new machines.
  * @throws ForeignSwarm if one of them manages the swarm of another environment
  */
-export async function meetMachines(
+export async function inspectNewMachines(
   run: RunParts<'access' | 'firstContact'>,
   examined: readonly Examined[],
   before: Before,
   context: OperationContext,
-): Promise<Encounter> {
+): Promise<NewMachines> {
   const { firstContact } = run;
   const newcomers = await eachOf(
     examined.filter(({ machine }) => !isKnown(machine, before)),
@@ -64,19 +72,20 @@ export async function meetMachines(
     },
   );
   for (const { name } of newcomers) firstContact.newMachines.add(name);
-  const leading = await eachOf(
+  const activeManagers = await eachOf(
     newcomers.filter(({ info }) => info?.Swarm.Cluster?.ID),
     context,
     async (one) => ({ ...one, swarm: await one.api.swarmInspect({ signal: context.signal }) }),
   );
-  for (const { name, swarm } of leading) assertOwnedBy(callerOf(context), name, swarm);
-  const known = newcomers.some(isInUse)
+  for (const { name, swarm } of activeManagers) assertOwnedBy(callerOf(context), name, swarm);
+  const earlierManager = newcomers.some(isInUse)
     ? await run.access.checkOwner(knownManagers(examined, before), context)
     : undefined;
-  const manager = known ?? leading.find(({ machine }) => machine.role === 'manager');
+  const manager = earlierManager ?? activeManagers.find(({ machine }) => machine.role === 'manager');
   if (manager) firstContact.noteSwarm(manager.swarm, context.urn);
-  if (manager ?? !before) firstContact.ownerCheck ??= Promise.resolve();
-  return { newcomers, manager, isFirst: known === undefined, mayHaveSwarm: before !== undefined };
+  // Other resources needn't check the owner again if a manager has passed the check here, or if this is the first run.
+  if (manager !== undefined || !before) firstContact.ownerCheck ??= Promise.resolve();
+  return { newcomers, manager, isFirstContact: earlierManager === undefined, mayHaveSwarm: before !== undefined };
 }
 
 /**
@@ -86,27 +95,28 @@ export async function meetMachines(
  */
 export async function assertCarefulTakeover(
   run: RunParts<'firstContact'>,
-  encounter: Encounter,
+  newMachines: NewMachines,
   machines: readonly PreflightMachine[],
   context: OperationContext,
 ): Promise<void> {
   const { firstContact } = run;
-  const { newcomers, manager, isFirst } = encounter;
+  const { newcomers, manager, isFirstContact } = newMachines;
   const inUse = newcomers.filter(isInUse);
   if (inUse.length === 0 || firstContact.isContinued(context.urn)) return;
   const managers = newcomers.filter(({ machine }) => machine.role === 'manager');
-  if (managers.length === machines.filter(({ role }) => role === 'manager').length && isFirst) assertOneSwarm(managers);
-  for (const newcomer of inUse) assertComparable(newcomer, encounter, context);
+  const areAllManagersNew = managers.length === machines.filter(({ role }) => role === 'manager').length;
+  if (areAllManagersNew && isFirstContact) assertOneSwarm(managers);
+  for (const newcomer of inUse) assertComparable(newcomer, newMachines, context);
   const swarm = manager && (await readSwarmState(manager, context));
   const harms = (await eachOf(inUse, context, (one) => machineHarms(run, one, swarm, context))).flat();
   const { intent, isOwnSwarm: isOwn } = firstContact;
-  if (swarm && isFirst && intent) {
+  if (swarm && isFirstContact && intent) {
     if (intent.encryptNetworks !== undefined) {
       assertNoDowntime(swarm, intent.encryptNetworks, Object.keys(intent.stacks), 'preflight');
     }
-    const others = swarm.nodes.filter((node) => !newcomers.some((one) => isEntryOf(node, one)));
+    const undeclaredNodes = swarm.nodes.filter((node) => !newcomers.some((one) => isEntryOf(node, one)));
     harms.push(
-      ...(intent.firewall ? firewallHarms(others, intent.firewall) : []),
+      ...(intent.firewall ? firewallHarms(undeclaredNodes, intent.firewall) : []),
       ...(intent.firewall && !isOwn ? portHarms(swarm.services, intent.portRules, intent.limitedPorts) : []),
       ...Object.entries(intent.stacks).flatMap(([name, model]) =>
         stackHarms({ name, model, configDigests: intent.configDigests[name], built: intent.built, isOwn }, swarm),
@@ -138,6 +148,7 @@ function knownManagers(examined: readonly Examined[], before: Before): Preflight
   return former.map((old) => current.find(({ name }) => name === old.name) ?? old);
 }
 
+/** True if the machine is in a swarm or runs containers. While its Docker is stopped, only the membership is known. */
 function isInUse({ info, state, swarmId }: Newcomer): boolean {
   return info ? swarmId !== undefined || info.ContainersRunning > 0 : state.isMember === true;
 }
@@ -179,11 +190,15 @@ function assertOneSwarm(managers: readonly Newcomer[]): void {
 /** @throws StepError if the machine is in another swarm, or if its swarm can't be inspected */
 function assertComparable(
   { name, info, swarmId }: Newcomer,
-  { manager, mayHaveSwarm }: Encounter,
+  { manager, mayHaveSwarm }: NewMachines,
   { agreements }: OperationContext,
 ): void {
-  if (info && (swarmId === undefined || swarmId === manager?.swarm.ID)) return;
-  if (info && swarmId !== undefined && (manager !== undefined || !mayHaveSwarm)) {
+  // `info` is missing if the machine's Docker is stopped.
+  const isInNoOtherSwarm = swarmId === undefined || swarmId === manager?.swarm.ID;
+  if (info && isInNoOtherSwarm) return;
+  // Without a manager, an environment that has had machines can't tell its own swarm from another one.
+  const canTellSwarms = manager !== undefined || !mayHaveSwarm;
+  if (info && swarmId !== undefined && canTellSwarms) {
     throw otherSwarmError(
       name,
       swarmId,
