@@ -1,4 +1,9 @@
-/** Lets machines open the repository without keeping `backup.password`, which also opens the project in it. */
+/**
+ * Gives machines access to the restic repository of the backups, without leaving `backup.password` on them. That
+ * password also decrypts the copy of the project in the repository. Machines get keys that are derived from it instead:
+ * all get the key of the nodes, which opens the repository, and managers also get a key that encrypts the swarm's
+ * state.
+ */
 import { createHash } from 'node:crypto';
 import { StepError } from '../../../core/errors';
 import { type BackupInputs } from '../../../core/settings/values';
@@ -30,15 +35,18 @@ export class RepositoryAccess {
   }
 
   /**
-   * Makes sure that a machine can open the repository. It borrows the password only at its first use of a repository that
-   * lacks the key of the nodes: later, a machine that a stranger controls could just claim that the key doesn't work.
-   * @param opened what this method has returned in the last run
+   * Makes sure that a machine can open the repository with the key of the nodes.
+   *
+   * If that fails at the machine's first use of this repository and key, the machine gets `backup.password` for one
+   * script, which creates the repository or adds the key. If it fails later, that is an error. Otherwise, a stranger
+   * who controls the machine could get the password by claiming that the key doesn't work.
+   * @param lastDigest the result of this method in the last run
    * @returns a digest of the machine, the repository and the key
    */
   async open(
     ssh: SshConnection,
     inputs: BackupInputs,
-    opened: string | undefined,
+    lastDigest: string | undefined,
     context: Pick<OperationContext, 'signal' | 'status'>,
   ): Promise<string> {
     const settings = await this.forMachine(inputs);
@@ -50,7 +58,7 @@ export class RepositoryAccess {
         await runScripts(ssh, [trySettings(settings)], REPOSITORY_SECONDS, context);
       } catch (error) {
         if (!(error instanceof StepError)) throw error;
-        if (digest === opened) throw withFixForLostRepository(error);
+        if (digest === lastDigest) throw withFixForLostRepository(error);
         await runScripts(ssh, [trySettings(settings, inputs.password)], REPOSITORY_SECONDS, context);
       }
     });
@@ -58,7 +66,7 @@ export class RepositoryAccess {
   }
 }
 
-/** Without the list of managers, the machine may be one. */
+/** True if the machine is one of the managers. Also true if no list of managers is given, as it may be one. */
 export function isManager({
   name,
   managers,

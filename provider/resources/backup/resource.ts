@@ -1,4 +1,7 @@
-/** `swarm:index:Backup`: backups of one machine on a schedule. */
+/**
+ * `swarm:index:Backup`: backups of one machine on a schedule. When the command `restore` runs Pulumi, it passes a
+ * request (`restoreRequest`), and this resource then also restores the machine's data.
+ */
 import { withFix } from '../../../core/errors';
 import { checkBackup } from '../../../core/hosts/backup-rules';
 import { hostCall } from '../../../core/hosts/script';
@@ -44,13 +47,13 @@ export interface BackupOutputs extends Checked {
   name: string;
   /** True if a refresh has found that files of the schedule were changed by hand. */
   hasChanged?: boolean;
-  /** The last restore of the machine. */
+  /** Id of the last restore request that was carried out on the machine. */
   restored?: string;
   /** Secret, as the name of an image may be. What that restore has put on the machine, as JSON. */
   restoredData?: string;
   /** Secret. Digest of the repository and the key with which the machine has opened it. */
   opened?: string;
-  /** Absent in states up to 0.3.0. */
+  /** Hash of the installed backup program and its units. Absent in states up to 0.3.0. */
   program?: string;
 }
 
@@ -98,7 +101,8 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     { urn }: Pick<DiffContext, 'urn'>,
   ): Diff {
     const request = restoreRequest(environmentOf(urn));
-    if (request && request.id === outputs.restored) this.share(outputs);
+    // This run continues an interrupted restore, which has finished this machine already.
+    if (request && request.id === outputs.restored) this.recordRestoredBackups(outputs);
     const old: Record<string, unknown> = { ...inputs };
     const wanted: Record<string, unknown> = { ...news };
     const changes = [
@@ -183,32 +187,33 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     return new Set(['restoredData', 'opened']);
   }
 
-  /** A storage that can't be reached keeps no other resource from its work. */
+  /** False, so that an unreachable backup storage doesn't stop the other resources of the machine. */
   isRequiredByOthers(): boolean {
     return false;
   }
 
-  /** Tells the stacks of this run, which may continue a restore that has finished this machine. */
-  private share({ name, restoredData }: BackupOutputs): void {
+  /** Tells the stacks of this run which backups the machine has got. */
+  private recordRestoredBackups({ name, restoredData }: BackupOutputs): void {
     this.run.restored.set(name, parseRestored(restoredData).backups);
   }
 
   private async converge(inputs: BackupInputs, context: OperationContext, old?: BackupOutputs): Promise<BackupOutputs> {
     const { name, limits } = inputs;
-    const kept = { name, program: programHash(), restored: old?.restored, restoredData: old?.restoredData };
+    const lastingOutputs = { name, program: programHash(), restored: old?.restored, restoredData: old?.restoredData };
     const request = restoreRequest(environmentOf(context.urn));
     const consequence = `the backup settings were not applied to ${name}: run \`up\` when it is back`;
-    // Services must not start before a restore has brought their data.
+    // The settings may wait for an unreachable machine. A restore may not, as services would start without their data.
     if (!request && (await isUnreachable(this.run, inputs, consequence, context)))
-      return { ...kept, opened: old?.opened, isPending: true };
+      return { ...lastingOutputs, opened: old?.opened, isPending: true };
     const ssh = await this.run.access.ssh(inputs, context);
     const { installSeconds } = withDefaultLimits(limits);
     await runScripts(ssh, [backupPackages(inputs)], installSeconds, context);
     context.status('looking for the repository of the backups');
-    // First, so that a wrong password or key doesn't replace one that works.
-    const outputs = { ...kept, opened: await this.repository.open(ssh, inputs, old?.opened, context) };
+    // The repository is opened before the settings are installed, so that a wrong password or key doesn't replace one
+    // that works.
+    const outputs = { ...lastingOutputs, opened: await this.repository.open(ssh, inputs, old?.opened, context) };
     await setUp(ssh, [backupPart(await this.repository.forMachine(inputs))], installSeconds, context);
-    // The command's screen ends with this warning.
+    // Checks the disk of a repository in a local folder. The command, which sets `report`, prints this warning itself.
     if (!context.report && inputs.repository.startsWith('/'))
       for (const { cause, fix } of await checkDisk(ssh, context.signal)) context.warn(withFix(cause, fix));
     if (!request || request.id === outputs.restored) return outputs;
@@ -216,7 +221,7 @@ export class BackupResource implements Resource<BackupInputs, BackupOutputs> {
     const machines = Array.isArray(members) ? new Set(members.map((member) => member.name)) : undefined;
     const data = await restoreMachine(ssh, inputs, request, machines, context);
     const restored = { ...outputs, restored: request.id, restoredData: JSON.stringify(data) };
-    this.share(restored);
+    this.recordRestoredBackups(restored);
     return restored;
   }
 }

@@ -13,7 +13,10 @@ import {
 /** The names of the volumes, and the paths of a machine's folders, that a restore brings back. */
 export type Wanted = Record<Restoration['kind'], readonly string[]>;
 
-/** The stacks aren't deployed yet, and some may be those of other programs, so the backups say which volumes there were. */
+/**
+ * Returns the volumes and folders to restore: those in the settings, and the volumes in the backups, except excluded
+ * ones. The stacks can't tell which volumes exist: they aren't deployed yet, and some may belong to other programs.
+ */
 export function wantedOf(
   { volumes = {}, excludedVolumes = [], folders = {} }: Pick<BackupInputs, 'volumes' | 'excludedVolumes' | 'folders'>,
   snapshots: readonly Snapshot[],
@@ -23,8 +26,8 @@ export function wantedOf(
 }
 
 /**
- * Returns why a restore would leave data behind without notice; undefined if it wouldn't. Backups are found by the names of
- * their machines, so those of another swarm, or of a renamed node, would be restored nowhere.
+ * Returns why a restore would leave data behind without notice; undefined if it wouldn't. Backups are found by the
+ * names of their machines, so those of another swarm, or of a renamed node, would be restored nowhere.
  * @param machines names of all machines of the environment
  */
 export function mismatchOf(
@@ -32,24 +35,27 @@ export function mismatchOf(
   machines: ReadonlySet<string>,
   wanted: Wanted,
 ): { cause: string; fix: string } | undefined {
-  const strangers = (names: readonly string[]): string =>
+  // Lists the names as a text if none of them is a machine of the environment. Otherwise the text is empty.
+  const listIfAllForeign = (names: readonly string[]): string =>
     names.some((name) => machines.has(name)) ? '' : [...new Set(names)].sort().join(', ');
-  const ownersOf = (kind: string, name: string): string[] =>
+  const machinesWithBackupOf = (kind: string, name: string): string[] =>
     kind === 'volume'
       ? liveBackupsOf(snapshots, name)
           .filter(({ isEmpty }) => !isEmpty)
           .map(({ machine }) => machine)
       : snapshots.filter(({ tags }) => tags.includes(`folder:${name}`)).map(({ hostname }) => hostname);
-  const others = strangers(snapshots.filter(({ tags }) => !tags.includes('project')).map(({ hostname }) => hostname));
-  if (others) {
+  const foreignNodes = listIfAllForeign(
+    snapshots.filter(({ tags }) => !tags.includes('project')).map(({ hostname }) => hostname),
+  );
+  if (foreignNodes) {
     return {
-      cause: `the backups are of another swarm, with the nodes ${others}`,
+      cause: `the backups are of another swarm, with the nodes ${foreignNodes}`,
       fix: 'correct backup.repository, or give the nodes these names',
     };
   }
   for (const [kind, names] of Object.entries(wanted)) {
     for (const name of names) {
-      const owners = strangers(ownersOf(kind, name));
+      const owners = listIfAllForeign(machinesWithBackupOf(kind, name));
       if (!owners) continue;
       const leaveOut =
         kind === 'volume' ? `set ${name}: false under backup.volumes` : 'take the folder out of backup.folders';
@@ -82,12 +88,13 @@ export function planRestore(
   wanted: Wanted,
   before?: Date,
 ): RestorePlan {
-  const own = restorationsOf(machine, snapshots);
-  const isFirst = !machines || [...machines].sort()[0] === machine;
+  const ownBackups = restorationsOf(machine, snapshots);
+  const warnsForAll = !machines || [...machines].sort()[0] === machine;
   const { restorations, warnings }: RestorePlan = { restorations: [], warnings: [] };
-  // Parents first, and folders before the volumes that may be inside them: each replaces all that is below it.
+  // Restoring a folder replaces everything below it. So parent folders come first, and all folders before the volumes,
+  // which may be inside them.
   for (const name of wanted.folder.toSorted()) {
-    const backup = own.find((one) => one.kind === 'folder' && one.name === name);
+    const backup = ownBackups.find((one) => one.kind === 'folder' && one.name === name);
     if (backup) restorations.push(backup);
     else warnings.push(`folder ${name}: not restored, as it has no backup from ${machine}`);
   }
@@ -96,13 +103,13 @@ export function planRestore(
     const live = liveBackupsOf(snapshots, name, before);
     const owners = live.map((one) => one.machine).join(', ');
     const backup = live.find((one) => one.machine === machine);
-    const unused = backup ? undefined : own.find((one) => one.kind === 'volume' && one.name === name);
+    const oldCopy = backup ? undefined : ownBackups.find((one) => one.kind === 'volume' && one.name === name);
     if (backup) restorations.push(backup);
     const recreation = backup && recreationWarning(backup, snapshots);
     if (recreation) warn(recreation);
-    if (unused && !unused.isEmpty) warn(`left out ${describeCopy(unused)}, as the live copy was on ${owners}`);
+    if (oldCopy && !oldCopy.isEmpty) warn(`left out ${describeCopy(oldCopy)}, as the live copy was on ${owners}`);
     if (backup?.usage === 'unknown') warn(describeUnrecorded(live.map((one) => one.machine)));
-    if (!isFirst) continue;
+    if (!warnsForAll) continue;
     if (live.length === 0) warn('not restored, as it has no backup');
     for (const lost of live.filter((one) => !one.isEmpty && machines?.has(one.machine) === false)) {
       warn(`left out ${describeCopy(lost)}, as the environment has no such node`);

@@ -10,8 +10,9 @@ import { type OperationContext } from '../../protocol/resource';
 import { mismatchOf, planRestore, wantedOf } from './restore-plan';
 
 /**
- * Restores volumes and folders from the last backup of the machine with this name. Leaves out unused copies of volumes.
+ * Restores volumes and folders from the last backup of the machine with this name. Leaves out old copies of volumes.
  * @param machines names of all machines of the environment; undefined if they aren't known
+ * @returns the restored backups, and as `unlisted` the volumes that have a backup from this machine but aren't wanted
  * @throws StepError if something can't be restored, the repository has no backups of this swarm, or the machine is in a
  * swarm already
  */
@@ -50,19 +51,20 @@ export async function restoreMachine(
   for (const restoration of restorations) {
     const { kind, name, time } = restoration;
     status(`restoring the ${kind} ${name}`);
+    // Both steps are subcommands of the backup program on the machine. The second puts the files back.
     await restoreStep(ssh, 'require_no_swarm', id, restoration, signal);
-    const kept = await restoreStep(ssh, `place_${kind}`, id, restoration, signal);
+    const replacedFilesPath = await restoreStep(ssh, `place_${kind}`, id, restoration, signal);
     info(
-      `${kind} ${name}: restored from the backup of ${formatTime(time)}${kept && `; the replaced files are in ${kept}`}`,
+      `${kind} ${name}: restored from the backup of ${formatTime(time)}${replacedFilesPath && `; the replaced files are in ${replacedFilesPath}`}`,
     );
   }
   return {
-    backups: restorations.map((one) => {
-      const { kind, name, machine, time, isEmpty } = one;
-      return { kind, name, machine, time: formatTime(time), writers: writersOf(one, snapshots), isEmpty };
+    backups: restorations.map((restoration) => {
+      const { kind, name, machine, time, isEmpty } = restoration;
+      return { kind, name, machine, time: formatTime(time), writers: writersOf(restoration, snapshots), isEmpty };
     }),
-    unlisted: restorationsOf(ssh.machine, snapshots).flatMap(({ kind, name }) =>
-      kind === 'volume' && !wanted.volume.includes(name) ? name : [],
-    ),
+    unlisted: restorationsOf(ssh.machine, snapshots)
+      .filter(({ kind, name }) => kind === 'volume' && !wanted.volume.includes(name))
+      .map(({ name }) => name),
   };
 }

@@ -1,4 +1,6 @@
-/** The files that make a machine back itself up. */
+/**
+ * The files that make a machine back itself up with restic: the program, its settings, and systemd's service and timer.
+ */
 import { createHash } from 'node:crypto';
 import { type HostScript } from '../../../core/hosts/script';
 import { FORMAT } from '../../../core/old-formats/format';
@@ -16,7 +18,10 @@ import removeScript from './scripts/remove.sh';
 import trySettingsScript from './scripts/try-settings.sh';
 import writeSettings from './scripts/write-settings.sh';
 
-/** The settings as a machine gets them: `password` is the key of the nodes. */
+/**
+ * The settings as a machine gets them. `password` isn't the user's `backup.password`, but the key that all nodes open
+ * the repository with, which is derived from it (repository.ts).
+ */
 export interface MachineSettings extends BackupInputs {
   /** Encrypts the swarm's state. Default: the machine is a worker. */
   managersKey?: string;
@@ -50,7 +55,9 @@ Persistent=true
 [Install]
 WantedBy=timers.target`;
 
-/** Installs the programs that backups need. restic runs `ssh` for SFTP, which Debian 14's SSH server no longer brings. */
+/**
+ * Installs the programs that backups need. restic runs `ssh` for SFTP, which Debian 14's SSH server no longer brings.
+ */
 export function backupPackages({ repository }: Pick<BackupInputs, 'repository'>): HostScript {
   return packages([
     'restic',
@@ -62,14 +69,15 @@ export function backupPackages({ repository }: Pick<BackupInputs, 'repository'>)
 
 /**
  * Returns the script that opens the repository with these settings, without installing them.
- * @param ownerPassword creates the repository if there is none, and adds the password of the settings to it
+ * @param ownerPassword the user's `backup.password`. With it, the script creates the repository if there is none, and
+ * adds the key of the nodes to it
  */
 export function trySettings(inputs: MachineSettings, ownerPassword?: string): HostScript {
   const step = { STEP: ownerPassword === undefined ? 'prepare' : 'add_key', OWNER_PASSWORD: ownerPassword ?? '' };
   return { script: paths + writeSettings + trySettingsScript, variables: { ...filesOf(inputs), ...step } };
 }
 
-/** Returns the set-up of a machine's backups. */
+/** Returns the scripts that inspect and install a machine's backup files, for `setUp` in host/set-up.ts. */
 export function backupPart(inputs: MachineSettings): Part {
   return {
     name: 'backup',
@@ -99,13 +107,16 @@ function filesOf(inputs: MachineSettings): Record<string, string> {
   };
 }
 
-/** Returns the time after which a schedule repeats. */
+/**
+ * Returns the time after which a schedule repeats: an hour, a day for `03:00`, or a week if it names days, as `Mon,Thu
+ * 03:00` does.
+ */
 function intervalSeconds(schedule: string): number {
   if (schedule === 'hourly') return HOUR_SECONDS;
   return (schedule.includes(' ') ? 7 : 1) * 24 * HOUR_SECONDS;
 }
 
-/** Ends the schedule. */
+/** The script that removes the backup schedule from a machine. */
 export const noBackup: HostScript = { script: paths + removeScript };
 
 /** Returns the settings as assignments in bash. */

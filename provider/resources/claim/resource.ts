@@ -21,7 +21,10 @@ import { type RunParts } from '../../run/run';
 import { Interims } from '../stack/hand-over/interim';
 import { claimsOf } from '../stack/hand-over/predecessors';
 
-/** Milliseconds for Pulumi to begin the deletion of a stack. It never does after a failure in another provider. */
+/**
+ * How long `delete` waits for Pulumi to begin the deletion of a stack, in milliseconds. After a failure in another
+ * provider, Pulumi never begins it.
+ */
 const START_MS = 30_000;
 
 export interface ClaimOutputs {
@@ -34,20 +37,30 @@ export interface ClaimOutputs {
 export interface ClaimInputs extends ClaimOutputs {
   /** All declared stacks, each with the names of the stacks that it depends on. */
   stacks?: Record<string, string[]>;
-  /** Only in `check`. One of them may take the place of `stacks`. */
+  /**
+   * Ids of the lists of declared stacks that the program has sent to the provider; an alternative to `stacks`. Only
+   * `check` gets them, and they aren't stored.
+   */
   lists?: string[];
 }
 
 /**
- * Records in the state which stack uses an exclusive resource. Pulumi deletes resources at the end of a run, so a new
- * stack could never get the network of a stack that it replaces. When that moves away from a removed stack, its Claim is
- * replaced, and before that Pulumi deletes the stack that depends on it. A port or volume needs no such deletion, which a
- * failed run couldn't undo: the release of the new stack takes it. When a resource moves away from a stack that stays,
- * that stack releases it in its own update, and the new one waits for it.
+ * Records in the state which stack uses an exclusive resource: a port, volume, network or folder. It exists to order
+ * the stacks, as Pulumi by itself deletes an old stack only at the end of a run.
+ *
+ * Suppose that the resource moves from the stack `shop` to the stack `blog`:
+ * - If `shop` stays, it releases the resource in its own update, and `blog` waits for that (run/hand-over.ts).
+ * - If `shop` is removed and the resource is a port or volume, the release of `blog` takes it from `shop`. That needs
+ *   no early deletion of `shop`, which a failed run couldn't undo.
+ * - If `shop` is removed and the resource is anything else, the Claim is replaced. Pulumi then first deletes `shop`,
+ *   which depends on the Claim.
  */
 export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
   readonly token = 'swarm:index:Claim';
-  /** The declared stacks by each stack whose claim was checked. */
+  /**
+   * All declared stacks with their dependencies, by the stack of each checked claim. `diff` needs them, but gets no
+   * `lists`.
+   */
   private readonly declaredWith = new Map<string, ListedStacks['dependencies']>();
 
   constructor(
@@ -58,7 +71,7 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     if (stacks === undefined && lists === undefined)
       return { failures: [{ property: 'stacks', reason: 'is missing' }] };
     if (isResolved(name)) this.run.stacks.addClaim(name);
-    // The old stack is deleted before its successor is checked.
+    // A claim announces all declared stacks, as Pulumi deletes an old stack before it checks the successor.
     const listed = this.run.stacks.useLists(getResolved(lists) ?? []);
     const declared = getResolved(stacks) ?? listed.find(({ dependencies }) => dependencies)?.dependencies;
     if (declared) {
@@ -88,7 +101,7 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     { name, stack }: PreviewInputs<ClaimInputs>,
     old?: Existing<ClaimInputs, ClaimOutputs>,
   ): WithUnknowns<ClaimOutputs> {
-    if (old && isResolved(stack)) this.assertPasses(old.outputs, stack);
+    if (old && isResolved(stack)) this.assertHolderUpdatesFirst(old.outputs, stack);
     return { name, stack };
   }
 
@@ -97,7 +110,7 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
   }
 
   async update({ outputs }: Existing<ClaimInputs, ClaimOutputs>, { name, stack }: ClaimInputs): Promise<ClaimOutputs> {
-    this.assertPasses(outputs, stack);
+    this.assertHolderUpdatesFirst(outputs, stack);
     return Promise.resolve({ name, stack });
   }
 
@@ -107,8 +120,9 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
   }
 
   /**
-   * Of several claims of a stack, Pulumi lets only the first wait for its deletion. If that is refused, the others must stay
-   * with it, too.
+   * If the claim is being replaced, waits until its old stack is removed, and fails if that removal fails. Of several
+   * claims of a stack, Pulumi lets only the first wait for the stack's deletion. But if the deletion is refused, all of
+   * them must stay in the state with the stack.
    */
   async delete(
     { outputs: { name, stack } }: Existing<ClaimInputs, ClaimOutputs>,
@@ -121,8 +135,8 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     await pollUntilDone(wait, context, (): Promise<Observation<true>> => {
       const isLeaving = run.handOver.isLeaving(stack);
       const isTimeUp = run.failures.isRunEnding || Date.now() > deadline;
-      const isLate = isLeaving && !run.handOver.isPending(stack) && isTimeUp;
-      if (isLate || run.failures.names('stack').includes(stack)) {
+      const hasNotBegun = isLeaving && !run.handOver.isPending(stack);
+      if ((hasNotBegun && isTimeUp) || run.failures.names('stack').includes(stack)) {
         run.failures.isRunEnding = true;
         run.failures.abandonWaitIfEnding(wait, context);
       }
@@ -131,12 +145,14 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
   }
 
   /**
-   * A port may have been kept for a site that has left the program since. Pulumi deletes its claim in the first run that
-   * succeeds, before the port's old firewall rule.
+   * Closes an interim port: one that a service has given up, but still publishes until the proxies serve its site
+   * (core/https/interim.ts). That site may have left the program since. Pulumi deletes the port's claim in the first
+   * run that succeeds, before the port's old firewall rule.
    */
   private async closeInterimPort(claim: string, context: OperationContext): Promise<void> {
     const { run } = this;
     const { settingsSoFar: stacks } = run.stacks;
+    // The settings of any declared stack say how to reach the swarm.
     const [swarm] = stacks.values();
     if (!swarm || !claim.startsWith('port ') || !isOfEnvironment(context.urn)) return;
     await new Interims(run, dataAccess(run, swarm, context), context).end(
@@ -144,8 +160,10 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
     );
   }
 
-  /** @throws StepError if the stack that uses it is updated after the new one, which would wait forever */
-  private assertPasses({ name, stack: holder }: ClaimOutputs, stack: string): void {
+  /**
+   * @throws StepError if the stack that has the resource depends on the new stack, which would then wait for it forever
+   */
+  private assertHolderUpdatesFirst({ name, stack: holder }: ClaimOutputs, stack: string): void {
     if (!this.run.stacks.dependsOn(holder, stack)) return;
     throw new StepError({
       subject: `stack ${stack}`,
@@ -157,8 +175,9 @@ export class ClaimResource implements Resource<ClaimInputs, ClaimOutputs> {
 }
 
 /**
- * True if the new stack can find and remove the services that have the resource. A network outlasts its services, a folder
- * may hide behind a volume's options, and the names of a program's own claims may mean anything.
+ * True for a port or volume of an Environment: the new stack's release can find and remove the services that have it.
+ * That doesn't work for the rest. A network outlasts its services, a folder may hide behind a volume's options, and the
+ * names of a program's own claims may mean anything.
  */
 function isTakenByRelease(claim: string, urn: string): boolean {
   return /^(port|volume) /.test(claim) && isOfEnvironment(urn);

@@ -1,4 +1,8 @@
-/** `swarm:index:Guest`: an application on the swarm of another Pulumi stack. It stands in for Preflight and the nodes. */
+/**
+ * `swarm:index:Guest`: an application on the swarm of another environment, its owner. A guest has no Preflight and no
+ * Node resources, so this resource tells the guest's images and stacks how to reach the machines. In the swarm, a
+ * record lists the application's stacks and host names.
+ */
 import { Failure } from '../../../core/errors';
 import { canonicalAddress } from '../../../core/ip-addresses';
 import { type GuestInputs } from '../../../core/settings/values';
@@ -35,6 +39,7 @@ import { dataAccess } from '../../run/node-access';
 import { type Run } from '../../run/run';
 
 export interface GuestOutputs extends Pick<GuestInputs, 'name' | 'owner' | 'clusterId'> {
+  /** The guest's own environment, as `project/environment`. */
   guest: string;
   /** True if a refresh hasn't found its record in the swarm. */
   isMissing?: true;
@@ -69,8 +74,10 @@ export class GuestResource implements Resource<GuestInputs, GuestOutputs> {
   /** @throws Failure if the target is another swarm, where the stacks would start without their data */
   diff({ inputs, outputs }: StoredGuest, news: PreviewInputs<GuestInputs>, { urn }: DiffContext): Diff {
     const { owner, clusterId } = news;
-    // A restore gives the swarm another id, and a rename another owner.
-    if (isResolved(owner) && isResolved(clusterId) && owner !== outputs.owner && clusterId !== outputs.clusterId) {
+    // It is another swarm only if both differ: a restore changes the swarm's id, and a rename its owner.
+    const hasOtherOwner = isResolved(owner) && owner !== outputs.owner;
+    const hasOtherId = isResolved(clusterId) && clusterId !== outputs.clusterId;
+    if (hasOtherOwner && hasOtherId) {
       throw new Failure({
         cause: `${outputs.guest} runs on the swarm of ${outputs.owner}, and can’t move to that of ${owner} with its data`,
         fix: `keep the target, and create another environment for ${owner}; or run \`down\` first`,
@@ -91,11 +98,12 @@ export class GuestResource implements Resource<GuestInputs, GuestOutputs> {
     return { name, owner, clusterId, guest: this.run.guests.declared?.guest ?? old?.outputs.guest ?? '' };
   }
 
-  /** The guard of each run has checked the names and written the record by now (run/changes/guest-guard.ts). */
+  /** Only returns the outputs: run/changes/guest-guard.ts has checked the names and written the record by now. */
   create(inputs: GuestInputs, context: OperationContext): Promise<{ id: string; outputs: GuestOutputs }> {
     return Promise.resolve({ id: inputs.name, outputs: outputsOf(inputs, context.urn) });
   }
 
+  /** Removes the record under the old name, if the application or its environment was renamed. */
   async update(old: StoredGuest, inputs: GuestInputs, context: OperationContext): Promise<GuestOutputs> {
     const outputs = outputsOf(inputs, context.urn);
     const former = identityOf(old.outputs);
@@ -114,7 +122,10 @@ export class GuestResource implements Resource<GuestInputs, GuestOutputs> {
     return { ...old, outputs: { ...outputs, isMissing: record ? undefined : true } };
   }
 
-  /** Its stacks depend on it, so they are gone, or belong to another application. */
+  /**
+   * Cleans up after the application. Its stacks depend on this resource, so by now they are deleted, or belong to
+   * another application.
+   */
   async delete({ inputs, outputs }: StoredGuest, context: OperationContext): Promise<void> {
     this.declareMachines(inputs.machines);
     const all = await readGuestRecords(this.recordAccess(inputs, context));
@@ -122,7 +133,8 @@ export class GuestResource implements Resource<GuestInputs, GuestOutputs> {
     const record = records.find((one) => isSameApplication(one, identityOf(outputs)));
     if (!record) return;
     const access = dataAccess(this.run, swarmOf(inputs), context);
-    // A temporary guest leaves nothing, not even services that its state has lost.
+    // With the last application of a temporary guest, everything of that guest goes, including services that are
+    // missing in its state.
     if (record.isTemporary && records.length === 1) await removeGuest(record.guest, access, context);
     else await removeLeftovers(record, access, context);
   }

@@ -1,4 +1,4 @@
-/** `swarm:index:HostKey`: the pinned SSH host key of a machine, declared or recorded on first contact. */
+/** `swarm:index:HostKey`: the trusted SSH host key of a machine, declared or recorded on first contact. */
 import { writeFile } from 'node:fs/promises';
 import * as path from 'node:path';
 import { isConnectionFailure, withFix } from '../../../core/errors';
@@ -33,7 +33,7 @@ export interface HostKeyInputs {
   name: string;
   /** Has no login, as nobody logs in to the machine for this; its jump host has one. */
   connection: Pick<Connection, 'host' | 'port' | 'proxy' | 'dialErrorLimit' | 'client' | 'user' | 'knownHostsFile'>;
-  /** Trusted keys; the first one is pinned. Default: none, so that the key on first contact is trusted. */
+  /** Trusted keys; the first one is recorded. Default: none, so that the key on first contact is trusted. */
   known?: string[];
 }
 
@@ -45,10 +45,7 @@ export interface HostKeyOutputs {
   fingerprint: string;
 }
 
-/**
- * A pinned host key. The id of the resource is the name of the machine. A recorded key is only replaced if the user
- * asks for it.
- */
+/** The id of the resource is the name of the machine. A recorded key is only replaced if the user asks for it. */
 export class HostKeyResource implements Resource<HostKeyInputs, HostKeyOutputs> {
   readonly token = 'swarm:index:HostKey';
 
@@ -63,30 +60,36 @@ export class HostKeyResource implements Resource<HostKeyInputs, HostKeyOutputs> 
     return { failures: [...failures, ...(proxy ? connectionFailures(proxy, 'connection.proxy') : [])] };
   }
 
-  /** A new address is no change: a machine with the same key is the same machine. */
+  /**
+   * The key is updated if none is recorded yet, or if keys are declared and the recorded key isn't among them, or is an
+   * RSA key while a better one is declared. A new address is no change: a machine with the same key is the same
+   * machine.
+   */
   diff({ outputs }: Existing<HostKeyInputs, HostKeyOutputs>, { name, known = [] }: PreviewInputs<HostKeyInputs>): Diff {
     const isRecorded = outputs.hostKey !== NO_HOST_KEY;
-    const isVouchedFor =
+    const isStillTrusted =
       known === UNKNOWN ||
       known.length === 0 ||
       (known.includes(outputs.hostKey) && !hasBetter(known, outputs.hostKey));
     return {
       changes: {
         ...valueDiff('name', outputs.name, name, { replace: true }),
-        ...(isRecorded && isVouchedFor ? {} : { hostKey: { kind: 'update', input: false } as const }),
+        ...(isRecorded && isStillTrusted ? {} : { hostKey: { kind: 'update', input: false } as const }),
       },
     };
   }
 
   preview({ name, known }: PreviewInputs<HostKeyInputs>): WithUnknowns<HostKeyOutputs> {
-    const pinned = pinnedOf(getResolved(known)?.[0]);
-    return pinned && isResolved(name) ? outputsOf(name, pinned.blob) : { name, hostKey: UNKNOWN, fingerprint: UNKNOWN };
+    const declared = parseIfGiven(getResolved(known)?.[0]);
+    return declared && isResolved(name)
+      ? outputsOf(name, declared.blob)
+      : { name, hostKey: UNKNOWN, fingerprint: UNKNOWN };
   }
 
   /** An unreachable machine causes no error here: Preflight reports the problems of all machines together. */
   async create(inputs: HostKeyInputs, context: OperationContext): Promise<{ id: string; outputs: HostKeyOutputs }> {
     const { name, connection, known } = inputs;
-    const trusted = pinnedOf(known?.[0]) ?? readJournal(name);
+    const trusted = parseIfGiven(known?.[0]) ?? readJournal(name);
     if (trusted) return { id: name, outputs: outputsOf(name, trusted.blob) };
     context.status(`connecting to ${connection.host}`);
     const shown = await this.access.hostKeyOf(inputs, context).catch((error: unknown) => {
@@ -113,9 +116,9 @@ export class HostKeyResource implements Resource<HostKeyInputs, HostKeyOutputs> 
     const outputs = old.outputs as HostKeyOutputs;
     if (outputs.hostKey === NO_HOST_KEY) return { ...old, outputs };
     try {
-      const patient = { name: outputs.name, connection: { ...inputs.connection, ...SHORT_TIMEOUTS } };
-      const shown = await this.access.hostKeyOf(patient, context, pinnedOf(outputs.hostKey));
-      if (formatHostKey(shown) !== outputs.hostKey) context.warn(otherKey(outputs, shown, context.urn));
+      const withShortTimeouts = { name: outputs.name, connection: { ...inputs.connection, ...SHORT_TIMEOUTS } };
+      const shown = await this.access.hostKeyOf(withShortTimeouts, context, parseIfGiven(outputs.hostKey));
+      if (formatHostKey(shown) !== outputs.hostKey) context.warn(otherKeyWarning(outputs, shown, context.urn));
     } catch (error) {
       if (context.signal.aborted || !isConnectionFailure(error)) throw error;
     }
@@ -144,11 +147,11 @@ function outputsOf(name: string, blob: Buffer): HostKeyOutputs {
   return { name, hostKey: formatHostKey(blob), fingerprint: fingerprint(blob) };
 }
 
-function pinnedOf(hostKey: string | undefined): PublicHostKey | undefined {
+function parseIfGiven(hostKey: string | undefined): PublicHostKey | undefined {
   return hostKey === undefined ? undefined : parseHostKey(hostKey);
 }
 
-function otherKey({ name, fingerprint: recorded }: HostKeyOutputs, shown: Buffer, urn: string): string {
+function otherKeyWarning({ name, fingerprint: recorded }: HostKeyOutputs, shown: Buffer, urn: string): string {
   return withFix(
     `${name}: its host key ${fingerprint(shown)} differs from the recorded one, ${recorded}; no connection is made`,
     'if the machine was reinstalled, `up` takes its new key from hostKey in the environment file or from known_hosts, ' +
@@ -156,14 +159,17 @@ function otherKey({ name, fingerprint: recorded }: HostKeyOutputs, shown: Buffer
   );
 }
 
-/** Returns the key that a killed run has recorded for a machine. */
+/**
+ * Returns the key that a killed run has recorded for a machine. Pulumi may not have stored it, so each new key is also
+ * written to the journal, a folder that the command names in SWARM_JOURNAL. Plain Pulumi has no journal.
+ */
 function readJournal(machine: string): PublicHostKey | undefined {
   const file = fileOf(machine);
   const read = file === undefined ? undefined : readText(file);
   return read && 'text' in read ? parseHostKey(read.text) : undefined;
 }
 
-/** Writes a key through to the disk. Does nothing in runs without a journal. */
+/** Writes a key to the journal, and flushes it to the disk. Does nothing in runs without a journal. */
 async function writeJournal(machine: string, hostKey: string): Promise<void> {
   const file = fileOf(machine);
   if (file !== undefined) await writeFile(file, hostKey, { flush: true });

@@ -1,4 +1,8 @@
-/** An authority's key exists only in the state, so a resource with a new name or parent can't take it over. */
+/**
+ * Protects the internal certificate authority of HTTPS when the component Environment gets a new name or parent in the
+ * program. Pulumi would then create a new KeyPair, which can't take over the old one, as its key exists only in the
+ * state. Devices that trust the old authority would reject all new certificates.
+ */
 import { page } from '../../../core/command-line';
 import { Failure } from '../../../core/errors';
 import { type OperationContext } from '../../protocol/resource';
@@ -6,6 +10,7 @@ import { type RunParts } from '../../run/run';
 import { onSameMachines } from '../../run/stored-environment';
 
 /**
+ * Called before an authority is created, also in a preview.
  * @throws Error if the state has another authority for the machines of this environment
  */
 export async function assertNoFormerAuthority(
@@ -16,7 +21,8 @@ export async function assertNoFormerAuthority(
   const stored = await run.state.read(urn).catch(() => []);
   const authorities = onSameMachines(run, stored).filter(({ inputs }) => inputs?.use === 'authority');
   if (authorities.every((authority) => authority.urn === urn)) return;
-  // The resources that this run has created are protected too. The next `up` protects the others again.
+  // Taking the change back deletes the resources that this run has created, and they have Pulumi's `protect` too. So
+  // the fix unprotects all; the next `up` protects the remaining ones again.
   const unprotect = authorities.some(({ protect }) => protect) ? ', after `pulumi state unprotect --all`' : '';
   throw new Failure({
     cause: 'under its new name or parent, the environment would get a new internal authority, which no device trusts',

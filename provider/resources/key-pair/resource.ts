@@ -25,7 +25,9 @@ export interface KeyPairOutputs extends Pick<KeyPairInputs, 'comment'> {
   privateKey: string;
 }
 
-/** The id is the public key without its comment, or the fingerprint of an authority. The pair exists in the state only. */
+/**
+ * The id is the public key without its comment, or the fingerprint of an authority. The pair exists in the state only.
+ */
 export class KeyPairResource implements Resource<KeyPairInputs, KeyPairOutputs> {
   readonly token = 'swarm:index:KeyPair';
 

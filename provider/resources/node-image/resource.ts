@@ -1,4 +1,10 @@
-/** `swarm:index:NodeImage`: an image that a machine has without a registry. */
+/**
+ * `swarm:index:NodeImage`: makes sure that one machine has one image, without a registry. The image is built there, or
+ * copied from another node (operations/images/supply.ts).
+ *
+ * If the machine is down, the resource is stored as pending, and its node gets a label that keeps the image's tasks off
+ * it. A later run delivers the image and removes the label.
+ */
 import { isImageReference } from '../../../core/compose/image';
 import { SECRET_ID, SECRET_ID_RULE } from '../../../core/docker/build/image-source';
 import { hasStepFailed, messageOf, StepError } from '../../../core/errors';
@@ -43,7 +49,7 @@ export interface NodeImageOutputs extends Pick<NodeImageInputs, 'name' | 'image'
   isMissing?: boolean;
 }
 
-type Built = Existing<NodeImageInputs, NodeImageOutputs>;
+type StoredImage = Existing<NodeImageInputs, NodeImageOutputs>;
 
 export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOutputs> {
   readonly token = 'swarm:index:NodeImage';
@@ -70,7 +76,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     return { failures };
   }
 
-  diff({ inputs, outputs }: Built, news: PreviewInputs<NodeImageInputs>): Diff {
+  diff({ inputs, outputs }: StoredImage, news: PreviewInputs<NodeImageInputs>): Diff {
     return {
       changes: {
         ...valueDiff('name', outputs.name, news.name),
@@ -82,7 +88,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     };
   }
 
-  describe(_news: PreviewInputs<NodeImageInputs>, old: Built | undefined): string[] {
+  describe(_news: PreviewInputs<NodeImageInputs>, old: StoredImage | undefined): string[] {
     if (old?.outputs.isPending) return [`the machine was down, and has missed ${old.outputs.image}`];
     return old?.outputs.isMissing ? [`${old.outputs.image} was not found on the machine`] : [];
   }
@@ -95,14 +101,15 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     return { id: inputs.name, outputs: await this.provide(inputs, context) };
   }
 
-  async update(old: Built, inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
+  async update(old: StoredImage, inputs: NodeImageInputs, context: OperationContext): Promise<NodeImageOutputs> {
     const canWait = isOnlyUnchecked(this.diff(old, inputs)) && !old.outputs.isPending;
     if (canWait && (await isUnreachable(this.run, inputs, 'its images were not checked', context))) return old.outputs;
     const outputs = await this.provide(inputs, context, old.outputs.image);
-    // Without a manager, the node still has the label which says that it lacks the image.
+    // The resource stays pending while no manager answers, as the node's label couldn't be removed then.
     if (old.outputs.isPending && (await this.run.downNodes.byMachine(context, Infinity)).size === 0)
       return { ...outputs, isPending: true };
-    // Stacks remove old versions of the environment's own images, as only they know what a rollback needs.
+    // Removes old versions only of an image that a program has named itself. Those of the environment's own images are
+    // removed by the stacks, as only they know what a rollback needs.
     if (!isBuiltOnNodes(inputs.image) && !outputs.isPending)
       await removeOldVersions(
         await this.run.access.ssh(inputs, context),
@@ -127,12 +134,12 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       .unlessDown(step, context, (signal) => stockOf(ssh, image, signal))
       .catch(async (error: unknown) => {
         context.signal.throwIfAborted();
-        // The engine of a node that is Down says what is wrong.
+        // No warning for a node that is Down: its Engine resource reports the cause.
         if (!(await this.run.downNodes.isDown(name, context))) context.warn(messageOf(error));
         return undefined;
       });
     const isMissing = !stock || lacks(stock, old.inputs);
-    // The node may have the image, and still the label which says that it lacks it.
+    // A pending resource stays pending even if the image is there: the node's label still has to be removed.
     const { isPending } = old.outputs;
     return { ...old, outputs: { name, image, ...(isMissing && { isMissing }), ...(isPending && { isPending }) } };
   }
@@ -154,17 +161,22 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     } catch (error) {
       if (await this.postpone(inputs, error, context)) return { name, image, isPending: true };
       this.run.failures.recordContained(context.urn, error);
-      // All machines of a platform wait for the same build.
+      // All machines of a platform wait for the same build, so only the first shows its error in full.
       if (!(error instanceof StepError) || this.run.notices.isFirstTime(error.message)) throw error;
       throw new StepError({ ...error.parts, code: 'repeated', cause: SEE_OTHER_NODE, details: [], fix: undefined });
     }
-    // Only earlier runs can have set the label, so any list of this run will do.
+    // Removes the label that says the image is missing. Only an earlier run can have set it, so a cached node list of
+    // any age will do.
     const node = await this.run.downNodes.nodeOf(name, context, Infinity);
-    if (node) await this.label(inputs, context, (onManager) => markImagePresent(onManager, node, image, context));
+    if (node)
+      await this.changeLabels(inputs, context, (onManager) => markImagePresent(onManager, node, image, context));
     return { name, image };
   }
 
-  /** Labels the node as lacking the image. @returns false if the failure isn't that of an unreachable or broken node */
+  /**
+   * Lets the image wait if its machine is unreachable or broken: labels the node as lacking the image, and warns.
+   * @returns false if the error has another cause, or the swarm doesn't list the node
+   */
   private async postpone(inputs: NodeImageInputs, error: unknown, context: OperationContext): Promise<boolean> {
     const { name, image } = inputs;
     const mayBeOff = error instanceof StepError && (UNREACHABLE_CODES.includes(error.code) || hasStepFailed(error));
@@ -174,7 +186,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
     if (failure === undefined) return false;
     const node = await this.run.downNodes.nodeOf(name, context);
     if (!node) return false;
-    await this.label(inputs, context, (onManager) => markImageMissing(onManager, node, image, context));
+    await this.changeLabels(inputs, context, (onManager) => markImageMissing(onManager, node, image, context));
     const consequence =
       `the image ${shortImage(image)} waits for ${name}: its tasks are kept off that node, ` +
       `until you run \`up\` with ${name} back`;
@@ -193,7 +205,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
   }
 
   /** Changes the labels of a node for one image at a time, as swarm refuses concurrent changes. */
-  private label(
+  private changeLabels(
     { name, limits }: NodeImageInputs,
     context: OperationContext,
     change: (onManager: RunOnManager) => Promise<void>,
@@ -205,6 +217,7 @@ export class NodeImageResource implements Resource<NodeImageInputs, NodeImageOut
       .run(context.signal, () => change((work) => access.onManager(swarm, context, work)));
   }
 
+  /** Returns the request for the image supply. With `from`, the image is fetched from that environment, not built. */
   private wantedBy({ name: _name, connection, limits, from, ...build }: NodeImageInputs, urn: string): WantedImage {
     const { image, cacheGigabytes = nodeImage.inputs.cacheGigabytes.default } = build;
     const seconds = withDefaultLimits(limits).installSeconds;

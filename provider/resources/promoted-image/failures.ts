@@ -1,4 +1,8 @@
-/** The rules for the inputs `image` and `from`, which a promoted image has in common with its copies on the nodes. */
+/**
+ * Validates the inputs `image` and `from` of the resources PromotedImage and NodeImage. `from` names the environment
+ * whose image is taken instead of a build (`build.from`). It has to be another environment, and the image's tag has to
+ * end with its name, as in `-from-staging`.
+ */
 import { originOf } from '../../../core/docker/build/promoted-name';
 import { environmentOf } from '../../../core/state/urn';
 import { type CheckFailure, type PreviewInputs } from '../../protocol/resource';

@@ -1,4 +1,8 @@
-/** `swarm:index:PromotedImage`: an image that another environment has released. It changes no machine. */
+/**
+ * `swarm:index:PromotedImage`: checks that another environment has released an image, for `build.from`. With `from:
+ * staging`, production runs the image that has passed a release in staging, instead of building it. The output
+ * `reference` names that image. This resource changes no machine: NodeImage copies the image, or the nodes pull it.
+ */
 import { existsSync } from 'node:fs';
 import { repositoryOf, withDigest } from '../../../core/compose/image';
 import { messageOf, StepError } from '../../../core/errors';
@@ -47,7 +51,10 @@ export class PromotedImageResource implements Resource<PromotedImageInputs, Prom
     return { failures: promotionFailures(inputs, urn) };
   }
 
-  /** Only another image needs the other environment again, which may be off or have moved on. */
+  /**
+   * Only a new image is a change. So other runs don't need the other environment, which may be off, or run something
+   * newer by now.
+   */
   diff({ outputs }: Promoted, news: PreviewInputs<PromotedImageInputs>): Diff {
     return { changes: valueDiff('image', outputs.image, news.image) };
   }
@@ -56,7 +63,10 @@ export class PromotedImageResource implements Resource<PromotedImageInputs, Prom
     return isPresent(from) ? [`from ${from}, without a build`] : [];
   }
 
-  /** For a program that passes the environment itself, no file tells which environments there are. */
+  /**
+   * Refuses a `from` that names no environment. Without an environment file, the state is tried, as a program may
+   * declare its environments in code.
+   */
   async warnInPreview(
     { from }: PreviewInputs<PromotedImageInputs>,
     _old: Promoted | undefined,
@@ -88,7 +98,7 @@ export class PromotedImageResource implements Resource<PromotedImageInputs, Prom
     return this.promote(inputs, context);
   }
 
-  /** That an image has passed a release stays true. */
+  /** Asks nobody: an image that has passed a release once has passed it for good. */
   read(
     old: Found<PromotedImageInputs, Partial<PromotedImageOutputs>>,
   ): Promise<Found<PromotedImageInputs, PromotedImageOutputs> | undefined> {
@@ -108,6 +118,7 @@ export class PromotedImageResource implements Resource<PromotedImageInputs, Prom
       const manager = await this.run.access.checkOwner(this.run.downNodes.managers, context);
       const tested = await this.findImage(inputs, manager, context);
       if (isBuiltOnNodes(image)) return { image, reference: image };
+      // An image in a registry: the released image's repository and digest, with this environment's tag.
       const tagged = repositoryOf(tested.image) + image.slice(repositoryOf(image).length);
       const reference = withDigest(tagged, tested.image.replace(/.*@/, ''));
       if (manager) await assertInRegistry(manager, reference, inputs, context);
@@ -118,7 +129,10 @@ export class PromotedImageResource implements Resource<PromotedImageInputs, Prom
     }
   }
 
-  /** A return to the sources of an earlier release works without the other environment. */
+  /**
+   * Finds the released image: first among this environment's own releases, then in the other environment. So a return
+   * to the sources of an earlier release works without the other environment.
+   */
   private async findImage(
     inputs: PromotedImageInputs,
     manager: ConnectedMachine | undefined,
@@ -131,15 +145,18 @@ export class PromotedImageResource implements Resource<PromotedImageInputs, Prom
       context.info(`has already run here in ${describeRelease(earlier)}`);
       return earlier;
     }
-    const own = this.run.environment.declaration?.machines[0]?.connection;
-    const origin = await this.run.origins.open(inputs, context.urn, own);
+    const ownConnection = this.run.environment.declaration?.machines[0]?.connection;
+    const origin = await this.run.origins.open(inputs, context.urn, ownConnection);
     const tested = await origin.tested(inputs, architecturesFor(architectures, options), context);
     context.info(`has passed ${describeRelease(tested)} on ${from}`);
     return tested;
   }
 }
 
-/** Only a clear denial counts: this run may still have to give the nodes the registry's certificate. */
+/**
+ * Refuses an image that the registry reports as unknown. Other errors are ignored, as this run may still have to give
+ * the nodes the registry's certificate.
+ */
 async function assertInRegistry(
   { api }: ConnectedMachine,
   reference: string,

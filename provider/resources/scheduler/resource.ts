@@ -63,7 +63,7 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
       ...valueDiff('stack', inputs.stack, news.stack, { replace: true }),
       ...identityDiff(inputs.connection, news.connection),
       ...valueDiff('timeZones', inputs.timeZones, news.timeZones),
-      // A new release may have another program.
+      // A new version of this project may install another program.
       ...valueDiff('installed', outputs.installed, hashOf(inputs.stack), { input: false }),
       ...uncheckedDiff(outputs),
     };
@@ -117,7 +117,7 @@ export class SchedulerResource implements Resource<SchedulerInputs, SchedulerOut
     return new Set();
   }
 
-  /** The other managers start the jobs meanwhile. */
+  /** False, as the timers of the other managers start the jobs if this one fails. */
   isRequiredByOthers(): boolean {
     return false;
   }

@@ -8,7 +8,10 @@ import { type Part } from '../host/parts';
 import inspectScript from './scripts/inspect.sh';
 import installScript from './scripts/install.sh';
 
-/** The levels keep systemd's own lines about each start out of the journal. */
+/**
+ * The unit that starts the jobs that are due. Its two log levels keep systemd's own lines about each start out of the
+ * journal.
+ */
 const service = (stack: string): string => `# Written by Pulumi.
 [Unit]
 Description=Start the scheduled jobs of the stack ${stack}
@@ -22,7 +25,10 @@ TimeoutStartSec=3min
 SyslogLevel=notice
 LogLevelMax=notice`;
 
-/** The schedules are stored in the swarm, so managers can't disagree about them. In UTC, no hour is skipped or repeated. */
+/**
+ * Fires every minute. It has no schedule of its own: the schedules are stored in the swarm, so managers can't disagree
+ * about them. In UTC, no hour is skipped or repeated.
+ */
 const timer = (stack: string): string => `# Written by Pulumi.
 [Unit]
 Description=Start the scheduled jobs of the stack ${stack}
@@ -34,7 +40,7 @@ AccuracySec=100ms
 [Install]
 WantedBy=timers.target`;
 
-/** Returns the set-up of a manager's timer. */
+/** Returns the scripts that inspect and install a manager's timer, for `setUp` in host/set-up.ts. */
 export function timerPart({ stack, timeZones = [] }: Pick<SchedulerInputs, 'stack' | 'timeZones'>): Part {
   const zones = timeZones.filter((zone) => zone !== DEFAULT_TIME_ZONE);
   const variables = {

@@ -1,3 +1,4 @@
+/** Connects to a machine that is about to get a static address, and may or may not have it already. */
 import { StepError } from '../../../core/errors';
 import { type SshConnection } from '../../../core/ssh/session';
 import { type MachineEndpoint } from '../../../core/swarm/endpoints';
@@ -24,9 +25,9 @@ export async function findMachine(
   foundAt = connection.host,
   context: OperationContext,
 ): Promise<ReachedHost> {
-  const at = async (host: string, patience = {}): Promise<ReachedHost> => {
+  const at = async (host: string, timeouts = {}): Promise<ReachedHost> => {
     context.status(`looking for ${name} at ${host}`);
-    return { host, ssh: await access.ssh({ name, connection: { ...connection, ...patience, host } }, context) };
+    return { host, ssh: await access.ssh({ name, connection: { ...connection, ...timeouts, host } }, context) };
   };
   if (foundAt === connection.host) return at(foundAt);
   try {

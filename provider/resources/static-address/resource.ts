@@ -55,7 +55,10 @@ const EXEC_SECONDS = 30;
 /** Seconds until the settings are applied or reverted, in addition to the trial. */
 const CHANGE_SECONDS = 5;
 
-/** What the script does; `look` only checks that the machine answers. */
+/**
+ * What configure.sh does. `try` applies the settings for the time of the trial, `keep` makes them permanent, and `look`
+ * only shows that the machine answers.
+ */
 type Action = 'try' | 'keep' | 'look';
 
 /** A fixed address. The id of the resource is the name of the machine. */
@@ -107,8 +110,10 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
     const reached = await findMachine(this.access, inputs, foundAt, context);
     context.status(`setting the address ${address}`);
     const outcome = await this.run(reached, 'try', inputs, context);
-    const known = /^manager (.*)/.exec(outcome)?.[1];
-    if (known !== undefined) throw addressChangeError(name, known, address);
+    // The script prints `manager <address>` instead of changing the address of a running manager, and `settled` if
+    // the settings are permanent already.
+    const managerAddress = /^manager (.*)/.exec(outcome)?.[1];
+    if (managerAddress !== undefined) throw addressChangeError(name, managerAddress, address);
     if (outcome !== 'settled') await this.settle(inputs, reached.host, context);
     return { id: name, outputs: { name, address } };
   }
@@ -147,7 +152,8 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
     do {
       await sleep(RETRY_MS, undefined, { signal: context.signal });
       try {
-        if ((await this.once({ ...connection, ...SINGLE_ATTEMPT }, 'keep', inputs, context)) === 'kept') return;
+        if ((await this.runOnNewConnection({ ...connection, ...SINGLE_ATTEMPT }, 'keep', inputs, context)) === 'kept')
+          return;
       } catch (error) {
         context.signal.throwIfAborted();
         cause = error instanceof StepError ? error.parts.cause : messageOf(error);
@@ -156,7 +162,7 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
     } while (Date.now() < deadline);
     context.status('waiting until it has restored its old settings');
     await sleep(CHANGE_SECONDS * 1000, undefined, { signal: context.signal });
-    const isBack = await this.once({ ...connection, host: before }, 'look', inputs, context).then(
+    const isBack = await this.runOnNewConnection({ ...connection, host: before }, 'look', inputs, context).then(
       () => true,
       () => false,
     );
@@ -177,7 +183,7 @@ export class StaticAddressResource implements Resource<StaticAddressInputs, Stat
   }
 
   /** Uses a new connection, as an existing one does not prove that the machine can be reached. */
-  private async once(
+  private async runOnNewConnection(
     connection: Connection,
     action: Action,
     inputs: StaticAddressInputs,
