@@ -1,8 +1,13 @@
-/** Connects a remote command to streams of this computer, with pipes or with a terminal. */
+/**
+ * Connects a remote command to streams of this computer, with pipes or with a terminal, as for an interactive shell.
+ *
+ * Before the command starts, the login shell may print a greeting, and sudo may ask for a password. So the command
+ * first prints a fixed text, the start token (greeting.ts). The caller's streams are connected when that token arrives.
+ */
 import { type Readable, type Writable } from 'node:stream';
 import { whenAborted, within } from '../time-limit';
 import { exitOf, inputOf, NotRunError, UnfinishedError } from './channel';
-import { Greeting, TERMINAL_MARKER } from './greeting';
+import { Greeting, TERMINAL_START_TOKEN } from './greeting';
 import { type Channel, hangUp, type SessionTarget } from './link';
 import { Output } from './output';
 import { type Sessions, START_SECONDS } from './sessions';
@@ -37,16 +42,20 @@ type Options = Attachment & Pick<CommandOptions, 'sudo'>;
 /** How a command gets past the login shell and sudo. */
 interface Start {
   target: SessionTarget;
-  /** Default: that of commands with pipes. */
-  marker?: string;
+  /** Default: the start token of commands with pipes. */
+  startToken?: string;
+  /** The password for sudo, with a line break. */
   passwordLine?: string;
-  /** What the password waits for. Default: nothing. */
+  /** The password is only sent after sudo has printed this text. Default: it is sent at once. */
   prompt?: string;
-  /** Input to send after the marker, before the caller's. */
+  /** Input to send after the start token, before the caller's input. */
   preamble: string;
 }
 
-/** @returns the exit code @throws NotRunError, UnfinishedError, TimeLimitError if it doesn't start */
+/**
+ * Runs the command, and returns its exit code. Only its start has a time limit.
+ * @throws NotRunError or TimeLimitError if it doesn't start; UnfinishedError if the session ends without an exit code
+ */
 export async function attach(
   sessions: Sessions,
   command: string,
@@ -57,7 +66,7 @@ export async function attach(
   const { ending } = await within({ signal, seconds: START_SECONDS }, (limit) =>
     sessions.open('stream', start.target, limit, (channel) => {
       const attached = new Attached(channel, start, options);
-      for (const one of [limit, signal]) whenAborted(one, attached.hangUp);
+      for (const abortSignal of [limit, signal]) whenAborted(abortSignal, attached.hangUp);
       return attached.started;
     }),
   );
@@ -74,21 +83,21 @@ function startOf(command: string, { terminal, loginShell, sudo }: Options): Star
       commandLine: terminalCommand(command, { loginShell, sudo }),
       terminal: { type: terminal.type, ...terminal.size() },
     },
-    marker: TERMINAL_MARKER.text,
+    startToken: TERMINAL_START_TOKEN.text,
     passwordLine: sudo?.password === undefined ? undefined : `${sudo.password}\n`,
     prompt: PASSWORD_PROMPT.text,
     preamble: '',
   };
 }
 
-/** Passes nothing on in either direction until the command has started. */
+/** Joins a channel to the caller's streams. Passes nothing on in either direction until the command has started. */
 class Attached {
-  /** Resolves when the command has started. */
+  /** Resolves when the command has started. `ending` then resolves with its exit code. */
   readonly started: Promise<{ ending: Promise<number> }>;
   private readonly greeting: Greeting;
   private readonly earlyErrors = new Output(EARLY_BYTES);
   private disconnect: (() => void) | undefined;
-  private hasAnswered = false;
+  private hasSentPassword = false;
   private isHungUp = false;
 
   constructor(
@@ -100,7 +109,7 @@ class Attached {
     this.greeting = new Greeting(() => {
       if (!this.isHungUp) this.connect();
       onStart();
-    }, start.marker);
+    }, start.startToken);
     const ending = this.untilExit();
     this.started = new Promise((resolve, reject) => {
       onStart = (): void => {
@@ -121,23 +130,29 @@ class Attached {
   };
 
   private receive(chunk: Buffer): void {
-    const { channel, greeting, start, options } = this;
-    const own = greeting.skip(chunk);
+    const { channel, greeting, options } = this;
+    const commandOutput = greeting.skip(chunk);
     if (this.isHungUp) return;
-    if (own.length > 0 && !options.stdout.write(own)) {
+    if (commandOutput.length > 0 && !options.stdout.write(commandOutput)) {
       channel.pause();
       options.stdout.once('drain', () => channel.resume());
     }
+    this.answerPasswordPrompt();
+  }
+
+  /** Sends the password once, when sudo asks for it on a terminal. */
+  private answerPasswordPrompt(): void {
+    const { channel, greeting, start } = this;
     if (greeting.hasEnded || start.prompt === undefined || start.passwordLine === undefined) return;
-    if (this.hasAnswered || !greeting.text().includes(start.prompt)) return;
-    this.hasAnswered = true;
+    if (this.hasSentPassword || !greeting.text().includes(start.prompt)) return;
+    this.hasSentPassword = true;
     channel.write(start.passwordLine);
   }
 
   private connect(): void {
     const { channel, start, earlyErrors } = this;
     const { stdin, stderr, terminal } = this.options;
-    // The command's first error output may overtake the marker.
+    // The command's first error output may arrive before the start token, so the early output is passed on too.
     if (earlyErrors.bytes().length > 0) stderr.write(earlyErrors.bytes());
     if (start.preamble) channel.write(start.preamble);
     const resized = (): void => {
@@ -165,7 +180,7 @@ class Attached {
     this.release();
     if (exit && this.greeting.hasEnded) return exit.code;
     if (!exit || exit.signal !== undefined) throw new UnfinishedError();
-    // A terminal has no output for errors, and may have echoed the password.
+    // The command has never started. A terminal mixes errors into standard output, and may have echoed the password.
     const { terminal, sudo } = this.options;
     const stdout = sudo?.password ? this.greeting.text().replaceAll(sudo.password, '[secret]') : this.greeting.text();
     throw new NotRunError({ ...exit, stdout, stderr: terminal ? stdout : this.earlyErrors.text() });

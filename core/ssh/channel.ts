@@ -1,4 +1,7 @@
-/** Input and output of remote commands over SSH channels. */
+/**
+ * Input and output of remote commands over SSH channels. A command counts as started once it has printed its start
+ * token. Output before that token is the login shell's "greeting", and is dropped (greeting.ts).
+ */
 import { constants } from 'node:os';
 import { Duplex, Writable } from 'node:stream';
 import { Greeting } from './greeting';
@@ -34,7 +37,7 @@ export class UnfinishedError extends Error {
   }
 }
 
-/** The session ended before the command had started: sudo or the user's shell has refused it, or sshd ran another one. */
+/** The session ended before the command had started: sudo or the login shell refused it, or sshd forced another. */
 export class NotRunError extends Error {
   constructor(readonly result: ExecResult) {
     super('the command was not run');
@@ -94,13 +97,16 @@ export async function toStream(channel: Channel, failureOf: (result?: ExecResult
     if (ending?.code !== 0) throw failureOf(ending && { ...ending, stdout: '', stderr: stderr.text() });
     input.end();
   }
-  // Unlike a socket, such a stream emits an error when it is destroyed, as by an HTTP agent that has enough idle ones.
-  // Without a listener, that would end the process. Readers still get every error.
+  // Unlike a socket, such a stream emits an error when it is destroyed, as by an HTTP agent with enough idle sockets.
+  // Without the empty listener, that error would end the process. Readers still get every error.
   // @ts-expect-error Node.js documents this pair for its own streams too, but its types only allow web streams.
   return Duplex.from({ readable: untilExit(), writable: input }).on('error', () => undefined);
 }
 
-/** Returns the standard input of a command. It drops what comes after the command's end, so that reading can tell why. */
+/**
+ * Returns the standard input of a command. Writes after the command's end are dropped without an error, so that the
+ * caller learns the real cause of that end when it reads the output.
+ */
 export function inputOf(channel: Channel): Writable {
   return new Writable({
     // The end of the input isn't the end of the channel.
@@ -127,9 +133,9 @@ export function exitOf(channel: Channel, stderr: Pick<Output, 'write'>): Promise
   });
   return new Promise((resolve) => {
     let exit: Exit | undefined;
-    let open = 2;
+    let openStreams = 2;
     const closed = (): void => {
-      if (--open === 0) resolve(exit);
+      if (--openStreams === 0) resolve(exit);
     };
     channel.on('exit', (code: number | null, name?: string) => {
       exit = code === null ? { code: 128 + signalNumber(name), signal: name } : { code };

@@ -1,3 +1,4 @@
+/** The settings of an SSH connection to one machine, and their defaults. */
 import { connection } from '../settings/connection';
 import type { Connection } from '../settings/values';
 

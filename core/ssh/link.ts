@@ -1,4 +1,7 @@
-/** What an SSH client provides: the built-in one (built-in/) or this computer's `ssh` (openssh/). All else is shared. */
+/**
+ * The interface of an SSH client, and helpers for its channels and errors. There are two clients: the package ssh2
+ * (built-in/) and this computer's `ssh` (openssh/). The rest of this folder works with either through these types.
+ */
 import { type Duplex, type Readable } from 'node:stream';
 import { untilAborted } from '../time-limit';
 import { type Connection } from './connection';
@@ -27,13 +30,16 @@ export interface Attempt {
 /** Number of unanswered keepalive messages after which the machine is considered dead. */
 export const KEEPALIVE_MISSES = 2;
 
-/** One login, which carries any number of channels (RFC 4254). */
+/** One login, with any number of channels (RFC 4254). */
 export interface Link {
   /** Who has logged in. With OpenSSH, its configuration may have chosen the user. */
   readonly user: string;
   /** Socket through which another `ssh` can use this login. Only with OpenSSH. */
   readonly controlPath?: string;
-  /** May also throw instead of calling back. If the machine refuses, the error has the `reason` of RFC 4254, 5.1. */
+  /**
+   * Opens a channel. May also throw instead of calling back. If the machine refuses, the error has the `reason` of
+   * RFC 4254, 5.1.
+   */
   open(target: ChannelTarget, opened: (error: Error | undefined, channel: Channel) => void): void;
   /** Calls back when the connection has ended, for whatever reason. */
   onceLost(callback: () => void): void;
@@ -49,8 +55,8 @@ export interface SessionTarget {
 }
 
 /**
- * Standard input and output of a command, or a forwarded connection. Emits `exit` with the exit code, or with null and the
- * name of a signal.
+ * Standard input and output of a command, or a forwarded connection. Emits `exit` with the exit code, or with null and
+ * the name of a signal.
  */
 export interface Channel extends Duplex {
   readonly stderr: Readable;
@@ -63,6 +69,7 @@ export interface Channel extends Duplex {
 export type ChannelHandler<T> = (channel: Channel) => T | Promise<T>;
 
 /**
+ * Opens a channel, and returns the result of `use`. A channel that opens after the signal was aborted is closed again.
  * @param use called with the channel before anything else is read: a short command's exit code can arrive in the same
  * packet as the confirmation of the channel, and would be lost without a listener
  * @param onClosed called when the channel has closed, or could not be opened

@@ -1,4 +1,4 @@
-/** Compares and copies the credentials of connections. */
+/** Compares and copies the credentials of SSH connections. Here, a "login" is the fields of LOGIN. */
 
 const LOGIN = [
   'client',

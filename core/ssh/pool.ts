@@ -60,7 +60,7 @@ export class ConnectionPool {
     try {
       return await untilAborted(options.signal, entry.connection);
     } catch (error) {
-      // An open connection stays: others may use it, and only the pool closes it.
+      // The last waiting caller ends an unfinished attempt. An open connection stays, as other callers may use it.
       if (entry.waiting.size === 1 && !entry.isOpen) this.abandon(key, entry, error);
       if (error instanceof StepError) throw error;
       throw new StepError({
@@ -152,7 +152,10 @@ export class ConnectionPool {
     );
   }
 
-  /** Makes attempts with the client of a connection. Logs in to its jump host first, so that errors there are its own. */
+  /**
+   * Runs `work`, with retries, with the SSH client that the connection asks for. Logs in to the jump host first, so
+   * that a failure there is reported as the jump host's, and not as the machine's.
+   */
   private async dial<T>(
     machine: string,
     connection: Connection,
@@ -160,7 +163,7 @@ export class ConnectionPool {
     work: (client: SshDialer, attempt: Attempt) => Promise<T>,
   ): Promise<T> {
     const isOpenSsh = usesOpenSsh(connection);
-    // ssh can only go through a login of its own kind.
+    // If the machine uses this computer's `ssh`, so does its jump host: ssh can't go through a login of ssh2.
     const proxy = connection.proxy && { ...connection.proxy, ...(isOpenSsh && { client: connection.client }) };
     if (proxy) await this.jumpHost(machine, proxy, options);
     const { keepaliveSeconds } = this;

@@ -1,4 +1,7 @@
-/** Reaches Docker's socket through its command line, where sshd can't or won't forward it. */
+/**
+ * A relay is `docker system dial-stdio` on a machine: a process that joins its standard input and output to Docker's
+ * socket. It is used where sshd can't or won't forward that socket.
+ */
 import { type Explanation } from '../errors';
 import { type ExecResult } from './channel';
 import { lastLines } from './output';
@@ -11,7 +14,7 @@ export function relayCommand(socketPath: string): string {
 /** Exit code of a shell for a program that it can't find. */
 const NOT_FOUND = 127;
 
-/** Explains the end of a relay that has never reached the socket; undefined for any other end. */
+/** Explains why a relay has exited without ever reaching the socket. Returns undefined if it has exited otherwise. */
 export function explainClosedSocket(
   path: string,
   user: string,

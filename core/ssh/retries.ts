@@ -14,7 +14,8 @@ export interface GetOptions {
 }
 
 /**
- * Only retries errors that can disappear by themselves: refused, no answer, reset.
+ * Repeats `attempt` until it succeeds. Only retries errors that can disappear by themselves: refused, no answer, reset.
+ * A negative `dialErrorLimit` allows any number of attempts, and a `perDialTimeout` of 0 any time for each.
  * @throws StepError with the cause after `dialErrorLimit` attempts; or the signal's reason
  */
 export async function withRetries<T>(
@@ -23,7 +24,7 @@ export async function withRetries<T>(
   { signal, onRetry }: GetOptions,
   attempt: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  // An empty host would be this computer.
+  // A stopped cloud machine has an empty host. Connecting to that would reach this computer.
   if (connection.host === '') throw stoppedError(machine, connection);
   const { dialErrorLimit: limit = DEFAULT_DIAL_ERROR_LIMIT, perDialTimeout = DEFAULT_PER_DIAL_TIMEOUT } = connection;
   let seconds = BACKOFF.firstSeconds;
@@ -32,8 +33,8 @@ export async function withRetries<T>(
       return await within({ signal, seconds: perDialTimeout || Infinity }, attempt);
     } catch (error) {
       signal?.throwIfAborted();
-      const last = !isTransient(error) || (limit >= 0 && tries >= Math.max(limit, 1));
-      if (last) throw connectionFailure(machine, connection, error, tries);
+      const isLastTry = limit >= 0 && tries >= Math.max(limit, 1);
+      if (!isTransient(error) || isLastTry) throw connectionFailure(machine, connection, error, tries);
       onRetry?.(`${machine}: ${addressOf(connection)} doesn't answer yet (${messageOf(error)}), try ${tries}`);
       await pause(seconds, signal);
       seconds = Math.min(seconds * BACKOFF.factor, BACKOFF.longestSeconds);

@@ -12,8 +12,8 @@ export interface RemoteScript {
   /** Seconds after which the machine sends the script SIGTERM. Default: no limit. */
   limitSeconds?: number;
   /**
-   * For `converse`, where the input stays open: the script reads what is written after `stdin`, and then ends the shell.
-   * Needs bash, as dash reads ahead. Default: the script has no input.
+   * True if the script reads input that the caller writes after `stdin`, as with `SshConnection.converse`. The shell
+   * exits when the script has ended. Needs bash, as dash reads ahead. Default: the script has no input.
    */
   isStreamed?: boolean;
 }
@@ -24,8 +24,8 @@ export interface ScriptCall {
 }
 
 /**
- * Returns what `run`, `exec` or `converse` of a connection need to run a script. The text and the values are in `stdin`,
- * as every user of a machine can read the arguments of its processes.
+ * Returns what `run`, `exec` or `converse` of a connection need to run a script. The text and the values are in
+ * `stdin`, as every user of a machine can read the arguments of its processes.
  */
 export function scriptCall(script: RemoteScript): ScriptCall {
   const { shell, text, variables = {}, parameters, limitSeconds, isStreamed = false } = script;
@@ -51,7 +51,10 @@ export function assignments(variables: Readonly<Record<string, string>>): string
   return lines.join('');
 }
 
-/** A shell reads a group completely before it runs it, so no command can consume the rest of the script as its input. */
+/**
+ * Wraps the lines in `{ … }`, with an empty input. A shell reads such a group completely before it runs it, so no
+ * command can consume the rest of the script as its input.
+ */
 export function asGroup(lines: string): string {
   return `{\n${lines}} </dev/null\n`;
 }

@@ -40,16 +40,17 @@ export class SshConnection {
   /** True if each connection to a socket starts a process on the machine; see {@link openUnixSocket}. */
   relaysSockets: boolean;
   private readonly closing = new AbortController();
-  /** Aborted by {@link close}. A socket whose program hangs doesn't report the end of its connection by itself. */
+  /** Aborted by {@link close}. Users of a socket need this, as a socket to a hanging program doesn't report its end. */
   readonly closed: AbortSignal = this.closing.signal;
   private readonly connection: Connection;
   private readonly sessions: Sessions;
   private readonly whenLost: (() => void)[] = [];
   private lost = false;
+  /** True once sshd has forwarded a socket, which proves that its configuration allows that. */
   private hasForwarded = false;
   private sudoCheck: Promise<void> | undefined;
 
-  /** @param logInAgain for more sessions than sshd allows one login */
+  /** @param logInAgain opens a further login, for when more sessions are needed than sshd allows in one */
   constructor(
     readonly machine: string,
     connection: Connection,
@@ -85,7 +86,8 @@ export class SshConnection {
         sudo: await this.sudo(),
       });
       return this.execute(remote, options, signal).catch((error: unknown) => {
-        // A shell runs nothing of a line with a syntax error.
+        // A user's command with a syntax error looks as if it had never started, as the shell runs nothing of that
+        // line. So that counts as the command's result, unless sudo has refused it.
         if (loginShell && error instanceof NotRunError && !sudoFix(error.result.stderr, '')) return error.result;
         throw error;
       });
@@ -134,8 +136,11 @@ export class SshConnection {
   }
 
   /**
-   * Opens a connection to Docker's socket. Uses `docker system dial-stdio` if the user may not open the socket (sudo), or
-   * if sshd doesn't forward it. sshd answers the same if nothing listens there.
+   * Opens a connection to Docker's socket, which sshd normally forwards. Starts `docker system dial-stdio` as a relay
+   * instead if the user needs sudo, or if sshd refuses.
+   *
+   * sshd refuses in the same way whether forwarding is forbidden or nothing listens at the socket. Only after an
+   * earlier forward has worked does the refusal mean that nothing listens.
    */
   async openUnixSocket(socketPath: string, signal?: AbortSignal): Promise<Duplex> {
     const step = `connecting to ${socketPath}`;
@@ -148,7 +153,8 @@ export class SshConnection {
       if (needsSudo(this.connection)) return this.stream(relayCommand(socketPath), limit, closedSocket);
       try {
         const channel = await forward(link, { socketPath }, limit);
-        [this.hasForwarded, this.relaysSockets] = [true, false];
+        this.hasForwarded = true;
+        this.relaysSockets = false;
         return channel;
       } catch (error) {
         if (!isRefused(error)) throw error;
@@ -181,6 +187,7 @@ export class SshConnection {
         if (remote.preamble) channel.write(remote.preamble);
         channel.end(options.stdin);
       };
+      // With a password for sudo, the input waits until the command has started. Otherwise it is sent at once.
       const result = collect(channel, options, signal, remote.passwordLine === undefined ? undefined : sendInput);
       if (remote.passwordLine === undefined) sendInput();
       else channel.write(remote.passwordLine);
@@ -249,10 +256,10 @@ export class SshConnection {
       return await within({ signal: options.signal, seconds }, work);
     } catch (error) {
       if (error instanceof StepError) throw error;
-      // ssh2 emits its events later, and a retry must get a new connection.
+      // Marks the connection as lost at once, so that a retry gets a new one: ssh2 only reports the loss later.
       if (isNotStarted(error)) this.markLost();
-      const parts = { subject: this.machine, step: options.step ?? 'running a command' };
-      throw new StepError({ ...parts, ...explainFailure(error, options.signal, this.lost, this.connection) });
+      const subjectAndStep = { subject: this.machine, step: options.step ?? 'running a command' };
+      throw new StepError({ ...subjectAndStep, ...explainFailure(error, options.signal, this.lost, this.connection) });
     }
   }
 }

@@ -1,7 +1,11 @@
-/** Builds command lines for a remote POSIX shell. */
+/**
+ * Builds the command lines that sshd gets. They work with any login shell, become root by sudo if asked, and keep
+ * secrets out of the process list. `remoteCommand` and `terminalCommand` make the command print a start token first,
+ * by which the caller knows that the login shell and sudo have let it start (greeting.ts).
+ */
 import { randomBytes } from 'node:crypto';
 import { type Connection, DEFAULT_USER, usesOpenSsh } from './connection';
-import { MARKER, TERMINAL_MARKER } from './greeting';
+import { START_TOKEN, TERMINAL_START_TOKEN } from './greeting';
 
 /** Quotes a word for a POSIX shell. */
 export function quote(word: string): string {
@@ -27,45 +31,56 @@ export interface CommandOptions {
 }
 
 export interface MarkedCommand extends RemoteCommand {
-  /** The line for sudo. All other input has to wait for the MARKER: sudo-rs 0.2.5 swallows what arrives with this line. */
+  /**
+   * The password for sudo, with a line break. Send all other input only after the START_TOKEN has arrived: sudo-rs
+   * 0.2.5 swallows input that arrives together with this line.
+   */
   passwordLine?: string;
 }
 
 /**
- * Returns what sshd gets to run a command. The command prints the MARKER first.
+ * Returns what sshd gets to run a command. The command prints the START_TOKEN first.
  * @throws Error if a name in `env` is invalid or a value contains NUL; the message doesn't quote the value
  */
 export function remoteCommand(command: string, options: CommandOptions = {}): MarkedCommand {
   const { env = {}, hasInput = false, loginShell = false, sudo } = options;
-  const marked = (script: string): string => `echo ${MARKER}; ${script}`;
+  const withStartToken = (script: string): string => `echo ${START_TOKEN}; ${script}`;
   const { reader, preamble } = environmentReader(env, hasInput);
   if (sudo?.password !== undefined) {
-    const commandLine = `${SUDO.withPassword} ${inSh(marked(`${SKIP_PASSWORD}; ${reader}${command}`))}`;
+    const commandLine = `${SUDO.withPassword} ${inSh(withStartToken(`${SKIP_PASSWORD}; ${reader}${command}`))}`;
     return { commandLine, passwordLine: `${sudo.password}\n`, preamble: `\n${preamble}` };
   }
-  if (sudo) return { commandLine: `${SUDO.withoutPassword} ${inSh(marked(reader + command))}`, preamble };
-  if (loginShell && reader === '') return { commandLine: marked(command), preamble };
-  const run = loginShell ? `exec "\${SHELL:-/bin/sh}" -c ${quote(marked(command))}` : marked(command);
+  if (sudo) return { commandLine: `${SUDO.withoutPassword} ${inSh(withStartToken(reader + command))}`, preamble };
+  if (loginShell && reader === '') return { commandLine: withStartToken(command), preamble };
+  const run = loginShell ? `exec "\${SHELL:-/bin/sh}" -c ${quote(withStartToken(command))}` : withStartToken(command);
   return { commandLine: `exec ${inSh(reader + run)}`, preamble };
 }
 
-/** sudo's question for the password on a terminal, and how it is written, so that a quoted command line is no question. */
+/**
+ * sudo's prompt for the password on a terminal. `format` is the argument of `sudo -p`, and `text` is what sudo prints
+ * for it. The two differ, so that a message which quotes the command line isn't mistaken for the prompt.
+ */
 export const PASSWORD_PROMPT = { text: 'password-%-wanted', format: 'password-%%-wanted' };
 
 /**
- * Returns what sshd gets to run a command on a terminal. The command prints the TERMINAL_MARKER first. Send a password
- * only after the PASSWORD_PROMPT: sudo discards what is typed before, and doesn't always ask.
+ * Returns what sshd gets to run a command on a terminal. The command prints the TERMINAL_START_TOKEN first. Send a
+ * password only after the PASSWORD_PROMPT: sudo discards what is typed before, and doesn't always ask.
  */
 export function terminalCommand(
   command: string,
   { loginShell, sudo }: Pick<CommandOptions, 'loginShell' | 'sudo'>,
 ): string {
-  const script = `${TERMINAL_MARKER.command}; ${command}`;
+  const script = `${TERMINAL_START_TOKEN.command}; ${command}`;
   if (!sudo) return loginShell ? script : `exec ${inSh(script)}`;
-  return `${sudo.password === undefined ? SUDO.withoutPassword : `sudo -p ${PASSWORD_PROMPT.format} --`} ${inSh(script)}`;
+  const sudoCommand = sudo.password === undefined ? SUDO.withoutPassword : `sudo -p ${PASSWORD_PROMPT.format} --`;
+  return `${sudoCommand} ${inSh(script)}`;
 }
 
-/** Returns the start of a script that reads variables from its input: sshd only accepts those of its AcceptEnv. */
+/**
+ * Passes environment variables over standard input, as sshd only accepts those that its AcceptEnv lists. `preamble` has
+ * the `export` lines to send, and `reader` is the shell code, put before the command, that reads and runs them.
+ * If the command has input of its own, a random line marks the end of the `export` lines.
+ */
 function environmentReader(env: Record<string, string>, hasInput: boolean): { reader: string; preamble: string } {
   const exports = Object.entries(env).map(([name, value]) => `${exportLine(name, value)}\n`);
   if (exports.length === 0) return { reader: '', preamble: '' };
@@ -80,8 +95,8 @@ function environmentReader(env: Record<string, string>, hasInput: boolean): { re
 const RUN_LINES = 'eval "set --; $(printf "%s\\n" "$@")"';
 
 /**
- * Returns a command line that runs a script with `sh`, whatever login shell reads it. Within single quotes, fish gives a
- * meaning to backslashes, and csh to `!` and line breaks; so these stay outside.
+ * Returns a command line that runs a script with `sh`, whatever login shell reads it. Within single quotes, fish gives
+ * a meaning to backslashes, and csh to `!` and line breaks; so these characters stay outside the quotes.
  */
 export function inSh(script: string): string {
   const lines = script.split('\n').map((line) => `'${line.replaceAll(/['\\!]/g, "'\\$&'")}'`);
@@ -120,10 +135,10 @@ const SUDO = { withoutPassword: 'sudo -n --', withPassword: "sudo -S -p '' --" }
 const SKIP_PASSWORD = 'while IFS= read -r _p && [ -n "$_p" ]; do :; done; unset _p';
 
 /**
- * Runs a command as root with sudo, for the plugin `command`, which sends all input at once.
- * @param password for sudo, one line, sent over standard input. Check it with {@link CHECK_SUDO_PASSWORD} first: after a wrong
- * password, sudo reads the following input as further attempts, and may lock the user out. Undefined if sudo needs no
- * password
+ * Runs a command as root with sudo, for Pulumi's plugin `command`, which sends all input at once.
+ * @param password for sudo, one line, sent over standard input. Check it with {@link CHECK_SUDO_PASSWORD} first: after
+ * a wrong password, sudo reads the following input as further attempts, and may lock the user out. Undefined if sudo
+ * needs no password
  */
 export function asRoot(commandLine: string, password?: string): RemoteCommand {
   if (password === undefined)

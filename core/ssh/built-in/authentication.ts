@@ -101,7 +101,10 @@ function usableKey(privateKey: string, passphrase: string | undefined): ParsedKe
 class OneKeyAgent extends OpenSSHAgent {
   private readonly blob: Buffer;
 
-  /** @param file has the public or the private key @throws Failure (`credentials`) if it has neither */
+  /**
+   * @param file names the key to offer: a file with its public or its private half
+   * @throws Failure (`credentials`) if the file has neither
+   */
   constructor(
     socketPath: string,
     private readonly file: string,
@@ -116,12 +119,12 @@ class OneKeyAgent extends OpenSSHAgent {
 
   override getIdentities(callback: IdentityCallback<ParsedKey>): void {
     super.getIdentities((error, keys = []) => {
-      const own = (keys as ParsedKey[]).filter((key) => key.getPublicSSH().equals(this.blob));
+      const matching = (keys as ParsedKey[]).filter((key) => key.getPublicSSH().equals(this.blob));
       const missing = new Failure({
         code: 'missing-key',
         cause: `the key of ${this.file} has not been added (ssh-add) to the agent`,
       });
-      callback(error ?? (own.length === 0 ? missing : undefined), own);
+      callback(error ?? (matching.length === 0 ? missing : undefined), matching);
     });
   }
 }

@@ -1,9 +1,12 @@
-/** Logs in with ssh2. */
+/**
+ * Makes one attempt to log in with the package ssh2, and returns the login as a `Link`. The machine has to show the
+ * expected host key (`connection.hostKey`), and known_hosts must not mark that key as revoked.
+ */
 import { Client, type ClientErrorExtensions, type ExecOptions, type ServerHostKeyAlgorithm } from 'ssh2';
 import { Failure } from '../../errors';
 import { untilAborted, within } from '../../time-limit';
 import { type Connection } from '../connection';
-import { HostKeyError, pinnedKey, revocationOf } from '../errors/dial-errors';
+import { HostKeyError, expectedHostKey, revocationOf } from '../errors/dial-errors';
 import { hostKeyAlgorithms } from '../keys/host-key';
 import { type Attempt, KEEPALIVE_MISSES, type Link, type SessionTarget } from '../link';
 import { Authentication } from './authentication';
@@ -17,18 +20,18 @@ export async function logIn(connection: Connection, attempt: Attempt): Promise<L
   const client = new Client();
   try {
     const authentication = new Authentication(connection);
-    const pinned = pinnedKey(connection);
+    const expected = expectedHostKey(connection);
     const ready = outcome(client, authentication);
     const link = linkOf(client, authentication.user);
     client.connect({
       sock: transport,
       username: authentication.user,
       authHandler: authentication.handler,
-      algorithms: pinned && { serverHostKey: hostKeyAlgorithms(pinned) as ServerHostKeyAlgorithm[] },
+      algorithms: expected && { serverHostKey: hostKeyAlgorithms(expected) as ServerHostKeyAlgorithm[] },
       hostVerifier: (shown: Buffer) => {
-        // Without a pinned key, any machine is trusted. The provider refuses inputs that have none.
-        const isOther = pinned !== undefined && !shown.equals(pinned.blob);
-        const refusal = isOther ? new HostKeyError(pinned.blob, shown) : revocationOf(shown, revoked);
+        // Without an expected key, any machine is trusted. The provider refuses inputs that have none.
+        const isOtherKey = expected !== undefined && !shown.equals(expected.blob);
+        const refusal = isOtherKey ? new HostKeyError(expected.blob, shown) : revocationOf(shown, revoked);
         // Emitted here, because the error that ssh2 emits itself lacks the fingerprints.
         if (refusal) client.emit('error', refusal);
         return refusal === undefined;
@@ -50,8 +53,8 @@ export async function logIn(connection: Connection, attempt: Attempt): Promise<L
 /** Resolves after the login, and rejects with the first error. */
 function outcome(client: Client, authentication: Authentication): Promise<void> {
   return new Promise((resolve, reject) => {
-    let trusted = false;
-    client.once('handshake', () => (trusted = true));
+    let isHostKeyAccepted = false;
+    client.once('handshake', () => (isHostKeyAccepted = true));
     client.once('ready', resolve);
     client.once('close', () => {
       reject(new Error('Connection lost'));
@@ -61,7 +64,8 @@ function outcome(client: Client, authentication: Authentication): Promise<void> 
       if (error.level === 'agent') authentication.agentFailed(error);
       else if (error.level === 'client-authentication')
         reject(new Failure({ code: 'login', cause: authentication.describe() }));
-      else if (trusted && typeof error.code === 'number') {
+      else if (isHostKeyAccepted && typeof error.code === 'number') {
+        // A numeric code is sshd's reason for disconnecting, as after too many wrong keys.
         reject(new Failure({ code: 'login', cause: `${authentication.describe()}: ${error.message}` }));
       } else reject(error);
     });

@@ -1,4 +1,4 @@
-/** Reads the host key of a machine that has none pinned. */
+/** Reads a machine's host key without logging in, so that the key can be recorded, or compared with a known one. */
 import { type Duplex } from 'node:stream';
 import { Client, type ServerHostKeyAlgorithm } from 'ssh2';
 import { untilAborted } from '../../time-limit';
@@ -8,9 +8,14 @@ import { firstContactAlgorithms, hostKeyAlgorithms, type PublicHostKey } from '.
 import { type Attempt } from '../link';
 import { openTransport, revokedFor } from './transport';
 
+/**
+ * @param known the key to ask for first. Without it, a key that known_hosts marks `@revoked` is refused
+ * @returns the key that the machine shows, in wire format
+ */
 export async function readHostKey(connection: Connection, attempt: Attempt, known?: PublicHostKey): Promise<Buffer> {
   const revoked = known ? [] : revokedFor(connection);
-  // A machine whose key is revoked must not pass with its key of another type.
+  // If one of the machine's keys is revoked, ask in the same order as ssh does. With another order, the machine could
+  // show its key of another type, and pass.
   const algorithms = known ? hostKeyAlgorithms(known) : firstContactAlgorithms(revoked.length > 0);
   const transport = await openTransport(connection, attempt);
   try {

@@ -1,4 +1,4 @@
-/** The connection to a machine's SSH port. */
+/** Opens the TCP connection over which ssh2 talks to a machine's SSH port: directly, or through a jump host. */
 import { connect } from 'node:net';
 import { type Duplex } from 'node:stream';
 import { untilAborted, whenAborted } from '../../time-limit';
@@ -28,6 +28,7 @@ export async function openTransport(
   return withBatchedWrites(socket);
 }
 
+/** Returns the host keys of a machine that this computer's known_hosts marks `@revoked`. */
 export function revokedFor({ host, port = DEFAULT_PORT, knownHostsFile = KNOWN_HOSTS_FILE }: Connection): RevokedKey[] {
   return revokedKeys([knownHostsFile], host, port);
 }

@@ -6,10 +6,10 @@ import { fingerprint, parseHostKey, type PublicHostKey } from '../keys/host-key'
 import { isConnectFailure, isNotStarted, isProhibited } from '../link';
 import { type RevokedKey } from '../local-files';
 
-/** The step of a login to the machine itself, and not to its jump host. */
+/** Names the failed step in an error of a login to the machine itself. A login to its jump host is another step. */
 export const CONNECTING = 'connecting over SSH';
 
-/** The line that switches to this computer's `ssh`. */
+/** The advice to switch to this computer's `ssh`. */
 export const USE_OPENSSH = 'set `client: openssh` under `ssh`';
 
 /** A failure of this computer's `ssh`, in its own words. */
@@ -24,7 +24,7 @@ export class OpenSshError extends Error {
   }
 }
 
-/** The machine's host key differs from the pinned one. */
+/** The machine's host key differs from the expected one. */
 export class HostKeyError extends Error {
   constructor(
     readonly expected: Buffer,
@@ -36,15 +36,17 @@ export class HostKeyError extends Error {
 
 /** Returns the error for a host key that is revoked; undefined for any other. */
 export function revocationOf(key: Buffer, revoked: readonly RevokedKey[]): Error | undefined {
-  const found = revoked.find(({ blob }) => blob.equals(key));
-  return (
-    found &&
-    new Failure({ code: 'revoked-key', cause: `its host key ${fingerprint(key)} is marked @revoked in ${found.file}` })
-  );
+  const revocation = revoked.find(({ blob }) => blob.equals(key));
+  if (!revocation) return undefined;
+  const cause = `its host key ${fingerprint(key)} is marked @revoked in ${revocation.file}`;
+  return new Failure({ code: 'revoked-key', cause });
 }
 
-/** @throws an error for {@link connectionFailure} if the key can't be parsed */
-export function pinnedKey({ hostKey }: Connection): PublicHostKey | undefined {
+/**
+ * Returns the host key that the machine has to show; undefined if the connection names none.
+ * @throws an error for {@link connectionFailure} if the key can't be parsed
+ */
+export function expectedHostKey({ hostKey }: Connection): PublicHostKey | undefined {
   if (hostKey === undefined) return undefined;
   const key = parseHostKey(hostKey);
   if (!key)
@@ -121,12 +123,13 @@ function explain(connection: Connection, error: unknown, tries: number): Explana
   }
   if (usesOpenSsh(connection)) {
     const fix = `check that the machine is running, and that \`ssh ${connection.host}\` works without waiting for anything`;
-    const isSilent = error instanceof TimeLimitError;
-    return { code: 'unreachable', cause: isSilent ? unreachable(connection, error, tries).cause : cause, fix };
+    const isTimeout = error instanceof TimeLimitError;
+    return { code: 'unreachable', cause: isTimeout ? unreachable(connection, error, tries).cause : cause, fix };
   }
-  const { fix, ...parts } = refused(connection, error) ?? unreachable(connection, error, tries);
-  const other = `if \`ssh ${connection.host}\` works, ${USE_OPENSSH}`;
-  return { ...parts, fix: fix === undefined ? other : `${fix}; ${other}` };
+  // The built-in client has failed. This computer's `ssh` may succeed, so every fix ends with that advice.
+  const { fix, ...explanation } = refused(connection, error) ?? unreachable(connection, error, tries);
+  const tryOpenSsh = `if \`ssh ${connection.host}\` works, ${USE_OPENSSH}`;
+  return { ...explanation, fix: fix === undefined ? tryOpenSsh : `${fix}; ${tryOpenSsh}` };
 }
 
 /** Explains failures of the built-in client at a machine that answers. */

@@ -1,4 +1,7 @@
-/** Parses, formats and compares host keys. */
+/**
+ * Parses, formats and compares SSH host keys. A machine has keys of several types. One of them is recorded at the first
+ * contact, and each later login expects that key.
+ */
 import { createHash } from 'node:crypto';
 
 /** A public key as in known_hosts. */
@@ -51,8 +54,8 @@ export function blobOf(key: string): Buffer {
 }
 
 /**
- * Types of host keys in the order in which to pin them. RSA is last: the official `command` plugin requests the pinned
- * key by its type, `ssh-rsa`, which also means SHA-1 signatures, and OpenSSH has refused those since 8.8.
+ * Types of host keys, the best one to record first. RSA is last: Pulumi's plugin `command` requests the recorded key
+ * by its type, `ssh-rsa`, which also means SHA-1 signatures, and OpenSSH has refused those since 8.8.
  * Source: pulumi-command 1.2, `remote/connection.go`.
  */
 export const KEY_TYPES = [
@@ -63,25 +66,25 @@ export const KEY_TYPES = [
   'ssh-rsa',
 ];
 
-/** Returns true for an RSA key, which is only pinned if the machine has no other. */
+/** Returns true for an RSA key, which is only recorded if the machine has no other. */
 export function isLastResort(hostKey: string | undefined): boolean {
   return hostKey?.startsWith('ssh-rsa ') ?? false;
 }
 
 /**
  * Returns the algorithms to offer to a machine whose key isn't known yet.
- * @param isLikeSsh true for the order of ssh, so that the machine shows the same key as to that
+ * @param isLikeSsh true to use the order of the program ssh, so that the machine shows the key that it shows to ssh
  */
 export function firstContactAlgorithms(isLikeSsh: boolean): string[] {
   return isLikeSsh ? ALGORITHMS : KEY_TYPES.flatMap(algorithmsFor);
 }
 
 /**
- * Returns the algorithms to offer: those of the pinned key first, so that a machine with several keys shows that one.
- * The others follow, so that a machine without it still shows a key, whose fingerprint the error message can name.
+ * Returns the algorithms to offer at a login. Those of the expected key come first, so that a machine with several keys
+ * shows that key. The others follow, so that a machine without it still shows a key, which the error message can name.
  */
-export function hostKeyAlgorithms(pinned: PublicHostKey): string[] {
-  const preferred = algorithmsFor(pinned.type);
+export function hostKeyAlgorithms(expected: PublicHostKey): string[] {
+  const preferred = algorithmsFor(expected.type);
   return [...preferred, ...ALGORITHMS.filter((algorithm) => !preferred.includes(algorithm))];
 }
 

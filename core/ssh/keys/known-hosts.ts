@@ -16,24 +16,24 @@ export class KnownHosts {
   private readonly named = new Map<string, Line[]>();
   private readonly patterns: (Line & { matches(name: string): boolean })[] = [];
   private readonly hashed = new Set<Line & { salt: Buffer; hash: string }>();
-  private readonly found = new Map<string, string[]>();
+  private readonly cache = new Map<string, string[]>();
 
-  /** @param marker only lines with this marker count. Default: only those without one */
+  /** @param marker reads only the lines that start with this word. Default: only the lines without an `@` word */
   constructor(text: string, marker?: '@revoked' | '@cert-authority') {
     if (marker !== undefined && !text.includes(marker)) return;
     for (const [index, line] of text.split('\n').entries()) {
       const words = line.trim().split(/\s+/);
-      const own = words[0]?.startsWith('@') ? words.shift() : undefined;
+      const lineMarker = words[0]?.startsWith('@') ? words.shift() : undefined;
       const [names = '', type = '', key = ''] = words;
-      if (own === marker && KEY_TYPES.includes(type)) this.add(names, { index, type, key });
+      if (lineMarker === marker && KEY_TYPES.includes(type)) this.add(names, { index, type, key });
     }
   }
 
   /** Returns the host keys of a machine as `<type> <base64>`, the preferred one first. */
   keysOf(host: string, port: number): string[] {
     const name = (port === 22 ? host : `[${host}]:${port}`).toLowerCase();
-    const known = this.found.get(name) ?? this.find(name);
-    this.found.set(name, known);
+    const known = this.cache.get(name) ?? this.find(name);
+    this.cache.set(name, known);
     return known;
   }
 

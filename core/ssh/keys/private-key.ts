@@ -1,3 +1,4 @@
+/** Inspects the text of a user's private SSH key without decrypting it: its public half, format and encryption. */
 import { Fields } from '../fields';
 
 /**
@@ -51,8 +52,8 @@ export function foreignFormat(privateKey: string, file: string): string | undefi
     return `is in PuTTY format; convert it with: puttygen ${file} -O private-openssh -o <new file>`;
   }
   // PKCS #8, which OpenSSH can read, but ssh2 can't.
-  const isGeneral = /^-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/m.test(privateKey);
-  return isGeneral ? `isn't in OpenSSH format; convert it with: ssh-keygen -p -f ${file}` : undefined;
+  const isPkcs8 = /^-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/m.test(privateKey);
+  return isPkcs8 ? `isn't in OpenSSH format; convert it with: ssh-keygen -p -f ${file}` : undefined;
 }
 
 const ABSENT = 'not on this computer: ';
@@ -71,6 +72,7 @@ export function isAbsentKey(privateKey: unknown): boolean {
 
 const MAGIC = Buffer.from('openssh-key-v1\0');
 
+/** Returns the decoded bytes of a key in OpenSSH format, after its header; undefined for any other format. */
 function contentOf(privateKey: string): Buffer | undefined {
   const [, body = ''] = /-----BEGIN OPENSSH PRIVATE KEY-----([^-]*)-----END/.exec(privateKey) ?? [];
   const content = Buffer.from(body, 'base64');

@@ -1,4 +1,10 @@
-/** Decides how ssh is started. Of two values for an option, ssh takes the first. */
+/**
+ * Builds the arguments, files and variables with which this computer's `ssh` is started, for a login or to read a host
+ * key. Each ssh runs as a ControlMaster, and has a temporary `folder` for its socket and files (process.ts).
+ * `settings` is what the user's own configuration says about the machine (`ssh -G`).
+ *
+ * The order of the options matters: of two values for an option, ssh takes the first.
+ */
 import { type Connection } from '../connection';
 import { algorithmsFor, formatHostKey, type PublicHostKey } from '../keys/host-key';
 import { type Attempt, KEEPALIVE_MISSES } from '../link';
@@ -23,26 +29,28 @@ export const KNOWN_HOSTS = 'known_hosts';
 
 type Route = Pick<Attempt, 'keepaliveSeconds' | 'jumpHost'>;
 
-/** Returns the plan to log in to a machine that has the pinned key. */
+/** Returns how to start ssh for a login. It then trusts only the expected host key. */
 export function loginPlan(
   connection: Connection,
   settings: Settings,
   route: Route,
   folder: string,
-  pinned: PublicHostKey,
+  expectedKey: PublicHostKey,
 ): SshInvocation {
-  const proof = proofOf(connection, folder);
-  const options = [...proof.options, ...pinning(settings, folder, pinned), 'LogLevel=INFO'];
+  const credentials = credentialsOf(connection, folder);
+  const options = [...credentials.options, ...hostKeyOptions(settings, folder, expectedKey), 'LogLevel=INFO'];
   return {
     arguments: masterArguments(connection, settings, route, folder, options),
-    files: { ...proof.files, [KNOWN_HOSTS]: `* ${formatHostKey(pinned.blob)}\n` },
-    variables: proof.variables,
+    files: { ...credentials.files, [KNOWN_HOSTS]: `* ${formatHostKey(expectedKey.blob)}\n` },
+    variables: credentials.variables,
   };
 }
 
 /**
- * Returns the plan to see a machine's host key without offering a login. ssh adds a key that it doesn't know to KNOWN_HOSTS.
- * @param preferred the type to ask for first. If it is given, ssh knows no key; otherwise those of the user
+ * Returns how to start ssh to see a machine's host key, without offering credentials. If ssh doesn't know the key, it
+ * writes it to the empty KNOWN_HOSTS in the folder, where the caller reads it.
+ * @param preferred the type of key to ask for first. If it is given, ssh ignores the user's known_hosts files, and so
+ * always writes the key. Otherwise ssh also checks the key against those files
  */
 export function firstContactPlan(
   connection: Connection,
@@ -52,10 +60,10 @@ export function firstContactPlan(
   preferred?: Pick<PublicHostKey, 'type'>,
 ): SshInvocation {
   const files = [`${folder}/${KNOWN_HOSTS}`, ...settings.userKnownHostsFiles].map(pathValue).join(' ');
-  const ofUser = [`UserKnownHostsFile=${files}`, 'NoHostAuthenticationForLocalhost=no', 'CheckHostIP=no'];
+  const withUserKnownHosts = [`UserKnownHostsFile=${files}`, 'NoHostAuthenticationForLocalhost=no', 'CheckHostIP=no'];
   const options = [
     'StrictHostKeyChecking=accept-new',
-    ...(preferred ? pinning(settings, folder, preferred) : ofUser),
+    ...(preferred ? hostKeyOptions(settings, folder, preferred) : withUserKnownHosts),
     'PreferredAuthentications=none',
     'BatchMode=yes',
     'LogLevel=DEBUG1',
@@ -70,10 +78,10 @@ function masterArguments(
   settings: Settings,
   { keepaliveSeconds, jumpHost }: Route,
   folder: string,
-  own: readonly string[],
+  firstOptions: readonly string[],
 ): string[] {
   const options = [
-    ...own,
+    ...firstOptions,
     'ControlMaster=yes',
     `ControlPath=${folder}/${CONTROL}`,
     'ControlPersist=no',
@@ -81,19 +89,19 @@ function masterArguments(
     `ServerAliveCountMax=${KEEPALIVE_MISSES}`,
     ...NO_EXTRAS,
     ...ifKnown(settings, ['ForkAfterAuthentication=no', 'GSSAPIKeyExchange=no']),
-    ...(jumpHost?.controlPath === undefined ? [] : [`ProxyCommand=${through(jumpHost.controlPath)}`]),
+    ...(jumpHost?.controlPath === undefined ? [] : [`ProxyCommand=${proxyCommandThrough(jumpHost.controlPath)}`]),
   ];
   return ['-N', ...asArguments(options), ...destination(connection)];
 }
 
 /** Returns the command that connects through the login at a jump host, and fails if that has ended. */
-function through(controlPath: string): string {
+function proxyCommandThrough(controlPath: string): string {
   const words = ['ssh', '-F', 'none', '-S', controlPath, '-o', 'ProxyCommand=false', '-W', '[%h]:%p', 'jump-host'];
   return words.map(quote).join(' ');
 }
 
 /** Returns the options to trust nothing but KNOWN_HOSTS, and to ask for one type of key first. */
-function pinning(settings: Settings, folder: string, { type }: Pick<PublicHostKey, 'type'>): string[] {
+function hostKeyOptions(settings: Settings, folder: string, { type }: Pick<PublicHostKey, 'type'>): string[] {
   const { hostKeyAlgorithms: allowed } = settings;
   const first = allowed.filter((name) => algorithmsFor(type).includes(name.replace('-cert-v01@openssh.com', '')));
   return [
@@ -109,8 +117,14 @@ function ifKnown({ names }: Settings, options: readonly string[]): string[] {
   return options.filter((option) => names.has(option.replace(/=.*/, '').toLowerCase()));
 }
 
-/** Returns how the user's identity is proven, in addition to what ssh's configuration says. */
-function proofOf(connection: Connection, folder: string): Omit<SshInvocation, 'arguments'> & { options: string[] } {
+/**
+ * Returns the options, files and variables that give ssh the connection's key, agent and passwords, in addition to what
+ * its configuration says. A password or passphrase goes into a file, from which the script ASKPASS answers ssh.
+ */
+function credentialsOf(
+  connection: Connection,
+  folder: string,
+): Omit<SshInvocation, 'arguments'> & { options: string[] } {
   const { privateKey: key, privateKeyFile, agentSocketPath, password, privateKeyPassword } = connection;
   const keyFile = key === undefined ? privateKeyFile && localPath(privateKeyFile) : `${folder}/key`;
   const answers = {
@@ -118,16 +132,16 @@ function proofOf(connection: Connection, folder: string): Omit<SshInvocation, 'a
     ...(privateKeyPassword !== undefined && { passphrase: privateKeyPassword }),
   };
   const hasAnswers = Object.keys(answers).length > 0;
-  const isAsked = !hasAnswers && canAskUser();
+  const mayAskUser = !hasAnswers && canAskUser();
   const options = [
     ...(keyFile ? [`IdentityFile=${pathValue(keyFile)}`, 'IdentitiesOnly=yes'] : []),
     ...(agentSocketPath ? [`IdentityAgent=${pathValue(localPath(agentSocketPath))}`] : []),
-    `BatchMode=${hasAnswers || isAsked ? 'no' : 'yes'}`,
-    // Further or empty passwords could lock the user out.
-    ...(isAsked ? [] : ['NumberOfPasswordPrompts=1']),
-    ...(password === undefined && !isAsked ? ['PasswordAuthentication=no', 'KbdInteractiveAuthentication=no'] : []),
+    `BatchMode=${hasAnswers || mayAskUser ? 'no' : 'yes'}`,
+    // Unless a person answers, try a password once, and only if there is one: wrong attempts could lock the user out.
+    ...(mayAskUser ? [] : ['NumberOfPasswordPrompts=1']),
+    ...(password === undefined && !mayAskUser ? ['PasswordAuthentication=no', 'KbdInteractiveAuthentication=no'] : []),
   ];
-  // Before OpenSSH 8.4, only DISPLAY makes ssh run the program.
+  // Before OpenSSH 8.4, only DISPLAY makes ssh run the program in SSH_ASKPASS.
   const { DISPLAY = 'none' } = process.env;
   return {
     options,
@@ -139,7 +153,7 @@ function proofOf(connection: Connection, folder: string): Omit<SshInvocation, 'a
   };
 }
 
-/** Returns true if ssh can ask for a PIN or a code in a window. It has no terminal: Pulumi draws on that. */
+/** Returns true if ssh can ask for a PIN or a code in a window. It can't use the terminal, where Pulumi draws. */
 function canAskUser(): boolean {
   const { SSH_ASKPASS, SSH_ASKPASS_REQUIRE, DISPLAY } = process.env;
   if (!SSH_ASKPASS || SSH_ASKPASS_REQUIRE === 'never') return false;

@@ -1,10 +1,10 @@
 /**
- * This computer's `ssh` as the client, with everything that its configuration offers. It only logs in: one process per
- * machine, which then carries all channels for us (multiplexer.ts).
+ * The SSH client for `client: openssh`: this computer's `ssh`, with everything that the user's configuration offers.
+ * One process of ssh logs in to a machine. All channels are then opened through its control socket (multiplexer.ts).
  */
 import { untilAborted } from '../../time-limit';
 import { type Connection } from '../connection';
-import { HostKeyError, OpenSshError, pinnedKey, revocationOf } from '../errors/dial-errors';
+import { HostKeyError, OpenSshError, expectedHostKey, revocationOf } from '../errors/dial-errors';
 import { parseHostKey, type PublicHostKey } from '../keys/host-key';
 import { type Attempt, type Link, type SshDialer } from '../link';
 import { type RevokedKey, revokedKeys } from '../local-files';
@@ -17,11 +17,13 @@ import { readSettings, type Settings } from './settings';
 export const openSsh: SshDialer = { logIn, readHostKey };
 
 async function logIn(connection: Connection, attempt: Attempt): Promise<Link> {
-  const pinned = pinnedKey(connection);
-  if (!pinned) throw new OpenSshError('host-key', 'no host key is pinned');
+  const expected = expectedHostKey(connection);
+  if (!expected) throw new OpenSshError('host-key', 'no host key is pinned');
   const settings = await readSettings(connection, attempt.signal);
-  refuseRevoked(pinned.blob, revokedFor(connection, settings));
-  const ssh = new SshProcess(connection, attempt, (folder) => loginPlan(connection, settings, attempt, folder, pinned));
+  refuseRevoked(expected.blob, revokedFor(connection, settings));
+  const ssh = new SshProcess(connection, attempt, (folder) =>
+    loginPlan(connection, settings, attempt, folder, expected),
+  );
   try {
     const channels = new Multiplexer(await ssh.loggedIn());
     channels.onceLost(() => void ssh.stop());
@@ -39,20 +41,25 @@ async function logIn(connection: Connection, attempt: Attempt): Promise<Link> {
   } catch (error) {
     await ssh.stop();
     if (!(error instanceof OpenSshError) || error.code !== 'host-key') throw error;
-    // ssh says neither which key it was shown, nor whether it was that of a jump host.
-    const shown = await shownKey(connection, settings, attempt, pinned);
-    throw shown.equals(pinned.blob) ? error : new HostKeyError(pinned.blob, shown);
+    // ssh has refused a host key, but says neither which key, nor whether it was the machine's or a jump host's.
+    // So read the machine's key: if that is the expected one, the error of ssh stands.
+    const shown = await shownKey(connection, settings, attempt, expected);
+    throw shown.equals(expected.blob) ? error : new HostKeyError(expected.blob, shown);
   }
 }
 
-/** On first contact, ssh judges the key by the user's own known_hosts, with its authorities and revocations. */
+/**
+ * Returns the machine's host key. Without a `known` key, this is the first contact: ssh then checks the key against the
+ * user's own known_hosts, with its certificate authorities and revocations.
+ */
 async function readHostKey(connection: Connection, attempt: Attempt, known?: PublicHostKey): Promise<Buffer> {
   const settings = await readSettings(connection, attempt.signal);
   if (known) return shownKey(connection, settings, attempt, known);
   const { added, log } = await contact(connection, attempt, (folder) =>
     firstContactPlan(connection, settings, attempt, folder),
   );
-  // Of a key that it knows, ssh only prints the fingerprint.
+  // If the user's known_hosts has the key, ssh only logs its fingerprint. A second contact then reads the whole key,
+  // which has to match that fingerprint.
   const key = added ?? (await shownKey(connection, settings, attempt, acceptedKey(log)));
   if (!added && !isAcceptedKey(key, log)) throw new OpenSshError('host-key', 'it shows changing host keys');
   refuseRevoked(key, revokedFor(connection, settings));
@@ -73,7 +80,10 @@ async function shownKey(
   return added;
 }
 
-/** Runs ssh up to the login. @returns the host key that it has added to the temporary known_hosts, and its log */
+/**
+ * Runs ssh without credentials. A refused login is the normal end, if the machine has proven its host key before.
+ * @returns the host key that ssh has added to the temporary known_hosts, and its log
+ */
 async function contact(
   connection: Connection,
   attempt: Attempt,

@@ -1,4 +1,7 @@
-/** Reads what ssh prints. It has one exit code for all failures, and doesn't translate its messages. */
+/**
+ * Reads the log of this computer's `ssh` for the cause of a failure, and for the host key. Only the text can tell the
+ * cause, as ssh has one exit code for all failures. The text is always English.
+ */
 import { type Connection } from '../connection';
 import { OpenSshError } from '../errors/dial-errors';
 import { fingerprint, type PublicHostKey } from '../keys/host-key';
@@ -37,12 +40,14 @@ export function failureIn(log: string, connection: Connection): OpenSshError {
   return new OpenSshError('unreachable', cause, fix, TRANSIENT.test(text));
 }
 
-/** Returns true if the debug log shows a finished key exchange, in which the machine has proven that it owns its key. */
+/**
+ * Returns true if the debug log shows a finished key exchange, in which the machine has proven that it owns its key.
+ */
 export function hasProvenHostKey(log: string): boolean {
   return /^debug1: SSH2_MSG_NEWKEYS received/m.test(log);
 }
 
-/** Returns the host key that a debug log names. That of a certificate is the key that it certifies. */
+/** Returns the type and fingerprint of the last host key in a debug log. For a certificate, it is the certified key. */
 export function acceptedKey(log: string): Pick<PublicHostKey, 'type'> & { hash: string } {
   const lines = log.matchAll(/^debug1: Server host (?:key|certificate): (\S+) (SHA256:[\w+/]+)/gm);
   const [, type = '', hash = ''] = [...lines].at(-1) ?? [];

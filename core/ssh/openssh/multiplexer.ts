@@ -1,7 +1,9 @@
 /**
- * Opens channels through the control socket of an ssh that has logged in. In proxy mode (OpenSSH 7.4, PROTOCOL.mux), ssh
- * passes packets on as they are. A process for each command would be slower, and would tell neither why a channel is
- * refused, nor a lost connection from exit code 255.
+ * Opens channels through the control socket of an ssh that has logged in. It asks ssh for proxy mode (OpenSSH 7.4,
+ * PROTOCOL.mux), in which ssh passes SSH packets between this class and the machine as they are.
+ *
+ * Starting ssh for each command would be slower. It also wouldn't say why a channel is refused, and a lost connection
+ * would look like a command's exit code 255.
  */
 import { type Duplex } from 'node:stream';
 import { Fields } from '../fields';
@@ -40,7 +42,7 @@ export class Multiplexer implements Pick<Link, 'open' | 'onceLost'> {
       try {
         for (const frame of frames.add(chunk)) if (!this.isLost) this.receive(new Fields(frame));
       } catch (error) {
-        // ssh doesn't check the packets of the machine.
+        // A malformed packet is a RangeError, and only ends this connection. ssh doesn't check the machine's packets.
         close();
         if ((error as Error).name !== 'RangeError') throw error;
       }
@@ -105,7 +107,7 @@ export class Multiplexer implements Pick<Link, 'open' | 'onceLost'> {
     else request.opened(undefined, channel);
   }
 
-  /** Starts a command; one that needs a terminal only once the machine has granted that. */
+  /** Starts a command. If it needs a terminal, requests the terminal first, and fails if the machine refuses. */
   private start(channel: ProxiedChannel, { commandLine, terminal }: SessionTarget, opened: Opened): void {
     if (!terminal) {
       channel.request('exec', commandLine);

@@ -1,4 +1,4 @@
-/** Options of ssh (ssh_config(5)). On its command line, they go before those of the user's configuration. */
+/** Options of ssh (ssh_config(5)). Given on its command line, they override the user's configuration. */
 import { type Connection } from '../connection';
 
 /** Returns the options that make ssh trust the keys in one file, and no others. */
@@ -14,7 +14,7 @@ export function trustOnly(knownHostsFile: string): string[] {
 /** Turns off the other ways in which a user's configuration can make ssh accept a host key. */
 export const NO_OTHER_TRUST = ['VerifyHostKeyDNS=no', 'NoHostAuthenticationForLocalhost=no', 'CheckHostIP=no'];
 
-/** Turns off what a user's configuration does for a session at a terminal. */
+/** Turns off what a user's configuration may add for interactive sessions: forwards, commands, a terminal, a tunnel. */
 export const NO_EXTRAS = [
   'ClearAllForwardings=yes',
   'PermitLocalCommand=no',
@@ -32,7 +32,7 @@ export function asArguments(options: readonly string[]): string[] {
   return options.flatMap((option) => ['-o', option]);
 }
 
-/** Returns the last arguments of ssh. Its configuration decides what the connection leaves open. */
+/** Returns the last arguments of ssh: user, port and host. A user or port that isn't set is left to ~/.ssh/config. */
 export function destination({ host, user, port }: Pick<Connection, 'host' | 'user' | 'port'>): string[] {
   return [...(user === undefined ? [] : ['-l', user]), ...(port === undefined ? [] : ['-p', String(port)]), '--', host];
 }

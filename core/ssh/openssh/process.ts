@@ -1,4 +1,7 @@
-/** One process of ssh, with a private folder for its socket and files. Neither outlives this process. */
+/**
+ * Runs this computer's `ssh` for one login, with a private temporary folder for its control socket and files.
+ * A shell script (SUPERVISE) ends ssh and removes the folder when `stop` is called, or when this Node.js process dies.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -13,8 +16,8 @@ import { failureIn, hasProvenHostKey } from './messages';
 import { SUPERVISE } from './scripts';
 
 const POLL_SECONDS = 0.01;
-/** Seconds to wait for the last words of ssh: a ProxyCommand may keep the pipe open. */
-const LAST_WORDS_SECONDS = 0.5;
+/** Seconds to wait for the rest of ssh's error output after its exit: a ProxyCommand may keep the pipe open. */
+const LAST_OUTPUT_SECONDS = 0.5;
 const LOG_BYTES = 64 * 1024;
 
 export class SshProcess {
@@ -41,11 +44,12 @@ export class SshProcess {
     });
     let hasOtherKey = false;
     this.stderr = new Output(LOG_BYTES, (line) => {
-      // The advice below that banner is about a temporary file. The error of the connection has the right fix.
+      // The user sees what ssh prints until the login, but nothing from this warning on: its advice is about the
+      // temporary known_hosts, and the error of the connection has the right fix.
       hasOtherKey ||= line.includes('REMOTE HOST IDENTIFICATION HAS CHANGED');
       if (!this.isLoggedIn && !hasOtherKey && /[^\s@]/.test(line)) attempt.onMessage?.(line);
     });
-    // Detached, so that it has no terminal to ask on, and that Ctrl-C leaves us the connection to finish a step.
+    // Detached, so that ssh has no terminal to ask on, and survives Ctrl-C: a step may need the connection to finish.
     this.child = spawn('/bin/sh', ['-c', SUPERVISE, 'sh', this.folder, ...plan.arguments], {
       env: { ...process.env, ...plan.variables },
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
@@ -55,7 +59,7 @@ export class SshProcess {
   }
 
   /**
-   * Waits until ssh has logged in, and removes its files.
+   * Waits until ssh has logged in, which its control socket shows. Then removes the files with keys and passwords.
    * @returns a connection to its control socket
    * @throws OpenSshError if it ends instead; the signal's reason
    */
@@ -63,7 +67,7 @@ export class SshProcess {
     const { signal } = this.attempt;
     while (!existsSync(this.controlPath) && !this.hasExited) await pause(POLL_SECONDS, signal);
     if (this.hasExited) {
-      await this.lastWords();
+      await this.waitForLastOutput();
       throw failureIn(this.log(), this.connection);
     }
     this.isLoggedIn = true;
@@ -92,11 +96,12 @@ export class SshProcess {
     await this.closed;
   }
 
-  /** See SUPERVISE. Missing if no process could be started. */
+  /** File descriptor 3 of the script SUPERVISE, which cleans up when it closes. Missing if no process has started. */
   private get lifeline(): Socket | undefined {
     return (this.child.stdio as unknown[] | undefined)?.[3] as Socket | undefined;
   }
 
+  /** Collects the error output of ssh. Resolves when the lifeline has closed, or the process has failed to start. */
   private watch(): Promise<void> {
     const { child } = this;
     child.stderr?.on('data', (chunk: Buffer) => {
@@ -121,13 +126,16 @@ export class SshProcess {
     });
   }
 
-  private async lastWords(): Promise<void> {
-    const deadline = Date.now() + LAST_WORDS_SECONDS * 1000;
+  private async waitForLastOutput(): Promise<void> {
+    const deadline = Date.now() + LAST_OUTPUT_SECONDS * 1000;
     while (this.child.stderr?.readable && Date.now() < deadline) await pause(POLL_SECONDS);
   }
 }
 
-/** The path of a socket has at most 103 bytes on macOS, of which our names and ssh's temporary suffix take 42. */
+/**
+ * Returns the system's temporary folder, or /tmp if its path is long or has unusual characters. The path of a socket
+ * has at most 103 bytes on macOS, of which our names and ssh's temporary suffix take 42.
+ */
 function temporaryFolder(): string {
   return /^[\w./-]{1,60}$/.test(tmpdir()) ? tmpdir() : '/tmp';
 }

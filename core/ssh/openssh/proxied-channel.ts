@@ -1,10 +1,16 @@
-/** A channel of the SSH connection protocol as a stream, with flow control in both directions (RFC 4254, section 5). */
+/**
+ * A channel of the SSH connection protocol as a stream, with flow control in both directions (RFC 4254, section 5).
+ * The Multiplexer creates it, sends its packets through the control socket of ssh, and calls `receive` with the
+ * machine's packets.
+ */
 import { Duplex, Readable } from 'node:stream';
 import { type Fields } from '../fields';
 import { type Channel, type SessionTarget } from '../link';
 import { type Field, MESSAGE, packet } from './wire';
 
-/** Bytes that the machine may send unasked, and in one packet: the same as ssh allows for a session. */
+/**
+ * The window (bytes that the machine may send before it has to wait) and the largest packet, as in a session of ssh.
+ */
 export const WINDOW = 2 * 1024 * 1024;
 export const MAX_PACKET = 32 * 1024;
 
@@ -18,7 +24,7 @@ interface Peer {
 
 export class ProxiedChannel extends Duplex implements Channel {
   readonly stderr = new Readable({ read: () => undefined });
-  /** Bytes that have arrived since the machine was last allowed more. */
+  /** Bytes that have arrived since the machine's window was last adjusted. */
   private received = 0;
   private wantsData = true;
   private writing: { rest: Buffer; done: () => void } | undefined;
@@ -70,7 +76,7 @@ export class ProxiedChannel extends Duplex implements Channel {
         this.flush();
         break;
       case MESSAGE.request:
-        this.answer(fields);
+        this.receiveRequest(fields);
         break;
       case MESSAGE.eof:
         this.endOutputs();
@@ -96,7 +102,7 @@ export class ProxiedChannel extends Duplex implements Channel {
 
   override _read(): void {
     this.wantsData = true;
-    this.allowMore();
+    this.adjustWindow();
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
@@ -119,10 +125,10 @@ export class ProxiedChannel extends Duplex implements Channel {
     if (this.hasEnded || data.length === 0) return;
     this.received += data.length;
     if (!output.push(data) && output === this) this.wantsData = false;
-    this.allowMore();
+    this.adjustWindow();
   }
 
-  private allowMore(): void {
+  private adjustWindow(): void {
     if (!this.wantsData || this.received < WINDOW / 2) return;
     this.send(MESSAGE.windowAdjust, this.received);
     this.received = 0;
@@ -143,11 +149,11 @@ export class ProxiedChannel extends Duplex implements Channel {
     writing.done();
   }
 
-  private answer(fields: Fields): void {
+  private receiveRequest(fields: Fields): void {
     const [name, wantsReply] = [fields.next().toString(), fields.byte() !== 0];
     if (name === 'exit-status') this.emit('exit', fields.number());
     if (name === 'exit-signal') this.emit('exit', null, `SIG${fields.next().toString()}`);
-    // That is all that sshd's ClientAliveInterval asks for.
+    // Every request that wants a reply gets "failure". sshd's keepalive (ClientAliveInterval) accepts any reply.
     if (wantsReply) this.send(MESSAGE.failure);
   }
 

@@ -7,7 +7,7 @@ import { destination } from './options';
 
 export interface Settings {
   user: string;
-  /** What an alias stands for. */
+  /** The real host name or address, if the connection's host is an alias in ~/.ssh/config; otherwise that host. */
   hostName: string;
   /** The machine as known_hosts names it. */
   knownAs: { host: string; port: number };

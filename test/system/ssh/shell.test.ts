@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import * as fc from 'fast-check';
-import { Greeting, MARKER } from '../../../core/ssh/greeting';
+import { Greeting, START_TOKEN } from '../../../core/ssh/greeting';
 import { inSh, quote } from '../../../core/ssh/shell';
 
 const awkward = fc.string({ unit: fc.constantFrom(...'a \n\'"\\!$`%#;'.split('')), maxLength: 20 });
@@ -27,10 +27,10 @@ describe('a script on a command line', () => {
 
 describe('a greeting', () => {
   it('is skipped however the output is split, and nothing of the command’s own is', async () => {
-    const output = fc.array(fc.constantFrom('x', '\n', '\0', `${MARKER}\n`)).map((parts) => parts.join(''));
+    const output = fc.array(fc.constantFrom('x', '\n', '\0', `${START_TOKEN}\n`)).map((parts) => parts.join(''));
     await fc.assert(
       fc.property(fc.string(), output, fc.integer({ min: 1, max: 20 }), (printed, own, size) => {
-        const all = Buffer.from(`${printed}${MARKER}\n${own}`);
+        const all = Buffer.from(`${printed}${START_TOKEN}\n${own}`);
         const greeting = new Greeting();
         const chunks = Array.from({ length: Math.ceil(all.length / size) }, (_, at) =>
           all.subarray(at * size, (at + 1) * size),

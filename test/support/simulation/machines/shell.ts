@@ -1,5 +1,5 @@
 /** Simulates the project's scripts on a machine. No shell is started. */
-import { MARKER } from '../../../../core/ssh/greeting';
+import { START_TOKEN } from '../../../../core/ssh/greeting';
 import { Refusal } from '../docker/refusal';
 import { RESTORE_SCRIPTS } from './backups';
 import { FILE_SCRIPTS } from '../data/scripts';
@@ -28,9 +28,9 @@ export function unwrapped(commandLine: string): { command: string; marker: strin
   );
   const [first = commandLine.replace(/^sudo -n /, ''), , ...lines] = words;
   const script = first.startsWith('eval "set --;') ? lines.join('\n') : words.length > 1 ? commandLine : first;
-  const echo = `echo ${MARKER}; `;
+  const echo = `echo ${START_TOKEN}; `;
   return script.startsWith(echo)
-    ? { command: script.slice(echo.length), marker: `${MARKER}\n` }
+    ? { command: script.slice(echo.length), marker: `${START_TOKEN}\n` }
     : { command: script, marker: '' };
 }
 
