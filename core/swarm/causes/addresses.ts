@@ -1,4 +1,4 @@
-/** Finds the network that has no address left for a task. */
+/** Diagnoses a task that doesn't start because one of its overlay networks has no IP address left. */
 import type { ApiNetwork, ApiService } from '../../docker/types';
 import { parseNetwork } from '../../ip-addresses';
 import type { Cause } from '../cause';
@@ -13,6 +13,10 @@ export function usableAddresses(prefixes: readonly number[]): number {
   return prefixes.reduce((sum, prefix) => sum + Math.max(2 ** (32 - prefix) - RESERVED_ADDRESSES, 0), 0);
 }
 
+/**
+ * Returns the cause if a network of the service is full: its tasks, virtual IPs and nodes need all of its addresses
+ * (253 in a /24). The ingress network counts if the service publishes a port through the routing mesh.
+ */
 export function fullNetwork(
   service: ApiService,
   networks: readonly ApiNetwork[],
@@ -20,7 +24,8 @@ export function fullNetwork(
 ): Cause | undefined {
   const targets = (service.Spec.TaskTemplate.Networks ?? []).map(({ Target }) => Target);
   const isInMesh = service.Spec.EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode !== 'host') ?? false;
-  for (const network of networks.filter(({ Id, Ingress }) => (Ingress ? isInMesh : targets.includes(Id)))) {
+  const attached = networks.filter(({ Id, Ingress }) => (Ingress ? isInMesh : targets.includes(Id)));
+  for (const network of attached) {
     const subnets = (network.IPAM?.Config ?? []).flatMap(({ Subnet, IPRange }) => IPRange ?? Subnet ?? []);
     const usable = usableAddresses(subnets.flatMap((subnet) => parseNetwork(subnet)?.prefix ?? []));
     const { tasks, services, nodes } = usersOf(network, snapshot);
@@ -37,7 +42,7 @@ export function fullNetwork(
   return undefined;
 }
 
-/** Each node has an address in the ingress network, and in each network of its tasks. */
+/** Counts who needs an address in a network. A node needs one in the ingress network, and in those of its tasks. */
 function usersOf({ Id, Ingress }: ApiNetwork, snapshot: SwarmSnapshot): Record<'tasks' | 'services' | 'nodes', number> {
   const tasks = snapshot.tasks.filter(
     (task) => !isEnded(task) && task.NetworksAttachments?.some(({ Network }) => Network.ID === Id),

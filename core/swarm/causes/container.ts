@@ -14,13 +14,17 @@ const DEFAULT_RETRIES = 3;
 
 const LONGEST_OUTPUT = 300;
 
-/** @param container undefined if it can't be read */
+/**
+ * Returns the first cause that applies: the kernel has killed the container for lack of memory; its health check fails;
+ * it was killed while it had a memory limit, which is probably the first cause too.
+ * @param container undefined if it can't be read
+ */
 export function causeInContainer(task: ApiTask, node: string, container?: ApiContainer): Cause | undefined {
   const limit = task.Spec.Resources?.Limits?.MemoryBytes;
   if (container?.State.OOMKilled && !container.State.Running) return outOfMemory(node, limit, 'was killed');
   const unhealthy = container && failingHealthCheck(container, task);
   if (unhealthy) return { cause: unhealthy.cause, fix: unhealthy.fix };
-  // Docker misses the kernel's event if the container ends at once: one time in four on Docker 28.
+  // `OOMKilled` may be unset: Docker misses the kernel's event if the container ends at once (1 in 4 on Docker 28).
   const isKilled = task.Status.ContainerStatus?.ExitCode === KILLED && !task.Status.Err?.includes('unhealthy');
   return isKilled && limit ? outOfMemory(node, limit, 'was probably killed') : undefined;
 }
@@ -51,42 +55,49 @@ export interface HealthFault extends Cause {
 }
 
 /**
- * Returns the cause if a health check fails. Doesn't go by the health status: Docker calls every container unhealthy
- * once it has ended.
- * @param limit the setting that gives the task more time
+ * Returns the cause if a health check fails: for a running container, if its last check has failed; for an ended one,
+ * if as many checks in a row have failed as `retries` allows. Doesn't go by the health status, as Docker calls every
+ * container unhealthy once it has ended.
+ * @param timeSetting the setting that the fix tells the user to raise. Default: the stack's time limit for a running
+ * container without a counted failure, and otherwise the check's start_period
  */
 export function failingHealthCheck(
   { State: { Health, Running }, Config }: ApiContainer,
   task: ApiTask,
-  limit = Running && Health?.FailingStreak === 0 ? 'startTimeoutSeconds of the stack' : 'healthcheck.start_period',
+  timeSetting = Running && Health?.FailingStreak === 0
+    ? 'startTimeoutSeconds of the stack'
+    : 'healthcheck.start_period',
 ): HealthFault | undefined {
   const last = Health?.Log?.at(-1);
   if (!Health || !last) return undefined;
   // Docker sends 0 for the default.
   const retries = Math.max(Config?.Healthcheck?.Retries ?? 0, 0) || DEFAULT_RETRIES;
-  // Failures within start_period don't count, so such a container is still running.
+  // FailingStreak leaves out the failures within start_period, so a running container is judged by its last check.
   const isFailing = Running ? last.ExitCode !== 0 : Health.FailingStreak >= retries;
   if (!isFailing) return undefined;
-  // Checks go on while swarm stops an unhealthy container, and then only find the program gone.
+  // Show the check that made the container unhealthy. Later checks run while swarm stops it, and find the program gone.
   const laterChecks = Math.max(Health.FailingStreak - retries, 0);
   const check = Health.Log?.slice(-1 - laterChecks)[0] ?? last;
   const output = printable(check.Output.trim().replace(/\s+/g, ' ').slice(-LONGEST_OUTPUT));
   const lacksProgram =
     /executable file not found|no such file or directory: unknown/.test(output) || check.ExitCode === 127;
-  const inherited = hasHealthCheck(task.Spec)
+  const imageCheckFix = hasHealthCheck(task.Spec)
     ? ''
     : 'the check is the HEALTHCHECK of the image: if it isn’t meant for this service, as for a worker, set `healthcheck: { disable: true }`; otherwise ';
   const fix = lacksProgram
     ? 'use a program that the image has in healthcheck.test, or add the missing program to the image'
-    : `${ownNameFix(task)}correct the service or its healthcheck.test; if it only needs more time to start, raise ${limit}`;
+    : `${ownNameFix(task)}correct the service or its healthcheck.test; if it only needs more time to start, raise ${timeSetting}`;
   return {
     cause: `its health check fails${output === '' ? ` with status ${check.ExitCode}, and prints nothing` : `: ${output}`}`,
-    fix: inherited + fix,
+    fix: imageCheckFix + fix,
     lacksProgram,
   };
 }
 
-/** Returns the start of a fix if the check has a name of its own service that the container can't resolve. */
+/**
+ * Returns the start of a fix if the check connects to its own service by name, as `curl http://web` does in the service
+ * `web`, and the container has no host name or hosts entry for that name. Otherwise returns an empty string.
+ */
 function ownNameFix({ Spec }: ApiTask): string {
   const { Hostname, Hosts = [], Healthcheck } = Spec.ContainerSpec ?? {};
   const unresolved = aliasesOf(Spec).filter((alias) => !isOwnName(alias, Hostname) && !namesHost(Hosts, alias));

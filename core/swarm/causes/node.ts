@@ -11,15 +11,18 @@ export function fullDisk(node: string, disk: DiskUsage): Cause {
   };
 }
 
-/** Why an engine can't use the files in its folder `swarm`. */
+/** Why an engine can't use its swarm state: the certificates and the Raft log in /var/lib/docker/swarm. */
 export interface UnusableState {
   cause: string;
-  /** False if only the machine's clock is wrong. */
+  /**
+   * True if the state is damaged, or its certificate has really expired. False if only the machine's clock is wrong.
+   */
   isLost: boolean;
 }
 
 /**
- * Explains `Swarm.Error` of an engine. Source of the texts: swarmkit, ca/certificates.go and manager/state/raft/storage.go.
+ * Explains `Swarm.Error` of an engine. Source of the texts: swarmkit, ca/certificates.go and
+ * manager/state/raft/storage.go.
  * @param now by this computer's clock, in milliseconds since 1970
  * @returns undefined for an error that isn't about those files
  */

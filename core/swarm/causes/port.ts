@@ -1,4 +1,9 @@
-/** Explains why a published port doesn't take connections on a node. */
+/**
+ * Explains why a published port doesn't take connections on a node. The health check
+ * (operations/health/network/reachability.ts) makes three kinds of test connection: from the node to its own port, from
+ * the node straight to the tasks behind that port, and from another node to the port. These functions judge the
+ * results, together with the sockets on which the tasks listen, and the node's packet counters.
+ */
 import { commandLine } from '../../command-line';
 import { type Cause } from '../cause';
 import { type Listener, OVERLAY_FIX } from './route';
@@ -16,7 +21,10 @@ export type PortResult = 'ok' | 'refused' | 'silent' | 'held';
 export interface PortVerdict extends Partial<Cause> {
   state: 'ok' | 'broken' | 'unknown';
   warning?: string;
-  /** Set if nothing listens on a closed port that has never answered. Its release has warned of that. */
+  /**
+   * Set if nothing listens on a port that is closed to other machines, and has never answered. That is no failure: its
+   * release has warned of it.
+   */
   isUnused?: true;
   /** True if the service may still open the port by itself. */
   mayBeStarting?: true;
@@ -28,6 +36,7 @@ export interface PortVerdict extends Partial<Cause> {
 
 /** The container's side of a published port. */
 export interface PortTarget {
+  /** The port in the container: 80 for `8080:80`. */
   target: number;
   mode: 'ingress' | 'host';
   /** All ports that the service publishes, with this one. */
@@ -44,7 +53,7 @@ export interface PacketRise {
   hasNftables?: boolean;
 }
 
-/** Stands in a fix for the name of the node, so that all nodes with one cause share a message. */
+/** Placeholder for the node's name in a fix, so that all nodes with one cause share a message. */
 export const NODE_IN_FIX = '<node>';
 
 const DEAD_PORT = {
@@ -62,7 +71,10 @@ export interface TaskResult {
   listeners?: readonly Listener[];
 }
 
-/** Returns undefined if the task listens on the port. */
+/**
+ * Judges a port by the sockets of one task. Returns undefined if the task listens on the port, other than on loopback.
+ * If it doesn't, the port is broken, as for `8080:80` and a server on port 3000.
+ */
 export function unusedPort({ target, all }: PortTarget, listeners: readonly Listener[]): PortVerdict | undefined {
   const open = [...new Set(listeners.flatMap(({ port, isLoopback }) => (isLoopback ? [] : port)))];
   if (open.includes(target)) return undefined;
@@ -94,7 +106,11 @@ export function onOneAddress(port: number): Cause {
   };
 }
 
-/** Judges the way from a node's routing mesh to the tasks. Returns undefined if all tasks took their connection. */
+/**
+ * Judges the connections straight to the tasks. Returns undefined if all succeeded. Of the failures, only those to a
+ * task that listens on the port and isn't busy show a cause: no answer means a broken overlay network, and a refusal
+ * means that the server is bound to another address.
+ */
 function unreachedTasks(target: number, tasks: readonly TaskResult[]): PortVerdict | undefined {
   const failed = tasks.filter(({ result }) => result !== 'ok');
   if (failed.length === 0) return undefined;
@@ -104,7 +120,10 @@ function unreachedTasks(target: number, tasks: readonly TaskResult[]): PortVerdi
   // Linux drops a connection silently while the queue of a listener is full.
   const idle = listening.filter(({ listeners = [] }) => !listeners.some(({ isBusy }) => isBusy));
   const nodesWith = (wanted: PortResult): string =>
-    idle.flatMap(({ node, result }) => (result === wanted ? node : [])).join(', ');
+    idle
+      .filter(({ result }) => result === wanted)
+      .map(({ node }) => node)
+      .join(', ');
   if (nodesWith('silent')) {
     const cause = `the overlay network doesn’t carry traffic to the tasks on ${nodesWith('silent')}`;
     return { state: 'broken', cause, fix: OVERLAY_FIX };
@@ -113,7 +132,12 @@ function unreachedTasks(target: number, tasks: readonly TaskResult[]): PortVerdi
   return { state: 'unknown', cause: 'a task is busy, has just ended, or can’t be inspected' };
 }
 
-/** Judges a node's connections to its own published port, and to some of the tasks behind that port. */
+/**
+ * Judges a port whose first test has failed, by a second round of connections from the node. Looks for the cause in
+ * this order: Docker's NAT rule for the port is missing; a task can't be reached; the routing mesh passes nothing on.
+ * @param result of the node's connections to its own port; undefined if they weren't tried
+ * @param tasks the results of the node's connections straight to some of the tasks
+ */
 export function brokenOnNode(
   { target, mode }: PortTarget,
   result: PortResult | undefined,
@@ -126,13 +150,14 @@ export function brokenOnNode(
   if (result === undefined) return { state: 'unknown', cause: 'the node was too busy to try' };
   const lacksRule = translated === undefined && !hasNftables;
   if (result === 'held') return rulesAreGone;
-  // Once the queue of dockerd's socket is full, it answers no more.
+  // Without the rule, connections pile up at dockerd's socket. Once its queue is full, they are `silent`, not `held`.
   if (result === 'silent' && lacksRule && mode !== 'host') return rulesAreGone;
   const unreached = unreachedTasks(target, tasks);
   // In host mode, no overlay network lies between the node and its task.
-  if (unreached && !(mode === 'host' && unreached.fix === OVERLAY_FIX)) {
+  const blamesOverlayWrongly = mode === 'host' && unreached?.fix === OVERLAY_FIX;
+  if (unreached && !blamesOverlayWrongly) {
     const taskNodes = tasks.filter((task) => task.result !== 'ok').map(({ node }) => node);
-    // The port has taken no connection in two rounds of tries, so only its cause is unknown.
+    // A port that has taken no connection in two rounds is broken, even if the tasks show no cause.
     const isDead = unreached.state === 'unknown' && result !== 'ok';
     return { ...unreached, ...(isDead && DEAD_PORT), taskNodes };
   }
@@ -151,9 +176,10 @@ export function closedToAll(environment: string): PortVerdict {
 }
 
 /**
- * Judges a connection from another node to a port that the node itself reaches. Only packets that were lost on the node
- * count: a hoster's firewall may keep other nodes from a public port and still let clients in, as on AWS.
- * @param isForMembers true if a rule opens the port to the other nodes by name
+ * Judges a connection from another node to a port that the node itself reaches. The port is only broken if the counters
+ * show that the packets arrived at the node and were dropped there. Any other failure is `unknown`: a hoster's firewall
+ * may keep other nodes from a public port and still let clients in, as on AWS.
+ * @param isForMembers true if a firewall rule opens the port explicitly to the swarm's nodes
  */
 export function brokenFromOutside(
   result: PortResult | undefined,

@@ -1,10 +1,13 @@
-/** Explains why a proxy doesn't reach a service. */
+/**
+ * Explains why an HTTPS proxy doesn't reach the service of a site, such as `shop_web:80`. The evidence is the result of
+ * a test request, and the sockets on which one task of the service listens.
+ */
 import { page } from '../../command-line';
 import type { Cause } from '../cause';
 
 /**
- * What became of a request. `silent`: it got no connection. `hangs`: it got a connection, but no answer. `tls`: the server
- * expects a handshake.
+ * What became of a request. `silent`: it got no connection. `hangs`: it got a connection, but no answer. `tls`: the
+ * server expects a handshake.
  */
 export type ConnectionResult = 'ok' | Failure;
 
@@ -13,6 +16,7 @@ type Failure = 'unknown-name' | 'refused' | 'silent' | 'hangs' | 'tls';
 /** Time for a server to begin its answer: half of what nginx gives an upstream by default (proxy_read_timeout). */
 export const ANSWER_SECONDS = 30;
 
+/** A listening TCP socket in a task's container. */
 export interface Listener {
   port: number;
   isLoopback: boolean;
@@ -53,7 +57,8 @@ export function brokenRoute(
     };
   }
   // A server that accepts nothing ends up with a full queue, and then Linux drops connections silently.
-  const isQueueFull = result === 'silent' && task?.listeners.some((one) => one.port === port && one.isBusy);
+  const isBusy = task?.listeners.some((listener) => listener.port === port && listener.isBusy);
+  const isQueueFull = result === 'silent' && isBusy;
   if (result === 'hangs' || isQueueFull) {
     return {
       cause: `it listens on port ${port}, but ${isQueueFull ? 'accepts no connection' : `gives no answer within ${answerSeconds} s`}`,
@@ -69,17 +74,18 @@ export function brokenRoute(
     };
   }
   const onPort = task.listeners.filter((listener) => listener.port === port);
-  const others = [...new Set(task.listeners.flatMap((listener) => (listener.isLoopback ? [] : listener.port)))];
+  const reachable = task.listeners.filter(({ isLoopback }) => !isLoopback);
+  const otherPorts = [...new Set(reachable.map((listener) => listener.port))];
   if (onPort.some(({ isLoopback }) => !isLoopback)) return brokenOverlay(port, result, task.node);
   if (onPort.length > 0)
     return {
       cause: `it listens on port ${port}, but only on loopback`,
       fix: `let its server listen on 0.0.0.0:${port}`,
     };
-  if (others.length > 0) {
+  if (otherPorts.length > 0) {
     return {
-      cause: `it listens on port ${others.join(' and ')}, not on ${port}`,
-      fix: `write ${others.map((other) => `${service}:${other}`).join(' or ')} in https.sites`,
+      cause: `it listens on port ${otherPorts.join(' and ')}, not on ${port}`,
+      fix: `write ${otherPorts.map((other) => `${service}:${other}`).join(' or ')} in https.sites`,
     };
   }
   return {
@@ -89,6 +95,7 @@ export function brokenRoute(
   };
 }
 
+/** Explains a failed request although the inspected task listens on the right port. */
 function brokenOverlay(port: number, result: Failure, node: string): Cause {
   const listens = `it listens on port ${port} on ${node}`;
   if (result === 'unknown-name') {

@@ -32,7 +32,8 @@ const FIXES: readonly [RegExp, string][] = [
 ];
 
 /**
- * Returns the fix for the first error that has one.
+ * Returns the first fix in FIXES that matches any of the errors. Without a match, a task that was still `preparing` at
+ * the time limit gets the advice for a slow pull.
  * @param overdueState the state in which a task has reached the time limit. Default: none has
  */
 export function fixForErrors(errors: readonly string[], overdueState?: string): string | undefined {
@@ -40,7 +41,10 @@ export function fixForErrors(errors: readonly string[], overdueState?: string): 
   return known ?? (overdueState === 'preparing' ? SLOW_PULL_FIX : undefined);
 }
 
-/** True if an error or a line of a log says that a disk has no space or inodes left, in the words of libc, Node.js or a database. */
+/**
+ * True if an error or a line of a log says that a disk has no space or inodes left, in the words of libc, Node.js or a
+ * database.
+ */
 export function reportsFullDisk(text: string): boolean {
   return /no space left|ENOSPC|disk (is )?full/i.test(text);
 }

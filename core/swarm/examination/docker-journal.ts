@@ -15,7 +15,8 @@ interface Entry {
 }
 
 /**
- * Reads the last run that has failed.
+ * Finds the last run of dockerd that has failed, and returns its error: the first fatal line, or else the first line
+ * that isn't a log record, or else systemd's line about the exit.
  * @param lines of `journalctl --output=short-unix`, such as `1799168000.1 node1 dockerd[612]: panic: bad page`
  * @returns undefined if they show no failure
  */
@@ -32,13 +33,13 @@ export function lastCrash(lines: readonly string[]): DockerCrash | undefined {
   const fatal = printed.find((text) => FATAL.test(text));
   const plain = printed.find((text) => !/^(time="|\{")/.test(text));
   const exit = run.find(({ isOfSystemd, text }) => isOfSystemd && /exited|Failed/.test(text))?.text ?? '';
-  const stack = fatal === undefined ? [] : printed.slice(printed.indexOf(fatal));
-  // The first of Docker's own packages tells which of its databases is damaged.
-  const place = stack.map((text) => /^github\.com\/(?:docker|moby)\/([\w/-]+)/.exec(text)?.[1]).find(Boolean);
+  const stackTrace = fatal === undefined ? [] : printed.slice(printed.indexOf(fatal));
+  // The error names the first of Docker's own Go packages in the stack trace, which tells which database is damaged.
+  const goPackage = stackTrace.map((text) => /^github\.com\/(?:docker|moby)\/([\w/-]+)/.exec(text)?.[1]).find(Boolean);
   const error = (fatal ?? plain ?? exit).replace(/^time="[^"]*" level=fatal msg=/, '');
   return {
-    error: place === undefined ? error : `${error} (in ${place})`,
-    isInSwarm: stack.some((text) => text.includes('/swarmkit')),
+    error: goPackage === undefined ? error : `${error} (in ${goPackage})`,
+    isInSwarm: stackTrace.some((text) => text.includes('/swarmkit')),
   };
 }
 

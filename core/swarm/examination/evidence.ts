@@ -1,4 +1,7 @@
-/** What an examination has seen of a machine. The checks in checks/ judge it. */
+/**
+ * The types of the examination of machines. Each machine runs the scripts of the checks in checks/, and its engine is
+ * asked. The answers, with the managers' view of the node, are its `Evidence`. A `Check` turns evidence into a `Fault`.
+ */
 import type { ApiSwarmInfo } from '../../docker/types';
 import type { Explanation } from '../../errors';
 import type { Usage } from '../../hosts/usage';
@@ -11,7 +14,7 @@ export interface MachineAnswers {
   loginFailure?: Explanation;
   /** What the scripts of the checks have printed, as `key=value`. */
   lines: string[];
-  /** The questions of the checks whose scripts haven't ended in time. */
+  /** The `question.about` of each check whose script hasn't ended in time. */
   unanswered: string[];
   /** The time that each question had. */
   limitSeconds: number;
@@ -25,17 +28,17 @@ export interface EngineAnswers {
   failure?: string;
   /** Why it hasn't reported the version of containerd. */
   runtimeFailure?: string;
-  /** Those that run. */
+  /** The containers of the running tasks. */
   tasks: TaskContainer[];
   /** Addresses of the nodes that it knows by gossip, with its own. Absent if it has no ingress network. */
   peers?: string[];
-  /** What the engine says of its membership. Only a machine in doubt is asked. */
+  /** What the engine says of its membership. Only asked if the managers or gossip don't confirm that membership. */
   swarm?: Pick<ApiSwarmInfo, 'LocalNodeState' | 'Error'>;
 }
 
 /**
- * What the managers say of a node. `unreachable`: a manager that is Ready, but has no vote. `unknown`: they have
- * just elected a leader. `no leader`: they haven't answered.
+ * What the managers say of a node. `unreachable`: a manager that is Ready, but has no vote. `missing`: they don't list
+ * the node. `unknown`: they have just elected a leader. `no leader`: they haven't answered.
  */
 export type SwarmView = 'ready' | 'down' | 'unreachable' | 'missing' | 'unknown' | 'no leader';
 
@@ -73,9 +76,12 @@ export interface Fault extends Cause {
 }
 
 export interface Check {
-  /** A script for `sh` that every machine runs, and what it finds out, as the end of "it hasn't said …". */
+  /**
+   * A script for `sh` that every machine runs in the first round. `about` says what it finds out, for the message
+   * after a timeout: "it hasn't said within 5 s" + "how full its disks are".
+   */
   question?: { about: string; script: string };
-  /** Returns a script for `sh` that looks closer, if the first answers give a reason. */
+  /** Returns a script for `sh` for the second round, if the answers of the first give a reason to look closer. */
   followUp?: (machine: Evidence, surroundings: Surroundings) => string | undefined;
   judge: (machine: Evidence, surroundings: Surroundings) => Fault | undefined;
 }
@@ -89,7 +95,10 @@ export function hasWorkingEngine({ answers: { engine } }: Pick<Evidence, 'answer
   return engine !== undefined && engine.failure === undefined;
 }
 
-/** True if the machine that had the node is there, even if it refuses the login. Its data is then not lost. */
+/**
+ * True if the node's machine still exists, so that its data isn't lost: the login has worked, or has failed only for
+ * its credentials. False if the machine doesn't answer, or has another host key.
+ */
 export function isThere({ answers: { loginFailure } }: Evidence): boolean {
   return loginFailure === undefined || loginFailure.code === 'login' || loginFailure.code === 'credentials';
 }

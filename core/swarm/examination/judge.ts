@@ -1,4 +1,4 @@
-/** Turns the answers of machines into their faults. */
+/** The last step of the examination of machines: runs all checks over the collected answers, and lists the faults. */
 import type { ApiNode } from '../../docker/types';
 import { isManager } from '../nodes';
 import { clockFindings } from '../preflight/together';
@@ -8,9 +8,12 @@ import type { Evidence, Fault, Surroundings, SwarmView } from './evidence';
 import { stepFix } from './ladder';
 
 export interface ExaminedMachine extends Evidence {
-  /** The first one has the fix. The others may be its effects. */
+  /** The first fault decides the fix, as the later ones may be its effects. Mild faults come last. */
   faults: Fault[];
-  /** Names of some nodes that it doesn't know by gossip. That alone is no fault, as it passes after a join or a partition. */
+  /**
+   * Names of some nodes that the machine doesn't know by gossip. That alone is no fault: it is normal for a while after
+   * a join or a network partition.
+   */
   unknownPeers: string[];
 }
 
@@ -26,13 +29,12 @@ export function judgeMachines(machines: readonly Evidence[], environment: string
 function faultsOf(machine: Evidence, surroundings: Surroundings): Fault[] {
   const faults = CHECKS.flatMap(({ judge }) => judge(machine, surroundings) ?? []);
   const grave = faults.filter(({ isMild }) => !isMild);
-  return [
-    ...(grave.length > 0 ? grave : unregistered(machine, surroundings)),
-    ...faults.filter(({ isMild }) => isMild),
-  ];
+  const mild = faults.filter(({ isMild }) => isMild);
+  if (grave.length > 0) return [...grave, ...mild];
+  return [...unregistered(machine, surroundings), ...mild];
 }
 
-/** For a node that isn't Ready, although no check has found a cause. */
+/** Returns the fault of a node that the managers miss, although no check has found a cause. A Ready node has none. */
 function unregistered({ inSwarm }: Evidence, { environment }: Surroundings): Fault[] {
   const cause = 'Docker answers, but hasn’t registered with the managers again';
   // A new leader gives each node half a minute.

@@ -1,4 +1,7 @@
-/** The ladder of repairs: start Docker; kill and restart it; join the swarm again; form the swarm again. */
+/**
+ * The steps that the command `repair` can take, from the mildest to the most drastic ("the ladder of repairs"), and
+ * their wording in the fix of a fault. repair-plan.ts chooses among them.
+ */
 import { commandLine } from '../../command-line';
 import type { NodeStep } from './evidence';
 

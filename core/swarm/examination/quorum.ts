@@ -13,6 +13,10 @@ export interface MissingQuorum extends Cause {
   step?: 'reform';
 }
 
+/**
+ * Returns the cause and the first fix that applies: form the swarm again, unlock the managers, wait for an election if
+ * enough managers work, or else bring the other managers back.
+ */
 export function missingQuorum(machines: readonly ExaminedMachine[], environment: string): MissingQuorum {
   const managers = machines.filter(({ isManager }) => isManager);
   const total = managers.length;
@@ -27,8 +31,10 @@ export function missingQuorum(machines: readonly ExaminedMachine[], environment:
     const cause = `no manager has answered for the swarm in time, although ${count}`;
     return { ...quorum, cause, fix: 'try again in half a minute, as they may be electing a leader' };
   }
-  const lost = managers.every(isThere) ? '' : `; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`;
-  return { ...quorum, fix: `bring the managers back, as told below${lost}` };
+  const ifLost = managers.every(isThere)
+    ? ''
+    : `; if too many are lost for good, see ${page('recovery.md#lost-quorum')}`;
+  return { ...quorum, fix: `bring the managers back, as told below${ifLost}` };
 }
 
 function countText(working: number, total: number): string {
@@ -43,8 +49,8 @@ function isWorkingManager(manager: ExaminedMachine): boolean {
 }
 
 /**
- * True if so many managers have lost their swarm state that the others can never have quorum. Every manager has to
- * answer, as a silent one could go on with the old swarm.
+ * True if so many managers have lost their swarm state, or are in no swarm, that the others can never have quorum.
+ * False while the login to any manager fails, as that manager could go on with the old swarm.
  */
 export function mustFormAgain(machines: readonly ExaminedMachine[]): boolean {
   const managers = machines.filter(({ isManager }) => isManager);

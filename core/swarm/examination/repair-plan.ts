@@ -1,4 +1,8 @@
-/** Chooses the next step of the ladder. */
+/**
+ * Decides what the command `repair` does next. It examines the machines, takes one step, and examines them again. The
+ * steps, mildest first: start Docker, restart it, join the swarm again (`rejoin`), form the swarm again (`reform`).
+ * A machine needs the step that its first fault names.
+ */
 import { quorumOf } from '../membership/quorum';
 import type { ExaminedMachine } from './judge';
 import type { RepairStep } from './ladder';
@@ -28,14 +32,18 @@ export function nextRepair(
   if (needing('restart').length > 0) return { step: 'restart', machines: needing('restart').slice(0, 1) };
   if (hasLeader) return needing('rejoin').length > 0 ? { step: 'rejoin', machines: needing('rejoin') } : undefined;
   if (!mustFormAgain(machines) || taken.some(({ step }) => step === 'reform')) return undefined;
-  // Managers come last, so that an interrupted repair finds the same reason again.
+  // All machines that are still in the old swarm take this step. Managers come last, so that `mustFormAgain` is still
+  // true for the next repair if this one is interrupted.
   const members = machines
     .filter(({ answers, faults }) => !answers.loginFailure && !faults.some(({ isOutside }) => isOutside))
     .toSorted((one, other) => Number(one.isManager) - Number(other.isManager));
   return members.length > 0 ? { step: 'reform', machines: members.map(({ name }) => name) } : undefined;
 }
 
-/** True if only a run of Pulumi is missing: to unlock a manager, to join a node, or to form the swarm. */
+/**
+ * True if there is work that only a run of Pulumi does: to unlock a manager, to join a node to a swarm that has a
+ * leader, or to form the swarm because no manager is in one.
+ */
 export function needsRun(machines: readonly ExaminedMachine[], hasLeader: boolean): boolean {
   const isOutside = ({ inSwarm, faults }: ExaminedMachine): boolean =>
     faults[0]?.isOutside === true || (inSwarm === 'missing' && faults.length === 0);
@@ -47,6 +55,6 @@ export function needsRun(machines: readonly ExaminedMachine[], hasLeader: boolea
 export function costsQuorum({ machines: names }: Repair, machines: readonly ExaminedMachine[]): boolean {
   const managers = machines.filter(({ isManager }) => isManager);
   const voting = managers.filter(({ inSwarm }) => inSwarm === 'ready');
-  const left = voting.filter(({ name }) => !names.includes(name));
-  return left.length < voting.length && left.length < quorumOf(managers.length);
+  const stillVoting = voting.filter(({ name }) => !names.includes(name));
+  return stillVoting.length < voting.length && stillVoting.length < quorumOf(managers.length);
 }

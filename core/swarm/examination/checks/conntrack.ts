@@ -1,12 +1,18 @@
-/** Has the kernel room for more connections? */
+/** Is the kernel's table of tracked connections full? A machine with a full table drops new connections. */
 import { type Check, valuesOf } from '../evidence';
 
-/** Not by `read`, which takes one byte at a time: these files give no second one. */
+/**
+ * Prints the table's count, then its limit. Uses sed, as the shell's `read` takes one byte at a time, and these files
+ * return nothing after the first read.
+ */
 const SCRIPT = `
 cd /proc/sys/net/netfilter 2>/dev/null || exit 0
 sed 's/^/conntrack=/' nf_conntrack_count nf_conntrack_max 2>/dev/null`;
 
-/** The kernel evicts unconfirmed entries from a full table, so the count stays a little below the limit. */
+/**
+ * From this share of its limit on, the table counts as full. The kernel evicts unconfirmed entries from a full table,
+ * so the count stays a little below the limit.
+ */
 const FULL = 0.95;
 
 export const conntrack: Check = {

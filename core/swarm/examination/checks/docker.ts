@@ -1,12 +1,15 @@
-/** Does the engine answer? If not, is it stopped, failing or hanging? */
+/**
+ * Does the machine's Docker engine answer? If not, `followUp` reads the state and the journal of its systemd unit, and
+ * `judge` tells from them whether Docker is masked, failing, not installed, stopped, starting or hanging.
+ */
 import { commandLine, page } from '../../../command-line';
 import { lastCrash } from '../docker-journal';
 import { type Check, type Fault, hasWorkingEngine, type MachineAnswers, valuesOf } from '../evidence';
 import { stepFix } from '../ladder';
 
 /**
- * Leaves out the journal's routine records, and of a crash all stacks but the first, which is that of the failed code.
- * A crash may print thousands of lines.
+ * Prints the unit's state, and about 200 of the last lines of its journal. Leaves out routine log records. Of a crash,
+ * which may print thousands of lines, it keeps only the first goroutine's stack trace: that of the failed code.
  */
 const UNIT_SCRIPT = `
 systemctl show docker -p LoadState -p ActiveState -p NRestarts
@@ -21,8 +24,10 @@ export const docker: Check = {
   judge(machine, { environment }) {
     const { answers } = machine;
     const { engine, usage } = answers;
-    if (hasWorkingEngine(machine) || (!engine && !usage?.isDockerStopped)) return undefined;
-    const unit = unitOf(answers);
+    if (hasWorkingEngine(machine)) return undefined;
+    // `engine` is absent if no dockerd runs, but also if the machine hasn't answered at all, which other checks report.
+    if (!engine && !usage?.isDockerStopped) return undefined;
+    const unit = unitStateOf(answers);
     if (unit === 'masked' && !engine) {
       const unmask = commandLine('ssh', environment, machine.name, '--', 'systemctl unmask docker docker.socket');
       const fix = `if nobody needs it so, unmask it: ${unmask}; then ${stepFix('start', environment)}`;
@@ -43,19 +48,20 @@ export const docker: Check = {
   },
 };
 
-function unitOf(answers: MachineAnswers): 'missing' | 'masked' | 'failing' | 'starting' | 'other' {
-  const [[load], [active], [restarts = '0']] = [
-    valuesOf(answers, 'LoadState'),
-    valuesOf(answers, 'ActiveState'),
-    valuesOf(answers, 'NRestarts'),
-  ];
+function unitStateOf(answers: MachineAnswers): 'missing' | 'masked' | 'failing' | 'starting' | 'other' {
+  const [load] = valuesOf(answers, 'LoadState');
+  const [active] = valuesOf(answers, 'ActiveState');
+  const [restarts = '0'] = valuesOf(answers, 'NRestarts');
   if (load === 'not-found') return 'missing';
   if (load === 'masked') return 'masked';
   if (active === 'failed') return 'failing';
+  // A unit is also `activating` between the restarts of a crash loop. Only a first start with a running dockerd is
+  // fine.
   if (active === 'activating') return restarts === '0' && answers.engine ? 'starting' : 'failing';
   return 'other';
 }
 
+/** A crash within swarm's code points to damaged swarm state, so the node has to join again. */
 function failing(answers: MachineAnswers, environment: string): Fault {
   const crash = lastCrash(valuesOf(answers, 'journal'));
   const cause = `the machine runs, but Docker has failed: ${crash?.error ?? 'its journal has no cause'}`;

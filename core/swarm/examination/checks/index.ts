@@ -1,4 +1,7 @@
-/** The checks of a machine. A new check is a file in this folder, and a row here. */
+/**
+ * The checks with which `status`, `repair` and the provider examine each machine. Each check turns the machine's
+ * answers into at most one fault. A new check is a file in this folder, and a row here.
+ */
 import type { Check } from '../evidence';
 import { clock } from './clock';
 import { connections } from './connections';
@@ -13,7 +16,10 @@ import { space } from './space';
 import { unanswered } from './unanswered';
 import { writes } from './writes';
 
-/** A cause comes before its effects, as the first fault decides the fix: Docker fails on a disk that is read-only. */
+/**
+ * The order matters: a machine's first fault decides the fix, so a cause comes before its effects. For example,
+ * `writes` comes before `docker`, as Docker fails on a read-only disk.
+ */
 export const CHECKS: readonly Check[] = [
   login,
   writes,

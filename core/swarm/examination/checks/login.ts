@@ -1,4 +1,7 @@
-/** Does the machine take a login? */
+/**
+ * Does the login over SSH work? If not, the fault depends on why: the machine refuses the login or has another host
+ * key; it doesn't answer, and isn't Ready in the swarm either; or it is Ready, and only SSH doesn't answer.
+ */
 import { commandLine, page } from '../../../command-line';
 import type { Check, Evidence, Surroundings } from '../evidence';
 
@@ -21,13 +24,16 @@ export const login: Check = {
 };
 
 function startOrRemove(lost: Evidence, { environment, machines }: Surroundings): string {
-  // Without a manager, no run can remove a node. The finding on the quorum has the way out.
+  // Without a leader, `up` can't remove a node, so that isn't offered. A separate finding explains the lost quorum.
   if (lost.inSwarm === 'no leader') return 'start the machine';
   const edits = [`take it out of Pulumi.${environment}.yaml`, ...roleChange(lost, machines)].join(', ');
   return `start the machine; if it is lost for good, ${edits}, and run: ${commandLine('up', environment)}`;
 }
 
-/** Returns the edit that keeps the number of managers odd. */
+/**
+ * Returns the edit that keeps the number of managers odd when a lost manager is removed: promote a Ready worker, or, if
+ * there is none, demote a Ready manager.
+ */
 function roleChange(lost: Evidence, machines: readonly Evidence[]): string[] {
   if (!lost.isManager) return [];
   const ready = machines.filter(({ inSwarm }) => inSwarm === 'ready');

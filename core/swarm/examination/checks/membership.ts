@@ -1,4 +1,7 @@
-/** Is the engine a working member of its swarm? */
+/**
+ * Does the engine say that it is a working member of its swarm? It is a fault if the engine is locked, has left, or
+ * reports an error. After an error, the node has to join again if its swarm state is lost, and else to restart Docker.
+ */
 import { commandLine } from '../../../command-line';
 import { unusableState } from '../../causes/node';
 import type { Check } from '../evidence';
@@ -6,7 +9,7 @@ import { stepFix } from '../ladder';
 
 export const membership: Check = {
   judge({ inSwarm, answers: { engine } }, { environment }) {
-    // The finding for a node without an entry says all.
+    // A node that the managers don't list (`missing`) is reported elsewhere, and needs no second fault.
     if (!engine?.swarm || inSwarm === 'missing') return undefined;
     const { LocalNodeState: state, Error: error } = engine.swarm;
     const refresh = commandLine('up', environment, '--refresh');

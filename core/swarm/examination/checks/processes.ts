@@ -1,11 +1,14 @@
-/** Do the processes of the tasks live? Docker goes on listing a container whose end it has missed, or that is frozen. */
+/**
+ * Does each running task of the machine still have a live process? Docker goes on listing a container whose end it has
+ * missed, or that is frozen. So this check compares Docker's list with the processes in /proc.
+ */
 import { commandLine } from '../../../command-line';
 import { type Check, type MachineAnswers, valuesOf } from '../evidence';
 import { type TaskContainer, taskName } from '../task-containers';
 
 /**
- * Prints the ids in the cgroups of all processes that are neither stopped nor zombies. A container's cgroup has its id. The
- * line `listed` shows that the list is complete.
+ * Prints `alive=<container id>` for the processes that are neither stopped nor zombies; the id is in the name of their
+ * cgroup. The last line, `listed=processes`, shows that the list is complete.
  */
 const SCRIPT = `
 files='' last=''
@@ -36,7 +39,7 @@ function completeLists(answers: MachineAnswers): number {
   return valuesOf(answers, 'listed').length;
 }
 
-/** Returns the tasks that are in none of the lists so far. */
+/** Returns the tasks for which no run of the script has found a live process; none before a run is complete. */
 function deadTasks(answers: MachineAnswers): TaskContainer[] {
   if (completeLists(answers) === 0) return [];
   const alive = new Set(valuesOf(answers, 'alive'));

@@ -1,4 +1,7 @@
-/** Has the machine room on its disks? The same script reads the other figures of the table of nodes. */
+/**
+ * Is a disk of the machine nearly full? If so, `followUp` runs du to name the largest folders. The fault is mild until
+ * the disk is really full. The first script, usage.sh, also reads the load and the other figures that `status` shows.
+ */
 import { page } from '../../../command-line';
 import { type DiskUsage, isNearlyFull, lacksInodes } from '../../../hosts/usage';
 import usageScript from '../../../hosts/usage.sh';
@@ -7,10 +10,10 @@ import { sizeText } from '../../../text/sizes';
 import { fullDisk } from '../../causes/node';
 import { type Check, valuesOf } from '../evidence';
 
-/** Leaves time for the other scripts. On a large disk, du doesn't get through, and the fix has its command. */
+/** Time limit for du, which leaves time for the other scripts. If du doesn't finish, the fix tells how to run it. */
 const DU_SECONDS = 2;
 
-/** A manager reserves 64 MB for each file of its Raft log, and fails to start without them. */
+/** With less free space, a disk is full: a manager reserves 64 MB for each file of its Raft log, or fails to start. */
 const FULL_BYTES = 64e6;
 
 const NAMED_FOLDERS = 3;
@@ -43,18 +46,21 @@ function isFull({ free, inodesUsed }: DiskUsage): boolean {
 }
 
 /**
- * Names the largest folders, each as deep as one subfolder has more than half of it.
+ * Names the largest folders. If one subfolder has more than half of a folder's size, the subfolder is named instead:
+ * /var/log rather than /var.
  * @param lines of du, the largest first
- * @returns nothing if du hasn't got through, as it prints the top folder last
+ * @returns nothing if du hasn't finished. The line of the top folder, which du prints last, is then missing
  */
 function largestFolders(lines: readonly string[], disk: DiskUsage): string[] {
   const folders = lines.map((line) => ({ size: parseInt(line, 10), path: line.replace(/^\d+\s/, '') }));
   if (folders[0]?.path !== disk.path) return [];
   const named: typeof folders = [];
   for (const folder of folders.slice(1)) {
-    const isSplit = folders.some(({ path, size }) => path.startsWith(`${folder.path}/`) && size > folder.size / 2);
-    const isNamed = named.some(({ path }) => folder.path.startsWith(`${path}/`));
-    if (!isSplit && !isNamed) named.push(folder);
+    const hasDominantSubfolder = folders.some(
+      ({ path, size }) => path.startsWith(`${folder.path}/`) && size > folder.size / 2,
+    );
+    const isInNamedFolder = named.some(({ path }) => folder.path.startsWith(`${path}/`));
+    if (!hasDominantSubfolder && !isInNamedFolder) named.push(folder);
   }
   const amount = (size: number): string => (lacksInodes(disk) ? `${size} files` : sizeText(size));
   return named.slice(0, NAMED_FOLDERS).map(({ path, size }) => `${path} (${amount(size)})`);

@@ -1,4 +1,7 @@
-/** Has the machine answered every question? What is unknown doesn't count as healthy. */
+/**
+ * Have the scripts of all other checks ended in time on the machine? A script that hasn't is a fault, as a machine of
+ * unknown state doesn't count as healthy. `questions` describes those scripts, such as "how full its disks are".
+ */
 import { commandLine } from '../../../command-line';
 import { usageCells } from '../../../hosts/usage';
 import type { Check } from '../evidence';

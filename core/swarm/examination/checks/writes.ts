@@ -2,7 +2,10 @@
 import { commandLine } from '../../../command-line';
 import { type Check, valuesOf } from '../evidence';
 
-/** Creates a file, as the list of mounts still says "rw" for an ext4 that has stopped after an error. */
+/**
+ * Tries to create a file on each disk, and prints `unwritable=<mount point>: <error>` for a failure. Reading the list
+ * of mounts isn't enough: it still says "rw" for an ext4 that has stopped after an error.
+ */
 const SCRIPT = `
 for folder in /var/lib "$data_root"; do
   file=$folder/.pulumi-swarm-write-test
@@ -12,8 +15,8 @@ for folder in /var/lib "$data_root"; do
 done
 rm -f /var/lib/.pulumi-swarm-write-test "$data_root/.pulumi-swarm-write-test" 2>/dev/null`;
 
-/** Other errors say nothing about the disk, such as that of a login without root's rights. */
-const STATES = new Map([
+/** The errors that show a broken disk, and their wording in the fault. Others, such as "Permission denied", don't. */
+const DISK_ERRORS = new Map([
   ['Read-only file system', 'is read-only'],
   ['Input/output error', 'fails with I/O errors'],
 ]);
@@ -40,6 +43,6 @@ export const writes: Check = {
 function failuresIn(values: readonly string[]): string[] {
   return [...new Set(values)].flatMap((value) => {
     const [, mountPoint, error = ''] = /^(.*): (.*)$/.exec(value) ?? [];
-    return STATES.has(error) ? `${mountPoint} ${STATES.get(error)}` : [];
+    return DISK_ERRORS.has(error) ? `${mountPoint} ${DISK_ERRORS.get(error)}` : [];
   });
 }
