@@ -1,4 +1,9 @@
-/** Foresees what becomes of the tasks of a node that is drained. */
+/**
+ * Predicts, before a node is drained, what becomes of its tasks: which services move to which nodes, and which have to
+ * wait for the node. The caller uses that to provide images beforehand, and to check the services afterwards.
+ *
+ * A drain is temporary (`isTemporary`) if the node becomes active again in the same run, as around an engine update.
+ */
 import type { ApiNode, ApiService } from '../../docker/types';
 import { mayBeRescheduled, statefulServices } from '../data/volumes/location';
 import { ownConstraints } from '../data/volumes/marks';
@@ -26,17 +31,21 @@ function movedByDrain(snapshot: SwarmSnapshot, nodeId: string): ApiService[] {
   );
 }
 
-/** @param leaving ids of the further nodes that get no more tasks */
+/**
+ * Lists the services that the drain moves, each with the nodes on which its new tasks may start. Leaves out a service
+ * that fits on no other node.
+ * @param leaving ids of other nodes that are being drained or removed, and so take no tasks either
+ */
 export function startsOfDrain(snapshot: SwarmSnapshot, nodeId: string, leaving: readonly string[]): Start[] {
   const stopsOn = snapshot.nodes.filter(({ ID }) => ID === nodeId);
-  const others = snapshot.nodes.filter((node) => takesTasks(node) && ![nodeId, ...leaving].includes(node.ID));
+  const targets = snapshot.nodes.filter((node) => takesTasks(node) && ![nodeId, ...leaving].includes(node.ID));
   return movedByDrain(snapshot, nodeId).flatMap(({ Spec: spec }) => {
-    const nodes = fittingNodes(spec, others);
+    const nodes = fittingNodes(spec, targets);
     return nodes.length > 0 ? { spec, nodes, stopsOn } : [];
   });
 }
 
-/** True if a service of these nodes has to wait for them while they are drained. */
+/** True if draining these nodes takes a service down: it runs only on them, and can't move. */
 function causesDowntime(snapshot: SwarmSnapshot, nodeIds: readonly string[]): boolean {
   const moved = nodeIds.flatMap((id) => startsOfDrain(snapshot, id, nodeIds)).map(({ spec }) => spec);
   return servicesOn(snapshot, nodeIds).some(
@@ -45,36 +54,40 @@ function causesDowntime(snapshot: SwarmSnapshot, nodeIds: readonly string[]): bo
   );
 }
 
-/** Names the services of a node that none of the `remaining` nodes can run, but a further node might. */
+/**
+ * Names the services that the drain would move, but whose constraints none of the `remaining` nodes meets. A node that
+ * is still joining might. Leaves out services that name their node by host name or id, as no new node helps them.
+ */
 export function strandedByDrain(snapshot: SwarmSnapshot, nodeId: string, remaining: readonly ApiNode[]): string[] {
-  const others = remaining.filter((node) => node.ID !== nodeId && takesTasks(node));
-  return movedByDrain(snapshot, nodeId).flatMap(({ Spec }) => {
+  const targets = remaining.filter((node) => node.ID !== nodeId && takesTasks(node));
+  const stranded = movedByDrain(snapshot, nodeId).filter(({ Spec }) => {
     const constraints = ownConstraints(Spec);
     const namesItsNode = constraints.some((constraint) => /^node\.(hostname|id)\s*==/i.test(constraint));
-    return namesItsNode || others.some((node) => matchesConstraints(node, constraints)) ? [] : Spec.Name;
+    return !namesItsNode && !targets.some((node) => matchesConstraints(node, constraints));
   });
+  return stranded.map(({ Spec }) => Spec.Name);
 }
 
 /**
- * Returns one task of each service that has none on the other nodes, and so is down unless that task starts.
- * @param isTemporary true if a task without room may wait for its node, as a full swarm could never be updated otherwise
+ * Returns the starts that have to succeed: a single replica of each service that doesn't run on any of its target nodes
+ * yet, and so is down unless that replica starts.
+ * @param isTemporary true to ignore the memory and processors that a task reserves. A task without room may then wait
+ * for its node to return, as a full swarm could never be updated otherwise
  */
 export function lastTasksAmong(starts: readonly Start[], snapshot: SwarmSnapshot, isTemporary: boolean): Start[] {
   return starts.flatMap(({ spec, nodes }) => {
-    const isElsewhere = servicesOn(
-      snapshot,
-      nodes.map(({ ID }) => ID),
-    ).some(({ Spec }) => Spec === spec);
+    const targetIds = nodes.map(({ ID }) => ID);
+    const runsOnTarget = servicesOn(snapshot, targetIds).some(({ Spec }) => Spec === spec);
+    if (runsOnTarget) return [];
     const TaskTemplate = { ...spec.TaskTemplate, ...(isTemporary && { Resources: undefined }) };
-    return isElsewhere
-      ? []
-      : { spec: { ...spec, TaskTemplate, Mode: { Replicated: { Replicas: 1 } } }, nodes, stopsOn: [] };
+    return { spec: { ...spec, TaskTemplate, Mode: { Replicated: { Replicas: 1 } } }, nodes, stopsOn: [] };
   });
 }
 
 /**
- * Names the services of a node that work, and have to work after its drain. While a service waits for its node, none has
- * to: it may be their database.
+ * Names the services that work now, and have to work after the drain: all services of the node after a temporary drain,
+ * and the moved ones after a lasting drain. If a lasting drain takes any service down, none has to work, as that
+ * service may be the database of the others.
  */
 export function servicesToJudge(
   snapshot: SwarmSnapshot,
@@ -84,9 +97,8 @@ export function servicesToJudge(
 ): string[] {
   if (!isTemporary && causesDowntime(snapshot, [nodeId, ...leaving])) return [];
   const services = isTemporary ? servicesOn(snapshot, [nodeId]) : movedByDrain(snapshot, nodeId);
-  return judgeConvergence(services, snapshot.tasks, snapshot.nodes).services.flatMap(({ name, converged }) =>
-    converged ? name : [],
-  );
+  const verdicts = judgeConvergence(services, snapshot.tasks, snapshot.nodes).services;
+  return verdicts.filter(({ converged }) => converged).map(({ name }) => name);
 }
 
 /** True if the scheduler has found no node for a task of a service. */

@@ -1,3 +1,4 @@
+/** Decides from the engines of the declared managers whether a new swarm is created, or an existing one is used. */
 import type { ApiInfo } from '../../docker/types';
 
 /**
@@ -66,43 +67,43 @@ function adopt(cluster: KnownCluster, expected: string | undefined): Formation {
 /** States in which it is unclear whether a swarm exists, with the fix for each. */
 const UNCLEAR = [
   {
-    holds: ({ swarm }: Candidate) => swarm === undefined,
+    appliesTo: ({ swarm }: Candidate) => swarm === undefined,
     cause: (names: string) => `cannot reach ${names}, which may already be in a swarm; the other managers are in none`,
     fix: 'start the machine, or remove it from the environment file',
   },
   {
-    holds: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'locked',
+    appliesTo: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'locked',
     cause: (names: string) => `${names} belongs to a locked swarm`,
     fix: 'unlock it on that machine: docker swarm unlock',
   },
   {
-    holds: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'error',
+    appliesTo: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'error',
     cause: (names: string, errors: string) => `${names} belongs to a swarm that reports an error${errors}`,
     fix: 'fix the error on that machine, or leave that swarm: docker swarm leave --force',
   },
   {
-    holds: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'pending',
+    appliesTo: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'pending',
     cause: (names: string) => `${names} is still joining a swarm that no reachable manager knows`,
     fix: 'wait until it has joined, or cancel the join on that machine: docker swarm leave --force',
   },
   {
-    holds: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'active' && swarm.ControlAvailable,
+    appliesTo: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'active' && swarm.ControlAvailable,
     cause: (names: string) => `${names} is a manager of a swarm that has no leader`,
     fix: 'start its other managers; if they are lost for good: docker swarm init --force-new-cluster there, then restart Docker',
   },
   {
-    holds: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'active',
+    appliesTo: ({ swarm }: Candidate) => swarm?.LocalNodeState === 'active',
     cause: (names: string) => `${names} is a worker of a swarm whose managers are not in this environment`,
     fix: 'add a manager of that swarm to the environment, or leave the swarm: docker swarm leave',
   },
 ];
 
 function refuseUnclear(candidates: readonly Candidate[]): Formation | undefined {
-  for (const { holds, cause, fix } of UNCLEAR) {
-    const found = candidates.filter(holds);
-    if (found.length === 0) continue;
-    const errors = [...new Set(found.map(({ swarm }) => swarm?.Error).filter(Boolean))].join('; ');
-    const names = found.map(({ name }) => name).join(', ');
+  for (const { appliesTo, cause, fix } of UNCLEAR) {
+    const affected = candidates.filter(appliesTo);
+    if (affected.length === 0) continue;
+    const errors = [...new Set(affected.map(({ swarm }) => swarm?.Error).filter(Boolean))].join('; ');
+    const names = affected.map(({ name }) => name).join(', ');
     return { kind: 'refuse', cause: cause(names, errors ? ` (${errors})` : ''), fix };
   }
   return undefined;

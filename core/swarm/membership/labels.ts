@@ -1,3 +1,4 @@
+/** The labels of nodes: which belong to the user and which to the provider, and what a valid label is. */
 import type { Problem } from '../../problem';
 import { isVolumeLabel } from '../data/volumes/marks';
 import { isMissingImageLabel } from '../missing-images';
@@ -21,7 +22,9 @@ export function userLabels(labels: Record<string, string> | null | undefined): R
   );
 }
 
-/** Returns the labels that say which volumes a node has, and which images it lacks. Every change of a node keeps them. */
+/**
+ * Returns the labels that say which volumes a node has, and which images it lacks. Every change of a node keeps them.
+ */
 export function contentLabels(labels: Record<string, string> | null | undefined): Record<string, string> {
   return Object.fromEntries(Object.entries(labels ?? {}).filter(([key]) => isContentLabel(key)));
 }
@@ -35,18 +38,18 @@ export type OtherLabels = 'remove' | 'keep';
 
 /**
  * Returns the labels that a node should have.
- * @param found its current labels
+ * @param current its labels now
  * @param formerly keys that the environment set earlier: they are removed if they aren't wanted any more, even with
  * `keep`
  */
 export function targetLabels(
-  found: Record<string, string>,
+  current: Record<string, string>,
   wanted: Record<string, string>,
   formerly: readonly string[],
   others: OtherLabels,
 ): Record<string, string> {
   if (others === 'remove') return wanted;
-  const kept = Object.entries(found).filter(([key]) => !formerly.includes(key));
+  const kept = Object.entries(current).filter(([key]) => !formerly.includes(key));
   return { ...Object.fromEntries(kept), ...wanted };
 }
 
@@ -66,12 +69,12 @@ export function checkLabels(labels: Record<string, string>, path: string): Probl
  */
 function checkLabelKey(key: string, path: string): Problem[] {
   const shown = JSON.stringify(key);
-  const typed = SCOPE_PREFIX.exec(key);
-  if (typed) {
+  const scopePrefix = SCOPE_PREFIX.exec(key);
+  if (scopePrefix) {
     return [
       {
         path,
-        message: `${shown} is not a valid label key: write ${key.slice(typed[0].length)} without ${typed[0]}, which is only used in constraints`,
+        message: `${shown} is not a valid label key: write ${key.slice(scopePrefix[0].length)} without ${scopePrefix[0]}, which is only used in constraints`,
       },
     ];
   }

@@ -1,3 +1,10 @@
+/**
+ * Plans the steps by which one node joins the swarm, changes its role, labels or availability, or is removed. A plan
+ * that would lose quorum is refused. The provider's resource for a node runs the steps.
+ *
+ * `observed` is always the managers' list of nodes (`docker node ls`), and an "entry" is one row of it. A stale entry
+ * is left over from a machine's earlier membership.
+ */
 import type { ApiInfo, ApiNode } from '../../docker/types';
 import { isAt, isManager, isNamed, isReady, nameOf, isStaleJoin } from '../nodes';
 import { userLabels } from './labels';
@@ -16,7 +23,7 @@ import { type WantedNode, type MembershipStep, type Refusal } from './steps';
 /** The steps of a change, or why it is refused. */
 export type MembershipPlan = { allowed: true; steps: MembershipStep[] } | Refusal;
 
-/** The machine's own view of its membership: part of the Swarm section of its engine's /info. */
+/** The machine's own view of its membership: two fields of the Swarm section of its engine's /info. */
 export type LocalSwarm = Pick<ApiInfo['Swarm'], 'LocalNodeState' | 'NodeID'>;
 
 /**
@@ -30,22 +37,24 @@ export function planJoin(observed: readonly ApiNode[], wanted: WantedNode, local
   const quorum = hasQuorum(managersOf(observed));
   if (!quorum.allowed) return noQuorum(quorum.reason);
   const inSwarm = local.LocalNodeState !== 'inactive' && local.LocalNodeState !== '';
-  const own = observed.find((node) => inSwarm && node.ID === local.NodeID);
-  if (own) return planUpdate(observed, own.ID, wanted);
-  const living = observed.find((node) => isNamed(node, wanted) && !isAt(node, wanted) && node.Status.State === 'ready');
-  if (living) return nameTaken(living, wanted);
+  const ownEntry = observed.find((node) => inSwarm && node.ID === local.NodeID);
+  if (ownEntry) return planUpdate(observed, ownEntry.ID, wanted);
+  const namesake = observed.find(
+    (node) => isNamed(node, wanted) && !isAt(node, wanted) && node.Status.State === 'ready',
+  );
+  if (namesake) return nameTaken(namesake, wanted);
   const stale = observed.filter((node) => isNamed(node, wanted) || isAt(node, wanted) || isStaleJoin(node));
   const removal = planStaleRemoval(observed, stale);
   if (!removal.allowed) return removal;
-  const left: MembershipStep[] = inSwarm ? [{ kind: 'leave', force: true }] : [];
-  const joined: MembershipStep[] = [
+  const leave: MembershipStep[] = inSwarm ? [{ kind: 'leave', force: true }] : [];
+  const join: MembershipStep[] = [
     { kind: 'join', role: wanted.role, availability: 'drain' },
     ...setSpec({
       labels: Object.keys(wanted.labels).length > 0 ? wanted.labels : undefined,
       availability: wanted.availability === 'drain' ? undefined : wanted.availability,
     }),
   ];
-  return { allowed: true, steps: [...left, ...removal.steps, ...joined] };
+  return { allowed: true, steps: [...leave, ...removal.steps, ...join] };
 }
 
 /** Plans the steps that change labels, role and availability of a node. Returns none if nothing differs. */
@@ -96,8 +105,8 @@ export function nodesToPromote<Declared extends Pick<WantedNode, 'name' | 'addre
   return wanted
     .filter(({ name }) => missing.has(name))
     .flatMap((declared) => {
-      const found = observed.find((node) => isReady(node) && (isNamed(node, declared) || isAt(node, declared)));
-      return found ? [{ node: found, declared }] : [];
+      const entry = observed.find((node) => isReady(node) && (isNamed(node, declared) || isAt(node, declared)));
+      return entry ? [{ node: entry, declared }] : [];
     });
 }
 
@@ -114,8 +123,8 @@ export function planRemoval(
 ): MembershipPlan {
   const node = observed.find(({ ID }) => ID === nodeId);
   if (!node) return { allowed: true, steps: options.reachable ? [{ kind: 'leave', force: true }] : [] };
-  const rest = observed.filter(({ ID }) => ID !== nodeId);
-  if (isManager(node) && !rest.some(isManager)) return planEnd(node, rest, options.reachable);
+  const otherNodes = observed.filter(({ ID }) => ID !== nodeId);
+  if (isManager(node) && !otherNodes.some(isManager)) return planEnd(node, otherNodes, options.reachable);
   const down = node.Status.State === 'down';
   if (!down && !options.reachable && options.force !== true) return refuseUnreachable(node);
   const quorum = hasQuorum(managersOf(observed));
@@ -136,8 +145,9 @@ export function managersOf(observed: readonly ApiNode[]): ManagerMember[] {
 }
 
 /**
- * Returns a plan whose steps demote a manager. If that would lose quorum, the refusal contains steps that first demote
- * the unreachable managers: the others have quorum without them, unless this is the last reachable one.
+ * Allows `steps`, which demote the manager `node`, if the swarm keeps quorum. Otherwise refuses them. The refusal
+ * offers a way that the user can agree to: demote the unreachable managers first, so that the reachable ones are a
+ * majority again. There is no such way if `node` is the last reachable manager.
  */
 function planDemotion(observed: readonly ApiNode[], node: ApiNode, steps: MembershipStep[]): MembershipPlan {
   const members = managersOf(observed);
@@ -145,7 +155,8 @@ function planDemotion(observed: readonly ApiNode[], node: ApiNode, steps: Member
   if (allowed) return { allowed, steps };
   const unreachable = members.filter(({ reachable }) => !reachable);
   const demotions = unreachable.map(({ id }): MembershipStep => ({ kind: 'setRole', nodeId: id, role: 'worker' }));
-  return refuseDemotion(node, reason, members.length - unreachable.length > 1 ? [...demotions, ...steps] : undefined);
+  const reachableCount = members.length - unreachable.length;
+  return refuseDemotion(node, reason, reachableCount > 1 ? [...demotions, ...steps] : undefined);
 }
 
 /** Plans the removal of stale entries. Managers are demoted first, and no entry is removed before it is Down. */
@@ -155,10 +166,13 @@ function planStaleRemoval(observed: readonly ApiNode[], stale: readonly ApiNode[
   for (const node of stale) {
     if (isManager(node)) {
       const step: ManagerStep = { kind: 'demote', id: node.ID };
-      const gone = members.map((member) => (member.id === node.ID ? { ...member, reachable: false } : member));
-      const verdict = afterStep(gone, step);
+      // A stale manager has no vote, even if the list still shows it as reachable.
+      const withoutItsVote = members.map((member) =>
+        member.id === node.ID ? { ...member, reachable: false } : member,
+      );
+      const verdict = afterStep(withoutItsVote, step);
       if (!verdict.allowed) return refuseDemotion(node, verdict.reason);
-      members = gone.filter(({ id }) => id !== node.ID);
+      members = withoutItsVote.filter(({ id }) => id !== node.ID);
       steps.push(...roleSteps(node, 'worker'));
     }
     if (node.Status.State !== 'down') steps.push({ kind: 'waitDown', nodeId: node.ID });
@@ -167,17 +181,20 @@ function planStaleRemoval(observed: readonly ApiNode[], stale: readonly ApiNode[
   return { allowed: true, steps };
 }
 
-/** Plans how a worker leaves: the machine leaves if it is reachable, else its entry is removed once it is Down. */
+/**
+ * Plans how a worker leaves. A reachable machine leaves by itself, and its entry is removed once it is Down. For an
+ * unreachable machine, only the entry is removed: by force if it isn't Down.
+ */
 function leaveSteps(nodeId: string, down: boolean, reachable: boolean): MembershipStep[] {
-  const left: MembershipStep[] = reachable ? [{ kind: 'leave', force: down }] : [];
-  const seen: MembershipStep[] = reachable && !down ? [{ kind: 'waitDown', nodeId }] : [];
-  return [...left, ...seen, { kind: 'removeEntry', nodeId, force: !reachable && !down }];
+  const leave: MembershipStep[] = reachable ? [{ kind: 'leave', force: down }] : [];
+  const wait: MembershipStep[] = reachable && !down ? [{ kind: 'waitDown', nodeId }] : [];
+  return [...leave, ...wait, { kind: 'removeEntry', nodeId, force: !reachable && !down }];
 }
 
 /** Plans the end of the swarm, which needs all other nodes to be Down. */
-function planEnd(node: ApiNode, rest: readonly ApiNode[], reachable: boolean): MembershipPlan {
-  const left = rest.filter(({ Status }) => Status.State !== 'down').map(nameOf);
-  if (left.length > 0) return refuseEnd(node, left);
+function planEnd(node: ApiNode, otherNodes: readonly ApiNode[], reachable: boolean): MembershipPlan {
+  const stillUp = otherNodes.filter(({ Status }) => Status.State !== 'down').map(nameOf);
+  if (stillUp.length > 0) return refuseEnd(node, stillUp);
   if (reachable) return { allowed: true, steps: [{ kind: 'endSwarm' }] };
   return {
     allowed: false,

@@ -1,3 +1,5 @@
+/** Counts managers to tell whether a swarm has quorum, now or after a change of one manager. */
+
 /** Returns how many of `managers` must be reachable for quorum (Raft: a majority). */
 export function quorumOf(managers: number): number {
   return Math.floor(managers / 2) + 1;

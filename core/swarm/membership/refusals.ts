@@ -8,9 +8,9 @@ export function notInSwarm(nodeId: string): Refusal {
   return { allowed: false, cause, fix: 'run a refresh (pulumi refresh), so that it joins again' };
 }
 
-export function nameTaken(living: ApiNode, wanted: WantedNode): Refusal {
-  const where = addressOf(living);
-  const cause = `another machine with the host name ${wanted.name} is Ready in the swarm (node ${living.ID} at ${where})`;
+export function nameTaken(namesake: ApiNode, wanted: WantedNode): Refusal {
+  const where = addressOf(namesake);
+  const cause = `another machine with the host name ${wanted.name} is Ready in the swarm (node ${namesake.ID} at ${where})`;
   return { allowed: false, cause, fix: 'change the host name of one of them, or remove the other one from the swarm' };
 }
 
@@ -45,7 +45,7 @@ export function refuseUnreachable(node: ApiNode): Refusal {
   };
 }
 
-export function refuseEnd(node: ApiNode, left: string[]): Refusal {
-  const cause = `${nameOf(node)} is the last manager, and ${left.join(', ')} would be left without one`;
+export function refuseEnd(node: ApiNode, otherNodes: string[]): Refusal {
+  const cause = `${nameOf(node)} is the last manager, and ${otherNodes.join(', ')} would be left without one`;
   return { allowed: false, cause, fix: 'remove the other nodes first, or promote one of them' };
 }

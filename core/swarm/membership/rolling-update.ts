@@ -1,4 +1,9 @@
-/** Decides which node is next in a rolling update of the engines: one node at a time. */
+/**
+ * Decides which node is next in a rolling update of the engines: one node at a time.
+ *
+ * Pulumi starts the resources of all nodes concurrently, in any order. Each one prepares, and then waits for its turn
+ * in operations/update/rolling-update.ts, which calls `nextNode` after every event.
+ */
 
 /**
  * The order of a rolling update. `unfinished` first: an earlier update stopped at this node, or its engine isn't
@@ -29,11 +34,12 @@ export interface RollingUpdateProgress {
 
 export type UpdateDecision =
   | { kind: 'begin'; name: string }
-  /** `seconds`: time until the next decision, even if nothing happens. Without it, the next event leads to one. */
+  /** No update begins yet. Decide again at the next event, or at the latest after `seconds`. */
   | { kind: 'hold'; reason: string; seconds?: number }
+  /** No node is waiting. */
   | { kind: 'idle' };
 
-/** Nodes start concurrently, in any order. The first update begins after this time without another node. */
+/** No update begins until this long after the last node has started to prepare, as more nodes may be about to. */
 export const SETTLE_SECONDS = 1.5;
 
 /**
@@ -68,11 +74,11 @@ export function nextNode(
       seconds: SETTLE_SECONDS - progress.sinceArrival,
     };
   }
-  const missing = inState('expected').find(
+  const awaited = inState('expected').find(
     (candidate) => !progress.begun || orderOf(candidate, leader) < orderOf(first, leader),
   );
-  if (missing && progress.sinceProgress < PATIENCE_SECONDS) {
-    const reason = `${missing.name} has not started yet`;
+  if (awaited && progress.sinceProgress < PATIENCE_SECONDS) {
+    const reason = `${awaited.name} has not started yet`;
     return { kind: 'hold', reason, seconds: PATIENCE_SECONDS - progress.sinceProgress };
   }
   return { kind: 'begin', name: first.name };
@@ -80,8 +86,8 @@ export function nextNode(
 
 /** Returns how many nodes are updated before this one, as far as is known. Doesn't count the one being updated now. */
 export function nodesBefore(candidates: readonly UpdateCandidate[], name: string, leader?: string): number {
-  const others = candidates.filter((candidate) => candidate.state !== 'changing' || candidate.name === name);
-  return inOrder(others, leader).findIndex((candidate) => candidate.name === name);
+  const queued = candidates.filter((candidate) => candidate.state !== 'changing' || candidate.name === name);
+  return inOrder(queued, leader).findIndex((candidate) => candidate.name === name);
 }
 
 function inOrder(candidates: readonly UpdateCandidate[], leader: string | undefined): UpdateCandidate[] {

@@ -1,9 +1,10 @@
+/** Validates the nodes that a user declares: their names, addresses and labels, and the number of managers. */
 import { isIP } from 'node:net';
 import { canonicalAddress } from '../../ip-addresses';
 import { type Problem } from '../../problem';
 import { checkLabels } from './labels';
 
-/** The part of a node's declaration that has rules. */
+/** The fields of a node's declaration that are validated. */
 export interface NodeToValidate {
   name: string;
   /** Unknown until the machine exists. */
@@ -47,8 +48,8 @@ export function checkManagerCount(managers: number, path: string): Problem[] {
 }
 
 /**
- * The longest part of a host name and the longest whole name (RFC 1123 section 2.1); Linux limits host names to 64
- * characters.
+ * The longest label of a host name, which is the text between two dots (RFC 1123 section 2.1), and the longest whole
+ * name, which Linux limits to 64 characters.
  */
 const LONGEST_HOSTNAME_LABEL = 63;
 const LONGEST_HOSTNAME = 64;

@@ -1,3 +1,4 @@
+/** The types of a membership plan (plan.ts): the steps by which a node joins, changes or leaves, or their refusal. */
 import { type Cause } from '../cause';
 
 /** A node as the environment declares it. `address`: its advertise address. */

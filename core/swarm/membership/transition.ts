@@ -1,3 +1,7 @@
+/**
+ * Checks a run's change of the managers as a whole: is there an order of promotions and demotions that keeps quorum?
+ * `observed` is the managers' list of nodes (`docker node ls`), and an "entry" is one row of it.
+ */
 import type { ApiNode } from '../../docker/types';
 import { isAt, isManager, nameOf } from '../nodes';
 import { managersOf } from './plan';
@@ -39,33 +43,33 @@ export function planTransition(
   wanted: readonly DeclaredManager[],
   removed: readonly DeclaredManager[],
 ): Transition {
-  const group = observed.filter(isManager);
+  const currentManagers = observed.filter(isManager);
   const replaced = wanted.filter(({ isReplaced }) => isReplaced);
-  const stale = managersOf(group.filter((node) => replaced.some((manager) => isAt(node, manager)))).filter(
-    ({ reachable }) => !reachable,
-  );
-  const isIn = (manager: DeclaredManager): boolean =>
-    group.some((node) => isAt(node, manager) && !stale.some(({ id }) => id === node.ID));
+  const replacedEntries = currentManagers.filter((node) => replaced.some((manager) => isAt(node, manager)));
+  const stale = managersOf(replacedEntries).filter(({ reachable }) => !reachable);
+  const isManagerAlready = (manager: DeclaredManager): boolean =>
+    currentManagers.some((node) => isAt(node, manager) && !stale.some(({ id }) => id === node.ID));
   const joins = wanted
-    .filter((manager) => !isIn(manager))
+    .filter((manager) => !isManagerAlready(manager))
     .map(({ name }): ManagerStep => ({ kind: 'promote', id: name }));
-  const leaving = managersOf(group.filter((node) => removed.some((manager) => isAt(node, manager))));
+  const leaving = managersOf(currentManagers.filter((node) => removed.some((manager) => isAt(node, manager))));
   const demotions = [...leaving.filter(({ reachable }) => !reachable), ...leaving.filter(({ reachable }) => reachable)];
   const steps = [...stale.map(demote), ...joins, ...demotions.map(demote)];
 
-  const refused = firstRefused(group, steps);
-  return refused ? refuse(refused.step, refused.reason, group, leaving) : { allowed: true, steps };
+  const refused = firstRefused(currentManagers, steps);
+  return refused ? refuse(refused.step, refused.reason, currentManagers, leaving) : { allowed: true, steps };
 }
 
 /**
- * Returns the unreachable managers without whose demotion the other steps of a transition would lose quorum. For example,
- * with one of three managers lost, a second one can only become a worker once the lost one no longer counts.
+ * Returns the unreachable managers that have to be demoted before the other steps of a transition; none if those steps
+ * keep quorum anyway. For example, with one of three managers lost, a second one can only become a worker once the lost
+ * one no longer counts.
  */
 export function managersToDemoteFirst(observed: readonly ApiNode[], steps: readonly ManagerStep[]): ApiNode[] {
   const unreachable = managersOf(observed).filter(({ reachable }) => !reachable);
   const early = steps.filter((step) => unreachable.some(({ id }) => id === step.id));
-  const others = steps.filter((step) => !early.includes(step));
-  return firstRefused(observed, others) ? observed.filter(({ ID }) => early.some(({ id }) => id === ID)) : [];
+  const otherSteps = steps.filter((step) => !early.includes(step));
+  return firstRefused(observed, otherSteps) ? observed.filter(({ ID }) => early.some(({ id }) => id === ID)) : [];
 }
 
 /** Returns the first step that would lose quorum; undefined if none would. */
@@ -89,12 +93,12 @@ function demote({ id }: ManagerMember): ManagerStep {
 function refuse(
   { id }: ManagerStep,
   reason: string,
-  group: readonly ApiNode[],
+  currentManagers: readonly ApiNode[],
   leaving: readonly ManagerMember[],
 ): Transition {
-  const staying = group.filter(({ ID }) => !leaving.some((member) => member.id === ID));
+  const staying = currentManagers.filter(({ ID }) => !leaving.some((member) => member.id === ID));
   const unreachable = managersOf(staying).filter(({ reachable }) => !reachable);
   const missing = staying.filter(({ ID }) => unreachable.some((member) => member.id === ID)).map(nameOf);
-  const node = group.find(({ ID }) => ID === id);
+  const node = currentManagers.find(({ ID }) => ID === id);
   return { allowed: false, node: node ? nameOf(node) : id, reason, missing };
 }

@@ -37,16 +37,16 @@ export function managersByZone(managers: readonly ManagerInZone[], zones: readon
  * that is impossible: with fewer than three managers or zones.
  */
 export function movesForQuorum(managers: readonly ManagerInZone[], zones: readonly string[]): ZoneMove[] {
-  const most = tolerates(managers.length);
-  if (most * zones.length < managers.length) return [];
+  const mostPerZone = tolerates(managers.length);
+  if (mostPerZone * zones.length < managers.length) return [];
   const counts = managersByZone(managers, zones);
   const moves: ZoneMove[] = [];
   // Nodes with the highest numbers are likely to be the newest, and the easiest to replace.
   for (const { name, zone } of [...managers].sort(byNameDescending)) {
-    const here = counts.get(zone) ?? 0;
-    if (here <= most) continue;
+    const inZone = counts.get(zone) ?? 0;
+    if (inZone <= mostPerZone) continue;
     const [emptiest = zone] = [...zones].sort((one, other) => (counts.get(one) ?? 0) - (counts.get(other) ?? 0));
-    counts.set(zone, here - 1);
+    counts.set(zone, inZone - 1);
     counts.set(emptiest, (counts.get(emptiest) ?? 0) + 1);
     moves.push({ name, from: zone, to: emptiest });
   }

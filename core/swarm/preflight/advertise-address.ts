@@ -1,3 +1,4 @@
+/** Chooses a node's advertise address, at which the other nodes reach it, among the addresses of its machine. */
 import { isIP } from 'node:net';
 import { canonicalAddress } from '../../ip-addresses';
 import { checkAddress } from '../membership/rules';
@@ -38,13 +39,13 @@ export function chooseAdvertiseAddress(
   const usable = addresses.filter(isUsable);
   const kept = [former, sshHost].find((wanted) => wanted !== undefined && usable.some(at(wanted)));
   if (kept !== undefined) return { address: canonicalAddress(kept) };
-  const outside = usable.filter((one) => !VIRTUAL.test(one.interface));
-  const ofIPv4 = outside.filter(({ address }) => isIP(address) === 4);
-  const candidates = ofIPv4.length > 0 ? ofIPv4 : outside;
+  const nonVirtual = usable.filter((entry) => !VIRTUAL.test(entry.interface));
+  const ofIPv4 = nonVirtual.filter(({ address }) => isIP(address) === 4);
+  const candidates = ofIPv4.length > 0 ? ofIPv4 : nonVirtual;
   const [choice] = candidates;
   if (!choice) return { cause: `it has no address that other machines can reach${listed(usable)}`, fix: GIVE_ONE };
-  const others = candidates.filter(({ address }) => address !== choice.address);
-  if (others.length === 0) return { address: choice.address };
+  const alternatives = candidates.filter(({ address }) => address !== choice.address);
+  if (alternatives.length === 0) return { address: choice.address };
   return { cause: `it has several addresses${listed(candidates)}`, fix: GIVE_ONE };
 }
 

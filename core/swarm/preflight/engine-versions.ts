@@ -1,4 +1,8 @@
-/** Finds new machines whose versions of Docker would split the encrypted networks. The join checks the real versions. */
+/**
+ * Some versions of Docker exchange no traffic with each other on encrypted networks. This preflight check predicts the
+ * version that each new machine will run, and reports those that don't fit the first machine's. A machine whose version
+ * can't be predicted is skipped: the real version is checked when the node joins.
+ */
 import type { ApiInfo } from '../../docker/machine-types';
 import { canEncryptTogether, GOOD_RELEASE } from '../../engine/known-faults';
 import { keepsInstalled } from '../../engine/source';
@@ -23,14 +27,15 @@ export function engineVersionFindings(
   machines: readonly NewEngine[],
   { source, version }: DeclaredEngine,
 ): PreflightFinding[] {
-  // A pin or a binding source gives all machines the same Docker.
+  // All machines get the same Docker if the user sets `engine.version`, or a source that replaces an installed Docker.
   if (version !== undefined || (source && !keepsInstalled(source))) return [];
   const installsNewest = source?.kind === 'docker' && source.url === undefined;
-  const [first, ...others] = machines.flatMap(({ name, distribution, hasDocker, info }) => {
+  const predictions = machines.flatMap(({ name, distribution, hasDocker, info }) => {
     if (info) return { name, version: info.ServerVersion, text: `keeps Docker ${info.ServerVersion}` };
-    const isKnown = !hasDocker && installsNewest && GETS_NEWEST.test(distribution);
-    return isKnown ? { name, version: GOOD_RELEASE.join('.'), text: 'gets the newest Docker' } : [];
+    const getsNewest = !hasDocker && installsNewest && GETS_NEWEST.test(distribution);
+    return getsNewest ? { name, version: GOOD_RELEASE.join('.'), text: 'gets the newest Docker' } : [];
   });
+  const [first, ...others] = predictions;
   if (!first) return [];
   return others
     .filter((other) => !canEncryptTogether(first.version, other.version))

@@ -14,7 +14,8 @@ import {
 /** Disk space for the packages and a first image. Measured with docker.io 26.1 on Debian 13: 330 MB. */
 const NEEDED_DISK_MEGABYTES = 600;
 
-type Facts = Omit<PreflightFinding, 'subject'>;
+/** A finding before it gets the name of its machine. */
+type UnnamedFinding = Omit<PreflightFinding, 'subject'>;
 
 /** Returns every problem of a single machine. */
 export function machineFindings(
@@ -22,11 +23,11 @@ export function machineFindings(
   state: MachineState,
   settings: PreflightSettings & Plans,
 ): PreflightFinding[] {
-  const manager = ['apt-get', 'dnf'].find((program) => state.programs.has(program));
+  const packageManager = ['apt-get', 'dnf'].find((program) => state.programs.has(program));
   const installing = hasDocker(state)
     ? []
-    : [...installFindings({ ...state, manager }), ...dataRootFindings(state, settings)];
-  const facts = [
+    : [...installFindings({ ...state, manager: packageManager }), ...dataRootFindings(state, settings)];
+  const findings = [
     ...rootFindings(state),
     ...architectureFindings(state, settings),
     ...installing,
@@ -35,11 +36,11 @@ export function machineFindings(
     ...nameFindings(state),
     ...unknownFindings(state, settings),
   ].map((finding) => ({ subject: name, ...finding }));
-  return [...facts, ...kernelFindings(name, state, settings), ...controlGroupFindings(name, state)];
+  return [...findings, ...kernelFindings(name, state, settings), ...controlGroupFindings(name, state)];
 }
 
 /** Returns one warning for all facts that are needed, but whose probes have failed. */
-function unknownFindings(state: MachineState, { dataRoot }: Plans): Facts[] {
+function unknownFindings(state: MachineState, { dataRoot }: Plans): UnnamedFinding[] {
   const space = {
     'free space under /var/lib (df)': state.diskFreeMegabytes,
     ...(dataRoot !== undefined && { [`free space under ${dataRoot} (df)`]: state.dataRootFreeMegabytes }),
@@ -66,7 +67,7 @@ function unknownFindings(state: MachineState, { dataRoot }: Plans): Facts[] {
   ];
 }
 
-function rootFindings({ isRoot }: MachineState): Facts[] {
+function rootFindings({ isRoot }: MachineState): UnnamedFinding[] {
   if (isRoot !== false) return [];
   return [
     {
@@ -78,28 +79,28 @@ function rootFindings({ isRoot }: MachineState): Facts[] {
   ];
 }
 
-function architectureFindings(state: MachineState, { architecture: wanted }: PreflightSettings): Facts[] {
+function architectureFindings(state: MachineState, { architecture: wanted }: PreflightSettings): UnnamedFinding[] {
   if (state.architecture === undefined) return [];
-  const found = dockerArchitecture(state);
-  if (wanted !== undefined && wanted !== found) {
+  const actual = dockerArchitecture(state);
+  if (wanted !== undefined && wanted !== actual) {
     const why = `machines.architecture of the environment is ${wanted}`;
     return [
-      { severity: 'error', cause: `its architecture is ${found}`, why, fix: 'check that it is the right machine' },
+      { severity: 'error', cause: `its architecture is ${actual}`, why, fix: 'check that it is the right machine' },
     ];
   }
   if (hasDocker(state) || state.architecture in ARCHITECTURES) return [];
   const why = 'Docker has no packages for it';
-  return [{ severity: 'error', cause: `its architecture is ${found}`, why, fix: `use ${[...SUPPORTED].join(', ')}` }];
+  return [{ severity: 'error', cause: `its architecture is ${actual}`, why, fix: `use ${[...SUPPORTED].join(', ')}` }];
 }
 
 const SUPPORTED = new Set(Object.values(ARCHITECTURES));
 
-/** Returns the problems that prevent the installation of Docker. */
+/** Returns the problems that prevent the installation of Docker. `manager` is the machine's package manager, if any. */
 export function installFindings({
   diskFreeMegabytes,
   distribution,
   manager,
-}: Pick<MachineState, 'diskFreeMegabytes' | 'distribution'> & { manager?: string }): Facts[] {
+}: Pick<MachineState, 'diskFreeMegabytes' | 'distribution'> & { manager?: string }): UnnamedFinding[] {
   const findings = spaceFindings('/var/lib', diskFreeMegabytes);
   if (manager === undefined) {
     findings.push({
@@ -113,11 +114,11 @@ export function installFindings({
 }
 
 /** Checks a separate data root, which may be on another disk. */
-function dataRootFindings({ dataRootFreeMegabytes }: MachineState, { dataRoot }: Plans): Facts[] {
+function dataRootFindings({ dataRootFreeMegabytes }: MachineState, { dataRoot }: Plans): UnnamedFinding[] {
   return dataRoot === undefined ? [] : spaceFindings(dataRoot, dataRootFreeMegabytes);
 }
 
-function spaceFindings(folder: string, freeMegabytes: number | undefined): Facts[] {
+function spaceFindings(folder: string, freeMegabytes: number | undefined): UnnamedFinding[] {
   if (freeMegabytes === undefined || freeMegabytes >= NEEDED_DISK_MEGABYTES) return [];
   return [
     {
@@ -129,9 +130,9 @@ function spaceFindings(folder: string, freeMegabytes: number | undefined): Facts
   ];
 }
 
-function portFindings(role: MachineRole['role'], state: MachineState, settings: PreflightSettings): Facts[] {
+function portFindings(role: MachineRole['role'], state: MachineState, settings: PreflightSettings): UnnamedFinding[] {
   return swarmPorts(role, settings).flatMap((port) =>
-    takenBy(port, state).map((who): Facts => ({
+    takenBy(port, state).map((who): UnnamedFinding => ({
       severity: 'error',
       cause: `${portName(port)} is in use by ${who}`,
       why: 'the swarm needs this port',
@@ -141,9 +142,9 @@ function portFindings(role: MachineRole['role'], state: MachineState, settings: 
 }
 
 /** Checks the ports of services: the routing mesh takes over their traffic on every node. */
-function publishedPortFindings(state: MachineState, { publishedPorts = [] }: Plans): Facts[] {
+function publishedPortFindings(state: MachineState, { publishedPorts = [] }: Plans): UnnamedFinding[] {
   return publishedPorts.flatMap((port) =>
-    takenBy(port, state).map((who): Facts => ({
+    takenBy(port, state).map((who): UnnamedFinding => ({
       severity: 'error',
       cause: `${portName(port)} is in use by ${who}`,
       why: `a stack publishes this port on every node, so ${who} would receive no more requests`,
@@ -166,7 +167,7 @@ function takenBy(port: string, { portOwners }: MachineState): string[] {
   return [PROGRAM_NAMES[owner] ?? owner];
 }
 
-function nameFindings({ hasNameServer, namesNotFound = [] }: MachineState): Facts[] {
+function nameFindings({ hasNameServer, namesNotFound = [] }: MachineState): UnnamedFinding[] {
   if (namesNotFound.length > 0) {
     return [
       {

@@ -115,9 +115,11 @@ export function kernelFindings(
 ): PreflightFinding[] {
   if (!features) return [];
   const isThere = (name: string): boolean => (features.get(name) ?? 'missing') !== 'missing';
-  const missing = needsOf(settings).filter(
-    ({ anyOf, partOf }) => !anyOf.some((set) => set.every(isThere)) && (partOf === undefined || isThere(partOf)),
-  );
+  const missing = needsOf(settings).filter(({ anyOf, partOf }) => {
+    const isMet = anyOf.some((set) => set.every(isThere));
+    const isReportedAsItsModule = partOf !== undefined && !isThere(partOf);
+    return !isMet && !isReportedAsItsModule;
+  });
   return missing.map(({ anyOf, why, encrypted, severity = 'error' }) => {
     const fix = programs.has('dnf') && !anyOf.flat().every(isOption) ? FURTHER_MODULES : OTHER_KERNEL;
     return {

@@ -31,7 +31,9 @@ export interface PreflightSettings {
   architecture?: string;
 }
 
-/** Further settings. If only these change, machines are not inspected again. */
+/**
+ * What the environment is going to use on its machines. If only these settings change, no machine is inspected again.
+ */
 export interface Plans {
   /** Host names of package sources and registries, which machines must resolve. Default: none. */
   names?: readonly string[];
@@ -68,7 +70,7 @@ export interface MachineState {
   addresses?: readonly InterfaceAddress[];
   /** MTU of each interface, by name. */
   mtus?: ReadonlyMap<string, number>;
-  /** The active ones. */
+  /** The active firewalls, such as ufw. */
   firewalls: readonly Firewall[];
   /** Undefined if there are no control groups. */
   controlGroups?: { version: 1 | 2; controllers: ReadonlySet<string> };
@@ -79,11 +81,14 @@ export interface MachineState {
   portOwners?: ReadonlyMap<string, string>;
   /** Set if it has the certificate of a member of a swarm. */
   isMember?: true;
-  /** Set if it is in no swarm, but still has the rules of `hosts.firewall`, which admit only the nodes of its former swarm. */
+  /**
+   * Set if it is in no swarm, but still has the rules of `hosts.firewall`, which admit only the nodes of its former
+   * swarm.
+   */
   hasStaleFirewall?: true;
   /** True if it is already a manager of a swarm. */
   managesSwarm?: boolean;
-  /** By name of the module, or of the option if there is no module. */
+  /** The state of each kernel feature, by name of the module, or of the option if there is no module. */
   features?: ReadonlyMap<string, FeatureState>;
 }
 

@@ -1,4 +1,7 @@
-/** Plans the search for the largest packet that gets from one machine to another (path MTU, RFC 8899). */
+/**
+ * Plans the search for the largest packet that gets from one machine to another (path MTU, RFC 8899). In each round,
+ * preflight sends packets of several sizes (`sizesToTry`), and narrows the range by those that are lost (`narrowed`).
+ */
 import { ETHERNET_MTU, LEAST_MTU } from '../mtu';
 import { type MachineState, type PreflightFinding } from './machine';
 
@@ -24,13 +27,13 @@ const PARTNERS = 3;
 const MAX_NAMES = 3;
 
 /**
- * Returns the pairs to measure. Each member sends to the next one, so that every boundary between two groups of machines
- * is crossed in both directions, and to others that are evenly spread.
+ * Returns the pairs to measure. Each member sends to the next member in the list, and to up to two more that are evenly
+ * spread over it. The first rule forms a ring, so packets both enter and leave any group of machines, such as a rack.
  */
 export function pathsAmong<T>(members: readonly T[]): { from: T; to: T }[] {
-  const others = members.length - 1;
-  const count = Math.min(PARTNERS, others);
-  const distances = Array.from({ length: count }, (_, step) => 1 + Math.floor((step * others) / count));
+  const otherMembers = members.length - 1;
+  const count = Math.min(PARTNERS, otherMembers);
+  const distances = Array.from({ length: count }, (_, step) => 1 + Math.floor((step * otherMembers) / count));
   return members.flatMap((from, index) =>
     distances.map((distance) => ({ from, to: members[(index + distance) % members.length] as T })),
   );
@@ -54,7 +57,7 @@ export function interfaceWith({ addresses }: MachineState, address: string | und
   return addresses?.find((one) => one.address === address)?.interface;
 }
 
-/** Returns the MTU of the interface with an address, at most that of Ethernet: larger ones rarely hold for all paths. */
+/** Returns the MTU of the interface with an address, at most that of Ethernet: a larger one rarely fits all paths. */
 export function interfaceMtu(state: MachineState, address: string | undefined): number {
   const mtu = state.mtus?.get(interfaceWith(state, address) ?? '');
   return Math.max(LEAST_MTU, Math.min(ETHERNET_MTU, mtu ?? ETHERNET_MTU));

@@ -1,4 +1,8 @@
-/** Plans the connection tests between members, and summarizes the failed ones. */
+/**
+ * Before machines join a swarm, preflight tests whether they reach each other on the swarm's ports: each machine (a
+ * "member") listens on those ports, and the others connect. This file plans the tests, and turns failures into
+ * findings. "The set-up" is the configuration of the hosts that follows preflight, and may change their firewalls.
+ */
 import { commandsFor, type Firewall } from '../../hosts/firewalls';
 import { grouped } from '../../records';
 import { WITHOUT_ENCRYPTION } from '../encryption';
@@ -9,11 +13,11 @@ import { type PreflightFinding, swarmPorts, type MachineRole, type PreflightSett
 export interface ReachabilityMember extends MachineRole {
   /** Its advertise address. */
   address: string;
-  /** Ports that the test could listen on. The others are used by Docker or the kernel. */
+  /** The ports on which the test's own listener runs. The other ports are in use by Docker or the kernel. */
   taken: ReadonlySet<SwarmPort>;
   /** True if it has to be tested. Connections between two members that were tested before are skipped. */
   isNew: boolean;
-  /** Set if it is in a swarm already. It may still be new, as for another role. */
+  /** Set if it is in a swarm already. It may still have to be tested (`isNew`), as when it gets another role. */
   isInSwarm?: true;
   /** Its active firewalls. Default: none. */
   firewalls?: readonly Firewall[];
@@ -41,13 +45,16 @@ export interface ReachabilitySettings extends PreflightSettings {
    * an older one may fail now, and is not tested.
    */
   setupOpensPorts: boolean;
-  /** True if the set-up opens the ports in ufw and firewalld. Connections to their machines are not tested. Default: false. */
+  /**
+   * True if the set-up opens the ports in ufw and firewalld. Connections to their machines are not tested. Default:
+   * false.
+   */
   setupOpensFirewalls?: boolean;
 }
 
 /**
- * Number of machines besides the managers that a machine is tested with. All pairs of 1,000 machines would be three million
- * connections, and a firewall that blocks a machine or a subnet shows in a sample as well.
+ * Number of machines besides the managers that a machine is tested with. All pairs of 1,000 machines would be three
+ * million connections, and a firewall that blocks a machine or a subnet shows in a sample as well.
  */
 const PARTNERS = 16;
 
@@ -59,25 +66,30 @@ export function sampleOf<T>(values: readonly T[], offset = 0): T[] {
 }
 
 /**
- * Lists the tests, by source: each member tries all managers and a sample of the workers. Ports that Docker uses already are
- * only tested over TCP: it ignores UDP from non-members.
+ * Lists the tests: each member tries all managers and a sample of the workers. At least one of the two has to be new.
+ * If the set-up opens the ports, the target has to be new, and a machine outside the swarm doesn't try one inside it,
+ * whose firewall is still closed to it.
  */
 export function probesOf(members: readonly ReachabilityMember[], settings: ReachabilitySettings): Probe[] {
   const portsTo = new Map(members.map((member) => [member, answeredPorts(member, settings)]));
   const managers = members.filter(({ role }) => role === 'manager');
   const workers = members.filter(({ role }) => role !== 'manager');
-  const isUntried = (from: ReachabilityMember, to: ReachabilityMember): boolean => {
+  const needsTest = (from: ReachabilityMember, to: ReachabilityMember): boolean => {
     if (!settings.setupOpensPorts) return from.isNew || to.isNew;
     const isShutOut = to.isInSwarm === true && !from.isInSwarm;
     return to.isNew && !isShutOut;
   };
   return members.flatMap((from, index) =>
     [...managers, ...sampleOf(workers, index)]
-      .filter((to) => to !== from && isUntried(from, to))
+      .filter((to) => to !== from && needsTest(from, to))
       .flatMap((to) => (portsTo.get(to) ?? []).map((port) => ({ from: from.name, to: to.name, port }))),
   );
 }
 
+/**
+ * Returns the ports to test on a member; none if the set-up is going to change its firewall. Docker ignores UDP from
+ * machines outside its swarm, so a port other than TCP is only tested if the test's own listener has it.
+ */
 function answeredPorts(member: ReachabilityMember, settings: ReachabilitySettings): SwarmPort[] {
   const { role, taken, firewalls = [], hasStaleFirewall } = member;
   if (hasStaleFirewall) return [];
@@ -97,10 +109,8 @@ export function reachabilityFindings(
   const rows = new Map<string, { between: string; why: string; ports: SwarmPort[] }>();
   for (const port of swarmPorts('manager', settings)) {
     const asked = probes.filter((probe) => probe.port === port);
-    for (const { between, why } of summarize(
-      asked,
-      failures.filter((failure) => failure.port === port),
-    )) {
+    const failed = failures.filter((failure) => failure.port === port);
+    for (const { between, why } of summarize(asked, failed)) {
       const key = JSON.stringify([between, why]);
       const row = rows.get(key) ?? { between, why, ports: [] };
       rows.set(key, { ...row, ports: [...row.ports, port] });
@@ -109,7 +119,9 @@ export function reachabilityFindings(
   return [...rows.values()].map(({ between, why, ports }) => finding(between, why, ports, settings));
 }
 
-/** Returns a finding for each active firewall: a note if the set-up opens it, else an error if a test of it has failed. */
+/**
+ * Returns a finding for each active firewall: a note if the set-up opens it, else an error if a test of it has failed.
+ */
 export function firewallFindings(
   members: readonly ReachabilityMember[],
   failures: readonly FailedProbe[],
@@ -122,17 +134,8 @@ export function firewallFindings(
       const cause = `${firewall} is active`;
       if (setupOpensFirewalls) {
         const why = 'connections to it were not checked';
-        return isNew
-          ? [
-              {
-                subject: machine,
-                severity: 'note',
-                cause,
-                why,
-                fix: 'nothing: the set-up opens the swarm’s ports',
-              },
-            ]
-          : [];
+        if (!isNew) return [];
+        return [{ subject: machine, severity: 'note', cause, why, fix: 'nothing: the set-up opens the swarm’s ports' }];
       }
       if (!unreached.has(machine)) return [];
       const fix = 'set hosts.openSwarmPorts: true, or run the commands below';
@@ -163,7 +166,11 @@ export function staleFirewallNotes(members: readonly ReachabilityMember[]): Pref
     }));
 }
 
-/** Summarizes the failed tests of one port. */
+/**
+ * Summarizes the failed tests of one port. If nobody reaches node3, for example, all those failures become one entry,
+ * `every other → node3`. Failures with different reasons stay apart.
+ * @param asked all tests of that port, with the successful ones
+ */
 export function summarize(
   asked: readonly Probe[],
   failures: readonly FailedProbe[],
@@ -172,20 +179,20 @@ export function summarize(
   return groups.flatMap(({ why, alike }) => {
     if (alike.length > 1 && alike.length === asked.length)
       return [{ between: 'every node → every other', why, covers: alike }];
-    const unreached = wholes(asked, alike, ({ to }) => to);
-    const others = alike.filter(({ to }) => !unreached.has(to));
-    const unreaching = wholes(asked, others, ({ from }) => from);
-    const pairs = others.filter(({ from }) => !unreaching.has(from));
+    const unreached = completelyFailed(asked, alike, ({ to }) => to);
+    const remaining = alike.filter(({ to }) => !unreached.has(to));
+    const reachingNobody = completelyFailed(asked, remaining, ({ from }) => from);
+    const pairs = remaining.filter(({ from }) => !reachingNobody.has(from));
     return [
       ...[...unreached].map(([to, covers]) => ({ between: `every other → ${to}`, why, covers })),
-      ...[...unreaching].map(([from, covers]) => ({ between: `${from} → every other`, why, covers })),
+      ...[...reachingNobody].map(([from, covers]) => ({ between: `${from} → every other`, why, covers })),
       ...pairs.map((pair) => ({ between: `${pair.from} → ${pair.to}`, why, covers: [pair] })),
     ];
   });
 }
 
 /** Returns the groups of at least two tests that all failed, by key. */
-function wholes(
+function completelyFailed(
   asked: readonly Probe[],
   failures: readonly FailedProbe[],
   key: (probe: Probe) => string,

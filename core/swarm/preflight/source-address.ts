@@ -1,7 +1,7 @@
 /**
- * Finds machines that send from another address than they advertise. Docker gives its VXLAN interfaces no source address
- * (moby 26.1.5, overlay/ov_utils.go), so the machine's routes choose it. Such a node is Ready, but its tasks get no
- * answer through to other nodes.
+ * Finds machines that send from another address than they advertise. Docker gives its VXLAN interfaces no source
+ * address (moby 26.1.5, overlay/ov_utils.go), so the machine's routes choose it. Such a node is Ready, but the other
+ * nodes drop the overlay traffic of its tasks.
  */
 import { isIP } from 'node:net';
 import { canonicalAddress } from '../../ip-addresses';
@@ -14,7 +14,8 @@ export function destinationsOf(address: string, all: readonly string[]): string[
 }
 
 /**
- * It is only a warning, as a rule for source NAT may correct the address afterwards.
+ * Returns a finding if any route of the machine has another source than its advertise address. It is only a warning, as
+ * a rule for source NAT may correct the address afterwards.
  * @param address its advertise address
  * @param sources the address that it sends from, by destination
  */

@@ -1,4 +1,4 @@
-/** Findings as a table for a terminal. */
+/** Formats the findings of preflight as a table for a terminal. */
 import { grouped } from '../../records';
 import { type PreflightFinding, type Severity } from './machine';
 

@@ -1,4 +1,4 @@
-/** Finds problems that only show when machines are compared: clocks, addresses and architectures. */
+/** The checks of preflight that compare machines with each other: clocks, addresses, swarms and architectures. */
 import { dockerArchitecture } from '../../docker/architectures';
 import { grouped } from '../../records';
 import { type MachineRole, type MachineState, type PreflightFinding } from './machine';
@@ -29,10 +29,10 @@ export function clockFindings(
     aheadSeconds === undefined ? [] : [{ machine, aheadSeconds }],
   );
   const all = [{ machine: THIS_COMPUTER, aheadSeconds: 0 }, ...clocks];
-  const right = medianOf(all.map(({ aheadSeconds }) => aheadSeconds));
+  const median = medianOf(all.map(({ aheadSeconds }) => aheadSeconds));
   return all
     .filter(({ machine }) => machine === THIS_COMPUTER || concerned.has(machine))
-    .flatMap((clock) => clockFinding(clock, clock.aheadSeconds - right));
+    .flatMap((clock) => clockFinding(clock, clock.aheadSeconds - median));
 }
 
 /** Returns the median. For an even number of values, the one closer to this computer's clock. */
@@ -45,14 +45,14 @@ function medianOf(values: readonly number[]): number {
 function clockFinding({ machine }: Clock, difference: number): PreflightFinding[] {
   const seconds = Math.round(Math.abs(difference));
   if (seconds <= CLOCK_LIMITS.warningSeconds) return [];
-  const isOurs = machine === THIS_COMPUTER;
+  const isThisComputer = machine === THIS_COMPUTER;
   const direction = difference > 0 ? 'ahead of' : 'behind';
   return [
     {
       subject: machine,
-      severity: seconds > CLOCK_LIMITS.errorSeconds && !isOurs ? 'error' : 'warning',
-      cause: `its clock is ${seconds} s ${direction} ${isOurs ? 'those of the machines' : 'the others'}`,
-      why: isOurs
+      severity: seconds > CLOCK_LIMITS.errorSeconds && !isThisComputer ? 'error' : 'warning',
+      cause: `its clock is ${seconds} s ${direction} ${isThisComputer ? 'those of the machines' : 'the others'}`,
+      why: isThisComputer
         ? 'times in logs can’t be compared'
         : 'certificates and the managers’ consensus need clocks that agree',
       fix: 'correct it, for instance with systemd-timesyncd',
@@ -100,8 +100,8 @@ export function secondSwarm(
   const managers = machines.filter(({ role }) => role === 'manager');
   // An unreachable machine may be a manager of the existing swarm.
   if (!managers.every(({ name }) => states.get(name)?.managesSwarm === false)) return [];
-  const left = [...concerned].filter((name) => states.get(name)?.managesSwarm);
-  return left.map((machine) => ({
+  const existingManagers = [...concerned].filter((name) => states.get(name)?.managesSwarm);
+  return existingManagers.map((machine) => ({
     subject: machine,
     severity: 'error',
     cause: 'it is a manager of an existing swarm, but none of the managers in the environment file manages that swarm',

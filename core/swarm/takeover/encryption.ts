@@ -1,9 +1,13 @@
-/** Keeps `encryptNetworks` from pausing the services of a swarm that is being taken over. */
+/**
+ * Refuses the first run of an environment on an existing swarm (a "takeover") if `cluster.encryptNetworks` would pause
+ * running services. Docker can't change a network's encryption, so the network would have to be replaced.
+ */
 import type { ApiNetwork, ApiService } from '../../docker/types';
 import { StepError } from '../../errors';
 import { networksToReplace, servicesOn } from '../services/network-change';
 
 /**
+ * @param isEncrypted the value of `encryptNetworks`
  * @param stacks names of the stacks that the environment declares
  * @param subject what the error is about
  * @throws StepError if a service uses a network that the setting would replace

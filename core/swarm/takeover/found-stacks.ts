@@ -1,4 +1,7 @@
-/** Generates compose files for the stacks of a swarm, and checks that deploying those files would change nothing. */
+/**
+ * For `init --from`, which makes a project from an existing swarm: generates a compose file for each running stack, and
+ * checks that deploying that file would change nothing. Whatever it would change is listed as an "obstacle".
+ */
 import { composeFromSwarm, type WrittenStack } from '../../compose/from-swarm';
 import { withoutStack } from '../../compose/from-swarm/names';
 import type { Overrides } from '../../compose/merge/overrides';
@@ -28,7 +31,7 @@ export interface FoundStack extends WrittenStack {
   name: string;
   /** The schedules of its jobs. */
   overrides: Overrides;
-  /** Why a deployment would change its tasks, or fail. They quote no value of a service. */
+  /** Why a deployment would change its tasks, or fail. These texts quote no setting's value, which may be secret. */
   obstacles: string[];
   /** Services with fewer running tasks than they should have, which a deployment waits for: `shop_web 1/2 running`. */
   unready: string[];
@@ -118,7 +121,7 @@ function obstaclesOf(
       return [
         `${Name} has the label of the stack, but a compose file of that stack can't declare a service with this name`,
       ];
-    // A new label leaves the tasks of a service alone, but every update runs a job again.
+    // A change of the label with the image's name is harmless, except for a job, which every update runs again.
     const paths = changes
       .filter(({ keys }) => isJob(Mode) || keys.at(-1) !== IMAGE_LABEL)
       .map(({ keys }) => (keys[0] === 'other' ? keys.slice(1) : keys).join('.'));

@@ -1,4 +1,8 @@
-/** Describes how a takeover would change the nodes and stacks of an existing swarm. */
+/**
+ * A takeover is an environment's first run on a swarm that exists already. A "harm" is something that this run would
+ * change there, such as a lost label or a removed service. This file formats harms for the message that refuses the
+ * run.
+ */
 import { printable } from '../../text/printable';
 import { grouped } from '../../records';
 
@@ -7,15 +11,18 @@ export interface Harm {
   entry: string;
   /** What the run would do, as a phrase: `drop the label disk=ssd`. */
   effect: string;
-  /** What to write to prevent it. Empty for a consequence of the effects before it. */
+  /** The lines with which the user prevents it. Empty if it only follows from an earlier harm, whose lines do that. */
   keep: readonly string[];
 }
 
 /** Lists harms under their entries, each with the lines that prevent it. */
 export function harmsText(harms: readonly Harm[]): string {
-  const sections = [...grouped(harms, ({ entry }) => entry)].map(([entry, own]) => [
+  const sections = [...grouped(harms, ({ entry }) => entry)].map(([entry, entryHarms]) => [
     `  ${entry}`,
-    ...own.flatMap(({ effect, keep }) => [`    would ${effect}`, ...keep.map((line) => `      to keep: ${line}`)]),
+    ...entryHarms.flatMap(({ effect, keep }) => [
+      `    would ${effect}`,
+      ...keep.map((line) => `      to keep: ${line}`),
+    ]),
   ]);
   return sections.flat().join('\n');
 }

@@ -1,4 +1,8 @@
-/** What a run is going to do, as the program tells the provider before any machine is changed. It isn't stored. */
+/**
+ * The "intent" is a summary of the whole environment, which the program sends to the provider before any machine is
+ * changed. A single resource only knows its own inputs. With the intent, preflight can refuse a run that would harm an
+ * existing swarm, as by removing services or closing ports. The intent isn't stored in the state.
+ */
 import type { StackModel } from '../../compose/model';
 import type { ConfigDigests } from '../../compose/objects/kept';
 import type { PortRules } from '../../hosts/published-ports';
@@ -11,7 +15,7 @@ export type DeclaredEngine = Pick<EngineInputs, 'source' | 'version' | 'packages
 export interface Intent {
   nodes: readonly NodeToTakeOver[];
   engine: DeclaredEngine;
-  /** Default: the hosts get none. */
+  /** The rules of `hosts.firewall`. Default: the hosts get no firewall. */
   firewall?: Pick<PortRules, 'allow'>;
   /** TCP ports that `portRules` limit to the nodes, although the user has written no rule for them. */
   limitedPorts?: readonly number[];
@@ -21,11 +25,11 @@ export interface Intent {
   portRules?: PortRules;
   /** By name, the stacks that depend on no output of another resource. */
   stacks: Readonly<Record<string, StackModel>>;
-  /** The contents of the configs of those stacks, by name of the stack. */
+  /** Digests of the contents of the configs of those stacks, by name of the stack. */
   configDigests: Readonly<Record<string, ConfigDigests>>;
   /** Repositories of the images that the run builds. */
   built: readonly string[];
-  /** Those of the environment's keys that guests may depend on. */
+  /** Which of the keys that guests may depend on, such as `https`, the environment has. */
   offered: readonly OwnerKey[];
 }
 

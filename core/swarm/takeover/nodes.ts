@@ -1,4 +1,8 @@
-/** Compares machines that are in use already with their entries in the environment file. */
+/**
+ * Before an environment takes over machines that are in use already, compares them with their entries in the
+ * environment file. Each function lists "harms": what the run would change, with the lines that keep the machine as it
+ * is (harm.ts).
+ */
 import type { ApiNode, NodeSpec } from '../../docker/types';
 import type { PortRules } from '../../hosts/published-ports';
 import { canonicalAddress, isInNetwork, parseCidr } from '../../ip-addresses';
@@ -9,7 +13,10 @@ import { isWanted } from '../services/tasks';
 import type { SwarmSnapshot } from '../snapshot';
 import { yamlText, type Harm } from './harm';
 
-/** The settings of a node. Without `availability`, it is unknown what becomes of its labels and availability. */
+/**
+ * A node's entry in the environment file. If its labels depend on another resource's output, only its name and role are
+ * given, and its labels and availability count as unchanged.
+ */
 export interface NodeToTakeOver {
   name: string;
   role: NodeSpec['Role'];
@@ -18,7 +25,7 @@ export interface NodeToTakeOver {
   availability?: NodeSpec['Availability'];
 }
 
-/** @param hostname the machine's current one */
+/** Reports that the run would rename a machine. @param hostname the machine's current host name */
 export function renameHarms(name: string, hostname: string): Harm[] {
   if (hostname.toLowerCase() === name.toLowerCase()) return [];
   const effect = `rename the machine ${hostname} to ${name}`;
@@ -30,13 +37,13 @@ export interface MemberAddresses {
   chosen: string;
   /** The address that its engine advertises. */
   advertised: string;
-  /** Those of its interfaces; undefined if they are unknown. */
+  /** The addresses of its interfaces; undefined if they are unknown. */
   own?: readonly string[];
 }
 
 /**
- * Finds a member that its swarm knows by another address. It would keep that address, so the firewall would shut it out,
- * and the checks wouldn't find its machine.
+ * Reports a node that its swarm knows by another address than the run would choose. The node would keep its address, so
+ * the firewall would shut it out, and the checks wouldn't find its machine.
  * @param encrypts true if the run encrypts networks between several nodes, which fails behind NAT (preflight/nat.ts)
  */
 export function addressHarms(
@@ -73,9 +80,10 @@ export function memberHarms(
   const harm = (effect: string, ...keep: string[]): Harm => ({ entry: `node ${declared.name}`, effect, keep });
   const [now, next] = [node.Spec, after.Spec];
   const harms = Object.entries(userLabels(now.Labels)).flatMap(([key, value]) => {
-    const other = next.Labels?.[key];
-    if (other === value) return [];
-    const effect = other === undefined ? `drop the label ${key}=${value}` : `set the label ${key}=${value} to ${other}`;
+    const newValue = next.Labels?.[key];
+    if (newValue === value) return [];
+    const effect =
+      newValue === undefined ? `drop the label ${key}=${value}` : `set the label ${key}=${value} to ${newValue}`;
     return harm(effect, `labels: { ${yamlText(key)}: ${yamlText(value)} }`);
   });
   if (now.Role === 'manager' && next.Role === 'worker') harms.push(harm('demote it to a worker', 'role: manager'));
@@ -83,8 +91,9 @@ export function memberHarms(
   if (now.Availability !== 'active' && next.Availability === 'active') {
     harms.push(harm(`let it take tasks, although it is set to ${now.Availability}`, keepAvailability));
   }
-  const busy = new Set(swarm.tasks.filter((task) => task.NodeID === node.ID && isWanted(task)).map((t) => t.ServiceID));
-  const services = swarm.services.filter(({ ID }) => busy.has(ID));
+  const tasksOnNode = swarm.tasks.filter((task) => task.NodeID === node.ID && isWanted(task));
+  const serviceIds = new Set(tasksOnNode.map(({ ServiceID }) => ServiceID));
+  const services = swarm.services.filter(({ ID }) => serviceIds.has(ID));
   if (now.Availability !== 'drain' && next.Availability === 'drain' && services.length > 0) {
     const names = services.map(({ Spec }) => Spec.Name).sort();
     harms.push(harm(`drain it, which stops its tasks of ${names.join(', ')}`, keepAvailability));
@@ -111,9 +120,10 @@ function keepMatching({ Spec }: ApiNode, constraint: string): string[] {
   return label === undefined || Spec.Labels?.[label] !== undefined ? [] : [`leave ${label} out of its labels`];
 }
 
+/** Returns the node as it would be after the run. */
 function afterRun(node: ApiNode, declared: NodeToTakeOver, engineLabels?: Record<string, string>): ApiNode {
   const { name, role, labels = {}, otherLabels = 'remove', availability } = declared;
-  const own = targetLabels(userLabels(node.Spec.Labels), labels, [], availability ? otherLabels : 'keep');
+  const labelsAfter = targetLabels(userLabels(node.Spec.Labels), labels, [], availability ? otherLabels : 'keep');
   const Engine = { ...node.Description.Engine, ...(engineLabels && { Labels: engineLabels }) };
   return {
     ...node,
@@ -121,15 +131,19 @@ function afterRun(node: ApiNode, declared: NodeToTakeOver, engineLabels?: Record
     Spec: {
       Role: role,
       Availability: availability ?? node.Spec.Availability,
-      Labels: { ...own, ...contentLabels(node.Spec.Labels) },
+      Labels: { ...labelsAfter, ...contentLabels(node.Spec.Labels) },
     },
   };
 }
 
-/** @param others the members that the file doesn't name: its firewall opens the swarm's ports to its own nodes only */
-export function firewallHarms(others: readonly ApiNode[], { allow }: Pick<PortRules, 'allow'>): Harm[] {
+/**
+ * Reports the nodes that `hosts.firewall` would shut out, as it opens the swarm's ports only to the declared nodes.
+ * Leaves out a node that is Down, or that a rule without port and protocol lets in.
+ * @param undeclared the nodes of the swarm that the environment file doesn't name
+ */
+export function firewallHarms(undeclared: readonly ApiNode[], { allow }: Pick<PortRules, 'allow'>): Harm[] {
   const admitted = allow.flatMap(({ port, protocol, from = [] }) => ((port ?? protocol) === undefined ? from : []));
-  return others
+  return undeclared
     .filter((node) => node.Status.State !== 'down' && !admitted.some((source) => includes(source, addressOf(node))))
     .map((node) => ({
       entry: 'hosts.firewall',

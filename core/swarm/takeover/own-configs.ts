@@ -7,6 +7,7 @@ import { handedOverIn } from '../releases/data-images';
 import { isOfHistory } from '../releases/history';
 import { isUnfinishedConfig } from '../releases/unfinished';
 
+/** True for a config that pulumi-swarm has created for itself, such as the lock, a release, or a record of data. */
 export function isOwnConfig(config: Pick<ApiSwarmFile, 'Spec'>): boolean {
   return (
     isLockConfig(config) ||

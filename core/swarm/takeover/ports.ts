@@ -1,4 +1,7 @@
-/** Compares the ports that a running swarm publishes with the rules that it is to get. */
+/**
+ * Before an environment takes over a running swarm, finds the published ports that its firewall would close. Each is a
+ * "harm", which is reported with the line that keeps the port open (harm.ts).
+ */
 import type { ApiService } from '../../docker/types';
 import {
   describePort,
@@ -12,8 +15,9 @@ import {
 import type { Harm } from './harm';
 
 /**
- * Lists the ports that would be closed although the file doesn't mention them.
- * @param limited TCP ports whose rules the user hasn't written
+ * Lists the ports that would no longer be open to everybody. Leaves out a port for which the user has written a rule,
+ * as that limit is intended.
+ * @param limited TCP ports whose rules were added automatically, and so don't count as the user's
  */
 export function portHarms(
   services: readonly ApiService[],

@@ -1,4 +1,8 @@
-/** Compares a stack that runs already with the compose file that is to take it over. */
+/**
+ * Before an environment first deploys a stack that runs already, compares the running services with the compose file.
+ * A difference that would remove a service, stop its tasks or overwrite a label is a "harm". Each harm comes with the
+ * lines for the compose file that keep the service as it is (harm.ts).
+ */
 import { type Change, diffTrees, effectOf } from '../../compose/diff';
 import { hasName, normalImage } from '../../compose/image';
 import type { StackModel } from '../../compose/model';
@@ -119,7 +123,8 @@ function effectText({ Name, Mode }: ServiceSpec, changes: readonly Change[]): st
  */
 function isHarmful(change: Change, { ID }: ApiService, wanted: ServiceSpec, { tasks, nodes }: RunningSwarm): boolean {
   const { keys, kind } = change;
-  const [, part, detail] = keys;
+  // Such as `deploy`, `placement`, `constraints`.
+  const [, setting, detail] = keys;
   const effect = effectOf({ keys: ['services', '', ...keys], kind });
   if (effect === 'moves' && detail === 'constraints') {
     const used = new Set(tasks.filter((task) => task.ServiceID === ID && isWanted(task)).map(({ NodeID }) => NodeID));
@@ -128,10 +133,14 @@ function isHarmful(change: Change, { ID }: ApiService, wanted: ServiceSpec, { ta
   }
   if (effect === 'moves') return detail !== 'preferences' && kind !== 'delete';
   if (effect !== 'inPlace') return true;
-  return part === 'replicas' ? Number(change.new) < Number(change.old) : part === 'labels' && kind !== 'add';
+  if (setting === 'replicas') return Number(change.new) < Number(change.old);
+  return setting === 'labels' && kind !== 'add';
 }
 
-/** A service keeps its digest while its tag stays. The tag of an image that isn't built yet is compared later. */
+/**
+ * Gives `wanted` the running image, with its digest, if both name the same tag: a deployment keeps the digest then. For
+ * an image that isn't built yet, only the repositories have to agree, and the tag is compared later.
+ */
 function withSameImage(wanted: ServiceSpec, now: ServiceSpec, isUnbuilt: boolean): ServiceSpec {
   const { ContainerSpec: container, Placement } = wanted.TaskTemplate;
   const image = now.TaskTemplate.ContainerSpec?.Image ?? '';
@@ -151,7 +160,9 @@ function withSameImage(wanted: ServiceSpec, now: ServiceSpec, isUnbuilt: boolean
 }
 
 /**
- * Returns the names that configs or secrets get. Those with a hash of their content are taken to be unchanged.
+ * Predicts the names that a deployment would give the configs or secrets of a service. A deployed name ends in a hash
+ * of the content. If the service uses such a name already, it counts as unchanged; for a secret, only in the
+ * environment's own stack. Any other object gets a made-up new name, so that it shows as a change.
  * @param same names of the objects that are known to be unchanged, by key
  */
 function idsOf(
@@ -163,7 +174,8 @@ function idsOf(
   return mapValues(model[kind], ({ external, name }, key) => {
     if (external) return { id: '', name: name ?? key };
     const base = name ?? `${stack}_${key}`;
-    const kept = kind === 'configs' || isOwn ? usedBy(kind, now).find((one) => isVersionOf(one, base)) : undefined;
+    const mayKeepName = kind === 'configs' || isOwn;
+    const kept = mayKeepName ? usedBy(kind, now).find((used) => isVersionOf(used, base)) : undefined;
     return { id: '', name: same.get(key) ?? kept ?? `${base}-new` };
   });
 }
@@ -174,7 +186,7 @@ function usedBy(kind: Kind, { TaskTemplate: { ContainerSpec } }: ServiceSpec): s
     : (ContainerSpec?.Secrets ?? []).map(({ SecretName }) => SecretName);
 }
 
-/** Keys whose values are never secret. Others are only named. */
+/** The keys whose values a message may show, as they are never secret. */
 const SHOWN =
   /^(image|ports|deploy\.(?!labels).*|user|hostname|working_dir|init|read_only|stop_.*|healthcheck\.(?!test).*)$/;
 
@@ -182,18 +194,18 @@ const SHOWN =
 function keepLines(service: string, { keys, old }: Change, stack: StackToTakeOver, now: ServiceSpec): string[] {
   const [first = '', second = ''] = keys;
   const path = keys.join('.');
-  const place = `services.${service}.${path}`;
+  const location = `services.${service}.${path}`;
   const external = first === 'configs' || first === 'secrets' ? asExternal(first, stack, now) : [];
   if (external.length > 0) return external;
   if (first === 'other') return [`no key of a compose file sets its ${second}`];
-  if (old === undefined) return [`leave out ${place}`];
+  if (old === undefined) return [`leave out ${location}`];
   if (first === 'volumes' && typeof old === 'string') {
     // The options of a mount may contain a password.
     return [`services.${service}.volumes: the ${old.replace(/ ?\{.*/, '')} at ${second}, with its options`];
   }
-  if (!SHOWN.test(path) || isRecord(old)) return [`${place} as in: docker service inspect ${now.Name}`];
+  if (!SHOWN.test(path) || isRecord(old)) return [`${location} as in: docker service inspect ${now.Name}`];
   const value = typeof old === 'string' ? old : JSON.stringify(old).replaceAll(' ingress"', '"');
-  return [`${place}: ${first === 'image' ? value.replace(/@.*/, '') : value}`];
+  return [`${location}: ${first === 'image' ? value.replace(/@.*/, '') : value}`];
 }
 
 /** Returns the entries with which a service goes on using the configs or secrets that it has. */
@@ -214,8 +226,10 @@ export function foreignContents(
   { services, configs, secrets }: Pick<SwarmContents, 'services' | Kind>,
   ownStacks: readonly string[],
 ): string[] {
-  const others = services.filter(({ Spec }) => !ownStacks.includes(stackOf(Spec) ?? ''));
-  const otherStacks = new Set(others.flatMap(({ Spec }) => stackOf(Spec) ?? []));
+  const foreignServices = services.filter(({ Spec }) => !ownStacks.includes(stackOf(Spec) ?? ''));
+  const otherStacks = new Set(foreignServices.flatMap(({ Spec }) => stackOf(Spec) ?? []));
+  // A config or secret is listed by itself if it is in no stack, or if neither another stack's services cover it, nor
+  // its name has the hash that a deployment appends.
   const isLoose = ({ Spec }: SwarmContents[Kind][number]): boolean => {
     const stack = stackOf(Spec);
     return stack === undefined || (!otherStacks.has(stack) && !isVersionOf(Spec.Name));
@@ -223,7 +237,7 @@ export function foreignContents(
   const loose = (kind: string, files: SwarmContents[Kind]): string[] =>
     files.filter(isLoose).map(({ Spec }) => `${kind} ${Spec.Name}`);
   return [
-    ...others.map(({ Spec }) => `service ${Spec.Name}`).sort(),
+    ...foreignServices.map(({ Spec }) => `service ${Spec.Name}`).sort(),
     ...loose('secret', secrets).sort(),
     ...loose(
       'config',
